@@ -24,6 +24,7 @@ export async function layLoginLine(
 ): Promise<LoginLine> {
   let headers: Headers | undefined;
   let heldMs = 0;
+  let answeredLast = servers[0] ?? '';
   const loggedIn = async (): Promise<Headers> => {
     if (headers === undefined || Date.now() - heldMs > loginHoldsMs) {
       headers = await login();
@@ -39,7 +40,7 @@ export async function layLoginLine(
       Object.entries(call.headers).filter(([name]) => !ofTheConnection.has(name)),
     );
     let last: unknown;
-    for (const server of servers) {
+    for (const server of new Set([answeredLast, ...servers])) {
       try {
         const { statusCode, headers, body } = await request(`${server}${call.url ?? ''}`, {
           method: call.method as 'GET',
@@ -49,6 +50,7 @@ export async function layLoginLine(
           bodyTimeout: answerLimitMs,
         });
         const content = Buffer.from(await body.arrayBuffer());
+        answeredLast = server;
         reply.writeHead(statusCode, { 'content-type': String(headers['content-type']) });
         reply.end(content);
         return;

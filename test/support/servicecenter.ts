@@ -30,6 +30,8 @@ export interface ServiceCenterSettings {
   readonly instance?: object;
   /** Stores its data in a separate etcd, as 2.x always does here. */
   readonly etcdBeside?: boolean;
+  /** A server with `etcdBeside`. This one joins its cluster: it has the same etcd, and accepts the same tokens. */
+  readonly joins?: RealServiceCenter;
   /** Environment of the process (`QUOTA_SERVICE`, `SCHEMA_EDITABLE`). */
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -39,6 +41,8 @@ export interface RealServiceCenter {
   /** `http://127.0.0.1:PORT`, `https` with TLS. */
   readonly address: string;
   readonly pid: number | undefined;
+  /** The directory with its configuration and data. */
+  readonly home: string;
   /** Its separate etcd; `undefined` if it has an embedded one. */
   readonly etcd: EtcdMember | undefined;
   /** Ends the process: `kill` with SIGKILL, `stop` with SIGTERM, and with SIGKILL after 10 s. */
@@ -70,6 +74,7 @@ export async function startServiceCenter(
   const { tls } = settings;
   const tlsConf = tls === undefined ? {} : { ssl_mode: 1, ssl_verify_client: 1 };
   const withLogin = settings.rootPassword !== undefined;
+  const { joins } = settings;
   const loginConf = withLogin
     ? {
         ...{ rbac_enabled: 'true', rbac_rsa_public_key_file: './public.key' },
@@ -88,7 +93,12 @@ export async function startServiceCenter(
     execFileSync('openssl', ['genrsa', '-traditional', '-out', privateKey, '4096'], quiet);
     execFileSync('openssl', ['rsa', '-in', privateKey, '-pubout', '-out', publicKey], quiet);
   };
-  if (withLogin) renewTokenKeys();
+  if (withLogin && joins === undefined) renewTokenKeys();
+  if (withLogin && joins !== undefined) {
+    for (const key of ['private.key', 'public.key']) {
+      await copyFile(join(joins.home, key), join(home, key));
+    }
+  }
 
   const begin = async (options = { emptyData: false }): Promise<void> => {
     if (options.emptyData) {
@@ -96,17 +106,18 @@ export async function startServiceCenter(
       etcd = undefined;
       await rm(join(home, 'data'), { recursive: true, force: true });
     }
-    if ((is2x || settings.etcdBeside === true) && etcd === undefined) {
-      etcd = await startLoneEtcd(join(home, 'data'));
+    if ((is2x || settings.etcdBeside === true) && joins === undefined) {
+      etcd ??= await startLoneEtcd(join(home, 'data'));
     }
-    if (is2x && etcd !== undefined) {
-      const conf = confOf2x(keys, etcd.clientUrl, withLogin, settings.instance);
+    const etcdUrl = (joins?.etcd ?? etcd)?.clientUrl;
+    if (is2x && etcdUrl !== undefined) {
+      const conf = confOf2x(keys, etcdUrl, withLogin, settings.instance);
       await writeFile(join(home, 'conf', 'app.yaml'), conf);
     } else {
       const beside =
-        etcd === undefined
+        etcdUrl === undefined
           ? {}
-          : { registry_plugin: 'etcd', manager_cluster: `"${new URL(etcd.clientUrl).host}"` };
+          : { registry_plugin: 'etcd', manager_cluster: `"${new URL(etcdUrl).host}"` };
       await writeFile(join(home, 'conf', 'app.conf'), confOf1x({ ...keys, ...beside }));
     }
     const log = openSync(logPath, 'a');
@@ -138,6 +149,7 @@ export async function startServiceCenter(
 
   const center: RealServiceCenter = {
     address,
+    home,
     get pid() {
       return child?.pid;
     },

@@ -150,6 +150,25 @@ export async function startConsul(options: ConsulOptions = {}): Promise<ConsulSe
   };
 }
 
+/** Starts a cluster of three servers that keep their data, and waits until all of them can vote. */
+export async function startConsulCluster(
+  options: Pick<ConsulOptions, 'managementToken'> = {},
+): Promise<readonly [ConsulServer, ConsulServer, ConsulServer]> {
+  const first = await startConsul({ ...options, data: true });
+  // They join by gossip. Only the first server may form a cluster on its own.
+  const flags = ['-bootstrap-expect=0', `-retry-join=127.0.0.1:${first.port + 4}`];
+  const joined = (): Promise<ConsulServer> => startConsul({ ...options, data: true, flags });
+  const servers = [first, await joined(), await joined()] as const;
+  // A server cannot vote for its first ten seconds.
+  await poll(async () => {
+    const headers = { 'x-consul-token': options.managementToken ?? '' };
+    const answer = await fetch(`${first.url}/v1/operator/raft/configuration`, { headers });
+    const { Servers } = (await answer.json()) as { Servers: { Voter: boolean }[] };
+    return Servers.filter(({ Voter }) => Voter).length === servers.length ? true : undefined;
+  }, startLimitMs);
+  return servers;
+}
+
 /** Returns the first of enough free consecutive ports, below the range that the system assigns. */
 async function freePorts(): Promise<number> {
   for (let attempt = 0; attempt < 500; attempt += 1) {

@@ -1,22 +1,12 @@
 // A Consul that was down (consul.md, "Reads"). The syncer can tell whether it has lost its data.
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { InstanceRef } from '../../../daemon/registry/driver.ts';
 import { sampleInstance, sampleService } from '../../contract/native-application.ts';
 import { poll } from '../../support/poll.ts';
-import type { ConsulServer } from './consul-server.ts';
-import {
-  call,
-  driverAt,
-  jsonAt,
-  limitMs,
-  missing,
-  nativeAt,
-  never,
-  server,
-  withCopies,
-} from './world.ts';
+import { startConsulCluster } from './consul-server.ts';
+import { call, driverAt, limitMs, missing, nativeAt, never, server, withCopies } from './world.ts';
 
 describe.skipIf(missing !== '')(`a Consul that was down${missing}`, () => {
   it('is recognised by its lower index if it has lost its data, and no removals are reported', async () => {
@@ -41,20 +31,8 @@ describe.skipIf(missing !== '')(`a Consul that was down${missing}`, () => {
   });
 
   it('causes no removals if it is one of three servers, or even two of them', async () => {
-    const first = await server({ data: true });
-    const joined = (): Promise<ConsulServer> =>
-      server({
-        data: true,
-        // They join by gossip. Only the first server may form a cluster on its own.
-        flags: ['-bootstrap-expect=0', `-retry-join=127.0.0.1:${first.port + 4}`],
-      });
-    const others = [await joined(), await joined()] as const;
-    // A server cannot vote for its first ten seconds.
-    await poll(async () => {
-      const path = '/operator/raft/configuration';
-      const { Servers } = await jsonAt<{ Servers: { Voter: boolean }[] }>(first.url, path);
-      return Servers.filter(({ Voter }) => Voter).length === 3 ? true : undefined;
-    }, limitMs);
+    const [first, ...others] = await startConsulCluster();
+    for (const each of [first, ...others]) onTestFinished(() => each.close());
     // An application is lost with the agent where it registered, so this one uses an agent that stays.
     const application = { ID: 'billing', Name: 'billing', Port: 80 };
     await call(others[1].url, 'PUT', '/agent/service/register', application);

@@ -39,6 +39,9 @@ export interface NacosServer {
   readonly port: number;
   /** Restarts the server on the same port. It loses all ephemeral instances. */
   restart(): Promise<void>;
+  /** Pauses it: connections stay open, but nothing answers. */
+  freeze(): void;
+  thaw(): void;
   close(): Promise<void>;
 }
 
@@ -148,6 +151,7 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
     const ending = child;
     if (ending?.exitCode !== null || ending.signalCode !== null) return;
     const exited = new Promise<void>((resolve) => void ending.once('exit', () => resolve()));
+    signal('SIGCONT');
     // On SIGTERM, the script removes the folder of the server.
     ending.kill('SIGTERM');
     await Promise.race([exited, wait(15_000, undefined, { ref: false })]);
@@ -164,6 +168,8 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
       await stop();
       await start(true);
     },
+    freeze: () => signal('SIGSTOP'),
+    thaw: () => signal('SIGCONT'),
     async close() {
       await stop();
       process.off('exit', killAtExit);

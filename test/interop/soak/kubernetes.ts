@@ -12,7 +12,7 @@ import type { Applications, NativeWish } from '../kinds/kind-of-site.ts';
 import { createNatives, type Native } from '../kinds/natives.ts';
 import { startApiServer, type ApiServer } from '../kubernetes/api-server.ts';
 import { kubeconfigOf } from '../kubernetes/fixture.ts';
-import type { SoakSite } from './sites.ts';
+import { pausing, type SoakSite } from './sites.ts';
 
 const servicesPath = '/api/v1/namespaces/default/services';
 const slicesPath = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices';
@@ -44,12 +44,17 @@ export async function kubernetesServer(): Promise<SoakSite> {
     flags: ['--sc-plugin', 'kubernetes'],
     env: { KUBECONFIG: kubeconfig },
     applications,
-    readers: [applications.read],
-    async restartServer() {
-      await line.cut();
-      await wait(restartMs);
-      await line.mend();
-    },
+    servers: [
+      {
+        read: applications.read,
+        async restart() {
+          await line.cut();
+          await wait(restartMs);
+          await line.mend();
+        },
+        freeze: pausing({ freeze: () => line.hold(), thaw: () => line.release() }),
+      },
+    ],
     async close() {
       close();
       await line.close();

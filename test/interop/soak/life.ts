@@ -60,15 +60,14 @@ export async function beginLife(
   };
   const stop = async (one: Running, how: 'left' | 'crashed'): Promise<void> => {
     running.splice(running.indexOf(one), 1);
-    if (how === 'crashed') {
-      log.ends(one.address, 'crashed');
-      applications.natives.abandon(one.id);
-      return;
-    }
-    // It may disappear from now on, but listing it is not wrong until the call returns.
+    // It may disappear from now on, but listing it is not wrong until it has deregistered.
     log.ends(one.address, 'crashed');
-    await insist(() => applications.natives.remove(one.id));
-    log.ends(one.address, 'left');
+    if (how === 'crashed') return applications.natives.abandon(one.id);
+    // An application that ends tries only once. If that fails, it is like a crash.
+    await applications.natives.remove(one.id).then(
+      () => log.ends(one.address, 'left'),
+      () => applications.natives.abandon(one.id),
+    );
   };
   const oneOf = (): Running | undefined => running[upTo(running.length)];
 

@@ -2,13 +2,16 @@
 // if possible. Applications know the addresses of all servers; consumers ask each of them.
 
 import { randomUUID } from 'node:crypto';
-import type { RegistryContent } from '../../support/checker/read-registry.ts';
+import { setTimeout as wait } from 'node:timers/promises';
+import { readConsul } from '../../support/checker/read-consul.ts';
+import { readEureka } from '../../support/checker/read-eureka.ts';
+import { readRegistry, type RegistryContent } from '../../support/checker/read-registry.ts';
 import { freePort } from '../../support/free-port.ts';
 import { layLoginLine, type LoginLine } from '../../support/login-line.ts';
 import { poll } from '../../support/poll.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { serviceCenterBinary, startServiceCenter } from '../../support/servicecenter.ts';
-import { startConsul } from '../consul/consul-server.ts';
+import { startConsulCluster } from '../consul/consul-server.ts';
 import { fastServer, startEureka } from '../eureka/eureka-server.ts';
 import { consulApplications } from '../kinds/consul-site.ts';
 import { eurekaApplications } from '../kinds/eureka-site.ts';
@@ -26,11 +29,16 @@ export interface SoakSite {
   readonly flags: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly applications: Applications;
-  /** What each server returns to consumers. */
-  readonly readers: readonly (() => Promise<RegistryContent>)[];
-  /** Restarts one of its servers. */
-  readonly restartServer: () => Promise<void>;
+  readonly servers: readonly SoakServer[];
   close(): Promise<void>;
+}
+
+interface SoakServer {
+  /** Returns what it shows to consumers. */
+  readonly read: () => Promise<RegistryContent>;
+  readonly restart: () => Promise<void>;
+  /** Resolves when it runs again. */
+  readonly freeze: (forMs: number) => Promise<void>;
 }
 
 const limitMs = 120_000;
@@ -45,6 +53,21 @@ const post = async (url: string, init: RequestInit = {}): Promise<any> => {
 const closeAll = async (lines: readonly LoginLine[]): Promise<void> => {
   await Promise.all(lines.map((line) => line.close()));
 };
+
+/** Returns the function that freezes a server for a time. */
+export function pausing(server: { freeze(): void; thaw(): void }): SoakServer['freeze'] {
+  return async (forMs) => {
+    server.freeze();
+    await wait(forMs);
+    server.thaw();
+  };
+}
+
+const restarting =
+  (server: { stop(): Promise<void>; start(): Promise<void> }) => async (): Promise<void> => {
+    await server.stop();
+    await server.start();
+  };
 
 /** Two servers with logins. */
 export async function nacosPair(): Promise<SoakSite> {
@@ -81,8 +104,11 @@ export async function nacosPair(): Promise<SoakSite> {
       SYNCER_REGISTRY_CREDENTIALS_PASSWORD: password,
     },
     applications: all!,
-    readers: each.map(({ read }) => read),
-    restartServer: () => servers[1]!.restart(),
+    servers: servers.map((server, at) => ({
+      read: each[at]!.read,
+      restart: () => server.restart(),
+      freeze: pausing(server),
+    })),
     async close() {
       all!.natives.stop();
       await closeAll(lines);
@@ -101,16 +127,17 @@ export async function eurekaPair(): Promise<SoakSite> {
   ]);
   const line = await layLoginLine(servers.map(({ url }) => new URL(url).origin));
   const applications = eurekaApplications(`${line.url}/eureka`, true);
-  const each = servers.map(({ url }) => eurekaApplications(url));
-  for (const { natives } of each) natives.stop();
   return {
     kind: 'eureka',
     addresses: servers.map(({ url }) => url),
     flags: ['--sc-plugin', 'eureka'],
     env: {},
     applications,
-    readers: each.map(({ read }) => read),
-    restartServer: () => servers[1].restart(),
+    servers: servers.map((server) => ({
+      read: () => readEureka(server.url),
+      restart: restarting(server),
+      freeze: pausing(server),
+    })),
     async close() {
       applications.natives.stop();
       await line.close();
@@ -119,29 +146,28 @@ export async function eurekaPair(): Promise<SoakSite> {
   };
 }
 
-/** One server that keeps its data, with access control. */
-export async function consulWithAcl(): Promise<SoakSite> {
+/** Three servers that keep their data, with access control. Applications use the agent of the first. */
+export async function consulCluster(): Promise<SoakSite> {
   const managementToken = randomUUID();
-  const server = await startConsul({ data: true, managementToken });
-  const line = await layLoginLine([server.url], () =>
-    Promise.resolve({ 'x-consul-token': managementToken }),
-  );
-  const applications = await consulApplications(line.url);
+  const servers = await startConsulCluster({ managementToken });
+  const login = () => Promise.resolve({ 'x-consul-token': managementToken });
+  const lines = await Promise.all(servers.map(({ url }) => layLoginLine([url], login)));
+  const applications = await consulApplications(lines[0]!.url);
   return {
     kind: 'consul',
-    addresses: [server.url],
+    addresses: servers.map(({ url }) => url),
     flags: ['--sc-plugin', 'consul'],
     env: { SYNCER_REGISTRY_CREDENTIALS_TOKEN: managementToken },
     applications,
-    readers: [applications.read],
-    async restartServer() {
-      await server.stop();
-      await server.start();
-    },
+    servers: servers.map((server, at) => ({
+      read: () => readConsul(lines[at]!.url),
+      restart: restarting(server),
+      freeze: pausing(server),
+    })),
     async close() {
       applications.natives.stop();
-      await line.close();
-      await server.close();
+      await closeAll(lines);
+      await Promise.all(servers.map((server) => server.close()));
     },
   };
 }
@@ -156,11 +182,7 @@ export async function zookeeperServer(): Promise<SoakSite> {
     flags: ['--sc-plugin', 'zookeeper'],
     env: {},
     applications,
-    readers: [applications.read],
-    async restartServer() {
-      await server.stop();
-      await server.start();
-    },
+    servers: [{ read: applications.read, restart: restarting(server), freeze: pausing(server) }],
     async close() {
       applications.natives.stop();
       await server.close();
@@ -168,49 +190,67 @@ export async function zookeeperServer(): Promise<SoakSite> {
   };
 }
 
-/** A real server with logins if there is one, otherwise the lab. */
-export async function serviceCenterWithLogin(): Promise<SoakSite> {
-  const isReal = !('missing' in serviceCenterBinary);
-  const server = isReal
-    ? await startServiceCenter({ rootPassword: password }).then((center) => ({
-        ...{ url: center.address, close: () => center.close() },
-        async restart() {
-          await center.end('kill');
-          await center.begin();
-        },
-      }))
-    : await startRegistry('lab').then((lab) => ({
-        ...{ url: lab.url, close: () => lab.close() },
-        restart: () => lab.restart({ emptyData: false, downMs: 1_000 }),
-      }));
+/** Two real servers with logins and one etcd, or the lab if there is no real one. */
+export async function serviceCenterPair(): Promise<SoakSite> {
+  if ('missing' in serviceCenterBinary) return serviceCenterLab();
+  const first = await startServiceCenter({ rootPassword: password, etcdBeside: true });
+  const second = await startServiceCenter({ rootPassword: password, joins: first });
+  const servers = [first, second];
+  const addresses = servers.map(({ address }) => address);
   const login = async (): Promise<Record<string, string>> => {
-    if (!isReal) return {};
     const body = JSON.stringify({ name: 'root', password });
     const { token } = await poll(
-      () => post(`${server.url}/v4/token`, { body }).catch(() => undefined),
+      () =>
+        Promise.any(addresses.map((at) => post(`${at}/v4/token`, { body }))).catch(() => undefined),
       limitMs,
     );
     return { authorization: `Bearer ${token as string}` };
   };
-  const line = await layLoginLine([server.url], login);
-  const applications = serviceCenterApplications(line.url);
+  const all = await layLoginLine(addresses, login);
+  const lines = await Promise.all(addresses.map((address) => layLoginLine([address], login)));
+  const applications = serviceCenterApplications(all.url);
   return {
     kind: 'servicecenter',
-    addresses: [server.url],
+    addresses,
     flags: [],
-    env: isReal
-      ? {
-          SYNCER_REGISTRY_CREDENTIALS_ACCOUNT: 'root',
-          SYNCER_REGISTRY_CREDENTIALS_PASSWORD: password,
-        }
-      : {},
+    env: {
+      SYNCER_REGISTRY_CREDENTIALS_ACCOUNT: 'root',
+      SYNCER_REGISTRY_CREDENTIALS_PASSWORD: password,
+    },
     applications,
-    readers: [applications.read],
-    restartServer: () => server.restart(),
+    servers: servers.map((server, at) => ({
+      read: () => readRegistry(lines[at]!.url),
+      restart: restarting({ stop: () => server.end('kill'), start: () => server.begin() }),
+      freeze: pausing(server),
+    })),
     async close() {
       applications.natives.stop();
-      await line.close();
-      await server.close();
+      await closeAll([all, ...lines]);
+      await second.close();
+      await first.close();
+    },
+  };
+}
+
+async function serviceCenterLab(): Promise<SoakSite> {
+  const lab = await startRegistry('lab');
+  const applications = serviceCenterApplications(lab.url);
+  return {
+    kind: 'servicecenter',
+    addresses: [lab.url],
+    flags: [],
+    env: {},
+    applications,
+    servers: [
+      {
+        read: applications.read,
+        restart: () => lab.restart({ emptyData: false, downMs: 1_000 }),
+        freeze: (forMs) => lab.freeze(forMs),
+      },
+    ],
+    async close() {
+      applications.natives.stop();
+      await lab.close();
     },
   };
 }

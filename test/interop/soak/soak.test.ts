@@ -16,7 +16,9 @@ import {
 } from '../../support/checker/consumers-log.ts';
 import type { RegistryContent } from '../../support/checker/read-registry.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
+import { releasedMissing, releasedProgram } from '../../support/released-program.ts';
 import { runSyncer } from '../../support/run-syncer.ts';
+import { syncerProgram } from '../../support/syncer-program.ts';
 import { consulTool, requireToolAtNight } from '../consul/consul-server.ts';
 import { eurekaTool } from '../eureka/eureka-server.ts';
 import { kubernetesTool } from '../kubernetes/api-server.ts';
@@ -25,10 +27,10 @@ import { missingServer } from '../zookeeper/zookeeper-server.ts';
 import { kubernetesServer } from './kubernetes.ts';
 import { beginLife } from './life.ts';
 import {
-  consulWithAcl,
+  consulCluster,
   eurekaPair,
   nacosPair,
-  serviceCenterWithLogin,
+  serviceCenterPair,
   zookeeperServer,
   type SoakSite,
 } from './sites.ts';
@@ -41,24 +43,30 @@ const patience = Number(process.env.SOAK_PATIENCE ?? (availableParallelism() < 4
 /** Only some kinds, and only some faults (a pattern, or `none`), to investigate a failure. */
 const only = process.env.SOAK_KINDS?.split(',');
 const wanted = process.env.SOAK_TROUBLES;
+const pauseMs = Number(process.env.SOAK_PAUSE_SECONDS ?? 25 * patience) * 1_000;
 /** A folder for the logs and decisions of the syncers. */
 const logs = process.env.SOAK_LOGS;
 const tools = [consulTool, eurekaTool, nacosTool, kubernetesTool];
 const missing = [
   ...tools.flatMap((tool) => ('missing' in tool ? [tool.missing] : [])),
-  ...(missingServer === undefined ? [] : [missingServer]),
+  ...[missingServer, releasedMissing()].filter((reason) => reason !== undefined),
   ...(process.env.TEST_NIGHTLY === '1' ? [] : ['runs at night']),
 ];
 const title = `consumers find all running instances, for ${minutes} min${missing.length === 0 ? '' : ` (skipped: ${missing.join('; ')})`}`;
 
 const starts = {
-  servicecenter: serviceCenterWithLogin,
+  servicecenter: serviceCenterPair,
   nacos: nacosPair,
   eureka: eurekaPair,
-  consul: consulWithAcl,
+  consul: consulCluster,
   zookeeper: zookeeperServer,
   kubernetes: kubernetesServer,
 };
+
+/** These sites begin with the first release and are upgraded. It cannot work with the others. */
+const upgraded = ['servicecenter', 'eureka', 'consul'];
+/** Longer than a registry's servers wait for each other, and shorter than the lease of an application. */
+const frozenMs = 8_000;
 
 interface PossibleTrouble {
   readonly what: string;
@@ -95,14 +103,16 @@ it.skipIf(missing.length > 0)(
     for (const one of started) if (one.status === 'rejected') throw one.reason;
 
     const daemons = new Map<SoakSite, TestDaemon>();
+    const dataDirs = new Map<SoakSite, string>();
     const gossip = new Map<SoakSite, string>();
-    const startSyncer = async (site: SoakSite, dataDir: string): Promise<void> => {
+    const startSyncer = async (site: SoakSite, program = syncerProgram): Promise<void> => {
+      const dataDir = dataDirs.get(site)!;
       const others = [...gossip].filter(([other]) => other !== site).map(([, at]) => at);
       const own = gossip.get(site)?.split(':')[1];
       await keepLog(site);
       const daemon = await startDaemon({
         ...{ cluster: site.kind, registries: site.addresses, dataDir, env: site.env },
-        ...{ flags: site.flags, join: others },
+        ...{ flags: site.flags, join: others, program },
         ...(own === undefined ? {} : { gossipPort: Number(own) }),
       });
       daemons.set(site, daemon);
@@ -115,12 +125,11 @@ it.skipIf(missing.length > 0)(
       const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
       await appendFile(join(logs, `${site.kind}.log`), text);
     };
-    const dataDirs = new Map<SoakSite, string>();
     for (const site of sites) {
       const dataDir = await mkdtemp(join(tmpdir(), `soak-${site.kind}-`));
       closers.push(() => rm(dataDir, { recursive: true, force: true }));
       dataDirs.set(site, dataDir);
-      await startSyncer(site, dataDir);
+      await startSyncer(site, upgraded.includes(site.kind) ? releasedProgram() : syncerProgram);
       closers.push(async () => daemons.get(site)?.stop());
     }
 
@@ -129,8 +138,8 @@ it.skipIf(missing.length > 0)(
     const lives = await Promise.all(
       sites.map((site, index) => beginLife({ ...site, index }, log, random)),
     );
-    const looking = sites.flatMap(({ kind, readers }) =>
-      readers.map(async (read, server) => {
+    const looking = sites.flatMap(({ kind, servers }) =>
+      servers.map(async ({ read }, server) => {
         while (!ended.signal.aborted) {
           const content = await read().catch(() => undefined);
           if (content !== undefined) log.look(kind, server, addressesIn(content));
@@ -139,6 +148,10 @@ it.skipIf(missing.length > 0)(
       }),
     );
     await wait(10_000 * patience);
+    for (const site of sites.filter(({ kind }) => upgraded.includes(kind))) {
+      await daemons.get(site)!.stop();
+      await startSyncer(site);
+    }
     first();
 
     const told = new Set<Episode>();
@@ -156,7 +169,7 @@ it.skipIf(missing.length > 0)(
     const living = lives.map((life) => life.run(ended.signal));
     const troubling = (async () => {
       while (performance.now() < endMs) {
-        await wait(Math.min(25_000 * patience, endMs - performance.now()));
+        await wait(Math.min(pauseMs, endMs - performance.now()));
         tellUnexplained();
         if (performance.now() >= endMs || wanted === 'none') continue;
         await makeTrouble();
@@ -191,29 +204,34 @@ it.skipIf(missing.length > 0)(
 
     function troublesOf(site: SoakSite): readonly PossibleTrouble[] {
       const daemon = daemons.get(site)!;
-      const dataDir = dataDirs.get(site)!;
       const { kind } = site;
       const troubles: Readonly<Record<string, () => Promise<void>>> = {
         'its syncer was killed': async () => {
           await daemon.stop('SIGKILL');
           await wait(2_000);
-          await startSyncer(site, dataDir);
+          await startSyncer(site);
         },
         'its syncer was restarted': async () => {
           await daemon.stop();
-          await startSyncer(site, dataDir);
+          await startSyncer(site);
         },
         'its syncer was frozen': async () => {
           daemon.signal('SIGSTOP');
-          await wait(8_000);
+          await wait(frozenMs);
           daemon.signal('SIGCONT');
         },
       };
       const ofSyncer = Object.entries(troubles).map(([what, run]) => {
         return { what: `${kind}: ${what}`, site: kind, run, forgets: [] };
       });
-      const what = `${kind}: a server of its registry was restarted`;
-      return [...ofSyncer, { what, site: kind, run: site.restartServer, forgets: [kind] }];
+      const at = Math.floor(random() * site.servers.length);
+      const { restart, freeze } = site.servers[at]!;
+      const server = `${kind}: server ${at} of its registry`;
+      return [
+        ...ofSyncer,
+        { what: `${server} was restarted`, site: kind, run: restart, forgets: [kind] },
+        { what: `${server} was frozen`, site: kind, run: () => freeze(frozenMs), forgets: [] },
+      ];
     }
 
     expect(log.episodes.filter((one) => unexplainedSeconds(one) > 0).map(lineOf)).toEqual([]);
