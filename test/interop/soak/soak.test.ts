@@ -118,10 +118,13 @@ it.skipIf(missing.length > 0)(
       daemons.set(site, daemon);
       gossip.set(site, daemon.gossip);
     };
-    /** Appends the log of a syncer to the file of its site. */
+    const keptLines = new WeakMap<TestDaemon, number>();
+    /** Appends the new lines in the log of a syncer to the file of its site. */
     const keepLog = async (site: SoakSite): Promise<void> => {
-      const lines = daemons.get(site)?.log ?? [];
-      if (logs === undefined || lines.length === 0) return;
+      const daemon = daemons.get(site);
+      if (logs === undefined || daemon === undefined) return;
+      const lines = daemon.log.slice(keptLines.get(daemon));
+      keptLines.set(daemon, daemon.log.length);
       const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
       await appendFile(join(logs, `${site.kind}.log`), text);
     };
@@ -140,9 +143,14 @@ it.skipIf(missing.length > 0)(
     );
     const looking = sites.flatMap(({ kind, servers }) =>
       servers.map(async ({ read }, server) => {
+        let before: ReadonlySet<string> = new Set();
         while (!ended.signal.aborted) {
-          const content = await read().catch(() => undefined);
-          if (content !== undefined) log.look(kind, server, addressesIn(content));
+          const addresses = await read().then(addressesIn, () => undefined);
+          if (addresses !== undefined) {
+            log.look(kind, server, addresses);
+            await keepChanges(`${kind}/${server}`, before, addresses);
+            before = addresses;
+          }
           await wait(1_000);
         }
       }),
@@ -171,6 +179,7 @@ it.skipIf(missing.length > 0)(
       while (performance.now() < endMs) {
         await wait(Math.min(pauseMs, endMs - performance.now()));
         tellUnexplained();
+        await Promise.all(sites.map(keepLog));
         if (performance.now() >= endMs || wanted === 'none') continue;
         await makeTrouble();
       }
@@ -238,6 +247,20 @@ it.skipIf(missing.length > 0)(
   },
   (minutes + 15) * 60_000,
 );
+
+/** Appends what a server has begun or ceased to list to a file. */
+async function keepChanges(
+  server: string,
+  before: ReadonlySet<string>,
+  now: ReadonlySet<string>,
+): Promise<void> {
+  const changes = [...now.symmetricDifference(before)].map(
+    (address) =>
+      `${new Date().toISOString()} ${server} ${now.has(address) ? '+' : '-'} ${address}\n`,
+  );
+  if (logs === undefined || changes.length === 0) return;
+  await appendFile(join(logs, 'listed.log'), changes.join(''));
+}
 
 function lineOf(episode: Episode): string {
   const { kind, reader, address, origin, fromMs } = episode;

@@ -99,6 +99,10 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
     const wasListed = listedBy.size > 0;
     if (isShown) listedBy.add(reader);
     else listedBy.delete(reader);
+    // While one server answers, consumers get nothing from another one that does not.
+    for (const other of listedBy) {
+      if (options.nowMs() - (lastLookMs.get(other) ?? 0) > allowanceMs) listedBy.delete(other);
+    }
     const isListed = listedBy.size > 0;
     if (life.state === 'crashed' && !isListed) life.state = 'dead';
     else if (isListed === wasListed) return;
