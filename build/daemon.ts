@@ -33,6 +33,10 @@ await build({
   sourcemap: true,
   sourcesContent: false,
   splitting: true,
+  // The engine keeps the whole source in memory. Names stay, for stack traces and profiles.
+  minifyWhitespace: true,
+  minifySyntax: true,
+  lineLimit: 160,
   external: ['etcd3'],
   // Bundled CommonJS packages need `require` and `__dirname`.
   banner: {

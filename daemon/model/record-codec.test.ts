@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { packBytes } from '../support/texts.ts';
 import {
   decodeInstance,
   decodeService,
@@ -62,6 +63,20 @@ const instance: fc.Arbitrary<Instance> = fc.record({
 });
 
 describe('record codec', () => {
+  it('decodes an instance from packed bytes, with long texts in any script', () => {
+    const text = fc.oneof(
+      fc.string({ minLength: 30, maxLength: 200 }),
+      fc.string({ unit: 'grapheme', maxLength: 60 }),
+      fc.constant('\uFEFFbegins with a byte order mark'),
+    );
+    fc.assert(
+      fc.property(instance, text, text, (value, hostName, note) => {
+        const bytes = encodeInstance({ ...value, hostName, properties: { note } });
+        expect(decodeInstance(packBytes(bytes))).toEqual(decodeInstance(bytes));
+      }),
+    );
+  });
+
   it('decodes every service that it encoded', () => {
     fc.assert(
       fc.property(service, (value) => {

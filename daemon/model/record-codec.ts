@@ -1,12 +1,13 @@
 // Encodes and decodes the content of records (proto/syncer/replication/v1/replication.proto). Equal content
 // gives equal bytes: maps are written sorted by key.
 
+import { BinaryReader } from '@bufbuild/protobuf/wire';
 import {
   Instance as InstanceMessage,
   Service as ServiceMessage,
   type Pair,
 } from '../../proto/gen/syncer/replication/v1/replication.ts';
-import { sharedText } from '../support/texts.ts';
+import { sharedText, textWithin, unpackBytes } from '../support/texts.ts';
 import type { HealthCheck, Instance, InstanceStatus, Service, StringMap } from './service.ts';
 
 /** Thrown for an invalid payload; `message` names the field and its value. */
@@ -59,9 +60,13 @@ export function encodeInstance(instance: Instance): Uint8Array {
   }).finish();
 }
 
-/** Returns the instance in `payload`; throws `RecordError`. */
-export function decodeInstance(payload: Uint8Array): Instance {
-  const message = parse('instance', () => InstanceMessage.decode(payload));
+/**
+ * Returns the instance in `payload`; throws `RecordError`. If that is a text of `packBytes`, the long texts of the
+ * instance refer to it, and take no memory of their own.
+ */
+export function decodeInstance(payload: Uint8Array | string): Instance {
+  const input = typeof payload === 'string' ? readerOf(payload) : payload;
+  const message = parse('instance', () => InstanceMessage.decode(input));
   if (message.serviceId === '' || message.instanceId === '') {
     throw new RecordError(
       `instance record without ${message.serviceId === '' ? 'service id' : 'instance id'}`,
@@ -76,6 +81,13 @@ export function decodeInstance(payload: Uint8Array): Instance {
     healthCheck: message.healthCheck === undefined ? undefined : healthCheck(message.healthCheck),
     dataCenterInfo: message.dataCenterInfo,
   };
+}
+
+function readerOf(packed: string): BinaryReader {
+  const bytes = unpackBytes(packed);
+  return new BinaryReader(bytes, (part) =>
+    textWithin(packed, part.byteOffset - bytes.byteOffset, part),
+  );
 }
 
 function instanceStatus(text: string): InstanceStatus {

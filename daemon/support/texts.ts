@@ -1,6 +1,6 @@
 // Texts that stay in memory for each of 150,000 instances, in the least space.
 
-import { Buffer } from 'node:buffer';
+import { Buffer, isAscii } from 'node:buffer';
 
 /** Longer texts are rarely equal. */
 const longestShared = 40;
@@ -30,4 +30,15 @@ export function packBytes(bytes: Uint8Array): string {
 }
 export function unpackBytes(packed: string): Uint8Array {
   return Buffer.from(packed, 'latin1');
+}
+
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
+
+/**
+ * Returns the text of `bytes`, which stand at `start` in `packed`. If it is too long to be shared, it refers to `packed`
+ * where it can, and keeps that in memory.
+ */
+export function textWithin(packed: string, start: number, bytes: Uint8Array): string {
+  const refers = bytes.length > longestShared && isAscii(bytes);
+  return refers ? packed.slice(start, start + bytes.length) : utf8.decode(bytes);
 }

@@ -13,7 +13,7 @@ import {
   type RemovalRecord,
 } from '../model/records.ts';
 import type { Instance, Service } from '../model/service.ts';
-import { ownText, packBytes, unpackBytes } from '../support/texts.ts';
+import { ownText, packBytes } from '../support/texts.ts';
 
 /** How many records one peer may send, which limits our memory. Further ones are refused and reported. */
 const maxRecords = 1_000_000;
@@ -49,7 +49,7 @@ export interface PeerInstance {
 
 /** Returns the instance as the peer exports it; throws `RecordError` if that cannot be read. */
 export function originalOf({ payload }: Pick<PeerInstance, 'payload'>): Instance {
-  return decodeInstance(unpackBytes(payload));
+  return decodeInstance(payload);
 }
 
 /** A service that the peer exports, and its instances. */

@@ -9,7 +9,6 @@ import { conditionsOf } from '../control/state-view.ts';
 import { incidentOf } from '../health/incident-of.ts';
 import { because } from '../model/reason.ts';
 import { startNotifier } from '../notify/notifier.ts';
-import { createMetrics } from '../observability/metrics.ts';
 import { serveMetrics } from '../observability/metrics-server.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
@@ -50,6 +49,7 @@ export async function servePrometheus(
 ): Promise<Awaited<ReturnType<typeof serveMetrics>> | undefined> {
   if (metrics.bind === undefined) return undefined;
   const { identity, engine, pool } = backend;
+  const { createMetrics } = await import('../observability/metrics.ts');
   return serveMetrics({
     ...metrics.bind,
     metrics: createMetrics({

@@ -13,6 +13,7 @@ import type {
   ServicePath,
   StringMap,
 } from '../../model/service.ts';
+import { sharedText } from '../../support/texts.ts';
 import {
   AnswerError,
   listIn,
@@ -32,7 +33,8 @@ import type { Tenant } from './options.ts';
  */
 export function registeredIn(instance: unknown): string | undefined {
   const { timestamp } = (instance ?? {}) as Json;
-  return typeof timestamp === 'string' && /^\d+$/.test(timestamp) ? timestamp : undefined;
+  const isTime = typeof timestamp === 'string' && /^\d+$/.test(timestamp);
+  return isTime ? sharedText(timestamp) : undefined;
 }
 
 /** Returns the instances of a list or find. `undefined` (an empty answer) contains none. */

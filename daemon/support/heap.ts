@@ -1,0 +1,30 @@
+// Keeps the memory of a daemon near what it needs. By default, V8 sizes its heap by the memory of the machine, as if it
+// had that for itself. The settings are made here, because a daemon is started in many ways, some without flags for Node.
+
+import { PerformanceObserver } from 'node:perf_hooks';
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+
+/** How much garbage may pile up, in percent of what is in use. V8 allows 300. A lower value costs more collections. */
+const garbagePercent = 40;
+/** The space for new objects. V8 lets it grow to 128 MB. With less than this, a large import takes longer. */
+const youngBytes = 16 * 2 ** 20;
+/** If collections follow each other sooner, the space for new objects is too small for the present work. */
+const crowdedMs = 100;
+
+/** Applies to all threads of this process. Call it before the program is loaded. */
+export function keepHeapSmall(): void {
+  setFlagsFromString(`--heap-growing-percent=${garbagePercent}`);
+  // Optimising the HTTP parser takes 11 MB that are never given back, and saves next to nothing.
+  setFlagsFromString('--liftoff-only');
+  // The size of that space cannot be set any more, but whether it grows can.
+  const letGrow = (grows: boolean): void =>
+    setFlagsFromString(`--semi-space-growth-factor=${grows ? 2 : 1}`);
+  letGrow(false);
+  let lastMs = 0;
+  new PerformanceObserver(() => {
+    const nowMs = performance.now();
+    const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
+    letGrow(nowMs - lastMs < crowdedMs && (young?.space_size ?? 0) < youngBytes);
+    lastMs = nowMs;
+  }).observe({ type: 'gc' });
+}
