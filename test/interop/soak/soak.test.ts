@@ -254,10 +254,12 @@ async function keepChanges(
   before: ReadonlySet<string>,
   now: ReadonlySet<string>,
 ): Promise<void> {
-  const changes = [...now.symmetricDifference(before)].map(
-    (address) =>
-      `${new Date().toISOString()} ${server} ${now.has(address) ? '+' : '-'} ${address}\n`,
-  );
+  const changes = [...new Set([...before, ...now])]
+    .filter((one) => before.has(one) !== now.has(one))
+    .map(
+      (address) =>
+        `${new Date().toISOString()} ${server} ${now.has(address) ? '+' : '-'} ${address}\n`,
+    );
   if (logs === undefined || changes.length === 0) return;
   await appendFile(join(logs, 'listed.log'), changes.join(''));
 }
