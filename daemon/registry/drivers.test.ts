@@ -101,7 +101,7 @@ describe('built-in drivers', () => {
   it.each([
     [{ addresses: [] }, /addresses/],
     [{ addresses: ['http://a:1', 'https://b:1'] }, /some are http and some https/],
-    [{ addresses: ['http://a:1/x', 'http://b:1/y'] }, /\/x and \/y/],
+    [{ addresses: ['http://a:1/x', 'http://b:1/y'] }, /\/x, \/y/],
     [{ addresses: ['http://reader:s3cret@a:1'] }, /registry\.credentials\.account/],
     [{ addresses: ['http://a:1'], layouts: ['spring'] }, /'spring'.*spring-cloud/],
     [{ addresses: ['http://a:1'], dubboRoot: 'dubbo' }, /dubboRoot: 'dubbo'/],

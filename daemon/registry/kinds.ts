@@ -28,12 +28,12 @@ const settings: Readonly<Record<DriverName, (given: unknown) => unknown>> = {
 };
 
 /** Returns why a driver would not begin with these settings; `undefined`: it would, or it is none of ours. */
-export function refusalOfSettings(kind: string, given: unknown): string | undefined {
+export function refusalOfSettings(kind: string, given: unknown): Error | undefined {
   if (!Object.hasOwn(settings, kind)) return undefined;
   try {
     settings[kind as DriverName](given);
     return undefined;
   } catch (thrown) {
-    return thrown instanceof Error ? thrown.message : String(thrown);
+    return thrown instanceof Error ? thrown : new Error(String(thrown));
   }
 }

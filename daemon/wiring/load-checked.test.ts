@@ -50,7 +50,7 @@ it.each<[string, string, string, string, string]>([
     'servicesRoot',
   ],
   ['zookeeper', 'options: { layouts: [dubo] }', 'options.layouts', '["dubo"]', '应为以下之一'],
-  ['servicecenter', 'options: { etcd: a/x }', 'options.etcd', '["a/x"]', '端口'],
+  ['servicecenter', 'options: { etcd: a/x }', 'options.etcd', '["a/x"]', '2379'],
 ])('says in Chinese, too, why a driver refuses %s, %s', (kind, line, key, value, expected) => {
   const yaml = `registry:\n  kind: ${kind}\n  ${line}\n`;
   const { problems } = load({ config: 'a.yaml' }, yaml);

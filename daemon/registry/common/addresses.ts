@@ -1,5 +1,7 @@
 // Addresses of registries as the configuration has them.
 
+import { WrongSetting } from './wrong-setting.ts';
+
 /** One server whose API may stand below a path. */
 export interface ServerAddress {
   readonly origin: string;
@@ -14,7 +16,9 @@ export function urlOf(address: string, example: string): URL {
   const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url !== undefined && /^https?:$/.test(url.protocol)) return url;
   const shown = address.replace(/\/\/[^/@]*@/, '//');
-  throw new Error(`addresses: '${shown}' is no address; write it as ${example}`);
+  throw new WrongSetting('addresses', `'${shown}' is no address; write it as ${example}`, {
+    is: 'base-url',
+  });
 }
 
 /** Returns the server that an address names; `usualPath` where it has none. */
@@ -22,5 +26,7 @@ export function serverAt({ origin, pathname, search, hash }: URL, usualPath = ''
   const basePath = pathname.replace(/\/+$/, '') || usualPath;
   const shown = `${origin}${basePath}`;
   if (search + hash === '') return { origin, basePath, shown };
-  throw new Error(`addresses: '${shown}' has a query or a fragment; take it away`);
+  throw new WrongSetting('addresses', `'${shown}' has a query or a fragment; take it away`, {
+    is: 'base-url',
+  });
 }

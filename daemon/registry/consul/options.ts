@@ -3,6 +3,7 @@
 import { auditMs, fullReadMs, ownersWaitMs, requestTimeoutMs } from '../common/usual-options.ts';
 import { urlOf } from '../common/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../settings.ts';
+import { WrongSetting } from '../common/wrong-setting.ts';
 
 export const consul = {
   kind: 'consul',
@@ -59,12 +60,16 @@ export function consulSettings(options: unknown): ConsulSettings {
 function originOf(address: string): string {
   const { origin, username, password, pathname, search, hash } = urlOf(address, 'http://host:8500');
   if (username + password !== '') {
-    throw new Error(
-      `addresses: '${origin}' has a user; Consul takes a token (registry.credentials.token)`,
+    throw new WrongSetting(
+      'addresses',
+      `'${origin}' has a user; Consul takes a token (registry.credentials.token)`,
+      { is: 'base-url' },
     );
   }
   if (pathname + search + hash === '/') return origin;
-  throw new Error(
-    `addresses: '${address}' has more than scheme, host and port; take the rest away`,
+  throw new WrongSetting(
+    'addresses',
+    `'${address}' has more than scheme, host and port; take the rest away`,
+    { is: 'no-path' },
   );
 }

@@ -3,6 +3,7 @@
 import { ownersWaitMs, requestTimeoutMs, writeConnections } from '../common/usual-options.ts';
 import { serverAt, urlOf, type ServerAddress } from '../common/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../settings.ts';
+import { WrongSetting } from '../common/wrong-setting.ts';
 
 export const nacos = {
   kind: 'nacos',
@@ -77,12 +78,18 @@ const idRule = 'use letters, digits, _ and -, 128 at most';
 export function nacosSettings(options: unknown): NacosSettings {
   const { addresses, tenants = [], ...rest } = readSettings(nacos, options);
   if (!namespaceId.test(rest.namespace)) {
-    throw new Error(`namespace: '${rest.namespace}' is no id of one; ${idRule}`);
+    throw new WrongSetting('namespace', `'${rest.namespace}' is no id of one; ${idRule}`, {
+      is: 'namespace',
+    });
   }
   const projects = new Set(tenants.flatMap((tenant) => tenant.projects));
   for (const project of projects) {
     if (namespaceId.test(project)) continue;
-    throw new Error(`tenants: the project '${project}' is no id of a namespace; ${idRule}`);
+    throw new WrongSetting(
+      'tenants',
+      `the project '${project}' is no id of a namespace; ${idRule}`,
+      { is: 'namespace' },
+    );
   }
   return {
     ...rest,
@@ -95,7 +102,9 @@ function addressOf(address: string): NacosAddress {
   const url = urlOf(address, 'http://host:8848/nacos');
   const server = serverAt(url);
   if (url.username === '') return server;
-  throw new Error(
-    `addresses: '${server.shown}' names a user; give it as registry.credentials.account and .password`,
+  throw new WrongSetting(
+    'addresses',
+    `'${server.shown}' names a user; give it as registry.credentials.account and .password`,
+    { is: 'base-url' },
   );
 }

@@ -5,6 +5,7 @@
 import type { EtcdAccess } from '../../support/etcd/client.ts';
 import { readRenewable } from '../../support/renewed-certificates.ts';
 import type { DriverOption } from '../plugin/definition.ts';
+import { WrongSetting } from '../common/wrong-setting.ts';
 
 export const etcdOptions = {
   etcd: {
@@ -59,14 +60,20 @@ export function etcdAccessOf(settings: EtcdSettings): EtcdAccess | undefined {
   const endpoints = etcd.flatMap((text) => text.split(',')).map((text) => text.trim());
   if (endpoints.length === 0) return undefined;
   if ((user === undefined) !== (password === undefined)) {
-    const missing = user === undefined ? 'etcdUser' : 'etcdPassword';
-    throw new Error(`registry.options.${missing} is missing; a user has a name and a password`);
+    const [missing, of] =
+      user === undefined ? ['etcdUser', 'etcdPassword'] : ['etcdPassword', 'etcdUser'];
+    throw new WrongSetting(missing, 'missing; a user has a name and a password', {
+      is: 'partner',
+      of,
+    });
   }
   if ((settings.etcdCert === undefined) !== (settings.etcdKey === undefined)) {
-    const missing = settings.etcdCert === undefined ? 'etcdCert' : 'etcdKey';
-    throw new Error(
-      `registry.options.${missing} is missing; a certificate and its key go together`,
-    );
+    const [missing, of] =
+      settings.etcdCert === undefined ? ['etcdCert', 'etcdKey'] : ['etcdKey', 'etcdCert'];
+    throw new WrongSetting(missing, 'missing; a certificate and its key go together', {
+      is: 'partner',
+      of,
+    });
   }
   return {
     endpoints: endpoints.map(endpointOf),
@@ -83,7 +90,9 @@ function endpointOf(text: string): string {
   const address = text.includes('://') ? text : `http://${text}`;
   const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol) || !/^\/?$/.test(url.pathname)) {
-    throw new Error(`registry.options.etcd: '${text}' is no address; write it as http://host:2379`);
+    throw new WrongSetting('etcd', `'${text}' is no address; write it as http://host:2379`, {
+      is: 'etcd-address',
+    });
   }
   return url.port === '' ? `${url.protocol}//${url.hostname}:2379` : url.origin;
 }
@@ -94,8 +103,10 @@ function pemOf(name: string, file: string | undefined): string | undefined {
     return readRenewable(file);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new Error(`registry.options.${name}: ${file} cannot be read: ${reason}`, {
-      cause: error,
+    throw new WrongSetting(name, `${file} cannot be read: ${reason}`, {
+      is: 'readable',
+      file,
+      reason,
     });
   }
 }

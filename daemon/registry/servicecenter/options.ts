@@ -10,6 +10,7 @@ import type { EtcdAccess } from '../../support/etcd/client.ts';
 import { etcdAccessOf, etcdOptions } from './etcd-options.ts';
 import { urlOf } from '../common/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../settings.ts';
+import { WrongSetting } from '../common/wrong-setting.ts';
 
 export const servicecenter = {
   kind: 'servicecenter',
@@ -58,20 +59,28 @@ export function tenantsOf(settings: Pick<ServiceCenterSettings, 'tenants'>): rea
 function originOf(address: string): string {
   const { origin, pathname, search, username } = urlOf(address, 'http://host:30100');
   if (pathname + search + username === '/') return origin;
-  throw new Error(
-    `addresses: '${address}' has more than scheme, host and port; take the rest away`,
+  throw new WrongSetting(
+    'addresses',
+    `'${address}' has more than scheme, host and port; take the rest away`,
+    { is: 'no-path' },
   );
 }
 
 function checkedTenants(tenants: ServiceCenterSettings['tenants']): typeof tenants {
   for (const { domain, projects } of tenants) {
-    if (domain === '') throw new Error(`tenants: a domain is empty; the usual one is 'default'`);
+    if (domain === '')
+      throw new WrongSetting('tenants', `a domain is empty; the usual one is 'default'`, {
+        is: 'tenant',
+      });
     if (projects.length === 0 || projects.includes('')) {
-      throw new Error(
-        `tenants: domain '${domain}' has no project, or an empty one; the usual is 'default'`,
+      throw new WrongSetting(
+        'tenants',
+        `domain '${domain}' has no project, or an empty one; the usual is 'default'`,
+        { is: 'tenant' },
       );
     }
   }
-  if (tenants.length === 0) throw new Error(`tenants: [] names none; leave the key out instead`);
+  if (tenants.length === 0)
+    throw new WrongSetting('tenants', '[] names none; leave the key out instead', { is: 'tenant' });
   return tenants;
 }

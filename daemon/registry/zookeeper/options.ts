@@ -8,6 +8,7 @@ import { readSettings, type KindDescription, type SettingsOf } from '../settings
 import { parseConnectString, serverText } from './client/connect-string.ts';
 import type { Roots } from './content.ts';
 import { layoutNames, type LayoutName } from './projection.ts';
+import { WrongSetting } from '../common/wrong-setting.ts';
 
 export const zookeeper = {
   kind: 'zookeeper',
@@ -69,8 +70,10 @@ export function zookeeperSettings(given: unknown): ZooKeeperSettings {
   const { addresses, tls = {}, layouts } = settings;
   const schemes = new Set(addresses.map((address) => address.startsWith('https://')));
   if (schemes.size > 1) {
-    throw new Error(
-      'addresses: some are http and some https; ZooKeeper speaks TLS at all, or at none',
+    throw new WrongSetting(
+      'addresses',
+      'some are http and some https; ZooKeeper speaks TLS at all, or at none',
+      { is: 'one-scheme' },
     );
   }
   return {
@@ -92,17 +95,21 @@ export function zookeeperSettings(given: unknown): ZooKeeperSettings {
 function serversOf(addresses: readonly string[]): string {
   const ensembles = addresses.map((address) => {
     if (/^\w+:\/\/[^/]*@/.test(address)) {
-      throw new Error(
-        'addresses: one names a user; give it as registry.credentials.account and .password',
+      throw new WrongSetting(
+        'addresses',
+        'one names a user; give it as registry.credentials.account and .password',
+        { is: 'base-url' },
       );
     }
     return parseConnectString(address.replace(/^https?:\/\//, ''));
   });
   const folders = new Set(ensembles.flatMap(({ chroot }) => (chroot === '' ? [] : [chroot])));
   if (folders.size > 1) {
-    throw new Error(
-      `addresses: they name different folders, ${[...folders].join(' and ')}; name one`,
-    );
+    const named = [...folders].join(', ');
+    throw new WrongSetting('addresses', `they name different folders, ${named}; name one`, {
+      is: 'one-folder',
+      folders: named,
+    });
   }
   return (
     ensembles.flatMap(({ servers }) => servers.map(serverText)).join(',') + [...folders].join('')
@@ -114,13 +121,18 @@ function rootsOf(settings: SettingsOf<typeof zookeeper>): Roots {
   for (const name of names) {
     const root = settings[name];
     if (!/^(\/(?!\.{1,2}(\/|$))[^/\s]+)+$/.test(root)) {
-      throw new Error(`${name}: '${root}' is no folder of a ZooKeeper; write it as /services`);
+      throw new WrongSetting(name, `'${root}' is no folder of a ZooKeeper; write it as /services`, {
+        is: 'node-folder',
+      });
     }
     const other = names.find(
       (each) => each !== name && `${root}/`.startsWith(`${settings[each]}/`),
     );
     if (other !== undefined) {
-      throw new Error(`${name}: '${root}' lies in ${other}; give each a folder of its own`);
+      throw new WrongSetting(name, `'${root}' lies in ${other}; give each a folder of its own`, {
+        is: 'own-folder',
+        other,
+      });
     }
   }
   const { ownRoot, dubboRoot, servicesRoot, chassisRoot } = settings;
@@ -130,5 +142,9 @@ function rootsOf(settings: SettingsOf<typeof zookeeper>): Roots {
 function layoutOf(name: string): LayoutName {
   const known = layoutNames.find((each) => each === name);
   if (known !== undefined) return known;
-  throw new Error(`layouts: there is no '${name}'; there are ${layoutNames.join(', ')}`);
+  const words = layoutNames.join(', ');
+  throw new WrongSetting('layouts', `there is no '${name}'; there are ${words}`, {
+    is: 'one-of',
+    words,
+  });
 }

@@ -1,0 +1,31 @@
+// Why a built-in driver cannot begin with its settings: as a text for logs, and as data for readers of any language.
+
+/** The names are those of the texts under `config.expects`, apart from the last two. */
+export type Expectation =
+  | {
+      readonly is:
+        | 'base-url'
+        | 'etcd-address'
+        | 'namespace'
+        | 'no-path'
+        | 'node-folder'
+        | 'one-scheme'
+        | 'tenant';
+    }
+  | { readonly is: 'one-folder'; readonly folders: string }
+  | { readonly is: 'one-of'; readonly words: string }
+  | { readonly is: 'own-folder'; readonly other: string }
+  | { readonly is: 'partner'; readonly of: string }
+  | { readonly is: 'readable'; readonly file: string; readonly reason: string };
+
+export class WrongSetting extends Error {
+  /** An option of the driver, or a key below `registry`. */
+  readonly setting: string;
+  readonly expected: Expectation;
+
+  constructor(setting: string, detail: string, expected: Expectation) {
+    super(`${setting}: ${detail}`);
+    this.setting = setting;
+    this.expected = expected;
+  }
+}
