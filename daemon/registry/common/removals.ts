@@ -3,7 +3,7 @@
 // provides the lookup.
 
 import type { ListedEntry } from './listed-view.ts';
-import { Absences, type Gone } from './absences.ts';
+import { Absences, type Absence, type Gone } from './absences.ts';
 import { heldTogether, type Held } from './condition.ts';
 import type { Trouble } from './trouble.ts';
 import type { Circumstances } from './trust.ts';
@@ -42,8 +42,10 @@ export interface Surroundings extends Pick<
   readonly lastFullMs: number;
 }
 
+type Where = 'absent' | 'elsewhere' | 'late';
+
 export class Removals<Entry extends ListedEntry> {
-  readonly #absences = new Absences<Entry, 'absent' | 'elsewhere' | 'late'>();
+  readonly #absences = new Absences<Entry, Where>();
   readonly #view: { readonly listed: number; missing(): readonly Entry[] };
   readonly #look: Look<Entry>;
 
@@ -81,16 +83,23 @@ export class Removals<Entry extends ListedEntry> {
     absences.noteLost(first.absent, 'absent', { nowMs, lastWholeMs });
     absences.noteFound(first.elsewhere ?? [], 'elsewhere', nowMs);
     absences.noteFound(first.late ?? [], 'late', nowMs);
-    const { gone, matured } = absences.judge(({ where, missing: { sinceMs } }) => {
+    const circumstances = ({
+      where,
+      missing: { sinceMs },
+    }: Absence<Entry, Where>): Circumstances | undefined => {
       if (where === 'late') return undefined;
       return {
         ...{ nowMs, continuity, lastEmptyMs, empty: view.listed === 0 },
         totalsAgree: lastFullMs > sinceMs,
         nodesDiffer: nodesDiffer || where === 'elsewhere',
       };
-    });
+    };
+    const { gone, matured } = absences.judge(circumstances);
     // The others were looked for just now.
     const second = await this.#look(matured);
+    // A server that was silent may be back. From now on, these wait for the servers to agree, not for their owners.
+    absences.noteFound(second.elsewhere ?? [], 'elsewhere', nowMs);
+    absences.judge((each) => (each.where === 'elsewhere' ? circumstances(each) : undefined));
     const proven = [
       ...gone,
       ...second.absent.map((entry) => ({ entry, proof: 'absence' as const })),

@@ -27,12 +27,12 @@ type How = Pick<Call, 'signal' | 'address'>;
 
 export interface NacosApi {
   /** Returns all instances in the namespace of a project. */
-  all(project: string): Promise<Outcome<readonly NacosInstance[]>>;
+  all(project: string, how?: How): Promise<Outcome<readonly NacosInstance[]>>;
   /**
    * Returns the number of instances of each service in the namespace of a project. This costs the
    * server little.
    */
-  counts(project: string): Promise<Outcome<readonly ServiceCount[]>>;
+  counts(project: string, how?: How): Promise<Outcome<readonly ServiceCount[]>>;
   /**
    * Returns the instances of one service as the server lists them, half a second late (README.md,
    * "Reading"). Instances that nacos-sync wrote are omitted, because they may have the same ids as
@@ -154,13 +154,14 @@ export function createApi(
   };
 
   return {
-    async all(project) {
-      const read = await pages(project, allServices, (words, query) => words.instances(query));
+    async all(project, how) {
+      const read = await pages(project, allServices, (words, query) => words.instances(query), how);
       if (!read.ok || read.value.length > 0) return read;
       const problem = await namespaceProblem(namespaceOf(project));
       return problem === undefined ? read : { ok: false, trouble: badAnswer(problem) };
     },
-    counts: (project) => pages(project, allServices, (words, query) => words.counts(query)),
+    counts: (project, how) =>
+      pages(project, allServices, (words, query) => words.counts(query), how),
 
     async service(place, how) {
       const { project, group, name } = place;

@@ -404,3 +404,34 @@ describe('the configuration of a Nacos', () => {
     expect(found(cluster)).toEqual([1]);
   });
 });
+
+describe('an application that only another server of the cluster lists', () => {
+  const lease = { 'preserved.ip.delete.timeout': '6000' };
+  const withApplication = async () => {
+    const { cluster, changes, ...rest } = await site({ servers: 2 });
+    cluster.connect({ name: 'billing', ip: '10.0.0.1' });
+    const leave = cluster.keepAt(1, { name: 'orders', ip: '10.0.0.2', metadata: lease });
+    const ids = () => rest.told().map(({ instanceId }) => instanceId);
+    await expect.poll(ids, limit).toContain('10.0.0.2:80');
+    const removed = () => changes.flatMap(({ removedInstances }) => removedInstances);
+    return { ...rest, cluster, leave, ids, removed };
+  };
+
+  it('is reported, and so is its end, while the registry counts as answering', async () => {
+    const { driver, conditions, leave, removed } = await withApplication();
+    await expect.poll(() => driver.facts().findings['only-at-other-servers'], limit).toBe('1');
+    leave();
+    await expect.poll(removed, limit).toMatchObject([{ proof: 'tombstone' }]);
+    expect(conditions.map(({ state }) => state)).toEqual(['unknown', 'answering']);
+  });
+
+  it('stays for a lease if that server hangs, which holds up no other change', async () => {
+    const { cluster, ids, removed } = await withApplication();
+    cluster.options = { ...cluster.options, frozen: 1 };
+    const frozenMs = performance.now();
+    cluster.connect({ name: 'billing', ip: '10.0.0.3' });
+    await expect.poll(ids, limit).toContain('10.0.0.3:80');
+    await expect.poll(removed, limit).toMatchObject([{ instanceId: '10.0.0.2:80' }]);
+    expect(performance.now() - frozenMs).toBeGreaterThan(6_000);
+  });
+});

@@ -88,6 +88,7 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
         // How long copies stay without renewal.
         'copies-last': `${settings.longestSilenceSeconds} s`,
         'of-nacos-sync': String(mirror.others),
+        'only-at-other-servers': String(reader.elsewhere),
         'hidden-by-operators': String(mirror.hidden),
       },
       roundMs: loop.roundMs,

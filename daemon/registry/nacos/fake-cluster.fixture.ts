@@ -55,6 +55,14 @@ export interface FakeCluster {
    */
   connect(instance: Partial<Registered> & Pick<Registered, 'name' | 'ip'>): () => void;
   /**
+   * Registers an application over HTTP at a server that is not responsible for it, and so tells no other. Returns a
+   * function that removes it.
+   */
+  keepAt(
+    server: number,
+    instance: Partial<Registered> & Pick<Registered, 'name' | 'ip'>,
+  ): () => void;
+  /**
    * An operator saves this instance in the console, which fixes its metadata, its weight and whether
    * it is enabled for its address and cluster.
    */
@@ -213,6 +221,19 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
       };
       tell(whole);
       return () => tell();
+    },
+    keepAt(server, instance) {
+      const whole = { ...usual, ...instance };
+      const service = [whole.namespace, whole.group, whole.name].join('\n');
+      const keep = (kept?: Registered): void =>
+        put(
+          stores[server] ?? new Map<string, Map<string, Registered>>(),
+          `${whole.ip}:${whole.port}`,
+          service,
+          kept,
+        );
+      keep(whole);
+      return () => keep();
     },
     restart(server) {
       stores[server]?.clear();

@@ -7,8 +7,8 @@ import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import { eachLimited } from '../common/each-limited.ts';
 import { createRoundLoop } from '../common/round-loop.ts';
-import type { NacosApi } from './api.ts';
 import type { NacosSettings } from './options.ts';
+import type { WholeCluster } from './whole-cluster.ts';
 import { placeText, type NacosInstance, type ServiceCount, type ServicePlace } from './wire.ts';
 
 /** Shortest time between two counts. With a higher value, new services are found later. */
@@ -33,7 +33,7 @@ export interface Glances {
 }
 
 export interface GlancesParts {
-  readonly api: NacosApi;
+  readonly servers: Pick<WholeCluster, 'counts' | 'service'>;
   readonly settings: Pick<NacosSettings, 'projects'>;
   readonly clock: Clock;
   readonly random: Random;
@@ -55,7 +55,7 @@ export interface GlancesParts {
 
 /** Returns the glances. They begin after `start`. */
 export function createGlances(parts: GlancesParts): Glances {
-  const { api, clock } = parts;
+  const { servers, clock } = parts;
   const now = (): number => clock.monotonicMs();
   let changed = new Map<string, ServicePlace>();
   let counts: Counts | undefined;
@@ -66,7 +66,7 @@ export function createGlances(parts: GlancesParts): Glances {
     const startedMs = now();
     const all: [string, ServiceCount][] = [];
     for (const project of parts.settings.projects) {
-      const read = await api.counts(project);
+      const read = await servers.counts(project);
       if (!read.ok) return undefined;
       for (const each of read.value) all.push([placeText(each.place), each]);
     }
@@ -92,7 +92,7 @@ export function createGlances(parts: GlancesParts): Glances {
     const instances: NacosInstance[] = [];
     const unread: ServicePlace[] = [];
     await eachLimited(places, parallel, async (place) => {
-      const read = await api.service(place);
+      const read = await servers.service(place);
       if (read.ok) instances.push(...read.value);
       else unread.push(place);
     });

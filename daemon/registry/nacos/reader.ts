@@ -16,6 +16,7 @@ import type { Entry, Mirror } from './mirror.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import { createSecondLook } from './second-look.ts';
 import type { PushFeed } from './push/push-feed.ts';
+import { WholeCluster } from './whole-cluster.ts';
 import type { NacosInstance, ServicePlace } from './wire.ts';
 
 /**
@@ -53,6 +54,8 @@ export interface Reader {
   changed(place: ServicePlace): void;
   /** The version that the server reports. */
   readonly version: string;
+  /** Number of applications that only other servers of the cluster list. */
+  readonly elsewhere: number;
 }
 
 export interface ReaderParts {
@@ -92,10 +95,27 @@ export function createReader(parts: ReaderParts): Reader {
   /** Before this time, many changes do not cause a full reading. */
   let readAgainMs = -Infinity;
 
+  /** A server that does not say what it is, is asked again in each round. */
+  let isStateDue = true;
+  const servers = new WholeCluster({
+    ...{ api, clock },
+    async others() {
+      if (isStateDue && version === undefined) {
+        isStateDue = false;
+        const state = await api.state();
+        version = state?.version;
+        isOfCluster = state?.isOfCluster ?? isOfCluster;
+      }
+      // The others of a server that stands alone are other registries.
+      return isOfCluster ? parts.others() : [];
+    },
+    changed: (place) => glances.changed(place),
+  });
+
   const readAll = async (): Promise<Outcome<readonly NacosInstance[]>> => {
     const all: NacosInstance[] = [];
     for (const project of settings.projects) {
-      const read = await api.all(project);
+      const read = await servers.all(project);
       if (!read.ok) return read;
       for (const instance of read.value) all.push(instance);
     }
@@ -103,6 +123,7 @@ export function createReader(parts: ReaderParts): Reader {
   };
 
   const round = async (): Promise<void> => {
+    isStateDue = true;
     // Count before reading, so that the next glance finds changes during the reading.
     if (push.covers) await glances.wholeReading();
     const beganMs = now();
@@ -117,10 +138,6 @@ export function createReader(parts: ReaderParts): Reader {
     readAgainMs = beganMs + Math.min(longestPauseMs, pauseFactor * Math.min(readMs, mostMs));
     feed.readWhole(beganMs);
     loop.succeeded(readMs, { mostMs, shortestMs: glancesDo() ? repairMs : 0 });
-    if (version !== undefined) return;
-    const state = await api.state();
-    version = state?.version;
-    isOfCluster = state?.isOfCluster ?? isOfCluster;
   };
 
   /**
@@ -135,7 +152,7 @@ export function createReader(parts: ReaderParts): Reader {
   };
 
   const glances = createGlances({
-    ...parts,
+    ...{ ...parts, servers },
     enough: glancesDo,
     readAll() {
       // Many changes at once, for example an import, must not cost the registry more than polling.
@@ -176,6 +193,7 @@ export function createReader(parts: ReaderParts): Reader {
     async stop() {
       feed.stop();
       await Promise.all([loop.stop(), glances.stop()]);
+      servers.stop();
     },
     interrupted() {
       feed.interrupted();
@@ -193,6 +211,9 @@ export function createReader(parts: ReaderParts): Reader {
     },
     get version() {
       return version ?? 'unknown';
+    },
+    get elsewhere() {
+      return servers.elsewhere;
     },
   };
 }

@@ -12,15 +12,11 @@ import type { NacosApi } from './api.ts';
 import { idOf } from './codec.ts';
 import { withoutShadowed, type Entry } from './mirror.ts';
 import type { NacosAddress } from './options.ts';
+import { usualLagMs } from './whole-cluster.ts';
 import type { NacosInstance, ServicePlace } from './wire.ts';
 
 /** Services that are looked up in parallel. */
 const parallel = 6;
-/**
- * The servers of a cluster agree one or two seconds after a write. Differences count only after
- * this time.
- */
-const usualLagMs = 5_000;
 
 export interface SecondLook {
   readonly look: Look<Entry>;

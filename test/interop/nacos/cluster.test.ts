@@ -164,6 +164,31 @@ describe.skipIf(missing !== '')(`a cluster of two Nacos servers${missing}`, () =
     5 * limitMs,
   );
 
+  it('reports applications that only the server not in use lists, with only these rights', async () => {
+    const observed = driverWith({});
+    await observed.untilCondition('answering', limitMs);
+    const addresses = Array.from({ length: 12 }, (_each, index) => `10.7.0.${index + 1}`);
+    for (const ip of addresses) {
+      const body = new URLSearchParams({
+        namespaceId: 'dev',
+        serviceName: 'billing',
+        ip,
+        port: '80',
+      });
+      const url = `${servers[1]?.url}/v3/client/ns/instance`;
+      const answer = await fetch(url, { method: 'POST', headers: { accessToken: token }, body });
+      expect(await answer.json()).toMatchObject({ code: 0 });
+    }
+    const told = () => observed.changes.flatMap(({ instances }) => instances);
+    await observed.until(
+      () => addresses.every((ip) => told().some(({ hostName }) => hostName === ip)) || undefined,
+      limitMs,
+    );
+    // That server is responsible for about half of them, and keeps the others to itself.
+    const elsewhere = () => Number(observed.driver.facts().findings['only-at-other-servers']);
+    await observed.until(() => elsewhere() > 0 || undefined, limitMs);
+  });
+
   it('suggests the id of a namespace that was configured by its name', async () => {
     const wrong = driverWith({
       namespace: 'Development',
