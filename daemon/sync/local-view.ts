@@ -191,6 +191,7 @@ export class LocalView {
       });
       this.#newestEpoch = Math.max(this.#newestEpoch, stamp.epoch);
       this.#count(stamp.originCluster, entry.keyText, 1);
+      this.#offer(entry);
     }
     return entry.keyText;
   }
@@ -252,7 +253,7 @@ export class LocalView {
   /** Makes a service available by its key. */
   #enter(entry: Entry): void {
     const { keyText } = entry;
-    this.#byKey.set(keyText, entry);
+    this.#offer(entry);
     const name = withoutVersion(keyText);
     const versions = this.#versions.get(name);
     if (versions === undefined) this.#versions.set(name, new Set([entry]));
@@ -266,10 +267,15 @@ export class LocalView {
     if (versions?.size === 0) this.#versions.delete(name);
     if (this.#byKey.get(keyText) !== entry) return;
     this.#byKey.delete(keyText);
-    // Two applications in a Eureka may have one virtual address, and so the same key.
-    for (const other of versions ?? []) {
-      if (other.keyText === keyText) this.#byKey.set(keyText, other);
-    }
+    for (const other of versions ?? []) if (other.keyText === keyText) this.#offer(other);
+  }
+  /**
+   * Two applications in a Eureka may have one virtual address, and so the same key. That stays with the one that has the
+   * copies, because only its copies are planned.
+   */
+  #offer(entry: Entry): void {
+    const holder = this.#byKey.get(entry.keyText);
+    if (holder === undefined || holder.copies.size === 0) this.#byKey.set(entry.keyText, entry);
   }
 
   #count(cluster: string, keyText: string, by: number): void {
