@@ -16,11 +16,12 @@ import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
 import { MemoryExport } from '../replication/models/memory-export.ts';
 import { startSite } from '../replication/models/site.ts';
-import type { PeerOrder } from './generated-peer.ts';
+import type { GeneratedPeer, PeerOrder } from './generated-peer.ts';
 
 const order = JSON.parse(process.argv[2] ?? '') as PeerOrder;
 const { services, instancesPerService, sites = 1, through = [] } = order;
 const parts = { clock: systemClock, logger: silentLogger };
+const played: GeneratedPeer['sites'][number][] = [];
 let first: string | undefined;
 for (let index = 0; index < sites; index++) {
   const gossip = await play(sites === 1 ? order.cluster : `${order.cluster}-${index}`, index);
@@ -28,9 +29,9 @@ for (let index = 0; index < sites; index++) {
 }
 process.once('SIGTERM', () => process.exit());
 process.once('disconnect', () => process.exit());
-process.send?.({ gossip: first });
+process.send?.({ gossip: first, sites: played });
 
-/** Starts one site. Returns its gossip address. */
+/** Starts one site. Returns its gossip address, if it has one. */
 async function play(cluster: string, index: number): Promise<string> {
   const registry = `registry-of-${cluster}`;
   const source = new MemoryExport(cluster);
@@ -47,6 +48,11 @@ async function play(cluster: string, index: number): Promise<string> {
   const state = { source, sinks: new Map() };
   const limits = { heartbeatMs };
   const site = await startSite(state, { push: 'never', registry, limits, through });
+  played.push({ cluster, address: site.address });
+  if (order.pushedBy !== undefined) {
+    site.replication.connect({ cluster: order.pushedBy, addresses: [], tls: false });
+    return '';
+  }
   const settings: PoolSettings = {
     node: `${cluster}-1`,
     bind: { host: '127.0.0.1', port: 0 },

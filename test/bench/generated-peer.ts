@@ -15,11 +15,18 @@ export interface PeerOrder {
   readonly sites?: number;
   /** The relays through which they do so. */
   readonly through?: readonly string[];
+  /**
+   * They are in no pool, and wait for this site to connect to them. One process cannot play the gossip of more than some
+   * hundred.
+   */
+  readonly pushedBy?: string;
 }
 
 export interface GeneratedPeer extends AsyncDisposable {
   /** The address that a daemon joins. */
   readonly gossip: string;
+  /** For `peers.static`. */
+  readonly sites: readonly { readonly cluster: string; readonly address: string }[];
   readonly instances: number;
   readonly pid: number | undefined;
 }
@@ -30,12 +37,12 @@ export async function startGeneratedPeer(order: PeerOrder): Promise<GeneratedPee
     JSON.stringify(order),
   ]);
   const exited = once(child, 'exit');
-  const [{ gossip }] = (await Promise.race([
+  const [addresses] = (await Promise.race([
     once(child, 'message'),
     exited.then(() => Promise.reject(new Error('the generated peer did not start'))),
-  ])) as [{ readonly gossip: string }];
+  ])) as [Pick<GeneratedPeer, 'gossip' | 'sites'>];
   return {
-    gossip,
+    ...addresses,
     pid: child.pid,
     instances: (order.sites ?? 1) * order.services * order.instancesPerService,
     async [Symbol.asyncDispose]() {

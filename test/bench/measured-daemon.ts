@@ -2,6 +2,9 @@
 // with a client for its control API.
 
 import { existsSync } from 'node:fs';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { controlAddress } from '../../proto/control/address.ts';
@@ -94,6 +97,17 @@ export async function startMeasuredDaemon(
       control.close();
       await daemon.stop();
     },
+  };
+}
+
+/** Writes a configuration file, for what has no flag. */
+export async function configFile(content: object) {
+  const directory = await mkdtemp(join(tmpdir(), 'syncer-bench-'));
+  const path = join(directory, 'syncer.yaml');
+  await writeFile(path, JSON.stringify(content));
+  return {
+    path,
+    [Symbol.asyncDispose]: () => rm(directory, { recursive: true, force: true }),
   };
 }
 

@@ -1,15 +1,16 @@
 // Benchmark: what copies and sites cost, from few to many. Time and memory should not grow faster than the number.
 
 import type { BenchContext } from '../bench.ts';
-import { idleAmong } from '../idle/run.ts';
+import { idleAmong, idleFollowing } from '../idle/run.ts';
 import { importMany } from '../leases/run.ts';
 import { round } from '../statistics.ts';
 
 const copies = { full: [1_500, 15_000, 150_000, 600_000], quick: [1_500, 15_000] };
 const sites = { full: [2, 50, 200], quick: [2, 50] };
+const followed = { full: [50, 200, 1_000], quick: [50] };
 const windowSeconds = 15;
 
-/** Runs the benchmark, or its parts `copies` and `sites`. Takes ten minutes. */
+/** Runs the benchmark, or its parts `copies`, `sites` and `followed`. Takes a quarter of an hour. */
 export async function runGrowthBench(context: BenchContext): Promise<object> {
   const has = (part: string): boolean => context.parts.length === 0 || context.parts.includes(part);
   const size = context.quick ? 'quick' : 'full';
@@ -24,5 +25,14 @@ export async function runGrowthBench(context: BenchContext): Promise<object> {
     const { cores, rssMb } = await idleAmong(count, windowSeconds, context);
     idle.push({ sites: count, cores, rssMb });
   }
-  return { registry: 'lab', quick: context.quick, imports, idle };
+  const following = [];
+  for (const count of has('followed') ? followed[size] : []) {
+    const { secondsUntilAllCopied, cores, rssMb } = await idleFollowing(
+      count,
+      windowSeconds,
+      context,
+    );
+    following.push({ sites: count, secondsUntilAllCopied, cores, rssMb });
+  }
+  return { registry: 'lab', quick: context.quick, imports, idle, following };
 }

@@ -9,7 +9,7 @@ import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { benchRegistryKind, goal, type BenchContext } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
-import { startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
+import { configFile, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
 import { processLoad, type ProcessLoad } from '../process-load.ts';
 
 const settleMs = 10_000;
@@ -93,6 +93,33 @@ export async function idleAmong(
   say(`idle among ${sites} sites`);
   await wait(calmMs, undefined, { signal });
   return await processLoad(daemon.pid, window, signal);
+}
+
+/** Measures a daemon with a stream from and to each of this many sites, without a pool. */
+export async function idleFollowing(sites: number, window: number, context: BenchContext) {
+  const { signal, say } = context;
+  await using stack = new AsyncDisposableStack();
+  const registry = await startRegistry(benchRegistryKind());
+  stack.defer(() => registry.close());
+  const order = { cluster: 'site', services: 1, instancesPerService, sites, pushedBy: 'beijing' };
+  const peers = stack.use(await startGeneratedPeer(order));
+  const config = stack.use(await configFile({ peers: { static: peers.sites } }));
+  const startMs = performance.now();
+  const options = {
+    cluster: 'beijing',
+    registries: [registry.url],
+    flags: ['--config', config.path],
+  };
+  const { daemon, until } = stack.use(await startMeasuredDaemon(context, options));
+  await until(
+    ({ figures }) => figures?.foreignInstances === peers.instances || undefined,
+    readLimitMs,
+    1_000,
+  );
+  const secondsUntilAllCopied = Math.round((performance.now() - startMs) / 1_000);
+  say(`idle, following ${sites} sites`);
+  await wait(calmMs, undefined, { signal });
+  return { secondsUntilAllCopied, ...(await processLoad(daemon.pid, window, signal)) };
 }
 
 /** The threads of a daemon: gossip and SQLite. */

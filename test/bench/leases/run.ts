@@ -4,14 +4,14 @@
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Pool } from 'undici';
 import { goal, type BenchContext } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
-import { startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
+import { configFile, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
 import { memoryMb, processLoad, processorMs } from '../process-load.ts';
 import { round } from '../statistics.ts';
 import type { LeaseCount } from './counting-lab.ts';
@@ -66,7 +66,7 @@ async function atShortLease(context: BenchContext, gossip: string, copies: numbe
   const { signal, say } = context;
   await using stack = new AsyncDisposableStack();
   const lab = stack.use(await startCountingLab());
-  const config = stack.use(await configFile('grace 30s'));
+  const config = stack.use(await configFile({ rules: { absence: 'grace 30s' } }));
   const daemon = stack.use(await importing(context, lab.url, gossip, ['--config', config.path]));
   const imported = await imports(context, daemon, copies, 'lease 60 s');
   // Waits for a whole cycle, so that renewals are spread evenly.
@@ -274,15 +274,5 @@ async function startCountingLab() {
       child.kill('SIGTERM');
       await exited;
     },
-  };
-}
-
-async function configFile(absence: string) {
-  const directory = await mkdtemp(join(tmpdir(), 'syncer-bench-'));
-  const path = join(directory, 'syncer.yaml');
-  await writeFile(path, `rules:\n  absence: ${absence}\n`);
-  return {
-    path,
-    [Symbol.asyncDispose]: () => rm(directory, { recursive: true, force: true }),
   };
 }

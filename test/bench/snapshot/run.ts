@@ -24,6 +24,8 @@ import { bareMethod } from './bare.ts';
 const instances = 150_000;
 const rounds = 3;
 const hops = 300;
+/** The goal, as a multiple of the bare stream. */
+const goalFactor = 1.5;
 const limitMs = 60_000;
 
 interface SnapshotFigures {
@@ -54,8 +56,8 @@ export async function runSnapshotBench(): Promise<SnapshotBench> {
     const there = authority.issue('exporter', ['DNS:exporter', 'IP:127.0.0.1']);
     return {
       instances,
-      plain: await measure(2_000),
-      mutualTls: await measure(2_500, { here, there }),
+      plain: await measure(),
+      mutualTls: await measure({ here, there }),
     };
   } finally {
     rmSync(directory, { recursive: true });
@@ -67,7 +69,7 @@ interface Tls {
   readonly there: CertificateFiles;
 }
 
-async function measure(goalMs: number, tls?: Tls): Promise<SnapshotFigures> {
+async function measure(tls?: Tls): Promise<SnapshotFigures> {
   const order = JSON.stringify({ instances, tls: tls?.there });
   const child = fork(new URL('./exporter.ts', import.meta.url), [order]);
   try {
@@ -84,6 +86,7 @@ async function measure(goalMs: number, tls?: Tls): Promise<SnapshotFigures> {
       megabytes = bytes / 1e6;
     }
     const hopMs = await hop(child, address, tls);
+    const goalMs = Math.round(goalFactor * quantile(bareMs, 0.5));
     return {
       snapshotMs,
       bareMs,
