@@ -127,10 +127,13 @@ export function createNameFinder(
       if (isLively(entry, nowMs)) break;
       recent.delete(entry);
     }
-    return [...recent]
-      .reverse()
-      .filter((entry) => view.names.get(nameText(entry.key)) === entry && !rests(entry, nowMs))
-      .slice(0, most);
+    // Stops early, because this runs before every glance, and after an import all names are recent.
+    const found: NameEntry[] = [];
+    for (const entry of [...recent].reverse()) {
+      if (found.length >= most) break;
+      if (!rests(entry, nowMs) && view.names.get(nameText(entry.key)) === entry) found.push(entry);
+    }
+    return found;
   };
 
   /** Adds finds of the names that changed recently, so that they do not wait for all others. */
