@@ -62,7 +62,10 @@ export async function beginLife(
     running.splice(running.indexOf(one), 1);
     // It may disappear from now on, but listing it is not wrong until it has deregistered.
     log.ends(one.address, 'crashed');
-    if (how === 'crashed') return applications.natives.abandon(one.id);
+    if (how === 'crashed') {
+      applications.natives.abandon(one.id);
+      return;
+    }
     // An application that ends tries only once. If that fails, it is like a crash.
     await applications.natives.remove(one.id).then(
       () => log.ends(one.address, 'left'),
