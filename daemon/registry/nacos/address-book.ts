@@ -16,11 +16,19 @@ import {
 } from '../common/write-failure.ts';
 import type { WriteResult } from '../driver.ts';
 import type { NacosApi } from './api.ts';
-import { comeForward, idOf, isCopy, sameRegistration, stampIn, standsAside } from './codec.ts';
+import {
+  comeForward,
+  idOf,
+  isCopy,
+  keyOf,
+  sameRegistration,
+  stampIn,
+  standsAside,
+} from './codec.ts';
 import { isAside, sameAddress } from './endpoints.ts';
 import type { Mirror } from './mirror.ts';
 import type { RecentWrites } from './recent-writes.ts';
-import { placeText, type Address, type NacosInstance, type ServicePlace } from './wire.ts';
+import type { Address, NacosInstance, ServicePlace } from './wire.ts';
 import type { Held } from './writes.ts';
 
 /** A copy to be written. */
@@ -55,6 +63,8 @@ export interface AddressBook {
     list: readonly NacosInstance[],
     signal: AbortSignal,
   ): Promise<WriteResult<void>>;
+  /** Removes a copy that a server still lists after its removal, unless we have written to its address since. */
+  removeAgain(copy: NacosInstance): Promise<WriteResult<void>>;
   /** Moves a copy that stands aside to its own address, if that is free now. */
   advance(place: ServicePlace, id: string, signal: AbortSignal): Promise<WriteResult<void>>;
 }
@@ -70,6 +80,8 @@ const heardMs = 5_000;
 const learningMs = 3_000;
 /** The most entries of `strangerSince`. Some are never looked up again. */
 const mostStrangers = 10_000;
+/** For calls that nobody waits for. They end with their time limit. */
+const never = new AbortController().signal;
 
 export interface AddressBookParts {
   readonly api: NacosApi;
@@ -234,6 +246,10 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
   return {
     list,
     leave,
+    removeAgain: (copy) =>
+      alone(copy, copy, async () =>
+        recent.isAt(copy) || recent.isOurs(copy) ? done : withdraw(copy, undefined, never),
+      ),
 
     async shown(place, signal) {
       for (;;) {
@@ -275,10 +291,6 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
       });
     },
   };
-}
-
-function keyOf(instance: NacosInstance): string {
-  return `${placeText(instance)}\n${idOf(instance)}`;
 }
 
 /** The caller tries again. By then, the copy is no longer listed, or its server knows it. */

@@ -320,6 +320,19 @@ it('removes a copy even if its own server never learns of it', async () => {
   expect(found(cluster)).toEqual([0, 0]);
 });
 
+it('removes copies that only a server which missed their removal still lists, but not one that is back', async () => {
+  const { cluster, driver, answering } = await site({ servers: 2 });
+  await answering();
+  await putAll(driver, many);
+  const learnt = cluster.consumed(1, 'orders');
+  for (const copy of many) await driver.removeInstance(refOf(copy), 'sc', never);
+  await putAll(driver, [copyOf(1)]);
+  for (const copy of learnt) cluster.keepAt(1, copy);
+  expect(found(cluster)).toEqual([1, 8]);
+  await expect.poll(() => found(cluster), limit).toEqual([1, 1]);
+  expect(cluster.consumed(1, 'orders')).toMatchObject([{ ip: '10.0.0.1' }]);
+});
+
 it('reports a removed copy again if a server that missed the removal restores it', async () => {
   const { cluster, driver, answering, told } = await site({ servers: 2 });
   await answering();

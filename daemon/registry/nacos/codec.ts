@@ -29,7 +29,7 @@ import {
   secureKey,
 } from './metadata-keys.ts';
 import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
-import type { NacosInstance } from './wire.ts';
+import { placeText, type NacosInstance } from './wire.ts';
 
 /** Limit of a server for all keys and values together (nacos.md, "Metadata"). */
 export const metadataLimit = 1_024;
@@ -97,6 +97,11 @@ export function idOf({ ip, port, cluster, metadata }: NacosInstance): string {
   const host = ip.includes(':') ? `[${ip}]` : ip;
   const said = metadata[contentKeys.id];
   return said ?? `${host}:${port}${cluster === usualCluster ? '' : `@${cluster}`}`;
+}
+
+/** Returns a text that identifies an instance in the whole registry. */
+export function keyOf(instance: NacosInstance): string {
+  return `${placeText(instance)}\n${idOf(instance)}`;
 }
 
 /**

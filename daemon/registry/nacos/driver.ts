@@ -15,6 +15,7 @@ import { encodeInstance, normaliseInstance } from './codec.ts';
 import * as fieldRows from './field-table.ts';
 import { createHttpClient } from './http-client.ts';
 import { createInstanceWriter } from './instance-writer.ts';
+import { createLeftBehind, type LeftBehind } from './left-behind.ts';
 import { contentKeys } from './metadata-keys.ts';
 import { Mirror } from './mirror.ts';
 import { nacos, nacosSettings } from './options.ts';
@@ -23,6 +24,7 @@ import { createReader, type Reader } from './reader.ts';
 import { createRecentWrites } from './recent-writes.ts';
 import { identityFor } from './service-id.ts';
 import { createServiceWriter } from './service-writer.ts';
+import type { ServicePlace } from './wire.ts';
 
 export const driver = defineDriver({
   ...nacos,
@@ -61,19 +63,24 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
     ...{ api, mirror, push, settings },
     address: () => http.address.shown,
     others: () => settings.addresses.filter((address) => address !== http.address),
+    stray: (copy) => leftBehind.found(copy),
   });
   const { feed } = reader;
   const { loop } = feed;
   const catalogue = createServiceCatalogue(mirror);
   const lock = createKeyedLock();
   const recent = createRecentWrites(clock);
+  const readAgain = ({ project, group, name }: ServicePlace): void =>
+    reader.changed({ project, group, name });
   const book = createAddressBook({
     ...{ api, mirror, recent, lock, clock },
     heard(copy) {
-      const { project, group, name } = copy;
-      if (mirror.doubt(copy)) reader.changed({ project, group, name });
+      if (mirror.doubt(copy)) readAgain(copy);
+      if (settings.addresses.length > 1) leftBehind.removed(copy);
     },
   });
+  const silenceMs = settings.longestSilenceSeconds * 1_000;
+  const leftBehind: LeftBehind = createLeftBehind({ book, clock, silenceMs, readAgain });
   const { projects } = settings;
 
   return {

@@ -70,6 +70,8 @@ export interface ReaderParts {
   address(): string;
   /** The servers that are not in use. */
   others(): readonly NacosAddress[];
+  /** Called with a copy that only they list. */
+  stray(copy: NacosInstance): void;
 }
 
 /** Returns the reader. It sends no calls before `start`. */
@@ -98,7 +100,7 @@ export function createReader(parts: ReaderParts): Reader {
   /** A server that does not say what it is, is asked again in each round. */
   let isStateDue = true;
   const servers = new WholeCluster({
-    ...{ api, clock },
+    ...parts,
     async others() {
       if (isStateDue && version === undefined) {
         isStateDue = false;

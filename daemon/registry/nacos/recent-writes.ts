@@ -34,6 +34,8 @@ export interface RecentWrites {
   isCovered(there: NacosInstance): boolean;
   /** Returns whether something was recently written or removed at this address. */
   isAt(target: ServicePlace & Address): boolean;
+  /** Returns whether our last write to this address, however long ago, was a registration. */
+  isOurs(target: ServicePlace & Address): boolean;
   /** Returns what was recently written with this id. */
   byId(place: ServicePlace, id: string): NacosInstance | undefined;
 }
@@ -109,6 +111,7 @@ export function createRecentWrites(clock: Clock): RecentWrites {
       });
     },
     isAt: (target) => inService(target).some(({ address }) => sameAddress(address, target)),
+    isOurs: (target) => latest.has(addressOf(target)),
     byId: (place, id) =>
       inService(place)
         .flatMap(({ instance }) => instance ?? [])

@@ -4,8 +4,7 @@
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Outcome } from '../common/trouble.ts';
 import type { NacosApi } from './api.ts';
-import { idOf } from './codec.ts';
-import { contentKeys } from './metadata-keys.ts';
+import { isCopy, keyOf } from './codec.ts';
 import type { NacosAddress } from './options.ts';
 import { placeText, type NacosInstance, type ServiceCount, type ServicePlace } from './wire.ts';
 
@@ -41,6 +40,8 @@ export interface WholeClusterParts {
   others(): Promise<readonly NacosAddress[]>;
   /** Called if a service has to be read again. */
   changed(place: ServicePlace): void;
+  /** Called with a copy that another server lists, and the one in use does not. It is in no result. */
+  stray(copy: NacosInstance): void;
 }
 
 /** Like `NacosApi`, for all servers together. Only the server in use has to answer. */
@@ -104,15 +105,17 @@ export class WholeCluster {
     const here = new Map(own.value.map((instance) => [keyOf(instance), instance]));
     const isElsewhere = (instance: NacosInstance): boolean => {
       const twin = here.get(keyOf(instance));
-      const isBetter = twin === undefined || (instance.healthy && !twin.healthy);
-      // Copies are written to all servers, and written again if the one in use lacks them.
-      return isBetter && !(contentKeys.from in instance.metadata);
+      return twin === undefined || (instance.healthy && !twin.healthy);
     };
     const value = [...own.value];
     for (const { lists, list = [] } of others) {
-      const listed = new Map(list.filter(isElsewhere).map((each) => [keyOf(each), each]));
-      for (const [key, instance] of listed) {
-        lists.set(key, { instance, sinceMs: lists.get(key)?.sinceMs ?? nowMs });
+      const listed = new Set<string>();
+      for (const instance of list.filter(isElsewhere)) {
+        const key = keyOf(instance);
+        if (!isCopy(instance)) {
+          listed.add(key);
+          lists.set(key, { instance, sinceMs: lists.get(key)?.sinceMs ?? nowMs });
+        } else if (!here.has(key)) this.#parts.stray(instance);
       }
       for (const [key, { instance, sinceMs, keptUntilMs = nowMs }] of lists) {
         if (!covers(instance)) continue;
@@ -184,7 +187,3 @@ export class WholeCluster {
 }
 
 type Read<T> = (how?: { readonly address: NacosAddress }) => Promise<Outcome<readonly T[]>>;
-
-function keyOf(instance: NacosInstance): string {
-  return `${placeText(instance)}\n${idOf(instance)}`;
-}
