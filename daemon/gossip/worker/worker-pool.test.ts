@@ -2,6 +2,7 @@ import { createServer } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { systemClock, type Clock } from '../../support/clock.ts';
+import { useDns } from '../../support/dns.fixture.ts';
 import { silentLogger } from '../../support/logger.ts';
 import type { GossipPool, PoolEvent, PoolSettings, PoolTrouble } from '../pool.ts';
 import { createGossipPool } from './worker-pool.ts';
@@ -10,18 +11,8 @@ const limitMs = 20_000;
 /** What `site.example` resolves to. `undefined` if it does not resolve yet. */
 let resolved: string | undefined;
 
-// Files of this project share their modules, so all other names must resolve as usual.
-vi.mock(import('node:dns/promises'), async (original) => {
-  const real = await original();
-  return {
-    ...real,
-    lookup: (async (host: string, options: never) => {
-      if (host !== 'site.example') return real.lookup(host, options);
-      if (resolved === undefined) throw new Error('ENOTFOUND');
-      return { address: resolved, family: 4 };
-    }) as never,
-  };
-});
+useDns((host) => (host === 'site.example' ? [resolved ?? []].flat() : undefined));
+
 const pools: GossipPool[] = [];
 const closing: (() => Promise<unknown>)[] = [];
 

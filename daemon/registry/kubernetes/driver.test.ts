@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { domainToASCII } from 'node:url';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import {
   sampleInstance,
   sampleService,
@@ -15,6 +15,7 @@ import { observe, type ObservedDriver } from '../../driver-kit/conformance/obser
 import { stampInstance } from '../../model/stamp.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { sleep, systemClock } from '../../support/clock.ts';
+import { useDns } from '../../support/dns.fixture.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { systemRandom } from '../../support/random.ts';
 import type { RegistryDriver, RegistryMemory } from '../driver.ts';
@@ -26,8 +27,8 @@ import { FakeApiServer } from './fake-api-server.fixture.ts';
  * The address that DNS gives for any name, how far the clock of the driver is ahead, and how many
  * times as fast it runs.
  */
-const world = vi.hoisted(() => ({ address: '10.0.0.1', aheadMs: 0, speed: 1 }));
-vi.mock('node:dns/promises', () => ({ lookup: async () => [{ address: world.address }] }));
+const world = { address: '10.0.0.1', aheadMs: 0, speed: 1 };
+useDns(() => [world.address]);
 
 const never = new AbortController().signal;
 let server: FakeApiServer;

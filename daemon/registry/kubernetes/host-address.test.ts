@@ -1,10 +1,9 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
+import { useDns } from '../../support/dns.fixture.ts';
 import { createHostAddresses } from './host-address.ts';
 
-const dns = vi.hoisted(() => ({ addresses: [] as string[] }));
-vi.mock('node:dns/promises', () => ({
-  lookup: async () => dns.addresses.map((address) => ({ address })),
-}));
+const dns = { addresses: [] as string[] };
+useDns(() => dns.addresses);
 
 it('keeps an address while DNS lists it, in whatever order, and if DNS does not answer', async () => {
   let nowMs = 0;
