@@ -29,7 +29,7 @@ import {
   secureKey,
 } from './metadata-keys.ts';
 import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
-import { placeText, type NacosInstance } from './wire.ts';
+import { placeText, type NacosInstance, type ServicePlace } from './wire.ts';
 
 /** Limit of a server for all keys and values together (nacos.md, "Metadata"). */
 export const metadataLimit = 1_024;
@@ -101,7 +101,12 @@ export function idOf({ ip, port, cluster, metadata }: NacosInstance): string {
 
 /** Returns a text that identifies an instance in the whole registry. */
 export function keyOf(instance: NacosInstance): string {
-  return `${placeText(instance)}\n${idOf(instance)}`;
+  return keyAt(instance, idOf(instance));
+}
+
+/** Returns `keyOf` the instance with this id in a service. */
+export function keyAt(place: ServicePlace, id: string): string {
+  return `${placeText(place)}\n${id}`;
 }
 
 /**

@@ -10,7 +10,7 @@ import {
 } from '../common/listed-view.ts';
 import { isOfNacosSync } from '../common/nacos-sync.ts';
 import type { InstanceRef } from '../driver.ts';
-import { decodeInstance, idOf, isServing, stampIn } from './codec.ts';
+import { decodeInstance, idOf, isServing, keyAt, keyOf, stampIn } from './codec.ts';
 import { isAside, sameAddress } from './endpoints.ts';
 import { contentKeys } from './metadata-keys.ts';
 import { identityOf, parseServiceId, type Identity } from './service-id.ts';
@@ -43,7 +43,7 @@ export class Mirror extends ListedView<Entry, Identity> {
     return [...this.entries()].filter(({ hidden }) => hidden).length;
   }
   entry(place: ServicePlace, id: string): Entry | undefined {
-    return this.entryAt(entryKey(place, id));
+    return this.entryAt(keyAt(place, id));
   }
   entryOf(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): Entry | undefined {
     const identity = parseServiceId(ref.serviceId);
@@ -166,7 +166,7 @@ export function withoutShadowed(instances: readonly NacosInstance[]): readonly N
 function withoutTwins(instances: readonly NacosInstance[]): ReadonlyMap<string, NacosInstance> {
   const own = new Map<string, NacosInstance>();
   for (const instance of instances) {
-    const key = entryKey(instance, idOf(instance));
+    const key = keyOf(instance);
     const twin = own.get(key);
     if (twin === undefined || rankOf(instance) < rankOf(twin)) own.set(key, instance);
   }
@@ -180,8 +180,4 @@ function rankOf({ enabled, healthy, ip, port }: NacosInstance): string {
 /** Some clients register an IPv6 address with brackets, others without. */
 function addressText(place: ServicePlace, { ip, port }: Address): string {
   return `${placeText(place)}\n${ip.replace(/^\[|\]$/g, '')}\n${port}`;
-}
-
-function entryKey(place: ServicePlace, id: string): string {
-  return `${placeText(place)}\n${id}`;
 }

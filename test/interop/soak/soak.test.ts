@@ -65,7 +65,7 @@ const starts = {
 
 /** These sites begin with the first release and are upgraded. It cannot work with the others. */
 const upgraded = ['servicecenter', 'eureka', 'consul'];
-/** Longer than a registry's servers wait for each other, and shorter than the lease of an application. */
+/** Shorter than the lease of an application, so that a freeze is no reason to lose one. */
 const frozenMs = 8_000;
 
 interface PossibleTrouble {
