@@ -58,6 +58,8 @@ export interface Invited {
 export class ClosedPool {
   readonly site: string;
   readonly roster: Roster;
+  /** The statements that were not yet stored when this syncer started. */
+  readonly sinceStart: Statement[] = [];
   readonly #dataDir: string;
   readonly #names: Pick<PoolContent, 'node' | 'asked'>;
   readonly #key: SiteKey;
@@ -262,6 +264,7 @@ export class ClosedPool {
 
   #changed(news: readonly Statement[], isOurs: boolean): void {
     this.#save();
+    this.sinceStart.push(...news);
     for (const listener of this.#listeners) listener({ news, isOurs });
   }
 

@@ -12,7 +12,7 @@ const useAfterMs = 2_000;
 /** Delay before the old keys are forgotten. */
 const forgetAfterMs = 6_000;
 
-interface Ring {
+export interface Ring {
   readonly keys: readonly string[];
   readonly plain: Plain;
 }
@@ -27,7 +27,7 @@ export function firstRing(pool: ClosedPool, isEncrypted: boolean): Ring {
   return { keys: current === undefined ? [] : [current.key], plain };
 }
 
-/** Keeps the ring of this member up to date; returns a function that ends this. */
+/** Keeps the ring of this member up to date. `first` is the one that gossip began with. Returns a function to stop. */
 export function keepRing(
   pool: ClosedPool,
   first: Ring,
@@ -60,6 +60,8 @@ export function keepRing(
     ];
   };
   const stop = pool.onChange(look);
+  // Members can bring a new key while gossip is starting.
+  look();
   return () => {
     stop();
     for (const timer of timers) timer.cancel();

@@ -10,10 +10,11 @@ import { hostPort, isWildcard } from '../support/address.ts';
 import { readTags } from '../membership/tags.ts';
 import { ClosedPool, foundPool } from '../pool/closed-pool.ts';
 import { startExchange, type Acquaintance, type Exchange } from '../pool/exchange.ts';
-import { firstRing, keepRing } from '../pool/gossip-keys.ts';
+import { keepRing } from '../pool/gossip-keys.ts';
 import { joinPool } from '../pool/join.ts';
 import type { Neighbour } from '../pool/pool-file.ts';
 import { shareTokens, type TokenList } from '../pool/shared-tokens.ts';
+import type { Statement } from '../pool/statement.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
@@ -46,7 +47,7 @@ const restartDelayMs = 200;
 /** Returns these actions, and a function to stop. */
 export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
   const { config, place, gossip, clock, logger } = parts;
-  const { pool } = place;
+  const { pool, ring } = place;
   const self = { dataDir: config.dataDir, site: config.clusterName, node: config.node };
   let exchange: Exchange | undefined;
   let timer: Timer | undefined;
@@ -153,26 +154,25 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
     certificateEndsMs: pool?.certificate.endMs,
   });
 
-  if (pool !== undefined) {
+  if (pool !== undefined && ring !== undefined) {
     exchange = startExchange(pool, acquaintances, parts);
-    const ring = firstRing(pool, config.gossip.keys.length > 0);
     const mates = (): readonly string[] =>
       acquaintances().flatMap(({ site, address }) => (site === self.site ? [address] : []));
     stops.push(() => exchange?.stop(), keepRing(pool, ring, gossip, parts));
     stops.push(shareTokens(pool, parts.tokens, mates, parts));
-    stops.push(
-      pool.onChange(({ news }) => {
-        for (const one of news) {
-          if (one.kind === 'expel') {
-            const site = pool.siteOfExpelled(one);
-            logger.warn({ site, by: one.by }, `${site} was expelled from the pool`);
-            if (one.removesCopies && pool.roster.expelledSites.includes(site)) {
-              parts.closeSite(site, false);
-            }
-          }
+    const carryOut = (news: readonly Statement[]): void => {
+      for (const one of news) {
+        if (one.kind !== 'expel') continue;
+        const site = pool.siteOfExpelled(one);
+        logger.warn({ site, by: one.by }, `${site} was expelled from the pool`);
+        if (one.removesCopies && pool.roster.expelledSites.includes(site)) {
+          parts.closeSite(site, false);
         }
-      }),
-    );
+      }
+    };
+    stops.push(pool.onChange(({ news }) => carryOut(news)));
+    // The port for members has been open for a while.
+    carryOut(pool.sinceStart);
     keepLooking();
   }
 

@@ -9,7 +9,7 @@ import type { PoolSettings } from '../gossip/pool.ts';
 import { poolCertificates } from '../pool/certificates.ts';
 import { ClosedPool } from '../pool/closed-pool.ts';
 import { createGate } from '../pool/gate.ts';
-import { firstRing } from '../pool/gossip-keys.ts';
+import { firstRing, type Ring } from '../pool/gossip-keys.ts';
 import { hasPool } from '../pool/pool-file.ts';
 import type { TokenList } from '../pool/shared-tokens.ts';
 import type { Certificates, TlsFiles } from '../replication/certificates.ts';
@@ -25,6 +25,8 @@ export type Standing = 'local' | 'open' | 'own' | 'closed';
 export interface PoolPlace {
   readonly standing: Standing;
   readonly pool: ClosedPool | undefined;
+  /** The keys of `pool` that gossip begins with. */
+  readonly ring?: Ring;
   /** For connections with other sites; one of the two, or none. */
   readonly certificates?: Certificates;
   readonly tls?: TlsFiles | undefined;
@@ -69,7 +71,7 @@ export function findPlace(
       );
     }
     return {
-      ...{ standing: 'closed', pool, listen: (configured) => configured },
+      ...{ standing: 'closed', pool, ring, listen: (configured) => configured },
       certificates: poolCertificates(
         pool,
         createGate(pool, { ...parts, greets: config.mode === 'cluster' }),
