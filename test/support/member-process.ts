@@ -27,9 +27,12 @@ export class MemberProcess {
   >();
   #nextId = 0;
 
-  constructor(wrap: (command: readonly string[]) => readonly string[] = (command) => command) {
-    const script = new URL('./gossip-member.ts', import.meta.url).pathname;
-    const [file = '', ...args] = wrap([process.execPath, script]);
+  /** `script` replaces `gossip-member.ts`; it may be followed by arguments. */
+  constructor(
+    wrap: (command: readonly string[]) => readonly string[] = (command) => command,
+    script: readonly string[] = [new URL('./gossip-member.ts', import.meta.url).pathname],
+  ) {
+    const [file = '', ...args] = wrap([process.execPath, ...script]);
     const child = spawn(file, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
     this.#child = child;
     this.pid = child.pid ?? 0;

@@ -1,11 +1,11 @@
-// Benchmark: our gossip engine and the real serf agent in the same run.
+// Benchmark: our gossip engine, the real serf agent and the npm package `swim` in the same run.
 //
 // In pools of 10, each member is a process in its own network namespace. In pools of 50, there are five namespaces
 // with ten members each; serf runs one process per member, ours runs ten members per process, because fifty Node
 // processes would only measure the start of Node. Every packet can be lost, even between members of one namespace.
 // Without namespaces, loopback is used, and neither traffic nor loss is measured. Our engine runs in the main threads
-// of its processes here. Both use the LAN profile. The last part measures an idle daemon in a pool of ten. Needs the
-// Debian package serf.
+// of its processes here. Both use the LAN profile. `swim` runs like ours; it has no user events. The last part measures
+// an idle daemon in a pool of ten. Needs the Debian package serf.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { createNetwork, type Network } from '../../support/netns.ts';
@@ -15,9 +15,10 @@ import { goal, type BenchContext } from '../bench.ts';
 import { distribution } from '../statistics.ts';
 import { measureCodec } from './codec.ts';
 import { idleDaemon } from './idle-daemon.ts';
-import { startOurSide } from './our-side.ts';
+import { startNodeSide } from './node-side.ts';
 import { startSerfSide } from './serf-side.ts';
 import { eventPatienceMs, type Places, type Side } from './side.ts';
+import { installSwim } from './swim-package.ts';
 import { round, weigh } from './weigh.ts';
 
 const events = 50;
@@ -35,7 +36,7 @@ type Start = (count: number, places: Places) => Promise<Side>;
 
 const sides = {
   serf: startSerfSide,
-  ours: (count, places) => startOurSide(count, count > 10 ? 10 : 1, places),
+  ours: startNodeSide,
 } as const satisfies Readonly<Record<string, Start>>;
 
 /** The figures that have a goal, milliseconds. */
@@ -53,11 +54,12 @@ interface EventTimes {
   readonly missedByGossip: number;
 }
 
-/** Runs the benchmark. Takes about a quarter of an hour. */
+/** Runs the benchmark. Takes about twenty minutes. */
 export async function runGossipBench(context: BenchContext): Promise<object> {
   const missing = serfUnavailable();
   if (missing !== undefined) throw new Error(missing);
   const noLoss = lossUnavailable();
+  const swimScript = await installSwim();
   const pools: Record<string, object> = {};
   const goals: object[] = [];
   for (const count of [10, 50]) {
@@ -66,8 +68,9 @@ export async function runGossipBench(context: BenchContext): Promise<object> {
     const times = await formPools(context, count, places?.hosts);
     const serf = await measure(context, count, sides.serf, places?.hosts, times.serf);
     const ours = await measure(context, count, sides.ours, places?.hosts, times.ours);
-    pools[`members ${count}`] = { serf, ours };
-    context.say(JSON.stringify({ serf, ours }));
+    const swim = await measureSwim(context, count, swimScript, places?.hosts);
+    pools[`members ${count}`] = { serf, ours, swim };
+    context.say(JSON.stringify({ serf, ours, swim }));
     goals.push(...ratios(count, serf, ours));
   }
   context.say('an idle daemon');
@@ -155,26 +158,62 @@ async function measure(
       signal.throwIfAborted();
       latencies.push(...(await side.event(`bench-${index}`)));
     }
-    const falseFailures: Record<string, number> = {};
-    const before = side.failures();
-    const idle = await weigh(side.processes, network?.hosts, idleMs);
-    falseFailures['0 %'] = side.failures() - before;
-    for (const percent of network === undefined ? [] : losses) {
-      for (const host of network?.hosts ?? []) losePackets(host, percent);
-      const beforeLoss = side.failures();
-      await wait(lossMs, undefined, { signal });
-      falseFailures[`${percent} %`] = side.failures() - beforeLoss;
-    }
-    for (const host of network?.hosts ?? []) losePackets(host, 0);
+    const watched = await watch(side, network, signal);
     detectMs.push(await side.detectMs());
     return {
       fullMembershipMs: distribution(formMs),
       userEventMs: eventTimes(latencies),
-      idle,
-      falseFailures,
+      ...watched,
       killedMemberKnownToAllMs: distribution(detectMs),
     };
   });
+}
+
+/** Its pools are not used again after loss, because members that `swim` has given up may never come back. */
+async function measureSwim(
+  { signal }: BenchContext,
+  count: number,
+  script: readonly string[],
+  hosts: number | undefined,
+): Promise<object> {
+  const start: Start = (members, places) => startNodeSide(members, places, script);
+  const { formMs, detectMs }: PoolTimes = { formMs: [], detectMs: [] };
+  for (let formation = 0; formation < (formations[count] ?? 1); formation += 1) {
+    signal.throwIfAborted();
+    await inPool(count, start, hosts, async (side) => {
+      formMs.push(await side.formMs());
+      detectMs.push(await side.detectMs());
+    });
+  }
+  const watched = await inPool(count, start, hosts, async (side, network) => {
+    await side.formMs();
+    return watch(side, network, signal);
+  });
+  return {
+    fullMembershipMs: distribution(formMs),
+    ...watched,
+    killedMemberKnownToAllMs: distribution(detectMs),
+  };
+}
+
+/** Returns what an idle member costs, and how often members are wrongly considered failed at each rate of loss. */
+async function watch(
+  side: Side,
+  network: Network | undefined,
+  signal: AbortSignal,
+): Promise<object> {
+  const falseFailures: Record<string, number> = {};
+  const before = side.failures();
+  const idle = await weigh(side.processes, network?.hosts, idleMs);
+  falseFailures['0 %'] = side.failures() - before;
+  for (const percent of network === undefined ? [] : losses) {
+    for (const host of network?.hosts ?? []) losePackets(host, percent);
+    const beforeLoss = side.failures();
+    await wait(lossMs, undefined, { signal });
+    falseFailures[`${percent} %`] = side.failures() - beforeLoss;
+  }
+  for (const host of network?.hosts ?? []) losePackets(host, 0);
+  return { idle, falseFailures };
 }
 
 /** A missed member counts with the time that we waited. */

@@ -1,5 +1,5 @@
 // What the benchmark needs from an engine: a pool of members that it starts, watches and measures. There are two
-// implementations: the real serf agent and our own engine.
+// implementations: for the real serf agent, and for engines that run in Node.
 
 import type { Host } from '../../support/netns.ts';
 

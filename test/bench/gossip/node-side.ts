@@ -1,4 +1,4 @@
-// Our engine. Its members run in separate processes, one or several in each, and report their
+// An engine for Node: ours, or `swim`. Its members run in separate processes, one or several in each, and report their
 // events with the time.
 
 import { performance } from 'node:perf_hooks';
@@ -13,12 +13,13 @@ interface Member {
   readonly address: string;
 }
 
-/** Starts `count` members, `perProcess` in each process; the last one is alone in its own. */
-export async function startOurSide(
+/** Starts `count` members; the last one is alone in its process. `script` runs another engine than ours. */
+export async function startNodeSide(
   count: number,
-  perProcess: number,
   places: Places,
+  script?: readonly string[],
 ): Promise<Side> {
+  const perProcess = count > 10 ? 10 : 1;
   const members: Member[] = [];
   const processes: { process: MemberProcess; members: number }[] = [];
   for (let index = 0; index < count; index += 1) {
@@ -27,7 +28,7 @@ export async function startOurSide(
     // Members of one process run in the same place.
     if (entry === undefined || entry.members >= perProcess || index === count - 1) {
       const wrap = host === undefined ? undefined : host.wrap.bind(host);
-      entry = { process: new MemberProcess(wrap), members: 0 };
+      entry = { process: new MemberProcess(wrap, script), members: 0 };
       processes.push(entry);
     }
     entry.members += 1;
@@ -108,7 +109,8 @@ export async function startOurSide(
       await victim?.process.kill();
       const times = await untilAll(
         members,
-        ({ event }) => event.type === 'member-failed' && event.member.name === victim?.node,
+        ({ event, atMs }) =>
+          atMs > killedMs && event.type === 'member-failed' && event.member.name === victim?.node,
         limitMs,
       );
       if (!times.every(Number.isFinite)) throw new Error('a death was not known to all in time');
