@@ -42,6 +42,14 @@ export async function startJavaProcess(
   args: readonly string[],
   profile = '',
 ): Promise<JavaProcess> {
+  const [java, ...words] = await javaCommand(folder, profile);
+  const orders = new Orders(spawn(java, [...words, ...args], { stdio: ['pipe', 'pipe', 'pipe'] }));
+  await orders.ready();
+  return orders;
+}
+
+/** Builds the Maven project in `folder`, and returns the command that runs it. */
+export async function javaCommand(folder: string, profile: string): Promise<[string, ...string[]]> {
   if (javaMissing !== undefined) throw new Error(javaMissing);
   const key = `${folder} ${profile}`;
   const classPath = classPaths.get(key) ?? build(folder, profile);
@@ -49,12 +57,7 @@ export async function startJavaProcess(
   const options = ['-Xmx160m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
   // Older libraries generate classes at run time.
   options.push('--add-opens', 'java.base/java.lang=ALL-UNNAMED');
-  const child = spawn(tools.java, [...options, '-cp', await classPath, 'Main', ...args], {
-    stdio: ['pipe', 'pipe', 'pipe'],
-  });
-  const orders = new Orders(child);
-  await orders.ready();
-  return orders;
+  return [tools.java, ...options, '-cp', await classPath, 'Main'];
 }
 
 interface Line {

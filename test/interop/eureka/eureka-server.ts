@@ -65,6 +65,16 @@ export async function startEureka(
   if ('missing' in eurekaTool) throw new Error(eurekaTool.missing);
   const tool = eurekaTool.path;
   const port = options.port ?? (await freePort());
+  const env = options.peers === undefined ? {} : { EUREKA_PEERS: options.peers.join(',') };
+  return runEureka(port, () => ['bash', tool, String(port), ...properties], env);
+}
+
+/** Runs the server that `command` returns, at each start. The server prints READY. */
+export async function runEureka(
+  port: number,
+  command: () => readonly [string, ...string[]],
+  env: Readonly<Record<string, string>> = {},
+): Promise<EurekaServer> {
   let child: ChildProcess | undefined;
   const signal = (name: NodeJS.Signals): void => {
     if (child?.exitCode !== null || child.signalCode !== null || child.pid === undefined) return;
@@ -75,13 +85,11 @@ export async function startEureka(
   process.on('exit', killAtExit);
 
   const start = async (again = true): Promise<void> => {
-    const started = spawn('bash', [tool, String(port), ...properties], {
+    const [program, ...words] = command();
+    const started = spawn(program, words, {
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
-      env: {
-        ...process.env,
-        ...(options.peers === undefined ? {} : { EUREKA_PEERS: options.peers.join(',') }),
-      },
+      env: { ...process.env, ...env },
     });
     child = started;
     if (again) giveWay(started.pid);

@@ -12,7 +12,7 @@ import { poll } from '../../support/poll.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { serviceCenterBinary, startServiceCenter } from '../../support/servicecenter.ts';
 import { startConsulCluster } from '../consul/consul-server.ts';
-import { fastServer, startEureka } from '../eureka/eureka-server.ts';
+import { eurekaLogin, startEurekaWithLogin } from '../eureka/with-login/server.ts';
 import { consulApplications } from '../kinds/consul-site.ts';
 import { eurekaApplications } from '../kinds/eureka-site.ts';
 import type { Applications, Kind } from '../kinds/kind-of-site.ts';
@@ -39,6 +39,8 @@ interface SoakServer {
   readonly restart: () => Promise<void>;
   /** Resolves when it runs again. */
   readonly freeze: (forMs: number) => Promise<void>;
+  /** Restarts it with a newer version. Only if there are two versions. */
+  readonly upgrade?: () => Promise<void>;
 }
 
 const limitMs = 120_000;
@@ -117,30 +119,37 @@ export async function nacosPair(): Promise<SoakSite> {
   };
 }
 
-/** Two servers that copy from each other. */
+/** Two servers with logins that copy from each other. */
 export async function eurekaPair(): Promise<SoakSite> {
-  const ports = [await freePort(), await freePort()];
-  const peer = (port = 0): string => `http://localhost:${port}/eureka/`;
+  const [one, other] = [await freePort(), await freePort()];
   const servers = await Promise.all([
-    startEureka(fastServer, { port: ports[0]!, peers: [peer(ports[1])] }),
-    startEureka(fastServer, { port: ports[1]!, peers: [peer(ports[0])] }),
+    startEurekaWithLogin(one, other),
+    startEurekaWithLogin(other, one),
   ]);
-  const line = await layLoginLine(servers.map(({ url }) => new URL(url).origin));
-  const applications = eurekaApplications(`${line.url}/eureka`, true);
+  const { account, password } = eurekaLogin;
+  const login = () => Promise.resolve({ authorization: `Basic ${btoa(`${account}:${password}`)}` });
+  const origins = servers.map(({ url }) => new URL(url).origin);
+  const all = await layLoginLine(origins, login);
+  const lines = await Promise.all(origins.map((origin) => layLoginLine([origin], login)));
+  const applications = eurekaApplications(`${all.url}/eureka`, true);
   return {
     kind: 'eureka',
     addresses: servers.map(({ url }) => url),
     flags: ['--sc-plugin', 'eureka'],
-    env: {},
+    env: {
+      SYNCER_REGISTRY_CREDENTIALS_ACCOUNT: account,
+      SYNCER_REGISTRY_CREDENTIALS_PASSWORD: password,
+    },
     applications,
-    servers: servers.map((server) => ({
-      read: () => readEureka(server.url),
+    servers: servers.map((server, at) => ({
+      read: () => readEureka(`${lines[at]!.url}/eureka`),
       restart: restarting(server),
       freeze: pausing(server),
+      upgrade: server.upgrade,
     })),
     async close() {
       applications.natives.stop();
-      await line.close();
+      await closeAll([all, ...lines]);
       await Promise.all(servers.map((server) => server.close()));
     },
   };

@@ -1,5 +1,5 @@
 // Runs sites of all kinds in one pool for a long time, while applications start and stop, and servers and syncers are
-// killed, frozen and restarted. Counts every second in which consumers could not find a running instance, or found a
+// killed, frozen and upgraded. Counts every second in which consumers could not find a running instance, or found a
 // dead one. Each must be explained by a fault.
 
 import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -16,11 +16,11 @@ import {
 } from '../../support/checker/consumers-log.ts';
 import type { RegistryContent } from '../../support/checker/read-registry.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
+import { javaMissing } from '../../support/java-process.ts';
 import { releasedMissing, releasedProgram } from '../../support/released-program.ts';
 import { runSyncer } from '../../support/run-syncer.ts';
 import { syncerProgram } from '../../support/syncer-program.ts';
 import { consulTool, requireToolAtNight } from '../consul/consul-server.ts';
-import { eurekaTool } from '../eureka/eureka-server.ts';
 import { kubernetesTool } from '../kubernetes/api-server.ts';
 import { nacosTool } from '../nacos/nacos-server.ts';
 import { missingServer } from '../zookeeper/zookeeper-server.ts';
@@ -46,10 +46,10 @@ const wanted = process.env.SOAK_TROUBLES;
 const pauseMs = Number(process.env.SOAK_PAUSE_SECONDS ?? 25 * patience) * 1_000;
 /** A folder for the logs and decisions of the syncers. */
 const logs = process.env.SOAK_LOGS;
-const tools = [consulTool, eurekaTool, nacosTool, kubernetesTool];
+const tools = [consulTool, nacosTool, kubernetesTool];
 const missing = [
   ...tools.flatMap((tool) => ('missing' in tool ? [tool.missing] : [])),
-  ...[missingServer, releasedMissing()].filter((reason) => reason !== undefined),
+  ...[javaMissing, missingServer, releasedMissing()].filter((reason) => reason !== undefined),
   ...(process.env.TEST_NIGHTLY === '1' ? [] : ['runs at night']),
 ];
 const title = `consumers find all running instances, for ${minutes} min${missing.length === 0 ? '' : ` (skipped: ${missing.join('; ')})`}`;
@@ -175,13 +175,17 @@ it.skipIf(missing.length > 0)(
 
     const endMs = performance.now() + minutes * 60_000;
     const living = lives.map((life) => life.run(ended.signal));
+    const upgrades = sites.flatMap(upgradesOf);
+    /** Spread evenly, so that a cluster runs with old, mixed and new versions. */
+    const upgradeEveryMs = (minutes * 60_000) / (upgrades.length + 1);
     const troubling = (async () => {
       while (performance.now() < endMs) {
         await wait(Math.min(pauseMs, endMs - performance.now()));
         tellUnexplained();
         await Promise.all(sites.map(keepLog));
         if (performance.now() >= endMs || wanted === 'none') continue;
-        await makeTrouble();
+        const upgradeIsDue = endMs - performance.now() < upgrades.length * upgradeEveryMs;
+        await cause(upgradeIsDue ? upgrades.shift()! : anyTrouble());
       }
     })();
     // Applications stop after the faults, or earlier with an error.
@@ -200,11 +204,14 @@ it.skipIf(missing.length > 0)(
       }
     }
 
-    async function makeTrouble(): Promise<void> {
+    function anyTrouble(): PossibleTrouble {
       const possible = sites
         .flatMap(troublesOf)
         .filter(({ what }) => wanted === undefined || new RegExp(wanted).test(what));
-      const { what, site, run, forgets } = possible[Math.floor(random() * possible.length)]!;
+      return possible[Math.floor(random() * possible.length)]!;
+    }
+
+    async function cause({ what, site, run, forgets }: PossibleTrouble): Promise<void> {
       const over = log.trouble({ what, sites: [site], forgets });
       process.stdout.write(`${new Date().toISOString()} ${what}\n`);
       await run();
@@ -247,6 +254,13 @@ it.skipIf(missing.length > 0)(
   },
   (minutes + 15) * 60_000,
 );
+
+function upgradesOf({ kind, servers }: SoakSite): PossibleTrouble[] {
+  return servers.flatMap(({ upgrade }, at) => {
+    const what = `${kind}: server ${at} of its registry was upgraded`;
+    return upgrade === undefined ? [] : [{ what, site: kind, run: upgrade, forgets: [kind] }];
+  });
+}
 
 /** Appends what a server has begun or ceased to list to a file. */
 async function keepChanges(
