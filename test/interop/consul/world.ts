@@ -2,15 +2,11 @@
 
 import { onTestFinished } from 'vitest';
 import type { Instance, Service } from '../../../daemon/model/service.ts';
-import { stampInstance } from '../../../daemon/model/stamp.ts';
 import { driver as consulDriver } from '../../../daemon/registry/consul/driver.ts';
-import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
 import type { RegistryMemory, ServiceRef } from '../../../daemon/registry/driver.ts';
-import { systemClock } from '../../../daemon/support/clock.ts';
-import { silentLogger } from '../../../daemon/support/logger.ts';
-import { systemRandom } from '../../../daemon/support/random.ts';
-import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
-import { observe, type ObservedDriver } from '../../contract/observed-driver.ts';
+import { sampleService, value } from '../../contract/native-application.ts';
+import type { ObservedDriver } from '../../contract/observed-driver.ts';
+import { copyUnder, never, runDriver } from '../driver-under-test.ts';
 import { consulNative, type ConsulNative } from './consul-native.ts';
 import {
   consulTool,
@@ -20,7 +16,8 @@ import {
   type ConsulServer,
 } from './consul-server.ts';
 
-export const never = new AbortController().signal;
+export { copyUnder, never };
+
 /** Only reached if something never happens, even on a busy machine. */
 export const limitMs = 60_000;
 
@@ -42,29 +39,10 @@ export function nativeAt(url: string): ConsulNative {
 export function driverAt(
   url: string,
   options: object = {},
-  memory: RegistryMemory | undefined = { known: 0 },
+  memory?: RegistryMemory,
 ): ObservedDriver {
-  const driver = observe(
-    runInProcess(consulDriver)(
-      { addresses: [url], cluster: 'north', requestTimeoutMs: 5_000, ...options },
-      { clock: systemClock, random: systemRandom, logger: silentLogger },
-    ),
-    memory,
-  );
-  onTestFinished(() => driver.stop());
-  return driver;
-}
-
-export function copyUnder(serviceId: string, change: Partial<Instance> = {}): Instance {
-  const base = sampleInstance(change);
-  const stamp = {
-    originCluster: 'south',
-    originService: 's',
-    originInstance: base.instanceId,
-    epoch: 1,
-  };
-  const properties = stampInstance(base.properties, stamp, base.healthCheck);
-  return { ...base, serviceId, properties };
+  const usual = { addresses: [url], cluster: 'north', requestTimeoutMs: 5_000 };
+  return runDriver(consulDriver, { ...usual, ...options }, memory);
 }
 
 export async function call(

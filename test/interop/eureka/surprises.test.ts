@@ -1,21 +1,14 @@
 // Undocumented behaviour of a real Eureka (eureka.md): a response cache, self-preservation, clusters, and statuses
 // that stay.
 
-import { once } from 'node:events';
-import { createServer, request as ask } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Instance } from '../../../daemon/model/service.ts';
-import { stampInstance } from '../../../daemon/model/stamp.ts';
 import { driver as eureka } from '../../../daemon/registry/eureka/driver.ts';
-import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
-import { systemClock } from '../../../daemon/support/clock.ts';
-import { silentLogger } from '../../../daemon/support/logger.ts';
-import { systemRandom } from '../../../daemon/support/random.ts';
 import { freePort } from '../../support/free-port.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
-import { observe, type ObservedDriver } from '../../contract/observed-driver.ts';
+import type { ObservedDriver } from '../../contract/observed-driver.ts';
+import { startGateway } from '../../support/gateway.ts';
+import { copyUnder, never, runDriver } from '../driver-under-test.ts';
 import { eurekaNative } from './eureka-native.ts';
 import {
   eurekaTool,
@@ -25,7 +18,6 @@ import {
   type EurekaServer,
 } from './eureka-server.ts';
 
-const never = new AbortController().signal;
 /** Enough for two refreshes of the cache of a server, every 30 s, on a busy machine. */
 const cacheLimitMs = 120_000;
 
@@ -39,30 +31,8 @@ async function server(...args: Parameters<typeof startEureka>): Promise<EurekaSe
 }
 
 function driverAt(addresses: readonly string[]): ObservedDriver {
-  const driver = observe(
-    runInProcess(eureka)(
-      { addresses: [...addresses], requestTimeoutMs: 5_000, ownersWaitMs: 1_000, auditMs: 500 },
-      { clock: systemClock, random: systemRandom, logger: silentLogger },
-    ),
-    { known: 0 },
-  );
-  onTestFinished(() => driver.stop());
-  return driver;
-}
-
-function copyUnder(serviceId: string, change: Partial<Instance> = {}): Instance {
-  const base = sampleInstance(change);
-  const stamp = {
-    originCluster: 'south',
-    originService: 's',
-    originInstance: base.instanceId,
-    epoch: 1,
-  };
-  return {
-    ...base,
-    serviceId,
-    properties: stampInstance(base.properties, stamp, base.healthCheck),
-  };
+  const times = { requestTimeoutMs: 5_000, ownersWaitMs: 1_000, auditMs: 500 };
+  return runDriver(eureka, { addresses: [...addresses], ...times });
 }
 
 /** Registers an instance like any client, in JSON. */
@@ -74,7 +44,7 @@ function register(app: string, instance: object): Promise<Response> {
   return fetch(app, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ instance: { ...instance, dataCenterInfo } }),
+    body: JSON.stringify({ instance: { dataCenterInfo, ...instance } }),
   });
 }
 
@@ -230,23 +200,12 @@ describe.skipIf(missing !== '')(`a real Eureka's surprises${missing}`, () => {
   it('the driver needs only /eureka/apps', async () => {
     const { port } = await server();
     const refused: string[] = [];
-    const proxy = createServer((request, response) => {
-      const { method, url = '', headers } = request;
-      const isAllowed = /^\/eureka\/apps([/?]|$)/.test(url);
-      if (!isAllowed) {
-        refused.push(url);
-        response.writeHead(403).end();
-        return;
-      }
-      const forward = ask({ port, method, path: url, headers }, (answer) => {
-        response.writeHead(answer.statusCode ?? 500, answer.headers);
-        answer.pipe(response);
-      });
-      request.pipe(forward);
-    }).listen(0, '127.0.0.1');
-    onTestFinished(() => void proxy.close());
-    await once(proxy, 'listening');
-    const observed = driverAt([`http://127.0.0.1:${(proxy.address() as AddressInfo).port}/eureka`]);
+    const gateway = await startGateway((path) => {
+      if (/^\/eureka\/apps([/?]|$)/.test(path)) return port;
+      refused.push(path);
+      return { status: 403 };
+    });
+    const observed = driverAt([`${gateway}/eureka`]);
     await observed.untilCondition('answering');
     const service = sampleService();
     const { serviceId } = value(await observed.driver.ensureService(service, 'south', never));
@@ -258,6 +217,31 @@ describe.skipIf(missing !== '')(`a real Eureka's surprises${missing}`, () => {
     value(await observed.driver.removeInstance(at, 'south', never));
     expect(refused.length).toBeGreaterThan(0);
     expect(observed.condition).toBe('answering');
+  });
+
+  it('instances at Amazon that share a host name are told apart by their machines, and called by that name', async () => {
+    const { url } = await server();
+    for (const at of [1, 2]) {
+      const dataCenterInfo = {
+        ...{ '@class': 'com.netflix.appinfo.AmazonInfo', name: 'Amazon' },
+        // Without `ami-id`, the dashboard breaks off.
+        metadata: { 'instance-id': `i-${at}` },
+      };
+      const registered = await register(`${url}/apps/PAY`, {
+        ...{ app: 'PAY', vipAddress: 'pay', hostName: 'pay.example.com', ipAddr: `10.42.0.${at}` },
+        ...{ status: 'UP', port: { $: 8_000 + at, '@enabled': 'true' }, dataCenterInfo },
+      });
+      expect(registered.status).toBe(204);
+    }
+    const observed = driverAt([url]);
+    const pay = { domain: 'default', project: 'default', serviceId: 'PAY' };
+    const [leaves, stays] = [1, 2].map((at) => ({ ...pay, instanceId: `i-${at}` }));
+    await observed.until(() => observed.instance(leaves!) && observed.instance(stays!));
+    const read = value(await observed.driver.readInstance(stays!, never));
+    expect(read?.endpoints).toEqual(['rest://pay.example.com:8002']);
+    await fetch(`${url}/apps/PAY/i-1`, { method: 'DELETE' });
+    expect((await observed.until(() => observed.removal(leaves!))).proof).toBe('tombstone');
+    expect(observed.removal(stays!)).toBeUndefined();
   });
 
   it('syncers and nacos-sync ignore the copies of each other', async () => {

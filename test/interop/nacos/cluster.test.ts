@@ -7,13 +7,10 @@ import { stampInstance } from '../../../daemon/model/stamp.ts';
 import type { Instance } from '../../../daemon/model/service.ts';
 import type { WriteResult } from '../../../daemon/registry/driver.ts';
 import { driver as nacosDriver } from '../../../daemon/registry/nacos/driver.ts';
-import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
-import { systemClock } from '../../../daemon/support/clock.ts';
-import { silentLogger } from '../../../daemon/support/logger.ts';
-import { systemRandom } from '../../../daemon/support/random.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
-import { observe, type ObservedDriver } from '../../contract/observed-driver.ts';
+import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { poll } from '../../support/poll.ts';
+import { never, runDriver } from '../driver-under-test.ts';
 import {
   nacosTool,
   requireToolInCi,
@@ -22,7 +19,6 @@ import {
   type NacosServer,
 } from './nacos-server.ts';
 
-const never = new AbortController().signal;
 const limitMs = 60_000;
 /** How long a client may be silent. The default is three minutes. */
 const silenceSeconds = 15;
@@ -71,19 +67,12 @@ describe.skipIf(missing !== '')(`a cluster of two Nacos servers${missing}`, () =
   }, startLimitMs);
   afterAll(() => Promise.all(servers.map((server) => server.close())));
 
-  const driverWith = (options: object): ObservedDriver => {
-    const driver = runInProcess(nacosDriver)(
-      {
-        addresses: servers.map(({ url }) => url),
-        credentials: { name: 'syncer', password },
-        ...{ namespace: 'dev', longestSilenceSeconds: silenceSeconds, ...options },
-      },
-      { clock: systemClock, random: systemRandom, logger: silentLogger },
-    );
-    const observed = observe(driver, { known: 0 });
-    onTestFinished(() => observed.stop());
-    return observed;
-  };
+  const driverWith = (options: object): ObservedDriver =>
+    runDriver(nacosDriver, {
+      addresses: servers.map(({ url }) => url),
+      credentials: { name: 'syncer', password },
+      ...{ namespace: 'dev', longestSilenceSeconds: silenceSeconds, ...options },
+    });
   /** Returns how many instances consumers find at each server. */
   const consumed = async (): Promise<readonly number[]> =>
     Promise.all(
@@ -200,5 +189,32 @@ describe.skipIf(missing !== '')(`a cluster of two Nacos servers${missing}`, () =
         ? true
         : undefined;
     }, limitMs);
+  });
+
+  // The last test, because a cluster needs time to recover.
+  it('reports a new application while the server that was in use is frozen', async () => {
+    const observed = driverWith({});
+    await observed.untilCondition('answering', limitMs);
+    const inUse = servers.find(({ url }) => url === observed.driver.facts().address)!;
+    const other = servers.find((server) => server !== inUse)!;
+    inUse.freeze();
+    onTestFinished(() => inUse.thaw());
+    const form = { namespaceId: 'dev', serviceName: 'stock', ip: '10.7.1.1', port: '80' };
+    const init = {
+      method: 'POST',
+      headers: { accessToken: token },
+      body: new URLSearchParams(form),
+    };
+    const stock = { domain: 'default', project: 'default', serviceId: 'stock' };
+    await poll(
+      async () => {
+        // Repeating the registration is its heartbeat.
+        await fetch(`${other.url}/v3/client/ns/instance`, init);
+        return observed.instance({ ...stock, instanceId: '10.7.1.1:80' });
+      },
+      limitMs,
+      1_000,
+    );
+    expect(observed.driver.facts().address).toBe(other.url);
   });
 });

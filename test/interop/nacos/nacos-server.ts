@@ -61,6 +61,8 @@ export interface NacosServerOptions {
   readonly auth?: boolean;
   /** The defaults of the distribution: operators need a login, and the 2.x API is only for applications. */
   readonly asShipped?: boolean;
+  /** Replaces `/nacos`. */
+  readonly contextPath?: string;
   /** The ports of all servers in its cluster, starting with its own. */
   readonly cluster?: readonly number[];
 }
@@ -85,7 +87,7 @@ export async function startNacosCluster(
 export async function startNacos(options: NacosServerOptions = {}): Promise<NacosServer> {
   if ('missing' in nacosTool) throw new Error(nacosTool.missing);
   const tool = nacosTool.path;
-  const { cluster } = options;
+  const { cluster, contextPath = '/nacos' } = options;
   let port = cluster?.[0] ?? (await freePorts());
   let child: ChildProcess | undefined;
   const signal = (name: NodeJS.Signals): void => {
@@ -98,7 +100,8 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
 
   /** Returns `undefined` once the server is ready, or its output if it ended before. */
   const startOnce = async (again: boolean): Promise<string | undefined> => {
-    const properties = [patientDatabase, ...(options.properties ?? [])];
+    const path = `--nacos.server.contextPath=${contextPath || '/'}`;
+    const properties = [patientDatabase, path, ...(options.properties ?? [])];
     const started = spawn('bash', [tool, String(port), ...properties], {
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
@@ -127,7 +130,9 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
         if (said.length > 200) said.shift();
       });
     }
-    return poll(() => {
+    return poll(async () => {
+      // The script only asks below the usual path.
+      if (contextPath !== '/nacos') ready = await isReady(`http://127.0.0.1:${port}${contextPath}`);
       if (ready) return { ended: undefined };
       return started.exitCode === null ? undefined : { ended: said.join('\n') };
     }, startLimitMs).then(
@@ -162,7 +167,7 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
 
   await start(false);
   return {
-    url: `http://127.0.0.1:${port}/nacos`,
+    url: `http://127.0.0.1:${port}${contextPath}`,
     port,
     async restart() {
       await stop();
@@ -195,4 +200,9 @@ function isFree(port: number): Promise<boolean> {
     server.once('error', () => resolve(false));
     server.listen(port, () => server.close(() => resolve(true)));
   });
+}
+
+async function isReady(url: string): Promise<boolean> {
+  const answer = await fetch(`${url}/v3/admin/core/state/readiness`).catch(() => undefined);
+  return (await answer?.text())?.includes('"code":0') === true;
 }

@@ -4,15 +4,11 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Instance } from '../../../daemon/model/service.ts';
-import { stampInstance } from '../../../daemon/model/stamp.ts';
 import { driver as nacosDriver } from '../../../daemon/registry/nacos/driver.ts';
-import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
-import { systemClock } from '../../../daemon/support/clock.ts';
-import { silentLogger } from '../../../daemon/support/logger.ts';
-import { systemRandom } from '../../../daemon/support/random.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
-import { observe, type ObservedDriver } from '../../contract/observed-driver.ts';
+import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { poll } from '../../support/poll.ts';
+import { copyUnder as anyCopyUnder, never, runDriver } from '../driver-under-test.ts';
 import { createNamespaces, nacosNative, type NacosNative } from './nacos-native.ts';
 import {
   nacosTool,
@@ -22,7 +18,6 @@ import {
   type NacosServer,
 } from './nacos-server.ts';
 
-const never = new AbortController().signal;
 /** Only reached if something never happens, even on a busy machine. */
 const limitMs = 60_000;
 
@@ -37,18 +32,7 @@ interface Host {
 }
 
 function copyUnder(serviceId: string, change: Partial<Instance> = {}): Instance {
-  const base = sampleInstance({ properties: {}, ...change });
-  const stamp = {
-    originCluster: 'south',
-    originService: 's',
-    originInstance: base.instanceId,
-    epoch: 1,
-  };
-  return {
-    ...base,
-    serviceId,
-    properties: stampInstance(base.properties, stamp, base.healthCheck),
-  };
+  return anyCopyUnder(serviceId, { properties: {}, ...change });
 }
 
 describe.skipIf(missing !== '')(`a real Nacos's surprises${missing}`, () => {
@@ -71,12 +55,12 @@ describe.skipIf(missing !== '')(`a real Nacos's surprises${missing}`, () => {
     await createNamespaces(server.url, namespace);
     const native = nacosNative(server.url, namespace, ['default']);
     onTestFinished(() => native.close());
-    const driver = runInProcess(nacosDriver)(
-      { addresses: [server.url], namespace, requestTimeoutMs: 10_000, ownersWaitMs: 1_000 },
-      { clock: systemClock, random: systemRandom, logger: silentLogger },
-    );
-    const observed = observe(driver, { known: 0 });
-    onTestFinished(() => observed.stop());
+    const observed = runDriver(nacosDriver, {
+      addresses: [server.url],
+      namespace,
+      requestTimeoutMs: 10_000,
+      ownersWaitMs: 1_000,
+    });
     return { observed, native, namespace };
   };
   const service = sampleService({
@@ -239,7 +223,7 @@ describe.skipIf(missing !== '')(`a real Nacos's surprises${missing}`, () => {
     expect(observed.instance({ ...ref, instanceId: second.instanceId })).toBeDefined();
   });
 
-  it('disabled instances and those of nacos-sync are recognised', async () => {
+  it('disabled and drained instances and those of nacos-sync are recognised', async () => {
     const { observed, native, namespace } = await world();
     const ref = await native.registerService(service);
     const base = { serviceName: service.name, namespaceId: namespace, port: '80' };
@@ -257,6 +241,11 @@ describe.skipIf(missing !== '')(`a real Nacos's surprises${missing}`, () => {
         .find(({ instanceId }) => instanceId === '10.7.0.3:80'),
     );
     expect(disabled.status).toBe('OUTOFSERVICE');
+    await post({ ...base, ip: '10.7.0.5', weight: '0' });
+    const drained = await observed.until(() =>
+      observed.instance({ ...ref, instanceId: '10.7.0.5:80' }),
+    );
+    expect(drained.status).toBe('OUTOFSERVICE');
     await observed.until(() =>
       observed.driver.facts().findings['of-nacos-sync'] === '1' ? true : undefined,
     );
@@ -341,12 +330,12 @@ describe.skipIf(twice !== '')(`two servers of one Nacos${twice}`, () => {
       }),
     );
     const [[staying, going]] = registered as [(typeof registered)[0]];
-    const driver = runInProcess(nacosDriver)(
-      { addresses: servers.map(({ url }) => url), requestTimeoutMs: 5_000, ownersWaitMs: 1_000 },
-      { clock: systemClock, random: systemRandom, logger: silentLogger },
-    );
-    const observed = observe(driver, { known: 0 });
-    onTestFinished(() => observed.stop());
+    const observed = runDriver(nacosDriver, {
+      addresses: servers.map(({ url }) => url),
+      requestTimeoutMs: 5_000,
+      ownersWaitMs: 1_000,
+    });
+    const { driver } = observed;
     await observed.until(() => observed.instance(staying) && observed.instance(going), limitMs);
     const [used, other] =
       driver.facts().address === first.url ? ([0, 1] as const) : ([1, 0] as const);
@@ -376,15 +365,8 @@ describe.skipIf(missing !== '')(`a Nacos that requires a login${missing}`, () =>
   }, startLimitMs);
   afterAll(() => server.close());
 
-  const driverWith = (password: string): ObservedDriver => {
-    const driver = runInProcess(nacosDriver)(
-      { addresses: [server.url], credentials: { name: 'nacos', password } },
-      { clock: systemClock, random: systemRandom, logger: silentLogger },
-    );
-    const observed = observe(driver, { known: 0 });
-    onTestFinished(() => observed.stop());
-    return observed;
-  };
+  const driverWith = (password: string): ObservedDriver =>
+    runDriver(nacosDriver, { addresses: [server.url], credentials: { name: 'nacos', password } });
 
   it('stays readable when tokens expire, and a wrong password is reported as a possible cause', async () => {
     let password = 'a-password-of-the-test';
