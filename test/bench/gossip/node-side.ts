@@ -107,14 +107,23 @@ export async function startNodeSide(
       const victim = members.pop();
       const killedMs = wallMs();
       await victim?.process.kill();
-      const times = await untilAll(
-        members,
-        ({ event, atMs }) =>
-          atMs > killedMs && event.type === 'member-failed' && event.member.name === victim?.node,
+      // Only the last event counts, because a member may have been taken for dead before.
+      const knownMs = ({ node, process }: Member): number => {
+        const last = process.events.findLast(
+          ({ event, ...seen }) =>
+            seen.node === node && 'member' in event && event.member.name === victim?.node,
+        );
+        return last?.event.type === 'member-failed' ? last.atMs : Infinity;
+      };
+      const allKnowMs = await poll(
+        () => {
+          const lastMs = Math.max(...members.map(knownMs));
+          return Number.isFinite(lastMs) ? lastMs : undefined;
+        },
         limitMs,
+        20,
       );
-      if (!times.every(Number.isFinite)) throw new Error('a death was not known to all in time');
-      return Math.max(...times) - killedMs;
+      return allKnowMs - killedMs;
     },
     failures: () =>
       processes.reduce(

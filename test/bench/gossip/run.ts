@@ -54,7 +54,7 @@ interface EventTimes {
   readonly missedByGossip: number;
 }
 
-/** Runs the benchmark. Takes about twenty minutes. */
+/** Runs the benchmark, or its parts `10` and `50`: the size of the pools. Takes about twenty minutes. */
 export async function runGossipBench(context: BenchContext): Promise<object> {
   const missing = serfUnavailable();
   if (missing !== undefined) throw new Error(missing);
@@ -63,6 +63,7 @@ export async function runGossipBench(context: BenchContext): Promise<object> {
   const pools: Record<string, object> = {};
   const goals: object[] = [];
   for (const count of [10, 50]) {
+    if (context.parts.length > 0 && !context.parts.includes(String(count))) continue;
     const places = noLoss === undefined ? { hosts: count === 10 ? 10 : 5 } : undefined;
     context.say(`pools of ${count}`);
     const times = await formPools(context, count, places?.hosts);
