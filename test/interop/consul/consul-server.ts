@@ -110,12 +110,13 @@ export async function startConsul(options: ConsulOptions = {}): Promise<ConsulSe
       });
     }
     await poll(() => {
-      if (started.exitCode !== null) throw new Error(`Consul ended:\n${said.join('\n')}`);
+      if (started.exitCode !== null) return true;
       return ready ? true : undefined;
     }, startLimitMs).catch((error: unknown) => {
       signal('SIGKILL');
       throw error;
     });
+    if (started.exitCode !== null) throw new Error(`Consul ended:\n${said.join('\n')}`);
   };
   const stop = async (): Promise<void> => {
     const ending = child;

@@ -54,27 +54,35 @@ export interface EurekaServer {
   close(): Promise<void>;
 }
 
+interface EurekaOptions {
+  readonly port?: number;
+  readonly peers?: readonly string[];
+  /** It waits for peers and refuses to list anything meanwhile, so its script never prints READY. */
+  readonly refuses?: boolean;
+}
+
 /** Only reached if something never happens, even on a busy machine. */
 const startLimitMs = 600_000;
 
 /** Starts a server. The first start builds it, which takes about 10 s. */
 export async function startEureka(
   properties: readonly string[] = fastServer,
-  options: { readonly port?: number; readonly peers?: readonly string[] } = {},
+  options: EurekaOptions = {},
 ): Promise<EurekaServer> {
   if ('missing' in eurekaTool) throw new Error(eurekaTool.missing);
   const tool = eurekaTool.path;
   const port = options.port ?? (await freePort());
   const env = options.peers === undefined ? {} : { EUREKA_PEERS: options.peers.join(',') };
-  return runEureka(port, () => ['bash', tool, String(port), ...properties], env);
+  return runEureka(port, () => ['bash', tool, String(port), ...properties], { ...options, env });
 }
 
 /** Runs the server that `command` returns, at each start. The server prints READY. */
 export async function runEureka(
   port: number,
   command: () => readonly [string, ...string[]],
-  env: Readonly<Record<string, string>> = {},
+  { env, refuses = false }: { readonly env?: NodeJS.ProcessEnv; readonly refuses?: boolean } = {},
 ): Promise<EurekaServer> {
+  const url = `http://127.0.0.1:${port}/eureka`;
   let child: ChildProcess | undefined;
   const signal = (name: NodeJS.Signals): void => {
     if (child?.exitCode !== null || child.signalCode !== null || child.pid === undefined) return;
@@ -102,13 +110,15 @@ export async function runEureka(
         if (said.length > 50) said.shift();
       });
     }
-    await poll(() => {
-      if (started.exitCode !== null) throw new Error(`Eureka ended:\n${said.join('\n')}`);
+    await poll(async () => {
+      if (started.exitCode !== null) return true;
+      if (refuses) ready = (await fetch(`${url}/apps`, { method: 'HEAD' })).status === 403;
       return ready ? true : undefined;
     }, startLimitMs).catch((error: unknown) => {
       signal('SIGKILL');
       throw error;
     });
+    if (started.exitCode !== null) throw new Error(`Eureka ended:\n${said.join('\n')}`);
   };
   const stop = async (): Promise<void> => {
     const ending = child;
@@ -122,7 +132,7 @@ export async function runEureka(
 
   await start(false);
   return {
-    url: `http://127.0.0.1:${port}/eureka`,
+    url,
     port,
     start: () => start(),
     stop,

@@ -306,11 +306,14 @@ describe.skipIf(skipped !== '')(`a driver with several Eurekas${skipped}`, () =>
   });
 
   it('uses another server while one is still waiting for its peers', async () => {
-    const fresh = await server([
-      ...fastServer,
-      '--eureka.server.waitTimeInMsWhenSyncEmpty=600000',
-      '--eureka.instance.registry.defaultOpenForTrafficCount=0',
-    ]);
+    const fresh = await server(
+      [
+        ...fastServer,
+        '--eureka.server.waitTimeInMsWhenSyncEmpty=600000',
+        '--eureka.instance.registry.defaultOpenForTrafficCount=0',
+      ],
+      { refuses: true },
+    );
     const alone = driverAt([fresh.url]);
     await alone.untilCondition('unreachable', cacheLimitMs);
     const old = await server();
