@@ -32,3 +32,20 @@ it('knows the lease with which an instance is registered', () => {
   expect(mirror.registeredMs(ref)).toBe(90_000);
   expect(mirror.registeredMs({ ...ref, instanceId: 'b' })).toBeUndefined();
 });
+
+it('does not bring an instance back if a delta has lost its removal, but does if it registers again', () => {
+  const mirror = new Mirror();
+  const { entries: added } = listing('ADDED', 0);
+  mirror.applyDelta(added);
+  mirror.applyDelta(listing('DELETED', renewedMs + 20_000).entries);
+  for (const entry of mirror.missing()) mirror.remove(entry);
+  // Twice, because the server caches its answers.
+  expect(mirror.applyDelta(added).instances).toEqual([]);
+  expect(mirror.applyDelta(added).instances).toEqual([]);
+  expect(mirror.hash).toBe('');
+  const again = added.map((entry) => ({
+    ...entry,
+    instance: { ...entry.instance, registeredMs: renewedMs + 30_000 },
+  }));
+  expect(mirror.applyDelta(again).instances).toHaveLength(1);
+});

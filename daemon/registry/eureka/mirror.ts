@@ -32,6 +32,8 @@ export class Mirror extends ListedView<Entry, Identity> {
    */
   readonly #others = new Map<string, EurekaStatus>();
   readonly #counts = new Map<EurekaStatus, number>();
+  /** When the instances had registered that the last delta showed as removed. */
+  #removed: ReadonlyMap<string, number> = new Map();
 
   /**
    * Number of instances that nacos-sync has written. They are neither native nor ours, and not in
@@ -71,7 +73,8 @@ export class Mirror extends ListedView<Entry, Identity> {
     return applied;
   }
 
-  applyDelta(entries: readonly DeltaEntry[]): Applied {
+  applyDelta(delta: readonly DeltaEntry[]): Applied {
+    const entries = this.#withoutRevived(delta);
     const there = entries.filter(({ action }) => action !== 'DELETED');
     const own = this.#withoutOthers(there.map(({ instance }) => instance));
     const applied = this.#takeAll(own, true);
@@ -94,6 +97,23 @@ export class Mirror extends ListedView<Entry, Identity> {
     const entry = super.unlist(key);
     if (entry !== undefined) this.#count(entry.status, -1);
     return entry;
+  }
+
+  /**
+   * Leaves out registrations that were already shown as removed. A server that drops old changes
+   * while it builds a delta can include a registration, and miss the removal that followed.
+   */
+  #withoutRevived(delta: readonly DeltaEntry[]): readonly DeltaEntry[] {
+    const before = this.#removed;
+    const removed = new Map<string, number>();
+    this.#removed = removed;
+    return delta.filter(({ action, instance: { app, id, registeredMs } }) => {
+      const key = entryKey(app, id);
+      const lastMs = action === 'DELETED' ? registeredMs : before.get(key);
+      if (registeredMs === undefined || lastMs === undefined || registeredMs > lastMs) return true;
+      removed.set(key, lastMs);
+      return action === 'DELETED';
+    });
   }
 
   #takeAll(instances: readonly EurekaInstance[], listed: boolean): Applied {
