@@ -20,6 +20,14 @@ const countsMaxMs = 5_000;
 const mostAlone = 32;
 const parallel = 4;
 
+/**
+ * Returns the most time of a reading that counts as work of the server. The rest is waiting. With higher values, one
+ * slow answer delays the next reading for longer.
+ */
+export function mostWorkMs(calls: number, items: number): number {
+  return 20 * calls + 0.1 * items;
+}
+
 /** By `placeText`. */
 type Counts = ReadonlyMap<string, ServiceCount>;
 
@@ -60,6 +68,8 @@ export function createGlances(parts: GlancesParts): Glances {
   let changed = new Map<string, ServicePlace>();
   let counts: Counts | undefined;
   let countsDueMs = 0;
+  /** The most that the present glance can have cost the server. */
+  let mostMs = 0;
 
   /** Returns `undefined` if the counts cannot be read. */
   const count = async (): Promise<Counts | undefined> => {
@@ -70,7 +80,12 @@ export function createGlances(parts: GlancesParts): Glances {
       if (!read.ok) return undefined;
       for (const each of read.value) all.push([placeText(each.place), each]);
     }
-    const pauseMs = Math.min(countsMaxMs, (now() - startedMs) * countsFactor);
+    const workMs = Math.min(
+      now() - startedMs,
+      mostWorkMs(parts.settings.projects.length, all.length),
+    );
+    mostMs += workMs;
+    const pauseMs = Math.min(countsMaxMs, workMs * countsFactor);
     countsDueMs = startedMs + Math.max(countsMinMs, pauseMs);
     return new Map(all);
   };
@@ -96,6 +111,7 @@ export function createGlances(parts: GlancesParts): Glances {
       if (read.ok) instances.push(...read.value);
       else unread.push(place);
     });
+    mostMs += mostWorkMs(places.length, instances.length);
     for (const place of unread) changed.set(placeText(place), place);
     if (unread.length > 0) return false;
     if (places.length > 0) await parts.seen(places, instances);
@@ -109,8 +125,9 @@ export function createGlances(parts: GlancesParts): Glances {
     round: () =>
       parts.alone(async () => {
         const startedMs = now();
+        mostMs = 0;
         if (parts.enough() && !(await glance())) parts.readAll();
-        loop.succeeded(now() - startedMs);
+        loop.succeeded(Math.min(now() - startedMs, mostMs));
       }),
   });
 

@@ -11,7 +11,7 @@ import { settleMs } from '../common/trust.ts';
 import { ViewFeed } from '../common/view-feed.ts';
 import type { RegistryMemory, RegistryObserver } from '../driver.ts';
 import type { NacosApi } from './api.ts';
-import { createGlances } from './glances.ts';
+import { createGlances, mostWorkMs } from './glances.ts';
 import type { Entry, Mirror } from './mirror.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import { createSecondLook } from './second-look.ts';
@@ -36,13 +36,6 @@ const longestPauseMs = 5_000;
  * it can be missed behind a common address, until the next full reading.
  */
 const othersListMs = 2_000;
-
-/**
- * The most time of a reading that counts as work of the server. The rest is waiting. With higher
- * values, a server that answers slowly is read less often.
- */
-const mostPerRoundMs = 20;
-const mostPerInstanceMs = 0.1;
 
 export interface Reader {
   readonly feed: ViewFeed<Entry>;
@@ -136,7 +129,7 @@ export function createReader(parts: ReaderParts): Reader {
       feed.failed(trouble);
       return;
     }
-    const mostMs = mostPerRoundMs + mostPerInstanceMs * mirror.listed;
+    const mostMs = mostWorkMs(1, mirror.listed);
     readAgainMs = beganMs + Math.min(longestPauseMs, pauseFactor * Math.min(readMs, mostMs));
     feed.readWhole(beganMs);
     loop.succeeded(readMs, { mostMs, shortestMs: glancesDo() ? repairMs : 0 });
