@@ -156,7 +156,9 @@ export function createApi(
   return {
     async all(project, how) {
       const read = await pages(project, allServices, (words, query) => words.instances(query), how);
-      if (!read.ok || read.value.length > 0) return read;
+      if (!read.ok) return read;
+      // Applications can use a namespace that nobody has created, or that the server has lost.
+      if (read.value.length > 0) known.add(namespaceOf(project));
       const problem = await namespaceProblem(namespaceOf(project));
       return problem === undefined ? read : { ok: false, trouble: badAnswer(problem) };
     },

@@ -394,10 +394,16 @@ describe('the configuration of a Nacos', () => {
     expect(changes).toEqual([]);
   });
 
-  it('accepts a namespace that was never created while applications use it', async () => {
-    const { cluster, answering } = await site({}, { namespace: 'wild' });
-    cluster.connect({ name: 'orders', ip: '10.0.0.1', namespace: 'wild' });
+  it('accepts a namespace that was never created once applications have used it', async () => {
+    const { cluster, answering, changes } = await site(
+      { namespaces: { public: '' } },
+      { namespace: 'wild' },
+    );
+    const leave = cluster.connect({ name: 'orders', ip: '10.0.0.1', namespace: 'wild' });
     await answering();
+    leave();
+    const removed = () => changes.flatMap(({ removedInstances }) => removedInstances);
+    await expect.poll(removed, limit).toHaveLength(1);
   });
 
   it('requires only the right to read and write one namespace', async () => {
