@@ -13,6 +13,7 @@ import { readRegistry } from '../support/checker/read-registry.ts';
 import { goesOn } from '../support/cluster-checks.ts';
 import { startDaemon, type LogLine, type TestDaemon } from '../support/daemon.ts';
 import { etcdPid } from '../support/etcd-process.ts';
+import { memberSettings } from '../support/member-settings.ts';
 import { poll } from '../support/poll.ts';
 import {
   hasLeader,
@@ -108,15 +109,10 @@ describe('a site of three', () => {
   }, 240_000);
 
   it('announces a change once', async () => {
-    const own = { node: 'listener', bind: { host: '127.0.0.1', port: 0 }, tags: {} } as const;
-    const kept = { keys: [], keyringFile: undefined, snapshotFile: undefined } as const;
-    const listener = createInProcessPool(
-      { ...own, ...kept, profile: 'local', rejoinAfterLeave: false },
-      {
-        ...{ clock: systemClock, random: systemRandom, logger: silentLogger },
-        openTransport: netTransport(systemClock),
-      },
-    );
+    const listener = createInProcessPool(memberSettings('listener', { profile: 'local' }), {
+      ...{ clock: systemClock, random: systemRandom, logger: silentLogger },
+      openTransport: netTransport(systemClock),
+    });
     const { applications } = site;
     const service = await applications.service({ serviceName: 'announced' });
     await applications.instance(service);

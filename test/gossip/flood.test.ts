@@ -10,6 +10,7 @@ import { ping, userMsgHeader } from '../../daemon/gossip/wire/messages.ts';
 import { createGossipPool } from '../../daemon/gossip/worker/worker-pool.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
+import { memberSettings } from '../support/member-settings.ts';
 import { poll } from '../support/poll.ts';
 import type { FloodOrder, FloodResult } from './flood-sender.ts';
 
@@ -33,19 +34,7 @@ afterEach(async () => {
 });
 
 async function start(node: string): Promise<Member> {
-  const pool = createGossipPool(
-    {
-      node,
-      bind: { host: '127.0.0.1', port: 0 },
-      tags: {},
-      profile: 'lan',
-      keys: [],
-      keyringFile: undefined,
-      snapshotFile: undefined,
-      rejoinAfterLeave: false,
-    },
-    { logger: silentLogger, clock: systemClock },
-  );
+  const pool = createGossipPool(memberSettings(node), { logger: silentLogger, clock: systemClock });
   const events: PoolEvent[] = [];
   pool.onEvent((event) => events.push(event));
   closing.push(() => pool.close());

@@ -4,6 +4,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { MemberProcess } from '../../support/member-process.ts';
+import { memberSettings } from '../../support/member-settings.ts';
 import { startRegistry } from '../../support/registry.ts';
 import type { BenchContext } from '../bench.ts';
 import { startMeasuredDaemon } from '../measured-daemon.ts';
@@ -28,16 +29,7 @@ export async function idleDaemon(
   stack.defer(() => others.kill());
   for (let index = 0; index < members; index += 1) {
     const node = `m${index}`;
-    await others.start({
-      node,
-      bind: { host: '127.0.0.1', port: 0 },
-      tags: {},
-      profile: 'lan',
-      keys: [],
-      keyringFile: undefined,
-      snapshotFile: undefined,
-      rejoinAfterLeave: false,
-    });
+    await others.start(memberSettings(node));
     const { joined } = await others.join(node, [daemon.gossip]);
     if (joined !== 1) throw new Error(`${node} could not join the daemon`);
   }

@@ -2,8 +2,8 @@
 // events with the time.
 
 import { performance } from 'node:perf_hooks';
-import type { PoolSettings } from '../../../daemon/gossip/pool.ts';
 import { MemberProcess, type SeenEvent } from '../../support/member-process.ts';
+import { memberSettings } from '../../support/member-settings.ts';
 import { poll } from '../../support/poll.ts';
 import { eventPatienceMs, limitMs, placeOf, portOf, type Places, type Side } from './side.ts';
 
@@ -40,7 +40,7 @@ export async function startNodeSide(
     members.push({
       node,
       process: entry.process,
-      address: await entry.process.start(settings(node, bind)),
+      address: await entry.process.start(memberSettings(node, { bind })),
     });
   }
   const [first] = members;
@@ -54,17 +54,6 @@ export async function startNodeSide(
       ({ node, process }) =>
         process.events.find((seen) => seen.node === node && fits(seen))?.atMs ?? Infinity,
     );
-  /** Waits until all have one, or for `patienceMs`. Then returns the same. */
-  const untilAll = async (
-    of: readonly Member[],
-    fits: (seen: SeenEvent) => boolean,
-    patienceMs: number,
-  ): Promise<readonly number[]> => {
-    const all = (): true | undefined =>
-      firstOfEach(of, fits).every(Number.isFinite) ? true : undefined;
-    await poll(all, patienceMs, 5).catch(() => undefined);
-    return firstOfEach(of, fits);
-  };
 
   return {
     processes: processes.map(({ process, members: held }) => ({ pid: process.pid, members: held })),
@@ -99,9 +88,12 @@ export async function startNodeSide(
       await first.process.ask({ op: 'event', node: first.node, name, payload: 'payload' });
       const isIt = ({ event }: SeenEvent): boolean =>
         event.type === 'user-event' && event.event.name === name;
-      const times = await untilAll(members.slice(1), isIt, eventPatienceMs);
+      const times = (): readonly number[] => firstOfEach(members.slice(1), isIt);
+      await poll(() => times().every(Number.isFinite) || undefined, eventPatienceMs, 5).catch(
+        () => undefined,
+      );
       const [sentMs = NaN] = firstOfEach([first], isIt);
-      return times.map((atMs) => atMs - sentMs);
+      return times().map((atMs) => atMs - sentMs);
     },
     async detectMs() {
       const victim = members.pop();
@@ -140,17 +132,4 @@ export async function startNodeSide(
 /** The clock that the processes use for their events. */
 function wallMs(): number {
   return performance.timeOrigin + performance.now();
-}
-
-function settings(node: string, bind: PoolSettings['bind']): PoolSettings {
-  return {
-    node,
-    bind,
-    tags: {},
-    profile: 'lan',
-    keys: [],
-    keyringFile: undefined,
-    snapshotFile: undefined,
-    rejoinAfterLeave: false,
-  };
 }

@@ -132,16 +132,26 @@ async function formPools(
   for (let formation = 1; formation < (formations[count] ?? 1); formation += 1) {
     for (const name of ['serf', 'ours'] as const) {
       context.signal.throwIfAborted();
-      const formMs = await inPool(count, sides[name], hosts, async (side) => {
-        const tookMs = await side.formMs();
-        times[name].detectMs.push(await side.detectMs());
-        return tookMs;
-      });
-      times[name].formMs.push(formMs);
+      const formMs = await formAndKill(count, sides[name], hosts, times[name]);
       context.say(`formed ${formation}, ${name}: ${Math.round(formMs)} ms`);
     }
   }
   return times;
+}
+
+/** Forms one pool and kills a member. Adds both times to `times`, and returns the first. */
+function formAndKill(
+  count: number,
+  start: Start,
+  hosts: number | undefined,
+  times: PoolTimes,
+): Promise<number> {
+  return inPool(count, start, hosts, async (side) => {
+    const formMs = await side.formMs();
+    times.formMs.push(formMs);
+    times.detectMs.push(await side.detectMs());
+    return formMs;
+  });
 }
 
 async function measure(
@@ -181,10 +191,7 @@ async function measureSwim(
   const { formMs, detectMs }: PoolTimes = { formMs: [], detectMs: [] };
   for (let formation = 0; formation < (formations[count] ?? 1); formation += 1) {
     signal.throwIfAborted();
-    await inPool(count, start, hosts, async (side) => {
-      formMs.push(await side.formMs());
-      detectMs.push(await side.detectMs());
-    });
+    await formAndKill(count, start, hosts, { formMs, detectMs });
   }
   const watched = await inPool(count, start, hosts, async (side, network) => {
     await side.formMs();

@@ -3,15 +3,13 @@
 // beside the checkout. The first start builds Consul, which takes minutes, so these tests run only at night
 // (TEST_NIGHTLY=1) or if CONSUL_PEER_TOOL is set.
 
-import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { setTimeout as wait } from 'node:timers/promises';
 import { poll } from '../../support/poll.ts';
+import { serverProcess } from '../../support/server-process.ts';
 
 const beside = new URL('../../../../shared/tools/consul/start.sh', import.meta.url).pathname;
 const nightly = process.env.TEST_NIGHTLY === '1';
@@ -76,14 +74,7 @@ export async function startConsul(options: ConsulOptions = {}): Promise<ConsulSe
   const port = await freePorts();
   const makeData = (): Promise<string> => mkdtemp(join(tmpdir(), 'consul-'));
   let data = options.data === true ? await makeData() : undefined;
-  let child: ChildProcess | undefined;
-  const signal = (name: NodeJS.Signals): void => {
-    if (child?.exitCode !== null || child.signalCode !== null || child.pid === undefined) return;
-    // The script and its server have their own process group.
-    process.kill(-child.pid, name);
-  };
-  const killAtExit = (): void => signal('SIGKILL');
-  process.on('exit', killAtExit);
+  const server = serverProcess('Consul', startLimitMs);
   const acl =
     options.managementToken === undefined
       ? []
@@ -92,61 +83,28 @@ export async function startConsul(options: ConsulOptions = {}): Promise<ConsulSe
             `initial_management = "${options.managementToken}" agent = "${options.managementToken}" } }`,
         ];
 
-  const start = async (): Promise<void> => {
-    const flags = [...acl, ...(options.flags ?? [])];
-    const started = spawn('bash', [tool, String(port), 'dc1', ...flags], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      detached: true,
-      env: { ...process.env, CONSUL_DATA: data ?? '' },
+  const start = (): Promise<void> =>
+    server.start({
+      command: ['bash', tool, String(port), 'dc1', ...acl, ...(options.flags ?? [])],
+      env: { CONSUL_DATA: data ?? '' },
     });
-    child = started;
-    const said: string[] = [];
-    let ready = false;
-    for (const stream of [started.stdout, started.stderr]) {
-      createInterface({ input: stream }).on('line', (line) => {
-        if (line === 'READY') ready = true;
-        said.push(line);
-        if (said.length > 50) said.shift();
-      });
-    }
-    await poll(() => {
-      if (started.exitCode !== null) return true;
-      return ready ? true : undefined;
-    }, startLimitMs).catch((error: unknown) => {
-      signal('SIGKILL');
-      throw error;
-    });
-    if (started.exitCode !== null) throw new Error(`Consul ended:\n${said.join('\n')}`);
-  };
-  const stop = async (): Promise<void> => {
-    const ending = child;
-    if (ending?.exitCode !== null || ending.signalCode !== null) return;
-    const exited = new Promise<void>((resolve) => void ending.once('exit', () => resolve()));
-    signal('SIGCONT');
-    signal('SIGKILL');
-    await exited;
-    await wait(50);
-  };
   const dropData = async (): Promise<void> => {
     if (data !== undefined) await rm(data, { recursive: true, force: true, maxRetries: 5 });
   };
 
   await start();
   return {
+    ...server,
     url: `http://127.0.0.1:${port}`,
     port,
     start,
-    stop,
     async forget() {
       await dropData();
       if (data !== undefined) data = await makeData();
     },
-    freeze: () => signal('SIGSTOP'),
-    thaw: () => signal('SIGCONT'),
     async close() {
-      await stop();
+      await server.close();
       await dropData();
-      process.off('exit', killAtExit);
     },
   };
 }

@@ -6,14 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { driver as consulDriver } from '../../../daemon/registry/consul/driver.ts';
-import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
-import { systemClock } from '../../../daemon/support/clock.ts';
-import { silentLogger } from '../../../daemon/support/logger.ts';
-import { systemRandom } from '../../../daemon/support/random.ts';
 import { sampleService } from '../../contract/native-application.ts';
-import { observe, type ObservedDriver } from '../../contract/observed-driver.ts';
+import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { testAuthority } from '../../support/certificates.ts';
 import { freePort } from '../../support/free-port.ts';
+import { runDriver } from '../driver-under-test.ts';
 import { consulNative } from './consul-native.ts';
 import { consulTool, requireToolAtNight, startConsul } from './consul-server.ts';
 
@@ -42,17 +39,12 @@ describe.skipIf(missing !== '')(`Consul over TLS${missing}`, () => {
     const ref = await native.registerService(sampleService());
 
     const text = (file: string): string => readFileSync(file, 'utf8');
-    const driverWith = (tls: object): ObservedDriver => {
-      const observed = observe(
-        runInProcess(consulDriver)(
-          { addresses: [`https://127.0.0.1:${port}`], requestTimeoutMs: 5_000, tls },
-          { clock: systemClock, random: systemRandom, logger: silentLogger },
-        ),
-        { known: 0 },
-      );
-      onTestFinished(() => observed.stop());
-      return observed;
-    };
+    const driverWith = (tls: object): ObservedDriver =>
+      runDriver(consulDriver, {
+        addresses: [`https://127.0.0.1:${port}`],
+        requestTimeoutMs: 5_000,
+        tls,
+      });
     const ca = text(authority.caFile);
     const full = driverWith({ ca, cert: text(client.certFile), key: text(client.keyFile) });
     const bare = driverWith({ ca });

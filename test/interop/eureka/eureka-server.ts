@@ -1,13 +1,9 @@
 // Runs a real Eureka server. EUREKA_PEER_TOOL names the script that starts one (arguments: port, properties). It prints
 // READY. The default script is in a folder beside the checkout.
 
-import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { createInterface } from 'node:readline';
-import { setTimeout as wait } from 'node:timers/promises';
 import { freePort } from '../../support/free-port.ts';
-import { giveWay } from '../../support/give-way.ts';
-import { poll } from '../../support/poll.ts';
+import { serverProcess } from '../../support/server-process.ts';
 
 const beside = new URL('../../../../shared/tools/eureka/start.sh', import.meta.url).pathname;
 
@@ -80,71 +76,27 @@ export async function startEureka(
 export async function runEureka(
   port: number,
   command: () => readonly [string, ...string[]],
-  { env, refuses = false }: { readonly env?: NodeJS.ProcessEnv; readonly refuses?: boolean } = {},
+  {
+    env = {},
+    refuses = false,
+  }: { readonly env?: NodeJS.ProcessEnv; readonly refuses?: boolean } = {},
 ): Promise<EurekaServer> {
   const url = `http://127.0.0.1:${port}/eureka`;
-  let child: ChildProcess | undefined;
-  const signal = (name: NodeJS.Signals): void => {
-    if (child?.exitCode !== null || child.signalCode !== null || child.pid === undefined) return;
-    // The script and its JVM have their own process group.
-    process.kill(-child.pid, name);
-  };
-  const killAtExit = (): void => signal('SIGKILL');
-  process.on('exit', killAtExit);
+  const { start, ...server } = serverProcess('Eureka', startLimitMs);
+  const isReady = async (): Promise<boolean> =>
+    (await fetch(`${url}/apps`, { method: 'HEAD' })).status === 403;
+  const begin = (givesWay: boolean): Promise<void> =>
+    start({ command: command(), env, givesWay, ...(refuses ? { isReady } : {}) });
 
-  const start = async (again = true): Promise<void> => {
-    const [program, ...words] = command();
-    const started = spawn(program, words, {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      detached: true,
-      env: { ...process.env, ...env },
-    });
-    child = started;
-    if (again) giveWay(started.pid);
-    const said: string[] = [];
-    let ready = false;
-    for (const stream of [started.stdout, started.stderr]) {
-      createInterface({ input: stream }).on('line', (line) => {
-        if (line === 'READY') ready = true;
-        said.push(line);
-        if (said.length > 50) said.shift();
-      });
-    }
-    await poll(async () => {
-      if (started.exitCode !== null) return true;
-      if (refuses) ready = (await fetch(`${url}/apps`, { method: 'HEAD' })).status === 403;
-      return ready ? true : undefined;
-    }, startLimitMs).catch((error: unknown) => {
-      signal('SIGKILL');
-      throw error;
-    });
-    if (started.exitCode !== null) throw new Error(`Eureka ended:\n${said.join('\n')}`);
-  };
-  const stop = async (): Promise<void> => {
-    const ending = child;
-    if (ending?.exitCode !== null || ending.signalCode !== null) return;
-    const exited = new Promise<void>((resolve) => void ending.once('exit', () => resolve()));
-    signal('SIGCONT');
-    signal('SIGKILL');
-    await exited;
-    await wait(50);
-  };
-
-  await start(false);
+  await begin(false);
   return {
+    ...server,
     url,
     port,
-    start: () => start(),
-    stop,
+    start: () => begin(true),
     async restart() {
-      await stop();
-      await start();
-    },
-    freeze: () => signal('SIGSTOP'),
-    thaw: () => signal('SIGCONT'),
-    async close() {
-      await stop();
-      process.off('exit', killAtExit);
+      await server.stop();
+      await begin(true);
     },
   };
 }

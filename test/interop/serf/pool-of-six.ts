@@ -14,6 +14,7 @@ import { createGossipPool } from '../../../daemon/gossip/worker/worker-pool.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { MemberProcess } from '../../support/member-process.ts';
+import { memberSettings } from '../../support/member-settings.ts';
 import { poll } from '../../support/poll.ts';
 import { SerfAgent, type SerfAgentOptions } from '../../support/serf-agent.ts';
 
@@ -45,17 +46,10 @@ export async function directory(): Promise<string> {
 
 /** Returns settings for one of our members, on loopback. */
 export function settingsOf(node: string, changes: Partial<PoolSettings> = {}): PoolSettings {
-  return {
-    node,
-    bind: { host: '127.0.0.1', port: 0 },
+  return memberSettings(node, {
     tags: { 'syncer-cluster-name': `cluster of ${node}` },
-    profile: 'lan',
-    keys: [],
-    keyringFile: undefined,
-    snapshotFile: undefined,
-    rejoinAfterLeave: false,
     ...changes,
-  };
+  });
 }
 
 /** One of our members, whose engine runs in a worker thread. */
