@@ -167,6 +167,25 @@ describe('round loop', () => {
     await loop.stop();
   });
 
+  it.each([
+    { slow: 'one round was slow', costs: [10, 10, 4_000], bounds: {} },
+    { slow: 'all rounds mostly waited', costs: [4_000, 4_000, 4_000], bounds: { mostMs: 10 } },
+  ])('answers a hint at once after $slow', async ({ costs, bounds }) => {
+    const { clock, loop, starts } = loopOf(async () => {
+      const costMs = costs[starts.length - 1] ?? 0;
+      await new Promise<void>((resolve) => clock.after(costMs, resolve));
+      loop.succeeded(costMs, bounds);
+    }, 60_000);
+    loop.start();
+    for (const costMs of costs) {
+      await clock.advanceAsync(costMs + 100);
+      loop.wake();
+    }
+    await clock.advanceAsync(1);
+    expect(starts).toHaveLength(costs.length + 1);
+    await loop.stop();
+  });
+
   it('ends only when the round under way has ended', async () => {
     let ended = false;
     const { clock, loop } = loopOf(async () => {

@@ -5,6 +5,7 @@ import { backoff } from '../../support/backoff.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
+import { Cost } from './cost.ts';
 
 /** A round may cost a tenth of the time: the interval is this many times what its reading cost. */
 const intervalFactor = 10;
@@ -77,6 +78,8 @@ export function createRoundLoop(parts: RoundLoopParts): RoundLoop {
     parts.random,
   );
   const costs: number[] = [];
+  /** Paces the rounds after hints. */
+  const cost = new Cost();
   let startedAtMs = -Infinity;
   let roundMs: number | undefined;
   let intervalMs: number | undefined;
@@ -89,10 +92,9 @@ export function createRoundLoop(parts: RoundLoopParts): RoundLoop {
   let soonerMs: number | undefined;
 
   const wakeDelayMs = (): number => {
-    const cost = roundMs ?? 0;
     const pauseMs = Math.min(
-      wakeFactor * cost,
-      Math.max(longestIntervalMs, firstWakeFactor * cost),
+      wakeFactor * cost.ms,
+      Math.max(longestIntervalMs, firstWakeFactor * cost.ms),
     );
     return Math.max(0, startedAtMs + Math.max(shortestWakeMs, pauseMs) - now());
   };
@@ -102,7 +104,7 @@ export function createRoundLoop(parts: RoundLoopParts): RoundLoop {
     if (stopped) return;
     timer = clock.after(delayMs, () => {
       const hinted = woken;
-      const isClose = now() - startedAtMs <= 2 * intervalFactor * (roundMs ?? 0);
+      const isClose = now() - startedAtMs <= 2 * intervalFactor * cost.ms;
       wakeFactor = hinted && isClose ? Math.min(intervalFactor, wakeFactor * 2) : firstWakeFactor;
       startedAtMs = now();
       woken = false;
@@ -140,6 +142,7 @@ export function createRoundLoop(parts: RoundLoopParts): RoundLoop {
       roundMs = costMs;
       costs.push(costMs);
       if (costs.length > roundsWeighed) costs.shift();
+      cost.note(Math.min(mostMs, costMs));
       const followsMs = (Math.min(mostMs, ...costs) * intervalFactor) / share;
       intervalMs = Math.max(pollMinMs, shortestMs, Math.min(longestIntervalMs, followsMs));
       waits.reset();

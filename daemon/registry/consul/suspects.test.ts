@@ -29,11 +29,14 @@ function world() {
   for (const [name, instances] of listed) mirror.apply(name, 5, instances, false);
   const asked: string[] = [];
   const fake: { index: number; trouble: Trouble | undefined } = { index: 5, trouble: undefined };
+  /** How long the next summaries take. */
+  const delaysMs: number[] = [];
   const woken: number[] = [];
   const suspects = createSuspects({
     api: {
       async standings() {
         asked.push('all');
+        clock.advance(delaysMs.shift() ?? 0);
         if (fake.trouble !== undefined) return { ok: false, trouble: fake.trouble };
         const value: readonly Standing[] = [...listed.values()].flat();
         return { ok: true, value: { index: fake.index, value } };
@@ -60,7 +63,7 @@ function world() {
     fake.index += 1;
     listed.get(name)![at] = instance(name, `${name}-${at}`, fake.index);
   };
-  return { clock, fake, asked, suspects, write, woken };
+  return { clock, fake, asked, suspects, write, woken, delaysMs };
 }
 
 describe('an unknown change', () => {
@@ -86,6 +89,16 @@ describe('an unknown change', () => {
     await suspects.search();
     await suspects.search();
     expect(asked.filter((each) => each === 'all')).toHaveLength(2);
+  });
+
+  it('is searched at once after one slow answer, and after a pause if all are slow', async () => {
+    const { suspects, asked, fake, delaysMs } = world();
+    delaysMs.push(2_000, 2_000);
+    for (let change = 0; change < 3; change += 1) {
+      suspects.raise(fake.index);
+      await suspects.search();
+    }
+    expect(asked).toEqual(['all', 'all']);
   });
 
   it('is found service by service if that answer is refused, which is requested again later', async () => {

@@ -4,6 +4,7 @@
 
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
+import { Cost } from '../common/cost.ts';
 import { untilTrouble } from '../common/each-limited.ts';
 import type { Trouble } from '../common/trouble.ts';
 import type { ConsulApi } from './api.ts';
@@ -68,21 +69,24 @@ export interface SuspectsParts {
 /** A search through the services that `takes` selects. */
 interface Search {
   readonly takes: (name: string) => boolean;
+  readonly cost: Cost;
   readonly costFactor: number;
   doubt: boolean;
   dueMs: number;
 }
 
-const unasked = { doubt: false, dueMs: -Infinity };
+function searchOf(takes: Search['takes'], costFactor: number): Search {
+  return { takes, cost: new Cost(), costFactor, doubt: false, dueMs: -Infinity };
+}
 
 /** Sends nothing before `search`. */
 export function createSuspects(parts: SuspectsParts): Suspects {
   const { api, mirror, clock, logger } = parts;
   const now = (): number => clock.monotonicMs();
-  const all: Search = { ...unasked, takes: () => true, costFactor: nativeCostFactor };
-  const sweeps: readonly Search[] = [
-    { ...unasked, takes: (name) => mirror.isNative(name), costFactor: nativeCostFactor },
-    { ...unasked, takes: (name) => !mirror.isNative(name), costFactor: copiedCostFactor },
+  const all = searchOf(() => true, nativeCostFactor);
+  const sweeps = [
+    searchOf((name) => mirror.isNative(name), nativeCostFactor),
+    searchOf((name) => !mirror.isNative(name), copiedCostFactor),
   ];
   const searches = [all, ...sweeps];
   /** The index of the last change. Answers with a lower index do not contain it yet. */
@@ -139,8 +143,8 @@ export function createSuspects(parts: SuspectsParts): Suspects {
     const trouble = await (each === all ? census() : sweep(each));
     // The search failed, so it must be repeated.
     if (trouble !== undefined) each.doubt = true;
-    const pauseMs = (now() - beganMs) * each.costFactor;
-    each.dueMs = now() + Math.min(longestPauseMs, pauseMs);
+    each.cost.note(now() - beganMs);
+    each.dueMs = now() + Math.min(longestPauseMs, each.cost.ms * each.costFactor);
     return trouble;
   };
 

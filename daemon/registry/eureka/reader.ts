@@ -5,6 +5,7 @@ import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { Gone } from '../common/absences.ts';
+import { Cost } from '../common/cost.ts';
 import { instanceKey } from '../common/instance-texts.ts';
 import { badAnswer, type Trouble } from '../common/trouble.ts';
 import { ViewFeed } from '../common/view-feed.ts';
@@ -75,7 +76,7 @@ export function createReader(parts: ReaderParts): Reader {
    * none for five minutes after a start.
    */
   let deltasFromMs = -Infinity;
-  let fullMs = 0;
+  const fullCost = new Cost();
   let fullTriedAtMs = -Infinity;
   let lastFullMs = -Infinity;
   /** These were reported until now, but belong to another region. */
@@ -95,7 +96,7 @@ export function createReader(parts: ReaderParts): Reader {
     if (found !== hash) {
       return badAnswer(`GET /apps: its hash is '${hash}', what it lists gives '${found}'`);
     }
-    fullMs = now() - beganMs;
+    fullCost.note(now() - beganMs);
     const isFirst = lastFullMs === -Infinity;
     forgotten = false;
     lastFullMs = beganMs;
@@ -137,7 +138,7 @@ export function createReader(parts: ReaderParts): Reader {
         feed.took(mirror.applyDelta(delta.value.entries));
         if (mirror.hash === delta.value.hash) return undefined;
         watch.repaired();
-        const pauseMs = Math.max(shortestFullMs, fullMs * fullCostFactor);
+        const pauseMs = Math.max(shortestFullMs, fullCost.ms * fullCostFactor);
         if (nowMs - fullTriedAtMs < pauseMs) return undefined;
       }
     }

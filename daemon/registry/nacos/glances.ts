@@ -127,7 +127,7 @@ export function createGlances(parts: GlancesParts): Glances {
         const startedMs = now();
         mostMs = 0;
         if (parts.enough() && !(await glance())) parts.readAll();
-        loop.succeeded(Math.min(now() - startedMs, mostMs));
+        loop.succeeded(now() - startedMs, { mostMs });
       }),
   });
 

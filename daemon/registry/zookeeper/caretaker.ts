@@ -6,6 +6,7 @@ import type { Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
+import { Cost } from '../common/cost.ts';
 import { eachLimited } from '../common/each-limited.ts';
 import { ZooKeeperError, type Write } from './client/protocol.ts';
 import type { Node } from './content.ts';
@@ -51,6 +52,7 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
   /** Dubbo's empty folders that were made to stay. */
   const keptFolders = new Set<string>();
   let lookedAt = -1;
+  const cost = new Cost();
   let restUntilMs = 0;
 
   const nodesOf = (node: Node): readonly Projected[] => {
@@ -176,7 +178,8 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
         if (!(error instanceof ZooKeeperError)) throw error;
         logger.warn({ err: error }, 'some copies could not be adapted to the applications here');
       }
-      restUntilMs = startedMs + restFactor * (clock.monotonicMs() - startedMs);
+      cost.note(clock.monotonicMs() - startedMs);
+      restUntilMs = startedMs + restFactor * cost.ms;
     },
   };
 }
