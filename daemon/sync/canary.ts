@@ -13,8 +13,8 @@ import type { ExportLog } from './export-log.ts';
 import type { Known } from './known.ts';
 import type { PeerState } from './peer-state.ts';
 import type { ReadBack } from './read-back.ts';
+import { refOf } from './service-writer.ts';
 import type { WriterEpoch } from './writer-epoch.ts';
-import { refOf } from './writer.ts';
 
 const canaryName = 'syncer-canary';
 /** As long as the lease of ordinary copies, so that a killed syncer leaves the canary no longer than those. */

@@ -26,10 +26,10 @@ import type { PeerService } from './peer-records.ts';
 import type { PeerState } from './peer-state.ts';
 import type { Plans } from './plans.ts';
 import type { Reconciler } from './reconciler.ts';
+import { refOf } from './service-writer.ts';
 import type { Shown } from './shown.ts';
 import type { WriteQueue } from './write-queue.ts';
 import type { WriterEpoch } from './writer-epoch.ts';
-import { refOf } from './writer.ts';
 
 /** How many links we report to other sites at most. More cannot be drawn (renderer/topology). */
 const linksTold = 10;

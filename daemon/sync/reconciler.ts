@@ -88,11 +88,11 @@ export class Reconciler {
       wantedJobs.add(job.key);
       this.#order(job);
     };
-    if (plan.create !== undefined) order(writer.makeService(plan.create));
+    if (plan.create !== undefined) order(writer.services.make(plan.create));
     for (const wanted of plan.adds) order(writer.put(wanted, true, plan.update));
     for (const { wanted } of plan.updates) order(writer.put(wanted, false));
-    if (local !== undefined && plan.release) order(writer.releaseService(local));
-    else if (plan.update !== undefined) order(writer.updateService(plan.update));
+    if (local !== undefined && plan.release) order(writer.services.release(local));
+    else if (plan.update !== undefined) order(writer.services.update(plan.update));
     for (const unwanted of plan.unwanted) {
       const { copy, ground } = unwanted;
       const id = copy.instance.instanceId;
@@ -109,7 +109,7 @@ export class Reconciler {
       if (reason === undefined) known.lost.delete(lost);
       else order(writer.restore(lost, reason));
     }
-    if (local !== undefined && plan.remove) order(writer.removeService(local));
+    if (local !== undefined && plan.remove) order(writer.services.remove(local));
     this.#withdraw(keyText, before, wantedJobs);
     this.#absences.planned(plan, local);
     plans.put(plan, absent);

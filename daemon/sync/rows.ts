@@ -18,7 +18,8 @@ import { keyOf } from './plan-view.ts';
 import type { Plans } from './plans.ts';
 import type { OutOfReach } from './reach.ts';
 import type { RowSearch } from './row-search.ts';
-import { copyJobKey, refOf } from './writer.ts';
+import { refOf } from './service-writer.ts';
+import { copyJobKey } from './writer.ts';
 
 export interface RowSources {
   readonly known: Known;

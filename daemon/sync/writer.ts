@@ -3,39 +3,32 @@
 
 import { addressed, because, type Reason } from '../model/reason.ts';
 import { instanceRecordKey } from '../model/records.ts';
-import { leaseSecondsOf, type Service } from '../model/service.ts';
-import { stampKeys, stampService } from '../model/stamp.ts';
-import type { RegistryDriver, ServiceRef, WriteFailure, WriteResult } from '../registry/driver.ts';
+import { leaseSecondsOf } from '../model/service.ts';
+import { stampKeys } from '../model/stamp.ts';
+import type { WriteFailure, WriteResult } from '../registry/driver.ts';
 import type { MappingStore } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Contests } from './contests.ts';
 import { copyHash, copyIdOf } from './copy.ts';
-import type { DecisionLog } from './decision-log.ts';
 import type { Contribution, DesiredInstance } from './desired.ts';
 import type { RemovalGround } from './guard.ts';
 import type { HeldRemovals } from './held-removals.ts';
-import type { Known } from './known.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import type { LocalCopy, LocalService } from './local-view.ts';
 import type { LostCopy } from './lost-copies.ts';
 import type { PeerRegistry } from './peer-registry.ts';
-import type { Plans } from './plans.ts';
 import type { ReadBack } from './read-back.ts';
+import { refOf, ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
 import type { Shown } from './shown.ts';
 import { awaitsSuccessor } from './successors.ts';
 import { priorities, type WriteJob } from './write-queue.ts';
 import type { WriterEpoch } from './writer-epoch.ts';
 
-export interface WriterOptions {
+export interface WriterOptions extends ServiceWriterOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>;
-  readonly driver: RegistryDriver;
-  readonly known: Known;
-  readonly plans: Plans;
   readonly store: MappingStore;
-
   readonly epoch: WriterEpoch;
   readonly held: HeldRemovals;
-  readonly decisions: DecisionLog;
   // These follow what happens to written copies.
   readonly leases: LeaseKeeper;
   readonly readBack: ReadBack;
@@ -65,26 +58,14 @@ export function isStopped(
   return aim !== restoring && peers.isPaused(cluster);
 }
 
-/** What all writes to a service have in common. */
-function serviceJob(keyText: string, { name }: Service) {
-  return { key: keyText, service: name, instance: '', work: 'service' } as const;
-}
-
-/** What a service is made from. */
-type Maker = Pick<Contribution, 'keyText' | 'service'> & {
-  readonly peer: Pick<Contribution['peer'], 'cluster'>;
-};
-
 export class Writer {
+  readonly services: ServiceWriter;
   readonly #options: WriterOptions;
-  /** Calls that find or create a service, by its key. All its instances wait for the same one. */
-  readonly #ensuring = new Map<string, Promise<WriteResult<string>>>();
-  /** Calls that update the content of a service. */
-  readonly #updating = new Map<Contribution, Promise<WriteResult<unknown> | undefined>>();
   /** By service key: since when an unwanted copy has been waiting for its replacements. */
   readonly #bridging = new Map<string, number>();
 
   constructor(options: WriterOptions) {
+    this.services = new ServiceWriter(options);
     this.#options = options;
   }
 
@@ -105,25 +86,9 @@ export class Writer {
       work: 'put',
       run: async (signal) => {
         // A failure is reported by the service's own job.
-        if (update !== undefined) await this.#update(update, signal).catch(() => undefined);
+        if (update !== undefined)
+          await this.services.updateNow(update, signal).catch(() => undefined);
         return this.#put(wanted, isNew, signal);
-      },
-    };
-  }
-
-  /** Creates a missing service. A job of its own lets all services of an import be created first, concurrently. */
-  makeService(contribution: Contribution): WriteJob {
-    const { keyText, peer, service, source } = contribution;
-    return {
-      ...serviceJob(keyText, service),
-      priority: priorities.make,
-      cluster: peer.cluster,
-      aim: 'make service',
-      run: async (signal) => {
-        const { view, desired } = this.#options.known;
-        if (view.byKey(keyText) !== undefined) return undefined;
-        if (desired.contributionOf(source) !== contribution) return undefined;
-        return this.#ensure(contribution, signal);
       },
     };
   }
@@ -159,7 +124,7 @@ export class Writer {
         const { driver, known, epoch, leases, shown, decisions, plans } = this.#options;
         if (!known.lost.of(keyText).includes(lost)) return undefined;
         const maker = { keyText, service, peer: { cluster: madeBy ?? cluster } };
-        const ensured = await this.#ensure(maker, signal);
+        const ensured = await this.services.ensure(maker, signal);
         if (!ensured.ok) return ensured;
         const properties = { ...copy.instance.properties, [stampKeys.epoch]: String(epoch.value) };
         const instance = { ...copy.instance, serviceId: ensured.value, properties };
@@ -181,58 +146,6 @@ export class Writer {
     };
   }
 
-  updateService(contribution: Contribution): WriteJob {
-    const { keyText, peer, service } = contribution;
-    return {
-      ...serviceJob(keyText, service),
-      // Consumers read the schemas only once, with the first instance.
-      priority: priorities.make,
-      cluster: peer.cluster,
-      aim: 'update service',
-      run: (signal) => this.#update(contribution, signal),
-    };
-  }
-
-  releaseService(local: LocalService): WriteJob {
-    const { keyText } = local;
-    const cluster = local.madeBy ?? '';
-    return {
-      ...serviceJob(keyText, local.service),
-      priority: priorities.update,
-      cluster,
-      aim: 'release service',
-      run: async (signal) => {
-        const now = this.#options.known.view.byKey(keyText);
-        if (now?.madeBy === undefined || now.natives.size === 0) return undefined;
-        const result = await this.#options.driver.releaseService(refOf(now.service), signal);
-        if (result.ok) this.#say('released', cluster, now.service, because('application-in-it'));
-        return result;
-      },
-    };
-  }
-
-  removeService(local: LocalService): WriteJob {
-    const { keyText } = local;
-    const cluster = local.madeBy ?? '';
-    return {
-      ...serviceJob(keyText, local.service),
-      priority: priorities.service,
-      cluster,
-      aim: 'remove service',
-      run: async (signal) => {
-        const now = this.#options.known.view.byKey(keyText);
-        if (now?.madeBy === undefined || now.natives.size + now.copies.size > 0) return undefined;
-        if (!this.#options.known.mayRemove()) return undefined;
-        const result = await this.#options.driver.removeService(refOf(now.service), signal);
-        if (!result.ok) return result;
-        this.#options.known.view.removeService(now.service.serviceId);
-        this.#say('service-removed', cluster, now.service, because('service-empty'));
-        this.#options.plans.touchLater(keyText);
-        return result;
-      },
-    };
-  }
-
   async #put(
     planned: DesiredInstance,
     isNew: boolean,
@@ -246,7 +159,7 @@ export class Writer {
     if (current === undefined || known.desired.contributionOf(source) !== contribution) {
       return undefined;
     }
-    const ensured = await this.#ensure(contribution, signal);
+    const ensured = await this.services.ensure(contribution, signal);
     if (!ensured.ok) return ensured;
     const serviceId = ensured.value;
     const copy = known.desired.build({ ...planned, source: current }, epoch.value, serviceId);
@@ -361,37 +274,6 @@ export class Writer {
     return result;
   }
 
-  /** Updates a service, with a single call for its own job and for the instances that wait for it. */
-  #update(
-    contribution: Contribution,
-    signal: AbortSignal,
-  ): Promise<WriteResult<unknown> | undefined> {
-    let updating = this.#updating.get(contribution);
-    if (updating === undefined) {
-      updating = this.#writeService(contribution, signal).finally(() =>
-        this.#updating.delete(contribution),
-      );
-      this.#updating.set(contribution, updating);
-    }
-    return updating;
-  }
-
-  async #writeService(
-    { keyText, peer, service }: Contribution,
-    signal: AbortSignal,
-  ): Promise<WriteResult<unknown> | undefined> {
-    const { known, driver, plans } = this.#options;
-    const local = known.view.byKey(keyText);
-    if (local?.madeBy === undefined || local.natives.size > 0) return undefined;
-    const result = await driver.updateService(service, peer.cluster, signal);
-    if (!result.ok) return result;
-    const { serviceId } = local.service;
-    known.view.putService({ ...stamped(service, peer.cluster), serviceId });
-    this.#say('service-updated', peer.cluster, service, because('differs'));
-    plans.touchLater(keyText);
-    return result;
-  }
-
   /** Whether a removal still has to wait until the replacements are there. */
   #waitsForReplacement(keyText: string, copyId: string): boolean {
     const { known, clock } = this.#options;
@@ -404,46 +286,6 @@ export class Writer {
     if (waitedMs >= bridgeAgainMs) this.#bridging.set(keyText, nowMs);
     return waitedMs < bridgeMs || waitedMs >= bridgeAgainMs;
   }
-
-  /** Returns the local id of a service, with a single call that finds or creates it for all instances. */
-  #ensure(contribution: Maker, signal: AbortSignal): Promise<WriteResult<string>> {
-    const { keyText } = contribution;
-    const local = this.#options.known.view.byKey(keyText);
-    if (local !== undefined) return Promise.resolve({ ok: true, value: local.service.serviceId });
-    let ensuring = this.#ensuring.get(keyText);
-    if (ensuring === undefined) {
-      ensuring = this.#create(contribution, signal).finally(() => this.#ensuring.delete(keyText));
-      this.#ensuring.set(keyText, ensuring);
-    }
-    return ensuring;
-  }
-
-  async #create(contribution: Maker, signal: AbortSignal): Promise<WriteResult<string>> {
-    const { service, peer } = contribution;
-    const result = await this.#options.driver.ensureService(service, peer.cluster, signal);
-    if (!result.ok) return result;
-    const { serviceId, created, ours } = result.value;
-    const content = ours ? stamped(service, peer.cluster) : service;
-    // If it already existed, its instances follow with the next reading.
-    this.#options.known.view.putService({ ...content, serviceId });
-    if (created) {
-      this.#say(
-        'service-created',
-        peer.cluster,
-        service,
-        because('first-instance', { cluster: peer.cluster }),
-      );
-    }
-    return { ok: true, value: serviceId };
-  }
-
-  #say(action: string, cluster: string, service: Service, reason: Reason): void {
-    this.#options.decisions.add({ action, cluster, service: service.name, instance: '', reason });
-  }
-}
-
-function stamped(service: Service, cluster: string): Service {
-  return { ...service, properties: stampService(service.properties, cluster) };
 }
 
 /**
@@ -453,11 +295,6 @@ function stamped(service: Service, cluster: string): Service {
 function hasOther({ copies }: LocalService, { stamp, instance }: LocalCopy): boolean {
   const copyId = copyIdOf(stamp);
   return copyId !== instance.instanceId && copies.has(copyId);
-}
-
-/** Returns the ids of a service in the local registry. */
-export function refOf(service: Service): ServiceRef {
-  return { domain: service.domain, project: service.project, serviceId: service.serviceId };
 }
 
 /** Returns why a write failed, in the registry's own words. */
