@@ -24,6 +24,13 @@ export interface Doubt {
   readonly unwanted: Unwanted;
 }
 
+/** The instances of one service from one cluster (`MassLosses.named`). */
+interface Counts {
+  named: number;
+  copies: number;
+  departed: number;
+}
+
 export interface AbsenceGuardOptions {
   readonly known: Known;
   readonly held: HeldRemovals;
@@ -54,20 +61,29 @@ export class AbsenceGuard {
   }
 
   /** Call it after planning a service: it notes how many instances of it each cluster exports. */
-  planned({ keyText, desired }: ServicePlan, local: LocalService | undefined): void {
-    const counts = new Map<string, { named: number; copies: number }>();
-    const of = (cluster: string): { named: number; copies: number } => {
-      const count = counts.get(cluster) ?? { named: 0, copies: 0 };
+  planned(
+    { keyText, desired, unwanted }: ServicePlan,
+    before: ServicePlan | undefined,
+    local: LocalService | undefined,
+  ): void {
+    const counts = new Map<string, Counts>();
+    const of = (cluster: string): Counts => {
+      const count = counts.get(cluster) ?? { named: 0, copies: 0, departed: 0 };
       counts.set(cluster, count);
       return count;
     };
+    const counted = new Set(before?.unwanted.map(({ copy }) => copy.instance.instanceId));
+    for (const { copy, ground } of unwanted) {
+      const isNew = !counted.has(copy.instance.instanceId);
+      if (isNew && ground.kind === 'tombstone') of(copy.stamp.originCluster).departed += 1;
+    }
     for (const { contribution } of desired.instances) of(contribution.peer.cluster).named += 1;
     for (const { contribution } of desired.leftOut) of(contribution.peer.cluster).named += 1;
     for (const { stamp } of local?.copies.values() ?? []) of(stamp.originCluster).copies += 1;
     // Also if a service has nothing more from a cluster.
     for (const cluster of this.#losses.clustersOf(keyText)) of(cluster);
-    for (const [cluster, { named, copies }] of counts) {
-      this.#losses.named(cluster, keyText, named, copies);
+    for (const [cluster, { named, copies, departed }] of counts) {
+      this.#losses.named(cluster, keyText, named, copies, departed);
     }
   }
 

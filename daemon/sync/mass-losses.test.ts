@@ -132,3 +132,34 @@ it('uses the copies to know what was exported before its own start', () => {
   losses.settle();
   expect(losses.of('b', absent(first, 3), windowMs).total).toBe(3);
 });
+
+it('does not measure against the surplus of a deployment, whose old instances deregistered', () => {
+  const { clock, losses, named } = scene();
+  clock.advance(600_000);
+  named([first, 14]);
+  losses.named('b', first, 10, 14, 4);
+  losses.settle();
+  // The next deployment replaces four unseen, and then three are lost.
+  expect(losses.of('b', absent(first, 4), windowMs).total).toBe(0);
+  named([first, 7]);
+  expect(losses.of('b', absent(first, 7), windowMs).total).toBe(3);
+});
+
+it('does not take the replacements of deregistered instances for those of lost ones', () => {
+  const { clock, losses, named } = scene();
+  clock.advance(600_000);
+  losses.named('b', first, 5, 10, 5);
+  losses.settle();
+  named([first, 0]);
+  named([first, 5]);
+  expect(losses.of('b', absent(first, 5), windowMs).total).toBe(5);
+});
+
+it('sees no loss if instances came back from a restart while their site was unsure', () => {
+  const { losses, named } = scene();
+  named([first, 0]);
+  losses.named('b', first, 13, 0);
+  losses.settle(() => 'unsure');
+  named([first, 10]);
+  expect(losses.of('b', absent(first, 3), windowMs).total).toBe(0);
+});

@@ -22,8 +22,10 @@ interface Level {
   readonly surplusSinceMs: Map<string, number>;
   /** The numbers before recent rises, and when those came. Forgotten when the site disconnects. */
   rises: { readonly atMs: number; readonly from: number }[];
-  /** A rise that does not count yet. */
+  /** A rise that nothing is measured against yet. */
   pending: number | undefined;
+  /** How many were seen leaving since the last `settle`. */
+  departed: number;
 }
 
 /**
@@ -32,6 +34,11 @@ interface Level {
  * before its removals arrive.
  */
 const aroundDoubtMs = 15_000;
+/**
+ * A deployment starts new instances before the old ones leave. If those are seen leaving within this time, the higher
+ * number was only a surge, and nothing is measured against it.
+ */
+const surgeMs = 60_000;
 
 /** A copy that is missing at its origin. */
 export interface Absentee {
@@ -68,8 +75,11 @@ export class MassLosses {
     this.#clock = clock;
   }
 
-  /** Notes that a cluster exports `count` instances of a service, of which `copies` are here. */
-  named(cluster: string, keyText: string, count: number, copies: number): void {
+  /**
+   * Notes that a cluster exports `count` instances of a service, of which `copies` are here. `departed` of the copies have
+   * got a tombstone since the last call.
+   */
+  named(cluster: string, keyText: string, count: number, copies: number, departed = 0): void {
     const levels = entryOf(this.#levels, cluster, () => new Map<string, Level>());
     const level = entryOf(levels, withoutVersion(keyText), () => {
       return {
@@ -80,6 +90,7 @@ export class MassLosses {
         surplusSinceMs: new Map<string, number>(),
         rises: [],
         pending: undefined,
+        departed: 0,
       };
     });
     const before = level.versions.get(keyText);
@@ -95,6 +106,7 @@ export class MassLosses {
       level.pending = undefined;
     }
     this.#changed.add(level);
+    level.departed += departed;
     if (count + copies > 0) level.versions.set(keyText, count);
   }
 
@@ -133,17 +145,19 @@ export class MassLosses {
     }
     for (const level of this.#changed) {
       const now = sumOf(level.versions.values());
+      const { departed } = level;
+      level.departed = 0;
       const isRise = now > level.last;
       level.pending = isRise && !this.#risesCount(level.cluster) ? now : undefined;
       if (level.pending !== undefined) continue;
-      if (now < level.last) {
-        while ((level.highs.at(-1)?.count ?? Infinity) <= level.last) level.highs.pop();
-        level.highs.push({ atMs, count: level.last });
+      level.rises = level.rises.filter((rise) => rise.atMs >= atMs - surgeMs);
+      const lasting = level.rises.reduce((least, { from }) => Math.min(least, from), level.last);
+      const high = Math.max(lasting, level.last - departed);
+      if (now < high) {
+        while ((level.highs.at(-1)?.count ?? Infinity) <= high) level.highs.pop();
+        level.highs.push({ atMs, count: high });
       }
-      if (isRise) {
-        level.rises = level.rises.filter((rise) => rise.atMs >= atMs - aroundDoubtMs);
-        level.rises.push({ atMs, from: level.last });
-      }
+      if (isRise) level.rises.push({ atMs, from: level.last });
       level.last = now;
       this.#changed.delete(level);
     }
@@ -207,7 +221,7 @@ export class MassLosses {
     if (level === undefined) return Infinity;
     const fromMs = Math.min(sinceMs, ...level.surplusSinceMs.values()) - windowMs;
     const highest = level.highs.find(({ atMs }) => atMs >= fromMs)?.count ?? 0;
-    return Math.max(0, highest - level.last);
+    return Math.max(0, highest - (level.pending ?? level.last));
   }
 }
 

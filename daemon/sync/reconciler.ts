@@ -111,7 +111,7 @@ export class Reconciler {
     }
     if (local !== undefined && plan.remove) order(writer.services.remove(local));
     this.#withdraw(keyText, before, wantedJobs);
-    this.#absences.planned(plan, local);
+    this.#absences.planned(plan, before, local);
     plans.put(plan, absent);
   }
 
