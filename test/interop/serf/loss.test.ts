@@ -1,13 +1,13 @@
 // No member counts as failed while every host loses one packet in ten. Three real agents and three of our members
 // have their own network namespaces. Takes one minute, or ten with TEST_NIGHTLY=1.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { MemberProcess } from '../../support/member-process.ts';
 import { createNetwork } from '../../support/netns.ts';
 import { losePackets, lossUnavailable } from '../../support/packet-loss.ts';
 import { poll } from '../../support/poll.ts';
 import { serfUnavailable } from '../../support/serf-agent.ts';
-import { agentSees, later, settingsOf, startAgent } from './pool-of-six.ts';
+import { agentSees, settingsOf, startAgent } from './pool-of-six.ts';
 
 const missing = serfUnavailable() ?? lossUnavailable();
 const minutes = process.env.TEST_NIGHTLY === '1' ? 10 : 1;
@@ -19,7 +19,7 @@ describe.skipIf(missing !== undefined)(
       `does not make any of six members fail in ${minutes} min`,
       async () => {
         const network = createNetwork(6);
-        later(async () => network.close());
+        onTestFinished(async () => network.close());
         const [goHosts, ourHosts] = [network.hosts.slice(0, 3), network.hosts.slice(3)];
         const agents = await Promise.all(
           goHosts.map((host, index) =>
@@ -33,7 +33,7 @@ describe.skipIf(missing !== undefined)(
         const ours = await Promise.all(
           ourHosts.map(async (host, index) => {
             const process = new MemberProcess((command) => host.wrap(command));
-            later(() => process.kill());
+            onTestFinished(() => process.kill());
             const node = `ours-${index}`;
             const bind = { host: host.address, port: 7946 };
             return { node, process, address: await process.start(settingsOf(node, { bind })) };

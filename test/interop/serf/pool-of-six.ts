@@ -3,7 +3,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach } from 'vitest';
+import { onTestFinished } from 'vitest';
 import type {
   GossipPool,
   MemberStatus,
@@ -26,21 +26,10 @@ export const spreadMs = 100_000;
 /** How long it may take until all members notice a failure. */
 export const detectionMs = 90_000;
 
-const cleanups: (() => Promise<void>)[] = [];
-
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
-});
-
-/** Runs `cleanup` after the test. */
-export function later(cleanup: () => Promise<void>): void {
-  cleanups.push(cleanup);
-}
-
 /** Creates a directory for this test. */
 export async function directory(): Promise<string> {
   const path = await mkdtemp(join(tmpdir(), 'gossip-'));
-  later(() => rm(path, { recursive: true, force: true }));
+  onTestFinished(() => rm(path, { recursive: true, force: true }));
   return path;
 }
 
@@ -69,7 +58,7 @@ export async function startOurs(node: string, changes: Partial<PoolSettings> = {
   const events: PoolEvent[] = [];
   pool.onEvent((event) => events.push(event));
   pool.answer('who', () => Buffer.from(node));
-  later(() => pool.close());
+  onTestFinished(() => pool.close());
   const { host, port } = await pool.start();
   return {
     node,
@@ -89,14 +78,14 @@ export async function startAgent(
     ...options,
     node,
   });
-  later(() => agent.kill());
+  onTestFinished(() => agent.kill());
   return agent;
 }
 
 /** Starts a process for our members that a test wants to kill. */
 export function startProcess(): MemberProcess {
   const process = new MemberProcess();
-  later(() => process.kill());
+  onTestFinished(() => process.kill());
   return process;
 }
 
