@@ -52,7 +52,9 @@ async function held(node: string, ...words: readonly string[]): Promise<SyncerRu
 }
 const decided = { code: 0, error: '' };
 const listed = async (node: string): Promise<readonly Held[]> => {
-  const { out } = await askSyncer(site.places.get(node)!.dataDir, ['held', 'list', '--json']);
+  const { dataDir } = site.places.get(node)!;
+  const { out, error } = await askSyncer(dataDir, ['held', 'list', '--json']);
+  if (out === '') throw new Error(`${node}: ${error}`);
   const { held: list } = JSON.parse(out) as { held: readonly Held[] };
   return [...list].sort((one, other) => (one.id < other.id ? -1 : 1));
 };

@@ -79,11 +79,17 @@ export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
     () => log.find(({ msg }) => msg === 'ready') ?? (gone ? 'gone' : undefined),
     90_000,
   ).catch(() => undefined);
+  const lastWords = (): string =>
+    [...log.slice(-10).map((line) => JSON.stringify(line)), ...noise.slice(-30)].join('\n');
   if (ready === undefined || ready === 'gone') {
     child.kill('SIGKILL');
-    const said = [...log.slice(-10).map((line) => JSON.stringify(line)), ...noise.slice(-20)];
-    throw new Error(`the daemon of ${options.cluster} did not start:\n${said.join('\n')}`);
+    throw new Error(`the daemon of ${options.cluster} did not start:\n${lastWords()}`);
   }
+  // Otherwise, a test only sees that it no longer answers.
+  child.once('close', (code, signal) => {
+    if (code === 0 || signal === 'SIGKILL' || signal === 'SIGTERM') return;
+    console.error(`the daemon ${node} ended with ${code ?? signal}:\n${lastWords()}`);
+  });
   return {
     pid: child.pid ?? 0,
     cluster: options.cluster,
