@@ -1,7 +1,6 @@
 // The process of generated-peer.ts. Its argument is the order as JSON. It sends its gossip address
 // to its parent, and ends on SIGTERM or when its parent is gone.
 
-import type { PoolSettings } from '../../daemon/gossip/pool.ts';
 import { netTransport } from '../../daemon/gossip/transport/net-transport.ts';
 import { createInProcessPool } from '../../daemon/gossip/worker/in-process-pool.ts';
 import { createGossipPool } from '../../daemon/gossip/worker/worker-pool.ts';
@@ -16,6 +15,7 @@ import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
 import { MemoryExport } from '../replication/models/memory-export.ts';
 import { startSite } from '../replication/models/site.ts';
+import { memberSettings } from '../support/member-settings.ts';
 import type { GeneratedPeer, PeerOrder } from './generated-peer.ts';
 
 const order = JSON.parse(process.argv[2] ?? '') as PeerOrder;
@@ -53,9 +53,7 @@ async function play(cluster: string, index: number): Promise<string> {
     site.replication.connect({ cluster: order.pushedBy, addresses: [], tls: false });
     return '';
   }
-  const settings: PoolSettings = {
-    node: `${cluster}-1`,
-    bind: { host: '127.0.0.1', port: 0 },
+  const settings = memberSettings(`${cluster}-1`, {
     tags: writeTags({
       cluster,
       registry,
@@ -64,12 +62,7 @@ async function play(cluster: string, index: number): Promise<string> {
       clusterPort: 30_192,
       api: 1,
     }),
-    profile: 'lan',
-    keys: [],
-    keyringFile: undefined,
-    snapshotFile: undefined,
-    rejoinAfterLeave: false,
-  };
+  });
   // A large export would delay gossip in the same thread; hundreds of threads would be too many.
   const pool =
     sites === 1

@@ -24,8 +24,14 @@ export interface ServerProcess {
   readonly close: () => Promise<void>;
 }
 
-/** Returns one that is not started yet. `name` is for messages. */
-export function serverProcess(name: string, startLimitMs: number): ServerProcess {
+/** The server has ended before it was ready. */
+export class EndedEarly extends Error {}
+
+/**
+ * Returns one that is not started yet. `name` is for messages. With `cleanUpMs`, it first gets SIGTERM and that long to
+ * end, so that a script can remove its files.
+ */
+export function serverProcess(name: string, startLimitMs: number, cleanUpMs = 0): ServerProcess {
   let child: ChildProcess | undefined;
   const signal = (which: NodeJS.Signals): void => {
     if (child?.exitCode !== null || child.signalCode !== null || child.pid === undefined) return;
@@ -40,6 +46,10 @@ export function serverProcess(name: string, startLimitMs: number): ServerProcess
     if (ending?.exitCode !== null || ending.signalCode !== null) return;
     const exited = new Promise<void>((resolve) => void ending.once('exit', () => resolve()));
     signal('SIGCONT');
+    if (cleanUpMs > 0) {
+      ending.kill('SIGTERM');
+      await Promise.race([exited, wait(cleanUpMs, undefined, { ref: false })]);
+    }
     signal('SIGKILL');
     await exited;
     await wait(50);
@@ -60,7 +70,7 @@ export function serverProcess(name: string, startLimitMs: number): ServerProcess
         createInterface({ input: stream }).on('line', (line) => {
           if (line === 'READY') ready = true;
           said.push(line);
-          if (said.length > 50) said.shift();
+          if (said.length > 200) said.shift();
         });
       }
       await poll(async () => {
@@ -70,7 +80,7 @@ export function serverProcess(name: string, startLimitMs: number): ServerProcess
         signal('SIGKILL');
         throw error;
       });
-      if (started.exitCode !== null) throw new Error(`${name} ended:\n${said.join('\n')}`);
+      if (started.exitCode !== null) throw new EndedEarly(`${name} ended:\n${said.join('\n')}`);
     },
     stop,
     freeze: () => signal('SIGSTOP'),

@@ -74,10 +74,11 @@ export async function startApiServer(): Promise<ApiServer> {
       });
       if (stream instanceof Socket) stream.unref();
     }
-    await poll(() => {
-      if (started.exitCode !== null) throw new Error(`the API server ended:\n${said.join('\n')}`);
-      return said.includes('READY') ? true : undefined;
-    }, startLimitMs);
+    await poll(
+      () => started.exitCode !== null || said.includes('READY') || undefined,
+      startLimitMs,
+    );
+    if (started.exitCode !== null) throw new Error(`the API server ended:\n${said.join('\n')}`);
   };
   const stop = async (): Promise<void> => {
     const ending = child;

@@ -1,14 +1,10 @@
 // Runs a real Nacos server. NACOS_PEER_TOOL names the script that starts one (arguments: port, properties). It prints
 // READY. The default script is in a folder beside the checkout.
 
-import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { createInterface } from 'node:readline';
-import { setTimeout as wait } from 'node:timers/promises';
 import { freePort } from '../../support/free-port.ts';
-import { giveWay } from '../../support/give-way.ts';
-import { poll } from '../../support/poll.ts';
+import { EndedEarly, serverProcess } from '../../support/server-process.ts';
 
 const beside = new URL('../../../../shared/tools/nacos/start.sh', import.meta.url).pathname;
 
@@ -54,6 +50,8 @@ const patientDatabase = '--db.pool.config.connectionTimeout=60000';
 const starts = 4;
 /** The limit for all attempts together, for hooks. */
 export const startLimitMs = 600_000;
+/** On SIGTERM, the script removes the folder of the server. */
+const cleanUpMs = 15_000;
 
 export interface NacosServerOptions {
   readonly properties?: readonly string[];
@@ -89,95 +87,37 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
   const tool = nacosTool.path;
   const { cluster, contextPath = '/nacos' } = options;
   let port = cluster?.[0] ?? (await freePorts());
-  let child: ChildProcess | undefined;
-  const signal = (name: NodeJS.Signals): void => {
-    if (child?.exitCode !== null || child.signalCode !== null || child.pid === undefined) return;
-    // The script and its JVM have their own process group.
-    process.kill(-child.pid, name);
+  const { start: startOnce, stop, ...server } = serverProcess('Nacos', startLimitMs, cleanUpMs);
+  const url = (): string => `http://127.0.0.1:${port}${contextPath}`;
+  const path = `--nacos.server.contextPath=${contextPath || '/'}`;
+  const properties = [patientDatabase, path, ...(options.properties ?? [])];
+  const members = cluster?.map((each) => `127.0.0.1:${each}`).sort();
+  const env = {
+    ...(options.auth === true ? { NACOS_AUTH: 'true' } : {}),
+    ...(options.asShipped === true ? { NACOS_AS_SHIPPED: 'true' } : {}),
+    ...(members === undefined ? {} : { NACOS_CLUSTER: members.join(',') }),
   };
-  const killAtExit = (): void => signal('SIGKILL');
-  process.on('exit', killAtExit);
 
-  /** Returns `undefined` once the server is ready, or its output if it ended before. */
-  const startOnce = async (again: boolean): Promise<string | undefined> => {
-    const path = `--nacos.server.contextPath=${contextPath || '/'}`;
-    const properties = [patientDatabase, path, ...(options.properties ?? [])];
-    const started = spawn('bash', [tool, String(port), ...properties], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      detached: true,
-      env: {
-        ...process.env,
-        ...(options.auth === true ? { NACOS_AUTH: 'true' } : {}),
-        ...(options.asShipped === true ? { NACOS_AS_SHIPPED: 'true' } : {}),
-        ...(cluster === undefined
-          ? {}
-          : {
-              NACOS_CLUSTER: cluster
-                .map((each) => `127.0.0.1:${each}`)
-                .sort()
-                .join(','),
-            }),
-      },
-    });
-    child = started;
-    if (again) giveWay(started.pid);
-    const said: string[] = [];
-    let ready = false;
-    for (const stream of [started.stdout, started.stderr]) {
-      createInterface({ input: stream }).on('line', (line) => {
-        if (line === 'READY') ready = true;
-        said.push(line);
-        if (said.length > 200) said.shift();
+  const start = async (again: boolean, left = starts): Promise<void> => {
+    try {
+      await startOnce({
+        ...{ command: ['bash', tool, String(port), ...properties], env, givesWay: again },
+        // The script only asks below the usual path.
+        ...(contextPath === '/nacos' ? {} : { isReady: () => isReady(url()) }),
       });
+    } catch (error) {
+      if (!(error instanceof EndedEarly) || left === 1) throw error;
+      if (!again && cluster === undefined) port = await freePorts();
+      await start(again, left - 1);
     }
-    return poll(async () => {
-      // The script only asks below the usual path.
-      if (contextPath !== '/nacos') ready = await isReady(`http://127.0.0.1:${port}${contextPath}`);
-      if (ready) return { ended: undefined };
-      return started.exitCode === null ? undefined : { ended: said.join('\n') };
-    }, startLimitMs).then(
-      ({ ended }) => ended,
-      (error: unknown) => {
-        signal('SIGKILL');
-        throw error;
-      },
-    );
-  };
-  const start = async (again: boolean): Promise<void> => {
-    let ended: string | undefined;
-    for (let count = 0; count < starts; count += 1) {
-      if (count > 0 && !again && cluster === undefined) port = await freePorts();
-      ended = await startOnce(again);
-      if (ended === undefined) return;
-    }
-    throw new Error(`Nacos ended ${starts} times:\n${ended ?? ''}`);
-  };
-  const stop = async (): Promise<void> => {
-    const ending = child;
-    if (ending?.exitCode !== null || ending.signalCode !== null) return;
-    const exited = new Promise<void>((resolve) => void ending.once('exit', () => resolve()));
-    signal('SIGCONT');
-    // On SIGTERM, the script removes the folder of the server.
-    ending.kill('SIGTERM');
-    await Promise.race([exited, wait(15_000, undefined, { ref: false })]);
-    signal('SIGKILL');
-    await exited;
-    await wait(50);
   };
 
   await start(false);
   return {
-    url: `http://127.0.0.1:${port}${contextPath}`,
-    port,
+    ...{ ...server, url: url(), port },
     async restart() {
       await stop();
       await start(true);
-    },
-    freeze: () => signal('SIGSTOP'),
-    thaw: () => signal('SIGCONT'),
-    async close() {
-      await stop();
-      process.off('exit', killAtExit);
     },
   };
 }
