@@ -54,6 +54,8 @@ export class ModelDriver implements RegistryDriver {
   #condition: RegistryCondition | undefined;
   #seenServices = new Map<string, Service>();
   #seenInstances = new Map<string, Instance>();
+  /** What this driver has removed since the last reading. As with real drivers, that is no loss. */
+  readonly #takenOut = new Set<string>();
   #viewed = false;
   #starts = 0;
   /** Removals are not believed before this. */
@@ -197,6 +199,7 @@ export class ModelDriver implements RegistryDriver {
       removing?.(there.instance);
       registry.book({ writer, kind: 'remove', serviceId, instanceId }, windowMs);
       registry.unregister(serviceId, instanceId);
+      this.#takenOut.add(`${serviceId}/${instanceId}`);
       return { ok: true, value: undefined };
     });
   }
@@ -286,7 +289,9 @@ export class ModelDriver implements RegistryDriver {
     const before = this.#seenInstances;
     const missing = [...before.keys()].filter((key) => !instances.has(key));
     const gap = nowMs < this.#trustFromMs;
-    const large = missing.length > 1 && missing.length > before.size / 2;
+    const lost = missing.filter((key) => !this.#takenOut.has(key)).length;
+    this.#takenOut.clear();
+    const large = lost > 1 && lost > before.size / 2;
     if (large && !gap && this.#condition?.state === 'answering') {
       this.#trustFromMs = nowMs + longestAppLeaseMs + 1000;
     }
