@@ -1,17 +1,25 @@
 // Keeps registries that start from slowing down the syncers under test. A starting JVM uses all processors for
-// seconds, but in production it has its own machine.
+// seconds, but in production it has its own machine. Once it runs, it needs its share again: the servers of a starved
+// cluster stop copying from each other.
 
+import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { constants, setPriority } from 'node:os';
+import { constants } from 'node:os';
 
-/** Lowers the priority of a process and its future children, if the system allows it. */
-export function giveWay(pid: number | undefined): void {
+/** Lowers the priority of the process group that `pid` leads. Returns the function that restores it, which needs root. */
+export function giveWay(pid: number | undefined): () => void {
+  setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL);
+  return () => setPriority(pid, constants.priority.PRIORITY_NORMAL);
+}
+
+function setPriority(pid: number | undefined, priority: number): void {
   if (pid === undefined) return;
+  // Node can only change one thread.
+  spawnSync('renice', [String(priority), '-g', String(pid)]);
   try {
-    setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL);
     // With autogrouping, Linux compares sessions before processes.
-    writeFileSync(`/proc/${pid}/autogroup`, String(constants.priority.PRIORITY_BELOW_NORMAL));
+    writeFileSync(`/proc/${pid}/autogroup`, String(priority));
   } catch {
-    // It runs with normal priority.
+    // The system has no autogrouping, or does not allow it.
   }
 }

@@ -9,7 +9,7 @@ import { poll } from './poll.ts';
 export interface ServerStart {
   readonly command: readonly [string, ...string[]];
   readonly env?: NodeJS.ProcessEnv;
-  /** Runs it with a lower priority. */
+  /** Gives it a lower priority until it is ready. */
   readonly givesWay?: boolean;
   /** For a server that never prints READY. */
   readonly isReady?: () => Promise<boolean>;
@@ -63,7 +63,7 @@ export function serverProcess(name: string, startLimitMs: number, cleanUpMs = 0)
         env: { ...process.env, ...env },
       });
       child = started;
-      if (givesWay) giveWay(started.pid);
+      const restorePriority = givesWay ? giveWay(started.pid) : undefined;
       const said: string[] = [];
       let ready = false;
       for (const stream of [started.stdout, started.stderr]) {
@@ -81,6 +81,7 @@ export function serverProcess(name: string, startLimitMs: number, cleanUpMs = 0)
         throw error;
       });
       if (started.exitCode !== null) throw new EndedEarly(`${name} ended:\n${said.join('\n')}`);
+      restorePriority?.();
     },
     stop,
     freeze: () => signal('SIGSTOP'),
