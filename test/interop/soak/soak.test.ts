@@ -205,9 +205,12 @@ it.skipIf(missing.length > 0)(
     }
 
     function anyTrouble(): PossibleTrouble {
-      const possible = sites
-        .flatMap(troublesOf)
-        .filter(({ what }) => wanted === undefined || new RegExp(wanted).test(what));
+      const all = sites.flatMap(troublesOf);
+      const possible = all.filter(({ what }) => new RegExp(wanted ?? '').test(what));
+      if (possible.length === 0) {
+        const names = all.map(({ what }) => what).join('\n');
+        throw new Error(`SOAK_TROUBLES: '${wanted ?? ''}' matches none of these:\n${names}`);
+      }
       return possible[Math.floor(random() * possible.length)]!;
     }
 
