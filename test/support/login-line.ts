@@ -26,9 +26,16 @@ export async function layLoginLine(
   let heldMs = 0;
   let answeredLast = servers[0] ?? '';
   const loggedIn = async (): Promise<Headers> => {
-    if (headers === undefined || Date.now() - heldMs > loginHoldsMs) {
+    if (headers === undefined) {
       headers = await login();
       heldMs = Date.now();
+    } else if (Date.now() - heldMs > loginHoldsMs) {
+      // The old login is still valid, and the server that gives new ones may be down. So no call waits for it.
+      heldMs = Date.now();
+      login().then(
+        (renewed) => (headers = renewed),
+        () => (heldMs = 0),
+      );
     }
     return headers;
   };
