@@ -5,6 +5,9 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** What takes half a minute or more, longest first. */
 const long = [
+  'interop/cluster/chaos',
+  'interop/serf/loss',
+  'interop/cluster/etcd-faults',
   'ui/pages',
   'ui/actions',
   'e2e/faults',

@@ -1,5 +1,5 @@
-// Four projects: `unit` beside the source, `across` in test/, `interop` with real peers, `desktop`
-// with a real Electron.
+// Five projects: `unit` beside the source, `across` in test/, `interop` with real peers, `desktop`
+// with a real Electron, and `alone`, whose nightly tests need the machine for themselves.
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './longest-first.ts';
 import { SkipReporter } from './skip-reporter.ts';
@@ -11,13 +11,18 @@ process.env.NODE_COMPILE_CACHE ??= `${root}node_modules/.cache/compiled`;
 // Number of random runs for each simulation. `test:nightly` uses thousands.
 process.env.TEST_SEEDS ??= '15';
 
+/** Returns the time limit of a test. At night, properties get up to a thousand times as many inputs. */
+const limitMs = (byDayMs: number): number =>
+  process.env.TEST_NIGHTLY === '1' ? 1_800_000 : byDayMs;
+const alone = ['test/gossip/flood.test.ts', 'test/interop/soak/soak.test.ts'];
+
 const common = {
   root,
   environment: 'node',
   setupFiles: ['build/property-seed.ts'],
   // Shares loaded modules between the test files of a process, which saves a third to a half of the time.
   isolate: false,
-  testTimeout: process.env.TEST_NIGHTLY === '1' ? 300_000 : 30_000,
+  testTimeout: limitMs(30_000),
   hookTimeout: 60_000,
 };
 /**
@@ -43,8 +48,8 @@ export default defineConfig({
           name: 'across',
           globalSetup: ['test/support/build-program.ts', 'test/ui/support/build-page.ts'],
           include: ['test/**/*.test.ts'],
-          exclude: ['test/interop/**', 'test/desktop/**'],
-          testTimeout: 120_000,
+          exclude: ['test/interop/**', 'test/desktop/**', ...alone],
+          testTimeout: limitMs(120_000),
         },
       },
       {
@@ -53,7 +58,8 @@ export default defineConfig({
           name: 'interop',
           globalSetup: 'test/support/build-program.ts',
           include: ['test/interop/**/*.test.ts'],
-          testTimeout: 600_000,
+          exclude: alone,
+          testTimeout: limitMs(600_000),
           hookTimeout: 300_000,
           // Each file starts its own servers. Only three at once, because a Java server needs a core to start.
           maxWorkers: 3,
@@ -70,6 +76,16 @@ export default defineConfig({
           hookTimeout: 300_000,
           maxWorkers: 2,
           sequence: { groupOrder: 2 },
+        },
+      },
+      {
+        test: {
+          ...common,
+          name: 'alone',
+          globalSetup: 'test/support/build-program.ts',
+          include: alone,
+          maxWorkers: 1,
+          sequence: { groupOrder: 3 },
         },
       },
     ],

@@ -1,5 +1,6 @@
 // A flood on the gossip port of one of three members, each in its worker thread: what arrives is
-// accounted for to the last datagram, memory stays bounded, and the pool goes on.
+// accounted for to the last datagram, memory stays bounded, and the pool goes on. It runs at night,
+// alone. By day, memberlist/protocol.test.ts floods a member.
 
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -64,11 +65,7 @@ function systemDrops(port: number): number | undefined {
 describe('a flood', () => {
   it(
     `of ${perSecond} datagrams a second is counted and bounded, and the members stay`,
-    async ({ annotate, skip }) => {
-      skip(
-        process.env.TEST_NIGHTLY !== '1',
-        'it wants both cores for itself (TEST_NIGHTLY=1); by day memberlist/protocol.test.ts floods a member',
-      );
+    async ({ annotate }) => {
       const [target, second, third] = [await start('a'), await start('b'), await start('c')];
       for (const { pool } of [second, third]) await pool.join([`127.0.0.1:${target.port}`]);
       const members = [target, second, third];

@@ -259,7 +259,8 @@ describe.skipIf(missing !== undefined)(
             expect(ours, story).toEqual(theirs);
           }
         }),
-        { numRuns: Math.min(20_000, Number(process.env.TEST_FUZZ_RUNS ?? 150)) },
+        // Each input is a series of calls to a real server.
+        { numRuns: Math.min(5_000, Number(process.env.TEST_FUZZ_RUNS ?? 150)) },
       );
     });
   },

@@ -254,7 +254,8 @@ describe('hostile peers', () => {
         });
         expect(code).not.toBe(status.OK);
       }),
-      { numRuns: Number(process.env.TEST_FUZZ_RUNS ?? 200) },
+      // Each input costs a stream.
+      { numRuns: Math.min(20_000, Number(process.env.TEST_FUZZ_RUNS ?? 200)) },
     );
     client.close();
     b.source.put('instance', 'i/a/after', payload('after'));
