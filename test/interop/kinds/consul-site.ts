@@ -44,10 +44,10 @@ export async function consulApplications(url: string): Promise<Applications> {
 }
 
 function application(base: string, node: string, wish: NativeWish): Native {
-  const { name, host, port, version } = wish;
+  const { name, host, port, version, leaseSeconds } = wish;
   const ID = `${name}-${host}-${port}`;
   const call = async (path: string, body?: object): Promise<void> => {
-    const answer = await fetch(`${base}/v1/agent/service/${path}`, {
+    const answer = await fetch(`${base}/v1/agent/${path}`, {
       method: 'PUT',
       signal: AbortSignal.timeout(10_000),
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
@@ -55,6 +55,11 @@ function application(base: string, node: string, wish: NativeWish): Native {
     if (!answer.ok) throw new Error(`${path}: ${answer.status} ${await answer.text()}`);
     await answer.arrayBuffer();
   };
+  // Without a check, an application that crashes passes forever. Consul deregisters after a minute at the earliest.
+  const Checks =
+    leaseSeconds === undefined
+      ? []
+      : [{ TTL: `${leaseSeconds}s`, Status: 'passing', DeregisterCriticalServiceAfter: '1m' }];
   return {
     found: {
       serviceId: version === undefined ? name : `${name}:::${version}`,
@@ -70,10 +75,11 @@ function application(base: string, node: string, wish: NativeWish): Native {
       dataCenterInfo: { name: 'dc1', region: 'dc1', availableZone: 'dc1' },
     },
     register: ({ 'consul-tags': tags = '[]', ...Meta }) =>
-      call('register', {
-        ...{ ID, Name: name, Address: host, Port: port, Meta },
+      call('service/register', {
+        ...{ ID, Name: name, Address: host, Port: port, Meta, Checks },
         Tags: JSON.parse(tags) as string[],
       }),
-    remove: () => call(`deregister/${ID}`),
+    ...(Checks.length === 0 ? {} : { renew: () => call(`check/pass/service:${ID}`) }),
+    remove: () => call(`service/deregister/${ID}`),
   };
 }

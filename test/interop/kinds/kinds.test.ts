@@ -125,7 +125,7 @@ describe.skipIf(skipped !== '')(title + skipped, () => {
       const id = ids.get(site)!.pop()!;
       await watched.releaseInstance(site.kind, id);
       await site.natives.remove(id);
-      // Consul has no leases.
+      // Consul takes up to two minutes to deregister it. The soak waits for that.
       if (site.kind === 'consul') continue;
       const lapsing = await site.register({
         name: 'lapsing',

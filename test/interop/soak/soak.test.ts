@@ -67,6 +67,10 @@ const starts = {
 const upgraded = ['servicecenter', 'eureka', 'consul'];
 /** Shorter than the lease of an application, so that a freeze is no reason to lose one. */
 const frozenMs = 8_000;
+/** By then, every registry has dropped a crashed instance. Otherwise, the run has not tested crashes there. */
+const droppedAfterMs = 300_000;
+/** Between two faults, every server answers within this time. Nothing is counted for one that does not. */
+const answersWithinMs = 60_000;
 
 interface PossibleTrouble {
   readonly what: string;
@@ -136,19 +140,26 @@ it.skipIf(missing.length > 0)(
       closers.push(async () => daemons.get(site)?.stop());
     }
 
+    // Refuses a mistyped pattern now, and not minutes later.
+    if (wanted !== 'none') anyTrouble();
+
     const ended = new AbortController();
     const first = log.trouble({ what: 'the start', sites: sites.map(({ kind }) => kind) });
     const lives = await Promise.all(
       sites.map((site, index) => beginLife({ ...site, index }, log, random)),
     );
+    const answeredMs = new Map<string, number>();
     const looking = sites.flatMap(({ kind, servers }) =>
       servers.map(async ({ read }, server) => {
+        const name = `${kind}/${server}`;
+        answeredMs.set(name, performance.now());
         let before: ReadonlySet<string> = new Set();
         while (!ended.signal.aborted) {
           const addresses = await read().then(addressesIn, () => undefined);
           if (addresses !== undefined) {
             log.look(kind, server, addresses);
-            await keepChanges(`${kind}/${server}`, before, addresses);
+            answeredMs.set(name, performance.now());
+            await keepChanges(name, before, addresses);
             before = addresses;
           }
           await wait(1_000);
@@ -182,6 +193,10 @@ it.skipIf(missing.length > 0)(
       while (performance.now() < endMs) {
         await wait(Math.min(pauseMs, endMs - performance.now()));
         tellUnexplained();
+        for (const [name, atMs] of answeredMs) {
+          const silentMs = performance.now() - atMs;
+          expect.soft(silentMs, `${name} could not be read`).toBeLessThan(answersWithinMs);
+        }
         await Promise.all(sites.map(keepLog));
         if (performance.now() >= endMs || wanted === 'none') continue;
         const upgradeIsDue = endMs - performance.now() < upgrades.length * upgradeEveryMs;
@@ -254,6 +269,7 @@ it.skipIf(missing.length > 0)(
     }
 
     expect(log.episodes.filter((one) => unexplainedSeconds(one) > 0).map(lineOf)).toEqual([]);
+    expect(log.lingering(droppedAfterMs), 'crashed, but still listed at home').toEqual([]);
   },
   (minutes + 15) * 60_000,
 );

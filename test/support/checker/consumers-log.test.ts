@@ -89,9 +89,11 @@ describe('the log of what consumers could read', () => {
     log.ends(address, 'crashed');
     look(10, address);
     expect(found()).toEqual([]);
+    expect([log.lingering(9_000), log.lingering(11_000)]).toEqual([[address], []]);
     atHome = false;
     look(5, address);
     expect(found()).toEqual([['dead', 0, 1]]);
+    expect(log.lingering(0)).toEqual([]);
   });
 
   it('counts an instance that has left as alive while its own registry still lists it', () => {

@@ -32,6 +32,8 @@ export interface ConsumersLog {
   trouble(trouble: Trouble): () => void;
   /** Records what a consumer reads from a server of a site. Do not call it if the server does not answer. */
   look(site: string, server: number, addresses: ReadonlySet<string>): void;
+  /** Returns the addresses that crashed more than `agoMs` ago, and that their own site still lists. */
+  lingering(agoMs: number): readonly string[];
   readonly episodes: readonly Episode[];
   /** Observed instances × seconds. */
   readonly lookedSeconds: number;
@@ -127,6 +129,10 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
       life.state = how === 'left' ? 'dead' : 'crashed';
       life.sinceMs = options.nowMs();
     },
+    lingering: (agoMs) =>
+      [...lives]
+        .filter(([, life]) => life.state === 'crashed' && options.nowMs() - life.sinceMs > agoMs)
+        .map(([address]) => address),
     trouble(trouble) {
       const made: Made = { ...trouble, endedMs: undefined };
       troubles.push(made);
