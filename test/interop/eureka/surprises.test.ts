@@ -88,8 +88,9 @@ describe.skipIf(missing !== '')(`a real Eureka's surprises${missing}`, () => {
     const ref = await native.registerService(sampleService());
     const dead = await native.registerInstance(
       ref,
+      // A lease of 18 s. After a pause of a third of it, the driver would not take a removal as proof.
       sampleInstance({
-        healthCheck: { mode: 'push', port: 0, interval: 1, times: 1, url: '' },
+        healthCheck: { mode: 'push', port: 0, interval: 9, times: 1, url: '' },
       }),
     );
     const observed = driverAt([url]);
@@ -97,8 +98,8 @@ describe.skipIf(missing !== '')(`a real Eureka's surprises${missing}`, () => {
     await observed.until(() =>
       observed.driver.facts().findings['self-preservation'] === 'in-force' ? true : undefined,
     );
-    // Its lease expired long ago, but the server still lists it, so the driver does, too.
-    await wait(6_000);
+    // Its lease expires, but the server still lists it, so the driver does, too.
+    await wait(24_000);
     expect(observed.removed).toEqual([]);
     expect(observed.instance(dead)?.status).toBe('UP');
     await native.removeInstance(dead);
