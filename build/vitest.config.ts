@@ -14,7 +14,11 @@ process.env.TEST_SEEDS ??= '15';
 /** Returns the time limit of a test. At night, properties get up to a thousand times as many inputs. */
 const limitMs = (byDayMs: number): number =>
   process.env.TEST_NIGHTLY === '1' ? 1_800_000 : byDayMs;
-const alone = ['test/gossip/flood.test.ts', 'test/interop/soak/soak.test.ts'];
+const alone = [
+  'test/gossip/flood.test.ts',
+  'test/interop/kinds/delay.test.ts',
+  'test/interop/soak/soak.test.ts',
+];
 
 const common = {
   root,

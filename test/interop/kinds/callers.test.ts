@@ -113,10 +113,11 @@ describe.skipIf(skipped !== '')(`applications of six kinds${skipped}`, () => {
       const name = names[title];
       const far = await answerWith('far');
       try {
-        const before = await heardOf(daemon);
-        const elsewhere = started.get(title === 'Nacos' ? 'Eureka' : 'Nacos');
+        // Not Eureka: its test applications also announce a secure port, which consumers prefer.
+        const elsewhere = started.get(title === 'Nacos' ? 'Consul' : 'Nacos');
         await elsewhere!.register!({ name, host: far.host, port: far.port, properties: {} });
-        await poll(async () => (await heardOf(daemon)) > before || undefined, limitMs);
+        const address = `${far.host}:${far.port}`;
+        await poll(async () => (await hasHeardOf(daemon, address)) || undefined, limitMs);
         for (let n = 0; n < 10; n += 1) expect(await application.call(name)).toBe(name);
         await application.leave();
         await poll(async () => (await application.call(name)) === 'far' || undefined, limitMs);
@@ -145,14 +146,10 @@ describe.skipIf(skipped !== '')(`applications of six kinds${skipped}`, () => {
   });
 });
 
-/** Returns how many instances of other sites a daemon knows, including those that it holds in reserve. */
-async function heardOf({ dataDir }: TestDaemon): Promise<number> {
-  const { out } = await askSyncer(dataDir, ['plan', '--json']);
-  const plan = JSON.parse(out) as {
-    readonly unchanged: number;
-    readonly leftOut: readonly { readonly count: number }[];
-  };
-  return plan.leftOut.reduce((sum, { count }) => sum + count, plan.unchanged);
+/** Returns whether a daemon knows an instance at this address, even if it holds it in reserve. */
+async function hasHeardOf({ dataDir }: TestDaemon, address: string): Promise<boolean> {
+  const { out } = await askSyncer(dataDir, ['why', address, '--json']);
+  return (JSON.parse(out) as { readonly total: number }).total > 0;
 }
 
 /** Returns the version of the registry according to the daemon. */

@@ -1,5 +1,6 @@
 // The delay that `syncer status` shows, against an outside observer, where the change comes from a registry of another
-// kind: the observer knows when consumers could read it there, and when elsewhere.
+// kind: the observer knows when consumers could read it there, and when elsewhere. It runs at night, alone: on a busy
+// machine, the observer's own readings take longer than the delay.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -33,10 +34,7 @@ const copies = 16;
 const apartMs = 287;
 const limitMs = 60_000;
 
-const reason =
-  process.env.TEST_NIGHTLY === '1' ? '' : ' (skipped: a minute for each kind: TEST_NIGHTLY=1)';
-
-describe.skipIf(reason !== '')(`the delay of a change${reason}`, () => {
+describe('the delay of a change', () => {
   let center: TestRegistry;
   let reader: TestDaemon;
   let applications: Applications;
