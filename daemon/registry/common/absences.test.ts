@@ -6,6 +6,7 @@ interface Entry {
   readonly key: string;
   readonly leaseMs: number;
   readonly deregistered?: boolean;
+  readonly isYoung?: boolean;
 }
 
 /** A registry of named entries that answers each 200 ms, and what is told of it. */
@@ -41,6 +42,7 @@ function scene(names: readonly string[]) {
     wait(ms: number) {
       for (let waited = 0; waited < ms; waited += 200) round();
     },
+    freeze: (ms: number) => void (nowMs += ms),
     come: (...ids: string[]) => ids.forEach((id) => listed.add(id)),
     go(ids: readonly string[], more: Partial<Entry> = {}) {
       for (const id of ids) {
@@ -95,5 +97,23 @@ describe('what leaves a registry that answers', () => {
     go(many('a', 12), { deregistered: true });
     go(['a19']);
     expect(round()).toContain('a19 tombstone');
+  });
+});
+
+describe('what leaves a registry that was frozen for half a lease', () => {
+  it('is believed at once if its lease cannot have ended, while the others wait', () => {
+    const { round, go, wait, freeze } = scene(['young', ...many('old', 3)]);
+    freeze(60_000);
+    wait(5_000);
+    go(['young'], { isYoung: true });
+    go(['old0']);
+    expect(round()).toEqual(['young tombstone']);
+  });
+
+  it('waits if it was not seen since, because the process may have been replaced', () => {
+    const { round, go, freeze } = scene(['young', ...many('old', 3)]);
+    freeze(60_000);
+    go(['young'], { isYoung: true });
+    expect(round()).toEqual([]);
   });
 });

@@ -146,11 +146,11 @@ export class Absences<E extends Leaver, W extends string = 'absent'> {
   #note(
     entry: E,
     where: W,
-    how: Omit<Missing, 'leaseMs' | 'deregistered'>,
+    how: Omit<Missing, 'leaseMs' | 'deregistered' | 'isYoung'>,
     more: Pick<Absence<E, W>, 'before' | 'isOurs'>,
   ): void {
-    const { key, leaseMs, deregistered } = entry;
-    const missing = { ...how, leaseMs, deregistered };
+    const { key, leaseMs, deregistered, isYoung } = entry;
+    const missing = { ...how, leaseMs, deregistered, isYoung };
     this.#items.set(key, { entry, where, missing, ...more, hold: undefined });
   }
 }

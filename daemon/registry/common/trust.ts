@@ -76,6 +76,8 @@ export interface Missing {
   readonly suspicious: boolean;
   /** The registry itself shows that it was taken out: proof, whatever happens around it. */
   readonly deregistered?: boolean | undefined;
+  /** It was registered less than one lease ago, so its lease cannot have ended. */
+  readonly isYoung?: boolean | undefined;
 }
 
 /** What surrounds the decision. */
@@ -140,7 +142,7 @@ export function isSuspiciousLoss(lost: number, knownBefore: number): boolean {
 /**
  * Returns the end of the last gap that may explain the absence. A gap may explain it
  * - if it took at least a third of the lease, for one lease after it: the owner may have been unable to renew (owners
- *   renew at least twice in a lease);
+ *   renew at least twice in a lease). That does not apply to one that is younger than its lease;
  * - if the process may have been replaced, and no reading since some seconds after the gap contained the missing one;
  * - if it came after the absence was noticed, because the owner could not come back meanwhile.
  */
@@ -155,7 +157,8 @@ function lastGapThatMatters(
     const long = lengthMs >= Math.max(shortestGapMs, missing.leaseMs / 3);
     if (!long && !cut) continue;
     const after = endMs > missing.sinceMs;
-    const leaseMayHaveEnded = long && missing.sinceMs <= endMs + missing.leaseMs + leaseSlackMs;
+    const leaseMayHaveEnded =
+      long && missing.isYoung !== true && missing.sinceMs <= endMs + missing.leaseMs + leaseSlackMs;
     const unseenSince = missing.lastPresentMs <= endMs + settleMs;
     if (after || leaseMayHaveEnded || unseenSince) lastMs = Math.max(lastMs ?? endMs, endMs);
   }
