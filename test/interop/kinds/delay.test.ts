@@ -1,6 +1,6 @@
 // The delay that `syncer status` shows, against an outside observer, where the change comes from a registry of another
-// kind: the observer knows when consumers could read it there, and when elsewhere. It runs at night, alone: on a busy
-// machine, the observer's own readings take longer than the delay.
+// kind: the observer knows when consumers could read it there, and when elsewhere. It runs at night, alone, because the
+// observer is only as exact as its readings are quick. At ZooKeeper, they take longer than the delay.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
