@@ -259,8 +259,7 @@ describe.skipIf(missing !== undefined)(
             expect(ours, story).toEqual(theirs);
           }
         }),
-        // Each input is a series of calls to a real server.
-        { numRuns: Math.min(5_000, Number(process.env.TEST_FUZZ_RUNS ?? 150)) },
+        { numRuns: Math.min(20_000, Number(process.env.TEST_FUZZ_RUNS ?? 150)) },
       );
     });
   },
