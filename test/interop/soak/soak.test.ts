@@ -50,7 +50,6 @@ const tools = [consulTool, nacosTool, kubernetesTool];
 const missing = [
   ...tools.flatMap((tool) => ('missing' in tool ? [tool.missing] : [])),
   ...[javaMissing, missingServer, releasedMissing()].filter((reason) => reason !== undefined),
-  ...(process.env.TEST_NIGHTLY === '1' ? [] : ['runs at night']),
 ];
 const title = `consumers find all running instances, for ${minutes} min${missing.length === 0 ? '' : ` (skipped: ${missing.join('; ')})`}`;
 
@@ -69,7 +68,7 @@ const upgraded = ['servicecenter', 'eureka', 'consul'];
 const frozenMs = 8_000;
 /** By then, every registry has dropped a crashed instance. Otherwise, the run has not tested crashes there. */
 const droppedAfterMs = 300_000;
-/** Between two faults, every server answers within this time. Nothing is counted for one that does not. */
+/** Between two faults, every server answers within this time. */
 const answersWithinMs = 60_000;
 
 interface PossibleTrouble {
@@ -148,18 +147,14 @@ it.skipIf(missing.length > 0)(
     const lives = await Promise.all(
       sites.map((site, index) => beginLife({ ...site, index }, log, random)),
     );
-    const answeredMs = new Map<string, number>();
     const looking = sites.flatMap(({ kind, servers }) =>
       servers.map(async ({ read }, server) => {
-        const name = `${kind}/${server}`;
-        answeredMs.set(name, performance.now());
         let before: ReadonlySet<string> = new Set();
         while (!ended.signal.aborted) {
           const addresses = await read().then(addressesIn, () => undefined);
           if (addresses !== undefined) {
             log.look(kind, server, addresses);
-            answeredMs.set(name, performance.now());
-            await keepChanges(name, before, addresses);
+            await keepChanges(`${kind}/${server}`, before, addresses);
             before = addresses;
           }
           await wait(1_000);
@@ -193,10 +188,10 @@ it.skipIf(missing.length > 0)(
       while (performance.now() < endMs) {
         await wait(Math.min(pauseMs, endMs - performance.now()));
         tellUnexplained();
-        for (const [name, atMs] of answeredMs) {
-          const silentMs = performance.now() - atMs;
-          expect.soft(silentMs, `${name} could not be read`).toBeLessThan(answersWithinMs);
-        }
+        const silent = sites.flatMap(({ kind, servers }) =>
+          log.silent(kind, servers.length, answersWithinMs),
+        );
+        expect.soft(silent, 'could not be read').toEqual([]);
         await Promise.all(sites.map(keepLog));
         if (performance.now() >= endMs || wanted === 'none') continue;
         const upgradeIsDue = endMs - performance.now() < upgrades.length * upgradeEveryMs;
@@ -258,14 +253,14 @@ it.skipIf(missing.length > 0)(
       const ofSyncer = Object.entries(troubles).map(([what, run]) => {
         return { what: `${kind}: ${what}`, site: kind, run, forgets: [] };
       });
-      const at = Math.floor(random() * site.servers.length);
-      const { restart, freeze } = site.servers[at]!;
-      const server = `${kind}: server ${at} of its registry`;
-      return [
-        ...ofSyncer,
-        { what: `${server} was restarted`, site: kind, run: restart, forgets: [kind] },
-        { what: `${server} was frozen`, site: kind, run: () => freeze(frozenMs), forgets: [] },
-      ];
+      const ofServers = site.servers.flatMap(({ restart, freeze }, at) => {
+        const server = `${kind}: server ${at} of its registry`;
+        return [
+          { what: `${server} was restarted`, site: kind, run: restart, forgets: [kind] },
+          { what: `${server} was frozen`, site: kind, run: () => freeze(frozenMs), forgets: [] },
+        ];
+      });
+      return [...ofSyncer, ...ofServers];
     }
 
     expect(log.episodes.filter((one) => unexplainedSeconds(one) > 0).map(lineOf)).toEqual([]);

@@ -96,6 +96,13 @@ describe('the log of what consumers could read', () => {
     expect(log.lingering(0)).toEqual([]);
   });
 
+  it('names the servers that have stopped answering, or have never answered', () => {
+    look(1);
+    nowMs += 3_000;
+    expect(log.silent('west', 2, 4_000)).toEqual(['west/1']);
+    expect(log.silent('west', 2, 2_000)).toEqual(['west/0', 'west/1']);
+  });
+
   it('counts an instance that has left as alive while its own registry still lists it', () => {
     log.lives('west', address);
     look(3, address);

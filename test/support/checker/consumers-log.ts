@@ -34,6 +34,8 @@ export interface ConsumersLog {
   look(site: string, server: number, addresses: ReadonlySet<string>): void;
   /** Returns the addresses that crashed more than `agoMs` ago, and that their own site still lists. */
   lingering(agoMs: number): readonly string[];
+  /** Returns the servers of a site that have not answered for `forMs`. Nothing is counted for them. */
+  silent(site: string, servers: number, forMs: number): readonly string[];
   readonly episodes: readonly Episode[];
   /** Observed instances × seconds. */
   readonly lookedSeconds: number;
@@ -133,6 +135,10 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
       [...lives]
         .filter(([, life]) => life.state === 'crashed' && options.nowMs() - life.sinceMs > agoMs)
         .map(([address]) => address),
+    silent: (site, servers, forMs) =>
+      Array.from({ length: servers }, (_, server) => `${site}/${server}`).filter(
+        (reader) => options.nowMs() - (lastLookMs.get(reader) ?? -Infinity) > forMs,
+      ),
     trouble(trouble) {
       const made: Made = { ...trouble, endedMs: undefined };
       troubles.push(made);
