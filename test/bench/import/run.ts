@@ -71,13 +71,18 @@ export async function compare(context: BenchContext, instancesPerService: number
   const daemonPerSecond = instances / imported.seconds;
   const barePerSecond = instances / bare.seconds;
   const share = daemonPerSecond / barePerSecond;
+  const each = (cpuMs: number): number => round(cpuMs / instances, 3);
   return {
     ...{ places, pinned: placesInWords[places] },
     daemon: {
       seconds: round(imported.seconds, 2),
       instancesPerSecond: Math.round(daemonPerSecond),
       inFlight: imported.inFlight,
-      cores: imported.cores,
+      cores: round(imported.cpuMs / 1000 / imported.seconds, 2),
+      processorMsPerInstance: {
+        daemon: each(imported.cpuMs),
+        registry: each(imported.registryCpuMs),
+      },
       rssPeakMb: imported.rssPeakMb,
       millisecondsToAnswer: imported.answers,
     },
@@ -86,7 +91,8 @@ export async function compare(context: BenchContext, instancesPerService: number
       concurrency,
       seconds: round(bare.seconds, 2),
       instancesPerSecond: Math.round(barePerSecond),
-      cores: bare.cores,
+      cores: round(bare.cpuMs / 1000 / bare.seconds, 2),
+      processorMsPerInstance: { loader: each(bare.cpuMs), registry: each(bare.registryCpuMs) },
       rssMb: bare.rssMb,
     },
     shareOfBareLoader: round(share, 3),
@@ -110,7 +116,7 @@ async function importByDaemon(context: BenchContext, instancesPerService: number
     }),
   );
   const { pid } = daemon.daemon;
-  const startCpuMs = processorMs(pid);
+  const [startCpuMs, registryStartMs] = [processorMs(pid), processorMs(registry.pid)];
   const stopWatching = daemon.watchAnswers();
   const looks: Look[] = [];
   let startMs: number | undefined;
@@ -137,6 +143,8 @@ async function importByDaemon(context: BenchContext, instancesPerService: number
     limitMs,
     lookMs,
   );
+  const cpuMs = processorMs(pid) - startCpuMs;
+  const registryCpuMs = processorMs(registry.pid) - registryStartMs;
   const answers = await stopWatching();
   const seconds = (endMs - (startMs ?? endMs)) / 1000;
   const bodies = await readBodies(registry.url);
@@ -147,7 +155,8 @@ async function importByDaemon(context: BenchContext, instancesPerService: number
     seconds,
     bodies,
     inFlight: distribution(looks.map(({ inFlight }) => inFlight)),
-    cores: round((processorMs(pid) - startCpuMs) / 1000 / seconds, 2),
+    cpuMs,
+    registryCpuMs,
     rssPeakMb: round(memoryMb(pid).peak),
     answers,
     eta: judgeEta(looks, endMs),
@@ -193,13 +202,13 @@ async function loadBare(
   stack.defer(() => registry.close());
   say(`bare loader: ${bodies.instances.length} instances, ${concurrency} at once`);
   const startMs = performance.now();
-  const startCpu = process.cpuUsage();
+  const [startCpuMs, registryStartMs] = [processorMs(process.pid), processorMs(registry.pid)];
   await loadBodies(registry.url, bodies, concurrency, signal);
   const seconds = (performance.now() - startMs) / 1000;
-  const { user, system } = process.cpuUsage(startCpu);
   return {
     seconds,
-    cores: round((user + system) / 1e6 / seconds, 2),
+    cpuMs: processorMs(process.pid) - startCpuMs,
+    registryCpuMs: processorMs(registry.pid) - registryStartMs,
     rssMb: round(memoryUsage().rss / 2 ** 20),
   };
 }
