@@ -19,6 +19,7 @@ import { createDriver } from './registry/drivers.ts';
 import { createReplication } from './replication/replication.ts';
 import { forgetEtcd } from './store/etcd-store.ts';
 import { openSqliteStore } from './store/sqlite-store.ts';
+import { heapLimitBytes } from './support/heap.ts';
 import { knock } from './support/knock.ts';
 import { systemClock } from './support/clock.ts';
 import type { ImportSink } from './model/records.ts';
@@ -26,6 +27,7 @@ import type { GuardLimits, Rules } from './model/rules.ts';
 import type { Logger } from './support/logger.ts';
 import { systemRandom } from './support/random.ts';
 import { mayTry } from './sync/places.ts';
+import { capacityOf } from './sync/capacity.ts';
 import { RelayedExports } from './sync/relayed-exports.ts';
 import { createSyncEngine } from './sync/sync-engine.ts';
 import { closings } from './wiring/closings.ts';
@@ -142,12 +144,15 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       surroundings,
     );
     const driver = replica?.fence(bare) ?? bare;
+    const { through } = config.peers;
+    const isRelay = through.includes(cluster);
     const engine = createSyncEngine({
       cluster,
       driver,
       store,
       rules: config.rules,
       limits: config.guard,
+      capacity: capacityOf(heapLimitBytes(), isRelay),
       objectives: config.objectives,
       canaryMs: config.canary.everySeconds * 1_000,
       knock,
@@ -165,8 +170,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     await engine.start();
     undo.push({ name: 'sync', run: () => engine.stop(drainMs) });
 
-    const { through } = config.peers;
-    const relayed = through.includes(cluster) ? new RelayedExports(clock) : undefined;
+    const relayed = isRelay ? new RelayedExports(clock) : undefined;
     const sinkOf = (peer: string): ImportSink => {
       const sink = engine.peer(peer);
       return relayed?.keep(sink) ?? sink;

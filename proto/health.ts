@@ -27,6 +27,7 @@ export const healthTable = {
   'peer-away': 'info',
   'peer-overdue': 'warning',
   'peer-origin-unknown': 'warning',
+  'peer-too-large': 'error',
   'peer-paused': 'info',
   'paused-there': 'info',
   'peer-foreign-version': 'warning',

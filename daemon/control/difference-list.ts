@@ -104,7 +104,10 @@ function whyUnknown({ condition }: SyncStatus, peer: PeerStatus): Reason | undef
   if (originHealth === 'unknown') {
     return because('origin-unknown', { cluster, ...originCause(peer.originReason) });
   }
-  return peer.provenEqualMs === undefined ? because('not-compared', { cluster }) : undefined;
+  if (peer.excess !== undefined) return because('peer-too-large', { cluster });
+  // While a new snapshot arrives, an earlier proof says nothing.
+  const isProven = peer.provenEqualMs !== undefined && peer.isWhole !== false;
+  return isProven ? undefined : because('not-compared', { cluster });
 }
 
 function inOrder(left: Difference, right: Difference): number {

@@ -118,6 +118,10 @@ export function nobodyOffers(facts: Facts): Answer {
       unheard.cluster,
     );
   }
+  const refused = sites.find(({ excess }) => excess !== undefined)?.cluster;
+  if (refused !== undefined) {
+    return answer('too-large', { name: asked, site: refused }, 'show-site', refused);
+  }
   const unread = sites.find(isBeingRead);
   if (unread !== undefined)
     return answer('not-read', { name: asked, site: unread.cluster }, 'watch');

@@ -28,6 +28,7 @@ export interface Site extends Pick<
   | 'paused'
   | 'pausedSinceMs'
   | 'isWhole'
+  | 'excess'
 > {
   /** It was asked just now: it has the service, and an export rule there keeps it back. */
   readonly keepsBack: boolean;

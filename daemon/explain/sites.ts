@@ -49,6 +49,7 @@ function lineOf(site: Site, counts: Counts): Text | undefined {
     const since = { elapsedSinceMs: silentSince(site) };
     return textOf('why.site.away', { link: site.link, since, count: counts.count });
   }
+  if (site.excess !== undefined) return textOf('why.site.too-large');
   if (site.isWhole === false) return textOf('why.site.not-read');
   if (counts.count === 0) return undefined;
   if (site.paused) return textOf('why.site.paused', { ...counts });

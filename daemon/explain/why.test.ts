@@ -360,6 +360,13 @@ const situations: readonly Situation[] = [
     'syncer status --watch',
   ],
   [
+    'a site that is too large',
+    'payments',
+    { sites: [site('shanghai', { isWhole: false, excess: { records: 9, room: 5 } })] },
+    'shanghai may offer payments, but it has more instances than this syncer has memory for.',
+    'syncer status',
+  ],
+  [
     'being written now',
     'payments',
     { instances: [found('shanghai', 'pending', { reason: because('not-written') })] },

@@ -91,6 +91,7 @@ const clauseCodes = [
   'peer-away',
   'peer-overdue',
   'peer-origin-unknown',
+  'peer-too-large',
   'peer-paused',
   'paused-there',
   'clock-skew',

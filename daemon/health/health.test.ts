@@ -101,6 +101,7 @@ describe('conditions', () => {
     ['peer-away', { peers: [peer({ link: 'left', awayUntilMs: nowMs + 1 })] }],
     ['peer-overdue', { peers: [peer({ link: 'silent', awayUntilMs: nowMs - 1 })] }],
     ['peer-origin-unknown', { peers: [peer({ originHealth: 'unknown', originReason: 'x' })] }],
+    ['peer-too-large', { peers: [peer({ excess: { records: 9, room: 5 } })] }],
     ['peer-paused', { peers: [peer({ paused: true })] }],
     ['clock-skew', { peers: [peer({ clockOffsetMs: -600_000 })] }],
     ['held-removals', { peers: held }],

@@ -32,6 +32,10 @@ export function peerConditions(
       }),
     );
   }
+  // The link is down for a moment whenever the export is asked for again.
+  if (peer.excess !== undefined && ['connected', 'connecting'].includes(peer.link)) {
+    found.push(condition('peer-too-large', { subject, values: { ...peer.excess } }));
+  }
   if (peer.paused) found.push(condition('peer-paused', { subject, ...pauseFacts(peer) }));
   if (peer.unreachable !== undefined && peer.unreachable > 0) {
     found.push(condition('unreachable-copies', { subject, values: { count: peer.unreachable } }));

@@ -123,6 +123,11 @@ export interface ImportSink {
   readonly cluster: string;
   /** Where to resume, or `undefined` for a snapshot. */
   readonly position: Position | undefined;
+  /**
+   * Returns whether there is memory for a snapshot of this many records or, without a number, for what has arrived. After
+   * a refusal, only a snapshot may follow.
+   */
+  admit?(records?: number): boolean;
   /** A snapshot begins: what follows until `snapshotEnd` is the whole set at `position`. */
   snapshotBegin(position: Position): void;
   /** Records of a snapshot, or upserts of a delta. */

@@ -135,6 +135,11 @@ export class ImportEdge {
         const about = { peer: cluster, records, via, address };
         this.#options.logger.info(about, `snapshot of ${cluster}: ${records} records`);
       },
+      onRefused: () => {
+        const { cluster } = this.#options.sink;
+        const text = `${cluster} has more instances than this syncer has memory for; see “syncer status”`;
+        this.#options.logger.warn({ peer: cluster }, text);
+      },
       onConnected: (hello) => {
         this.#node = hello.node;
         this.#registryKind = hello.registryKind;

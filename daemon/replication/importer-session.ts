@@ -44,6 +44,8 @@ export interface ImporterSessionOptions {
   onHealth?(isHealthy: boolean): void;
   /** Called when a whole snapshot was applied, with its number of records. */
   onSnapshot?(records: number): void;
+  /** Called when the sink has no memory for the export. */
+  onRefused?(): void;
   /** Called with the parts of streams inside this one. */
   onRelayed?(part: Relayed): void;
   /** Returns the sites that follow the peer through us. */
@@ -79,6 +81,11 @@ export class ImporterSession {
   #badSnapshots = 0;
   /** Whether a new snapshot was requested. Changes that are still on the way are ignored. */
   #isAwaitingSnapshot = false;
+  /**
+   * When the sink refused the export, monotonic. The stream stays open, because the peer is not silent. Without
+   * acknowledgements, it soon sends only heartbeats.
+   */
+  #refusedMs: number | undefined;
   #sequence = 0;
   readonly #repairs = new Map<number, Repair>();
   /** Whether the origin trusted its own view at the last heartbeat. */
@@ -170,6 +177,7 @@ export class ImporterSession {
       this.#end({ code: leaving ? 'left' : 'goodbye', reason, ...away });
       return;
     }
+    if (this.#refusedMs !== undefined) return;
     if (frame.type === 'hello') {
       this.#receiveHello(frame);
     } else {
@@ -239,6 +247,7 @@ export class ImporterSession {
     const { sink, clock, figures } = this.#options;
     if (this.#snapshot !== undefined) throw new ProtocolError('a snapshot within a snapshot');
     this.#isAwaitingSnapshot = false;
+    if (!this.#admit(records)) return;
     this.#repairs.clear();
     this.#position = undefined;
     this.#snapshot = {
@@ -323,10 +332,24 @@ export class ImporterSession {
     if (removals.length > 0) sink.remove(removals, nowMs);
     this.#position = { epoch: position.epoch, revision };
     sink.advance(this.#position);
+    if (records.length > 0) this.#admit();
+  }
+
+  #admit(records?: number): boolean {
+    const { sink, clock } = this.#options;
+    if (sink.admit?.(records) !== false) return true;
+    this.#refusedMs = clock.monotonicMs();
+    this.#position = undefined;
+    this.#options.onRefused?.();
+    return false;
   }
 
   #receiveHeartbeat(beat: HeartbeatContent): void {
     const { sink, clock, limits, figures, port, streams } = this.#options;
+    if (clock.monotonicMs() - (this.#refusedMs ?? Infinity) >= limits.refusedForMs) {
+      this.#end({ code: 'lost', reason: 'its export was too large, and is asked for again' });
+      return;
+    }
     this.#isHealthy = beat.health.state === 'healthy';
     const receivedAtMs = clock.nowMs();
     let provenEqual = false;

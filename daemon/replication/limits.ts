@@ -56,6 +56,11 @@ export interface ReplicationLimits {
   readonly deafAfterMs: number;
   /** How long to wait for a Hello before a stream is closed. */
   readonly helloTimeoutMs: number;
+  /**
+   * How long an export that does not fit into memory is ignored before it is asked for again. Each attempt transfers one
+   * window. With a higher value, an export that has shrunk arrives later.
+   */
+  readonly refusedForMs: number;
   /** How many snapshots in a row may be wrong before the stream is closed. */
   readonly badSnapshots: number;
   /** The largest message. This limits the memory that a hostile message can take. */
@@ -74,6 +79,7 @@ export const defaultLimits: ReplicationLimits = {
   unsureAfterMs: 20_000,
   deafAfterMs: 30_000,
   helloTimeoutMs: 5_000,
+  refusedForMs: 30_000,
   badSnapshots: 3,
   messageBytes: 64 * 1024 * 1024,
 };

@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
+import { heapLimitBytes } from './heap.ts';
 
 /** Keeps a million objects, in many steps like an import. Returns the largest space for new objects, in MB. */
 async function youngMb(setUp: string): Promise<number> {
@@ -28,4 +29,13 @@ async function youngMb(setUp: string): Promise<number> {
 it('keeps the space for new objects small, which V8 would let grow', async () => {
   expect(await youngMb('')).toBeGreaterThan(32);
   expect(await youngMb('keepHeapSmall()')).toBeLessThanOrEqual(32);
+});
+
+it.each([
+  ['', 4_288, 4_096],
+  ['', 256, 192],
+  ['--max-old-space-size=64', 256, 64],
+  ['--max-old-space-size=64 --no-warnings --max_old_space_size=8000', 8_192, 8_000],
+])('knows the limit of the heap with the flags “%s” and %i MB in all', (flags, allMb, limitMb) => {
+  expect(heapLimitBytes(flags, allMb * 2 ** 20) / 2 ** 20).toBe(limitMb);
 });

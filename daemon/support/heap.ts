@@ -2,7 +2,7 @@
 // had that for itself. The settings are made here, because a daemon is started in many ways, some without flags for Node.
 
 import { PerformanceObserver } from 'node:perf_hooks';
-import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 
 /** How much garbage may pile up, in percent of what is in use. V8 allows 300. A lower value costs more collections. */
 const garbagePercent = 40;
@@ -10,6 +10,21 @@ const garbagePercent = 40;
 const youngBytes = 16 * 2 ** 20;
 /** If collections follow each other sooner, the space for new objects is too small for the present work. */
 const crowdedMs = 100;
+/** The part of V8's limit that it keeps for new objects. It is smaller on a small machine. */
+const mostYoung = { bytes: 192 * 2 ** 20, share: 0.25 };
+
+/**
+ * Returns the most bytes that lasting objects may take before V8 ends the process. Without a flag, that depends on the
+ * memory of the machine or container.
+ */
+export function heapLimitBytes(
+  flags = `${process.env.NODE_OPTIONS ?? ''} ${process.execArgv.join(' ')}`,
+  limit = getHeapStatistics().heap_size_limit,
+): number {
+  const [, megabytes] = /.*--max[-_]old[-_]space[-_]size=([1-9]\d*)/s.exec(flags) ?? [];
+  if (megabytes !== undefined) return Number(megabytes) * 2 ** 20;
+  return limit - Math.min(mostYoung.bytes, limit * mostYoung.share);
+}
 
 /** Applies to all threads of this process. Call it before the program is loaded. */
 export function keepHeapSmall(): void {

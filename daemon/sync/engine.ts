@@ -15,6 +15,7 @@ import type {
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
 import type { RegistryCondition, RegistryFacts } from '../registry/driver.ts';
+import type { Excess } from './capacity.ts';
 import type { ClosingService } from './closing.ts';
 import type { ContestFigures } from './contests.ts';
 import type { Incident } from './incidents.ts';
@@ -42,6 +43,8 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly roundTripMs: number | undefined;
   /** Whether its whole export has arrived. */
   readonly isWhole?: boolean;
+  /** Set while its export is refused, because there is no memory for it. */
+  readonly excess?: Excess | undefined;
   /** Records held of the peer's export. */
   readonly services: number;
   readonly instances: number;

@@ -13,6 +13,7 @@ import type {
   RemovalRecord,
 } from '../model/records.ts';
 import type { Clock } from '../support/clock.ts';
+import type { Excess } from './capacity.ts';
 import { CatchUp, hasReached } from './catch-up.ts';
 import { PeerRecords, type PeerRemoval, type PeerService } from './peer-records.ts';
 import { SilenceClock } from './silence-clock.ts';
@@ -28,6 +29,8 @@ export interface PeerObserver {
   peerChanged(peer: PeerState): void;
   /** Returns what we report to the peer about its copies here (`ImportSink.report`). */
   reportTo(peer: PeerState): ImportReport | undefined;
+  /** Returns how many records of the peer there is memory for. */
+  roomFor?(peer: PeerState): number;
   /** Whether the registry here answers. */
   isAnswering?(): boolean;
   /** The peer's canary has just changed. */
@@ -44,8 +47,11 @@ export class PeerState implements ImportSink {
   readonly #catchUp = new CatchUp();
   readonly #silence: SilenceClock;
   #position: Position | undefined;
-  /** A snapshot is arriving. */
+  /** A snapshot is arriving, or has to come before anything else. */
   #staging = false;
+  /** The size of the snapshot that is arriving; otherwise 0. */
+  #announced = 0;
+  #excess: Excess | undefined;
   /** This process has received a whole snapshot. */
   #complete = false;
   #health: ExportHealth = { state: 'unknown', reason: 'not heard yet' };
@@ -143,6 +149,14 @@ export class PeerState implements ImportSink {
     return this.isCurrent && this.#isWhole;
   }
 
+  /** Set while its export is refused, because there is no memory for it. */
+  get excess(): Excess | undefined {
+    return this.#excess;
+  }
+  /** How many records it has here, or is about to have. */
+  get size(): number {
+    return Math.max(this.#announced, this.instanceCount + this.serviceCount);
+  }
   get instanceCount(): number {
     return this.#records.instanceCount;
   }
@@ -168,6 +182,21 @@ export class PeerState implements ImportSink {
     this.#records.removalDone(key);
   }
 
+  admit(announced?: number): boolean {
+    const records = announced ?? this.size;
+    const room = this.#observer.roomFor?.(this) ?? Infinity;
+    if (records <= room) {
+      this.#announced = announced ?? 0;
+      this.#excess = undefined;
+      return true;
+    }
+    this.#excess = { records, room };
+    this.#staging = true;
+    this.#catchUp.fallBehind();
+    this.#observer.peerChanged(this);
+    return false;
+  }
+
   snapshotBegin(position: Position): void {
     this.#staging = true;
     this.#catchUp.fallBehind();
@@ -184,6 +213,7 @@ export class PeerState implements ImportSink {
   snapshotEnd(position: Position, health: ExportHealth): void {
     this.#records.doubtUnnamed();
     this.#staging = false;
+    this.#announced = 0;
     this.#position = position;
     this.#complete = true;
     this.#setHealth(health);
@@ -242,7 +272,10 @@ export class PeerState implements ImportSink {
     // A closed site reopens when it connects again.
     if (state === 'connected' && this.closed === 'retired') this.closed = undefined;
     if (state === 'connected') this.#silence.heard(this.#clock.nowMs());
-    else this.#catchUp.fallBehind();
+    else {
+      this.#announced = 0;
+      this.#catchUp.fallBehind();
+    }
     if (changed) this.#observer.peerChanged(this);
   }
 

@@ -8,6 +8,9 @@ import { ExportLog } from './export-log.ts';
 import { ExportMirror } from './export-mirror.ts';
 import { nowhere } from './offers.ts';
 
+/** What we tell about an export that we no longer follow, so that nobody takes our copy of it for the present one. */
+const outdated = { state: 'unknown', reason: 'its relay has no memory for it' } as const;
+
 export class RelayedExports {
   readonly #clock: Clock;
   readonly #logs = new Map<string, ExportLog>();
@@ -24,11 +27,16 @@ export class RelayedExports {
     const log = new ExportLog(sink.cluster, nowhere);
     const mirror = new ExportMirror(log, () => true, this.#clock);
     this.#logs.set(sink.cluster, log);
+    let isRefused = false;
     return {
       cluster: sink.cluster,
       get position() {
         const { position } = sink;
         return isDeepStrictEqual(position, mirror.position) ? position : undefined;
+      },
+      admit(records) {
+        isRefused = sink.admit?.(records) === false;
+        return !isRefused;
       },
       snapshotBegin(position) {
         sink.snapshotBegin(position);
@@ -56,7 +64,7 @@ export class RelayedExports {
         const { links, limited } = beat.health;
         const isNews = limited !== log.health.limited;
         log.tell({ links, limited });
-        mirror.heartbeat(beat);
+        mirror.heartbeat(isRefused ? { ...beat, health: outdated } : beat);
         if (isNews) log.notify();
       },
       link(state, reason) {

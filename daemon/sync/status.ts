@@ -106,6 +106,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     clockOffsetMs: peer.clockOffsetMs,
     roundTripMs: peer.roundTripMs,
     isWhole: peer.position !== undefined,
+    excess: peer.excess,
     services: peer.serviceCount,
     instances: peer.instanceCount,
     copies,

@@ -18,6 +18,7 @@ import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import { AbsenceWatch } from './absence-watch.ts';
 import { Canary } from './canary.ts';
+import { roomFor } from './capacity.ts';
 import { Contests } from './contests.ts';
 import { DecisionLog } from './decision-log.ts';
 import type { SyncEngine } from './engine.ts';
@@ -61,6 +62,8 @@ export interface SyncEngineOptions {
   readonly objectives?: Readonly<Record<string, Objective>>;
   /** A site without measurements for this long is measured with the canary. 0, or a missing value, turns that off. */
   readonly canaryMs?: number;
+  /** How many records there is memory for (capacity.ts). Default: any number. */
+  readonly capacity?: number;
   /** Missing for a single syncer, which always writes. */
   readonly role?: SyncRole;
   /** The held removals of all replicas. Default: this syncer's own, in its store. */
@@ -92,7 +95,17 @@ const housekeepingMs = 5_000;
 
 /** Creates the engine; nothing happens before `start`. */
 export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
-  const { cluster, driver, store, clock, random, logger, knock, role } = options;
+  const {
+    cluster,
+    driver,
+    store,
+    clock,
+    random,
+    logger,
+    knock,
+    role,
+    capacity = Infinity,
+  } = options;
   const listeners = new Set<() => void>();
   const changed = (): void => {
     for (const listener of [...listeners]) listener();
@@ -104,6 +117,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     serviceChanged: (peer, service) => events.peerServiceChanged(peer, service),
     peerChanged: (peer) => events.peerChanged(peer),
     reportTo: (peer) => importReport(parts, peer),
+    roomFor: (peer) => roomFor(peer, peers.all, log.size, capacity),
     isAnswering: () => known.isAnswering,
     canaryChanged: (peer, change) => void canary.follow(peer, change),
   });

@@ -1,6 +1,7 @@
 // A stream between an export and an import in memory: frames take their time, go through the codec,
 // and the whole may be cut at any moment. It is opened again by itself, as a dialer would.
 
+import type { ImportSink } from '../../../daemon/model/records.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import {
   decodeExporterFrame,
@@ -16,12 +17,11 @@ import type { ReplicationLimits } from '../../../daemon/replication/limits.ts';
 import type { VersionRange } from '../../../daemon/replication/versions.ts';
 import type { Clock } from '../../../daemon/support/clock.ts';
 import type { MemoryExport } from './memory-export.ts';
-import type { MemoryImport } from './memory-import.ts';
 
 export interface MemoryLinkOptions {
   readonly clock: Clock;
   readonly source: MemoryExport;
-  readonly sink: MemoryImport;
+  readonly sink: ImportSink;
   readonly delayMs: number;
   readonly limits?: Partial<ReplicationLimits>;
   /** How many streams both ends seem to have. */

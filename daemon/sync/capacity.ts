@@ -1,0 +1,32 @@
+// How many services and instances a syncer has memory for. It refuses an export that does not fit before it reads any
+// of it, because running out of memory would stop the synchronisation with all sites, again after each restart.
+
+/** The heap that a syncer needs without any instances. */
+const ownBytes = 32 * 2 ** 20;
+/** The heap that a copy of usual size needs while it is imported (docs/performance.md). */
+const bytesEach = 3_000;
+/** Small sites share this part beyond the capacity, so that a large one cannot shut them out. */
+const reserve = 0.1;
+
+/** An export that was refused. Both numbers count services and instances. */
+export interface Excess {
+  readonly records: number;
+  readonly room: number;
+}
+
+/** Returns how many records fit into a heap of this size. A relay keeps each of them twice. */
+export function capacityOf(heapBytes: number, isRelay: boolean): number {
+  return Math.max(0, Math.floor((heapBytes - ownBytes) / bytesEach / (isRelay ? 2 : 1)));
+}
+
+/** Returns how many records `peer` may have, beside our own `exported` ones and those of the other `peers`. */
+export function roomFor<Peer extends { readonly size: number }>(
+  peer: Peer,
+  peers: ReadonlyMap<string, Peer>,
+  exported: number,
+  capacity: number,
+): number {
+  let room = capacity - exported;
+  for (const other of peers.values()) if (other !== peer) room -= other.size;
+  return Math.max(room, Math.floor((capacity * reserve) / peers.size));
+}

@@ -1,0 +1,94 @@
+// An export that the importer has no memory for, over a memory link and a virtual clock.
+
+import { describe, expect, it } from 'vitest';
+import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { roomFor } from '../../daemon/sync/capacity.ts';
+import { PeerState } from '../../daemon/sync/peer-state.ts';
+import { RelayedExports } from '../../daemon/sync/relayed-exports.ts';
+import { MemoryExport } from './models/memory-export.ts';
+import { MemoryLink } from './models/memory-link.ts';
+import { payload } from './models/site.ts';
+
+const capacity = 100;
+/** Longer than a refusal lasts. */
+const laterMs = 35_000;
+
+function importer({ relays = false } = {}) {
+  const clock = new VirtualClock();
+  const peers = new Map<string, PeerState>();
+  const relayed = new RelayedExports(clock);
+  const follow = (cluster: string, records: number) => {
+    const source = new MemoryExport(cluster);
+    let size = 0;
+    const resize = (to: number): void => {
+      for (; size < to; size++) source.put('instance', `i/a/${size}`, payload('x'));
+      while (size > to) source.remove(`i/a/${--size}`);
+    };
+    resize(records);
+    const peer = new PeerState(cluster, undefined, clock, {
+      serviceChanged: () => undefined,
+      peerChanged: () => undefined,
+      reportTo: () => undefined,
+      roomFor: (asking) => roomFor(asking, peers, 0, capacity),
+    });
+    peers.set(cluster, peer);
+    const sink = relays ? relayed.keep(peer) : peer;
+    const limits = { frameRecords: 3, frameBytes: 600, windowBytes: 1_500 };
+    return { peer, resize, link: new MemoryLink({ clock, source, sink, delayMs: 5, limits }) };
+  };
+  return { clock, follow, relayed };
+}
+
+describe('an export that does not fit into memory', () => {
+  it('is refused before any of it is read, and its site never counts as silent', () => {
+    const { clock, follow } = importer();
+    const { peer, link } = follow('large', 101);
+    const states = new Set<string>();
+    for (let count = 0; count < 1_000; count++) {
+      clock.advance(100);
+      states.add(peer.linkState);
+      expect(peer.excess).toEqual({ records: 101, room: 100 });
+    }
+    expect(peer.size).toBe(0);
+    expect(states).not.toContain('silent');
+    expect(link.ends).toHaveLength(3);
+  });
+
+  it('keeps what has arrived if it grows too much, and arrives once it has shrunk', () => {
+    const { clock, follow } = importer();
+    const { peer, resize } = follow('large', 100);
+    clock.advance(3_000);
+    expect([peer.size, peer.provesAbsence]).toEqual([100, true]);
+    resize(1_000);
+    clock.advance(laterMs);
+    expect(peer.excess).toEqual({ records: 1_000, room: 100 });
+    expect(peer.size).toBeLessThanOrEqual(103);
+    expect([peer.isCurrent, peer.position]).toEqual([false, undefined]);
+    expect(peer.removal('i/a/0')).toBeUndefined();
+    resize(50);
+    clock.advance(laterMs);
+    expect([peer.excess, peer.size, peer.provesAbsence]).toEqual([undefined, 50, true]);
+  });
+
+  it('is one of two that arrive together, and does not shut out a small one', () => {
+    const { clock, follow } = importer();
+    const sites = [follow('first', 100), follow('second', 60), follow('small', 3)];
+    clock.advance(laterMs);
+    expect(sites.map(({ peer }) => [peer.size, peer.excess])).toEqual([
+      [100, undefined],
+      [0, { records: 60, room: 3 }],
+      [3, undefined],
+    ]);
+  });
+
+  it('is passed on by a relay as unknown', () => {
+    const { clock, follow, relayed } = importer({ relays: true });
+    const { resize } = follow('large', 100);
+    const healthAfter = (records: number) => {
+      resize(records);
+      clock.advance(laterMs);
+      return relayed.of('large')?.health.state;
+    };
+    expect([100, 200, 50].map(healthAfter)).toEqual(['healthy', 'unknown', 'healthy']);
+  });
+});
