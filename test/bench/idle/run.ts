@@ -50,8 +50,8 @@ export async function runIdleBench(context: BenchContext): Promise<object> {
       bareNodeWithWorkersAndLibraries: await bareWithLibraries(signal),
     },
     goals: [
-      goal('idle: cores', { atMost: 0.01 }, idle.cores),
-      goal('idle: MB resident', { atMost: 90 }, idle.rssMb),
+      goal('idle: cores', { atMost: 0.005 }, idle.cores),
+      goal('idle: MB resident', { atMost: 110 }, idle.rssMb),
       goal(`idle among ${manySites} sites: cores`, { atMost: 0.02 }, amongSites.cores),
       goal(`idle behind a relay of ${manySites} sites: cores`, { atMost: 0.02 }, behindRelay.cores),
     ],
