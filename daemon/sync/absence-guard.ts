@@ -194,7 +194,8 @@ export class AbsenceGuard {
       const peer = known.peers.all.get(cluster);
       const source = peer?.isCurrent === true ? peer.service(originServiceId) : undefined;
       const named = source?.instances.get(originInstanceId)?.unproven === false;
-      if (named || !there.has(id)) held.release(id);
+      if (named) held.release(id);
+      else if (!there.has(id)) held.releaseUnseen(id);
     }
   }
 }

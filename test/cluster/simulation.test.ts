@@ -56,6 +56,30 @@ describe('a site of three', () => {
     }
   }, 60_000);
 
+  it('keeps a decision about a copy that a frozen replica has never seen', async () => {
+    const site = await Site.begin(0);
+    const story: readonly [() => void, number][] = [
+      [() => site.change(2, 0, 0), 266],
+      [() => site.place(site.leader).replica?.process.pause(), 1_234],
+      [() => site.vanish(1), 237],
+      [() => site.change(2, 0, 0), 451],
+      [() => (site.place('one').registryLink.isCut = true), 144],
+      [() => site.change(2, 0, 0), 268],
+      [() => site.change(2, 0, 0), 363],
+      [() => site.decide('one', 'approved', 0.01), 1_518],
+      [() => site.change(2, 0, 0), 404],
+      [() => site.change(2, 0, 0), 379],
+    ];
+    for (const [act, thenMs] of story) {
+      act();
+      await site.clock.advanceAsync(thenMs);
+    }
+    await site.heal();
+    expect(await site.settled()).toEqual([]);
+    expect([...site.terms.values()]).toEqual(['three', 'one', 'three']);
+    expect(site.questions.counts.removed).toBe(1);
+  });
+
   it('removes nothing because of news from before it came back', async () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       const site = await Site.begin(seed);

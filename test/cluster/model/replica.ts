@@ -221,7 +221,8 @@ export class ModelReplica {
     questions.seen(node, list);
     if (!this.#reaches()) return;
     for (const { id } of list) {
-      if (registry.wanted.has(id) || this.#view?.has(id) !== true) this.held.release(id);
+      if (registry.wanted.has(id)) this.held.release(id);
+      else if (this.#view?.has(id) !== true) this.held.releaseUnseen(id);
     }
   }
 
