@@ -113,6 +113,12 @@ export class Events implements RegistryObserver {
     driver.wake();
   }
 
+  /** A copy was read by itself. If it differs from what we wrote, it is written again. */
+  copyFound(instance: Instance): void {
+    const local = this.#parts.known.view.byId(instance.serviceId);
+    if (local !== undefined) this.copyRemains(instance, local.service);
+  }
+
   /** The registry still has a copy that we removed. */
   copyRemains(instance: Instance, service: Service): void {
     const isKnown = this.#parts.known.view.byId(service.serviceId) !== undefined;

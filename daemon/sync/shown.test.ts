@@ -23,6 +23,7 @@ beforeEach(() => {
     driver: { readInstance: () => Promise.resolve({ ok: true, value: there }) },
     answering: () => true,
     missing: (refs) => told.push(['missing', refs]),
+    found: (found) => told.push(['found', found]),
     remaining: (found, leftFrom) => told.push(['remaining', found, leftFrom]),
     isAlone: () => isAlone,
     noticed: (lagMs) => told.push(['noticed', lagMs]),
@@ -34,6 +35,13 @@ it('reports a copy that the registry accepted and does not have', async () => {
   shown.written(ref);
   await clock.advanceAsync(60_000);
   expect(told).toEqual([['missing', [ref]]]);
+});
+
+it('reports what the registry has if no reading has shown a write', async () => {
+  there = copy;
+  shown.written(ref);
+  await clock.advanceAsync(60_000);
+  expect(told).toEqual([['found', copy]]);
 });
 
 it('reports a copy that the registry still has after accepting its removal', async () => {

@@ -147,6 +147,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     answering: () => known.isAnswering,
     isAlone: () => queue.inFlight + queue.waiting <= 1,
     noticed: (lagMs) => noticing.add(lagMs),
+    found: (copy) => events.copyFound(copy),
     remaining: (copy, service) => events.copyRemains(copy, service),
   });
   const contests = new Contests(clock, (id) => known.view.byId(id)?.service.name);

@@ -219,8 +219,10 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
         : held.value.intervalMs === wanted.intervalMs;
       if (!isOurs) return { ok: true, value: false };
       if (claims) recent.registered(wanted);
-      // If the content is equal, only the lease had to be renewed.
-      if (claims || (isThere && sameRegistration(there, wanted))) return { ok: true, value: true };
+      // If the content is equal, only the lease had to be renewed. Our memory of a write does not show that,
+      // because a starting server may have replaced it with older content.
+      const isEqual = isThere && sameRegistration(there, wanted) && !recent.isAt(there);
+      if (claims || isEqual) return { ok: true, value: true };
     }
     const registered = await register(wanted, signal);
     return registered.ok ? { ok: true, value: true } : registered;

@@ -283,6 +283,19 @@ describe('an application at the address of a copy', () => {
   });
 });
 
+it('hides a copy again if a server has brought back its older content a moment after the write', async () => {
+  const { cluster, driver, answering } = await site({ servers: 2 });
+  await answering();
+  const [up, down] = [copyOf(1), copyOf(1, { status: 'DOWN' })];
+  await putAll(driver, [up, down]);
+  const older = encodeInstance(up, identityFor(orders, ['default']), undefined);
+  const body = new URLSearchParams(encodeRegistration(older, 'public'));
+  await fetch(`${cluster.urls[0]}/nacos/v1/ns/instance`, { method: 'POST', body });
+  expect(found(cluster)).toEqual([1, 1]);
+  await putAll(driver, [down]);
+  expect(found(cluster)).toEqual([0, 0]);
+});
+
 it('hides a copy that is out of service, even if an operator has edited it before', async () => {
   const { cluster, driver, answering } = await site({});
   await answering();

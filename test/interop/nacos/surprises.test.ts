@@ -26,6 +26,7 @@ const missing = 'missing' in nacosTool ? ` (skipped: ${nacosTool.missing})` : ''
 
 interface Host {
   readonly ip: string;
+  readonly port: number;
   readonly enabled: boolean;
   readonly clusterName: string;
   readonly metadata: Readonly<Record<string, string>>;
@@ -80,6 +81,29 @@ describe.skipIf(missing !== '')(`a real Nacos's surprises${missing}`, () => {
     const answer = await fetch(`${server.url}/v1/ns/instance/list?${query.toString()}`);
     return ((await answer.json()) as { hosts: Host[] }).hosts.filter(({ enabled }) => enabled);
   };
+
+  it('a copy is hidden again if its older content comes back a moment after the write', async () => {
+    const { observed, native, namespace } = await world();
+    const ref = await native.registerService(service);
+    await observed.until(() => observed.service(ref));
+    const copy = copyUnder(ref.serviceId);
+    const hide = async (): Promise<void> =>
+      value(await observed.driver.putInstance(service, { ...copy, status: 'DOWN' }, never));
+    const hosts = async () =>
+      (await consumed(namespace)).filter(({ metadata }) => metadata.sy === copy.instanceId);
+    value(await observed.driver.putInstance(service, copy, never));
+    const { ip, port, metadata } = await poll(async () => (await hosts())[0], limitMs);
+    await hide();
+    await expect.poll(hosts, { timeout: limitMs }).toEqual([]);
+    // A starting server of a cluster does this.
+    await post({
+      ...{ namespaceId: namespace, serviceName: service.name, ip, port: String(port) },
+      metadata: JSON.stringify(metadata),
+    });
+    await expect.poll(hosts, { timeout: limitMs }).toHaveLength(1);
+    await hide();
+    await expect.poll(hosts, { timeout: limitMs }).toEqual([]);
+  });
 
   it('a write of a copy succeeds only once consumers find it, half a second later', async () => {
     const { observed, native, namespace } = await world();
