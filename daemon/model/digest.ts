@@ -48,6 +48,11 @@ export class DigestTable {
   }
 }
 
+/** Returns the buckets in which our digests differ from theirs. */
+export function differingBuckets(ours: readonly number[], theirs: readonly number[]): number[] {
+  return [...theirs.keys()].filter((bucket) => ours[bucket] !== theirs[bucket]);
+}
+
 function finish(state: number): number {
   let mixed = state ^ (state >>> 16);
   mixed = Math.imul(mixed, 0x85ebca6b);

@@ -59,6 +59,8 @@ export class ImportEdge {
   #address = '';
   #node = '';
   #registryKind = '';
+  /** A refused export is asked for again and again, but logged only once. */
+  #isRefused = false;
 
   constructor(options: ImportEdgeOptions) {
     this.#options = options;
@@ -131,11 +133,14 @@ export class ImportEdge {
         },
       },
       onSnapshot: (records) => {
+        this.#isRefused = false;
         const { cluster } = this.#options.sink;
         const about = { peer: cluster, records, via, address };
         this.#options.logger.info(about, `snapshot of ${cluster}: ${records} records`);
       },
       onRefused: () => {
+        if (this.#isRefused) return;
+        this.#isRefused = true;
         const { cluster } = this.#options.sink;
         const text = `${cluster} has more instances than this syncer has memory for; see “syncer status”`;
         this.#options.logger.warn({ peer: cluster }, text);

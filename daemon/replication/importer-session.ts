@@ -2,15 +2,16 @@
 // state of the stream, and passes only verified content to the sink.
 
 import { isDeepStrictEqual } from 'node:util';
-import { bucketOf, DigestTable } from '../model/digest.ts';
-import type { ExportHealth, ExportRecord, ImportSink, Position } from '../model/records.ts';
-import type { PeerHeartbeat, RemovalRecord } from '../model/records.ts';
+import { differingBuckets } from '../model/digest.ts';
+import type { ExportHealth, ImportSink, PeerHeartbeat, Position } from '../model/records.ts';
 import type { Clock, Timer } from '../support/clock.ts';
-import type { BucketContent, ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
+import { BucketRepair } from './bucket-repair.ts';
+import type { ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
 import type { Follower, ImporterFrame, RecordsContent, Relayed, StreamEnd } from './frames.ts';
+import { IncomingSnapshot } from './incoming-snapshot.ts';
 import { ownVersions, paceOf } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
-import { recordBytes } from './record-frames.ts';
+import { FrameError } from './record-frames.ts';
 import type { EdgeFigures } from './stream-figures.ts';
 import { commonVersion, versionMismatch } from './versions.ts';
 import type { VersionRange } from './versions.ts';
@@ -52,32 +53,13 @@ export interface ImporterSessionOptions {
   followers?(): readonly Follower[];
 }
 
-/** The stream violates the protocol. The message explains how. */
-class ProtocolError extends Error {
-  override readonly name = 'ProtocolError';
-}
-
-interface Snapshot {
-  readonly position: Position;
-  readonly expected: number;
-  readonly digests: DigestTable;
-  readonly startedMs: number;
-  received: number;
-  bytes: number;
-}
-
-interface Repair {
-  readonly records: ExportRecord[];
-  bytes: number;
-}
-
 export class ImporterSession {
   readonly #options: ImporterSessionOptions;
   readonly #versions: VersionRange;
   #state: 'announced' | 'greeting' | 'streaming' | 'ended';
   /** The position that was applied. `undefined` if a snapshot must come first. */
   #position: Position | undefined;
-  #snapshot: Snapshot | undefined;
+  #snapshot: IncomingSnapshot | undefined;
   #badSnapshots = 0;
   /** Whether a new snapshot was requested. Changes that are still on the way are ignored. */
   #isAwaitingSnapshot = false;
@@ -87,9 +69,7 @@ export class ImporterSession {
    */
   #refusedMs: number | undefined;
   #sequence = 0;
-  readonly #repairs = new Map<number, Repair>();
-  /** Whether the origin trusted its own view at the last heartbeat. */
-  #isHealthy = false;
+  readonly #repairs: BucketRepair;
   #heardMs: number;
   #isAccepted = false;
   /** The last news that were sent to the exporter, and when, monotonic. */
@@ -101,6 +81,7 @@ export class ImporterSession {
   constructor(options: ImporterSessionOptions) {
     this.#options = options;
     this.#versions = options.versions ?? ownVersions;
+    this.#repairs = new BucketRepair(options);
     this.#state = options.via === 'push' ? 'announced' : 'greeting';
     this.#heardMs = options.clock.monotonicMs();
   }
@@ -158,7 +139,7 @@ export class ImporterSession {
 
   #receive(frame: ExporterFrame): void {
     if (frame.type === 'heartbeat') {
-      if (this.#state !== 'streaming') throw new ProtocolError('heartbeat before Hello');
+      if (this.#state !== 'streaming') throw new FrameError('heartbeat before Hello');
       this.#receiveHeartbeat(frame);
       return;
     }
@@ -167,7 +148,7 @@ export class ImporterSession {
       return;
     }
     if (frame.sequence !== this.#sequence + 1) {
-      throw new ProtocolError(`frame ${frame.sequence} after ${this.#sequence}`);
+      throw new FrameError(`frame ${frame.sequence} after ${this.#sequence}`);
     }
     this.#sequence = frame.sequence;
     if (frame.type === 'goodbye') {
@@ -181,7 +162,7 @@ export class ImporterSession {
     if (frame.type === 'hello') {
       this.#receiveHello(frame);
     } else {
-      if (this.#state !== 'streaming') throw new ProtocolError(`'${frame.type}' before Hello`);
+      if (this.#state !== 'streaming') throw new FrameError(`'${frame.type}' before Hello`);
       switch (frame.type) {
         case 'snapshot-begin':
           this.#beginSnapshot(frame.position, frame.records);
@@ -194,7 +175,7 @@ export class ImporterSession {
           this.#endSnapshot(frame.position, frame.digests, frame.health);
           break;
         case 'bucket-content':
-          this.#takeBucket(frame);
+          this.#repairs.take(frame, this.#position, this.#lastBeat?.health);
           break;
       }
     }
@@ -209,7 +190,7 @@ export class ImporterSession {
 
   #receiveHello(hello: ExporterHello): void {
     const { sink, wantedRegistry } = this.#options;
-    if (this.#state === 'streaming') throw new ProtocolError('a second Hello');
+    if (this.#state === 'streaming') throw new FrameError('a second Hello');
     if (hello.cluster !== sink.cluster) {
       const reason = `cluster '${hello.cluster}' answered instead of '${sink.cluster}'`;
       this.#end({ code: 'wrong-cluster', reason });
@@ -245,34 +226,19 @@ export class ImporterSession {
 
   #beginSnapshot(position: Position, records: number): void {
     const { sink, clock, figures } = this.#options;
-    if (this.#snapshot !== undefined) throw new ProtocolError('a snapshot within a snapshot');
+    if (this.#snapshot !== undefined) throw new FrameError('a snapshot within a snapshot');
     this.#isAwaitingSnapshot = false;
     if (!this.#admit(records)) return;
     this.#repairs.clear();
     this.#position = undefined;
-    this.#snapshot = {
-      position,
-      expected: records,
-      digests: new DigestTable(),
-      startedMs: clock.monotonicMs(),
-      received: 0,
-      bytes: 0,
-    };
+    this.#snapshot = new IncomingSnapshot(position, records, clock);
     figures.snapshots++;
     sink.snapshotBegin(position);
   }
 
-  #applyToSnapshot(snapshot: Snapshot, frame: RecordsContent): void {
+  #applyToSnapshot(snapshot: IncomingSnapshot, frame: RecordsContent): void {
     const { sink, clock, figures } = this.#options;
-    if (frame.removals.length > 0) throw new ProtocolError('removals within a snapshot');
-    snapshot.received += frame.records.length;
-    if (snapshot.received > snapshot.expected) {
-      throw new ProtocolError(`more records than the ${snapshot.expected} that were announced`);
-    }
-    for (const record of frame.records) {
-      snapshot.digests.toggle(record.key, record.hash);
-      snapshot.bytes += recordBytes(record);
-    }
+    snapshot.add(frame);
     figures.recordsIn += frame.records.length;
     sink.upsert(frame.records, clock.nowMs());
   }
@@ -280,30 +246,18 @@ export class ImporterSession {
   #endSnapshot(position: Position, digests: readonly number[], health: ExportHealth): void {
     const { sink, clock, limits, figures, port } = this.#options;
     const snapshot = this.#snapshot;
-    if (snapshot === undefined) throw new ProtocolError('the end of no snapshot');
-    if (!isSame(snapshot.position, position)) {
-      throw new ProtocolError('a snapshot that ends at another position than it began');
-    }
+    if (snapshot === undefined) throw new FrameError('the end of no snapshot');
+    const reason = snapshot.flaw(position, digests);
     this.#snapshot = undefined;
-    const wrong = differing(snapshot.digests.values(), digests);
-    if (snapshot.received === snapshot.expected && wrong.length === 0) {
+    if (reason === undefined) {
       this.#badSnapshots = 0;
       this.#position = position;
-      figures.lastSnapshot = {
-        atMs: clock.nowMs(),
-        durationMs: clock.monotonicMs() - snapshot.startedMs,
-        records: snapshot.received,
-        bytes: snapshot.bytes,
-      };
+      figures.lastSnapshot = snapshot.figures();
       figures.provenEqualMs = clock.nowMs();
       sink.snapshotEnd(position, health);
-      this.#options.onSnapshot?.(snapshot.received);
+      this.#options.onSnapshot?.(figures.lastSnapshot.records);
       return;
     }
-    const reason =
-      snapshot.received === snapshot.expected
-        ? `${wrong.length} of ${digests.length} digests differ`
-        : `${snapshot.received} of ${snapshot.expected} records came`;
     if (++this.#badSnapshots >= limits.badSnapshots) {
       const text = `${this.#badSnapshots} snapshots in a row were wrong: ${reason}`;
       this.#end({ code: 'bad-snapshot', reason: text });
@@ -317,14 +271,14 @@ export class ImporterSession {
     const { sink, clock, figures } = this.#options;
     if (this.#isAwaitingSnapshot) return;
     const position = this.#position;
-    if (position === undefined) throw new ProtocolError('changes without a snapshot before them');
+    if (position === undefined) throw new FrameError('changes without a snapshot before them');
     const { records, removals, revision } = frame;
     if (revision < position.revision) {
-      throw new ProtocolError(`revision ${revision} after ${position.revision}`);
+      throw new FrameError(`revision ${revision} after ${position.revision}`);
     }
     const beyond = [...records, ...removals].find((entry) => entry.revision > revision);
     if (beyond !== undefined) {
-      throw new ProtocolError(`'${beyond.key}' of ${beyond.revision} in a frame up to ${revision}`);
+      throw new FrameError(`'${beyond.key}' of ${beyond.revision} in a frame up to ${revision}`);
     }
     figures.recordsIn += records.length + removals.length;
     const nowMs = clock.nowMs();
@@ -350,19 +304,16 @@ export class ImporterSession {
       this.#end({ code: 'lost', reason: 'its export was too large, and is asked for again' });
       return;
     }
-    this.#isHealthy = beat.health.state === 'healthy';
     const receivedAtMs = clock.nowMs();
     let provenEqual = false;
     // Digests can only be compared at exactly the same position.
-    const isThere = this.#position !== undefined && isSame(this.#position, beat.position);
+    const isThere = isDeepStrictEqual(this.#position, beat.position);
     if (isThere && beat.digests !== undefined) {
-      const drifted = differing(sink.digests(), beat.digests);
+      const drifted = differingBuckets(sink.digests(), beat.digests);
       provenEqual = drifted.length === 0;
       if (provenEqual) figures.provenEqualMs = receivedAtMs;
-      else if (this.#repairs.size === 0) {
-        for (const bucket of drifted) this.#repairs.set(bucket, { records: [], bytes: 0 });
+      else if (this.#repairs.begin(drifted))
         port.send({ type: 'bucket-request', buckets: drifted });
-      }
     }
     // Equal lists say nothing if our registry does not answer.
     provenEqual &&= sink.isAnswering?.() !== false;
@@ -371,7 +322,7 @@ export class ImporterSession {
     const { position, health, clockOffsetMs, roundTripMs } = beat;
     this.#lastBeat = { position, health, clockOffsetMs, roundTripMs, provenEqual, receivedAtMs };
     sink.heartbeat(this.#lastBeat);
-    this.#options.onHealth?.(this.#isHealthy);
+    this.#options.onHealth?.(health.state === 'healthy');
     const report = sink.report();
     const followers = this.#options.followers?.() ?? [];
     const news = [report, followers];
@@ -388,48 +339,6 @@ export class ImporterSession {
       report,
       followers,
     });
-  }
-
-  #takeBucket(content: BucketContent): void {
-    const { limits } = this.#options;
-    const repair = this.#repairs.get(content.bucket);
-    // It was requested before a snapshot that has arrived since, so it is no longer needed.
-    if (repair === undefined) return;
-    for (const record of content.records) {
-      if (bucketOf(record.key) !== content.bucket) {
-        throw new ProtocolError(`'${record.key}' in bucket ${content.bucket}`);
-      }
-      repair.bytes += recordBytes(record);
-      repair.records.push(record);
-    }
-    if (repair.bytes > 4 * limits.messageBytes) {
-      throw new ProtocolError(`bucket ${content.bucket} of more than ${repair.bytes} bytes`);
-    }
-    if (!content.last) return;
-    this.#repairs.delete(content.bucket);
-    if (this.#position?.revision === content.revision) this.#repair(content, repair.records);
-  }
-
-  /** Makes one bucket equal to the peer's. */
-  #repair({ bucket, revision }: BucketContent, records: readonly ExportRecord[]): void {
-    const { sink, clock, figures } = this.#options;
-    const held = sink.bucket(bucket);
-    const nowMs = clock.nowMs();
-    const originTimeMs = nowMs + (figures.clockOffsetMs ?? 0);
-    const wrong = records.filter((record) => held.get(record.key) !== record.hash);
-    const named = new Set(records.map((record) => record.key));
-    const gone: RemovalRecord[] = [];
-    // A missing record proves nothing while the origin does not trust its own view.
-    if (this.#isHealthy) {
-      for (const key of held.keys()) {
-        if (named.has(key)) continue;
-        const kind = key.startsWith('s/') ? 'service' : 'instance';
-        gone.push({ kind, key, revision, proof: 'absence', originTimeMs });
-      }
-    }
-    figures.repaired += wrong.length + gone.length;
-    if (wrong.length > 0) sink.upsert(wrong, nowMs);
-    if (gone.length > 0) sink.remove(gone, nowMs);
   }
 
   #sendHello(): void {
@@ -466,17 +375,4 @@ export class ImporterSession {
     this.#repairs.clear();
     this.#options.port.end(end);
   }
-}
-
-function isSame(left: Position, right: Position): boolean {
-  return left.epoch === right.epoch && left.revision === right.revision;
-}
-
-/** Returns the buckets in which two lists of digests differ. */
-function differing(left: readonly number[], right: readonly number[]): number[] {
-  const buckets: number[] = [];
-  for (let bucket = 0; bucket < right.length; bucket++) {
-    if (left[bucket] !== right[bucket]) buckets.push(bucket);
-  }
-  return buckets;
 }

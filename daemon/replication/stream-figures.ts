@@ -3,7 +3,7 @@
 import type { ImportReport } from '../model/import-report.ts';
 import type { Follower } from './frames.ts';
 
-interface SnapshotFigures {
+export interface SnapshotFigures {
   readonly atMs: number;
   readonly durationMs: number;
   readonly records: number;

@@ -113,17 +113,14 @@ export class Events implements RegistryObserver {
     driver.wake();
   }
 
-  /** A copy was read by itself. If it differs from what we wrote, it is written again. */
-  copyFound(instance: Instance): void {
-    const local = this.#parts.known.view.byId(instance.serviceId);
-    if (local !== undefined) this.copyRemains(instance, local.service);
-  }
-
-  /** The registry still has a copy that we removed. */
-  copyRemains(instance: Instance, service: Service): void {
-    const isKnown = this.#parts.known.view.byId(service.serviceId) !== undefined;
+  /** A copy was read by itself. If it is not what we want there, it is written or removed again. */
+  copyFound(instance: Instance, leftFrom: Service | undefined): void {
+    const isKnown = this.#parts.known.view.byId(instance.serviceId) !== undefined;
+    // A service may have left the view with its last copy.
+    const services = isKnown || leftFrom === undefined ? [] : [leftFrom];
+    if (!isKnown && services.length === 0) return;
     this.changed({
-      ...{ services: isKnown ? [] : [service], instances: [instance] },
+      ...{ services, instances: [instance] },
       ...{ removedInstances: [], removedServices: [], seenAtMs: this.#parts.clock.nowMs() },
     });
   }

@@ -23,8 +23,7 @@ beforeEach(() => {
     driver: { readInstance: () => Promise.resolve({ ok: true, value: there }) },
     answering: () => true,
     missing: (refs) => told.push(['missing', refs]),
-    found: (found) => told.push(['found', found]),
-    remaining: (found, leftFrom) => told.push(['remaining', found, leftFrom]),
+    found: (found, leftFrom) => told.push(['found', found, leftFrom]),
     isAlone: () => isAlone,
     noticed: (lagMs) => told.push(['noticed', lagMs]),
   });
@@ -41,7 +40,7 @@ it('reports what the registry has if no reading has shown a write', async () => 
   there = copy;
   shown.written(ref);
   await clock.advanceAsync(60_000);
-  expect(told).toEqual([['found', copy]]);
+  expect(told).toEqual([['found', copy, undefined]]);
 });
 
 it('reports a copy that the registry still has after accepting its removal', async () => {
@@ -49,7 +48,7 @@ it('reports a copy that the registry still has after accepting its removal', asy
   shown.written(ref);
   shown.removed(ref, service);
   await clock.advanceAsync(60_000);
-  expect(told).toEqual([['remaining', copy, service]]);
+  expect(told).toEqual([['found', copy, service]]);
 });
 
 it('reads nothing again that a regular reading has shown', async () => {

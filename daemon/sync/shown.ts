@@ -21,10 +21,11 @@ interface ShownOptions {
   readonly answering: () => boolean;
   /** Called with copies that the registry does not have. */
   readonly missing: (refs: readonly InstanceRef[]) => void;
-  /** Called with a written copy as the registry has it. That may be what it had before, which no reading reports. */
-  readonly found: (copy: Instance) => void;
-  /** Called with a copy that the registry still has, although it accepted the removal. */
-  readonly remaining: (copy: Instance, service: Service) => void;
+  /**
+   * Called with a copy as the registry has it. That may be what it had before our write, which no reading reports. If we
+   * removed the copy, `leftFrom` is the service that it was in.
+   */
+  readonly found: (copy: Instance, leftFrom: Service | undefined) => void;
   /** Whether no other write is under way. */
   readonly isAlone: () => boolean;
   /** Called with the time from a write until a reading showed it. */
@@ -87,7 +88,7 @@ export class Shown {
   }
 
   async #round(): Promise<void> {
-    const { driver, clock, answering, missing, found, remaining } = this.#options;
+    const { driver, clock, answering, missing, found } = this.#options;
     const { signal } = this.#abort;
     const beforeMs = clock.monotonicMs() - patienceMs;
     const due = [...this.#awaited.values()].slice(0, askedAtOnce);
@@ -97,10 +98,8 @@ export class Shown {
         const answer = await driver.readInstance(ref, signal);
         if (!answer.ok || this.#awaited.get(keyOf(ref))?.atMs !== atMs) continue;
         this.#awaited.delete(keyOf(ref));
-        if (answer.value === undefined) {
-          if (leftFrom === undefined) missing([ref]);
-        } else if (leftFrom === undefined) found(answer.value);
-        else remaining(answer.value, leftFrom);
+        if (answer.value !== undefined) found(answer.value, leftFrom);
+        else if (leftFrom === undefined) missing([ref]);
       }
     } catch (error) {
       // Only stopping may interrupt a request; anything else is a fault in the driver.

@@ -147,8 +147,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     answering: () => known.isAnswering,
     isAlone: () => queue.inFlight + queue.waiting <= 1,
     noticed: (lagMs) => noticing.add(lagMs),
-    found: (copy) => events.copyFound(copy),
-    remaining: (copy, service) => events.copyRemains(copy, service),
+    found: (copy, leftFrom) => events.copyFound(copy, leftFrom),
   });
   const contests = new Contests(clock, (id) => known.view.byId(id)?.service.name);
   const { canaryMs: quietMs = 0 } = options;

@@ -30,6 +30,18 @@ export function processorMs(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) * tickMs;
 }
 
+/** Returns the processor time of each party for one instance, in milliseconds. It means something even on a busy machine. */
+export function perInstance<Party extends string>(
+  instances: number,
+  totalMs: Record<Party, number>,
+): Record<Party, number> {
+  const each = Object.entries<number>(totalMs).map(([party, ms]) => [
+    party,
+    round(ms / instances, 3),
+  ]);
+  return Object.fromEntries(each) as Record<Party, number>;
+}
+
 /** Returns the memory of a process in megabytes: now, and the highest so far. */
 export function memoryMb(pid: number): {
   readonly rss: number;

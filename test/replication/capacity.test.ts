@@ -1,6 +1,7 @@
 // An export that the importer has no memory for, over a memory link and a virtual clock.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { silentLogger } from '../../daemon/support/logger.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { roomFor } from '../../daemon/sync/capacity.ts';
 import { PeerState } from '../../daemon/sync/peer-state.ts';
@@ -34,7 +35,10 @@ function importer({ relays = false } = {}) {
     peers.set(cluster, peer);
     const sink = relays ? relayed.keep(peer) : peer;
     const limits = { frameRecords: 3, frameBytes: 600, windowBytes: 1_500 };
-    return { peer, resize, link: new MemoryLink({ clock, source, sink, delayMs: 5, limits }) };
+    const warn = vi.fn();
+    const importerLogger = { ...silentLogger, warn };
+    const link = new MemoryLink({ clock, source, sink, delayMs: 5, limits, importerLogger });
+    return { peer, resize, link, warn };
   };
   return { clock, follow, relayed };
 }
@@ -42,7 +46,7 @@ function importer({ relays = false } = {}) {
 describe('an export that does not fit into memory', () => {
   it('is refused before any of it is read, and its site never counts as silent', () => {
     const { clock, follow } = importer();
-    const { peer, link } = follow('large', 101);
+    const { peer, link, warn } = follow('large', 101);
     const states = new Set<string>();
     for (let count = 0; count < 1_000; count++) {
       clock.advance(100);
@@ -52,6 +56,7 @@ describe('an export that does not fit into memory', () => {
     expect(peer.size).toBe(0);
     expect(states).not.toContain('silent');
     expect(link.ends).toHaveLength(3);
+    expect(warn).toHaveBeenCalledOnce();
   });
 
   it('keeps what has arrived if it grows too much, and arrives once it has shrunk', () => {

@@ -14,7 +14,7 @@ import {
   type Places,
 } from '../cores.ts';
 import { startMeasuredDaemon } from '../measured-daemon.ts';
-import { memoryMb, processorMs } from '../process-load.ts';
+import { memoryMb, perInstance, processorMs } from '../process-load.ts';
 import { distribution, round } from '../statistics.ts';
 import { loadBodies, readBodies, type Bodies } from './bare-loader.ts';
 
@@ -71,7 +71,6 @@ export async function compare(context: BenchContext, instancesPerService: number
   const daemonPerSecond = instances / imported.seconds;
   const barePerSecond = instances / bare.seconds;
   const share = daemonPerSecond / barePerSecond;
-  const each = (cpuMs: number): number => round(cpuMs / instances, 3);
   return {
     ...{ places, pinned: placesInWords[places] },
     daemon: {
@@ -79,10 +78,10 @@ export async function compare(context: BenchContext, instancesPerService: number
       instancesPerSecond: Math.round(daemonPerSecond),
       inFlight: imported.inFlight,
       cores: round(imported.cpuMs / 1000 / imported.seconds, 2),
-      processorMsPerInstance: {
-        daemon: each(imported.cpuMs),
-        registry: each(imported.registryCpuMs),
-      },
+      processorMsPerInstance: perInstance(instances, {
+        daemon: imported.cpuMs,
+        registry: imported.registryCpuMs,
+      }),
       rssPeakMb: imported.rssPeakMb,
       millisecondsToAnswer: imported.answers,
     },
@@ -92,7 +91,10 @@ export async function compare(context: BenchContext, instancesPerService: number
       seconds: round(bare.seconds, 2),
       instancesPerSecond: Math.round(barePerSecond),
       cores: round(bare.cpuMs / 1000 / bare.seconds, 2),
-      processorMsPerInstance: { loader: each(bare.cpuMs), registry: each(bare.registryCpuMs) },
+      processorMsPerInstance: perInstance(instances, {
+        loader: bare.cpuMs,
+        registry: bare.registryCpuMs,
+      }),
       rssMb: bare.rssMb,
     },
     shareOfBareLoader: round(share, 3),

@@ -12,7 +12,7 @@ import {
   type Places,
 } from '../cores.ts';
 import { startMeasuredDaemon } from '../measured-daemon.ts';
-import { memoryMb, processorMs } from '../process-load.ts';
+import { memoryMb, perInstance, processorMs } from '../process-load.ts';
 import { childrenMs } from '../process-tree.ts';
 import { distribution, round } from '../statistics.ts';
 import type { KindAtHand } from './kinds-at-hand.ts';
@@ -63,7 +63,6 @@ async function compare(
   context.say(`import into ${kind.kind}: bare loader, ${concurrency} at once`);
   const bare = await loadBare(kind, content, concurrency, places);
   const share = bare.seconds / imported.seconds;
-  const each = (cpuMs: number): number => round(cpuMs / instances, 3);
   return {
     ...{ places, pinned: placesInWords[places] },
     daemon: {
@@ -71,18 +70,20 @@ async function compare(
       instancesPerSecond: Math.round(instances / imported.seconds),
       inFlight,
       cores: round(imported.cpuMs / 1_000 / imported.seconds, 2),
-      // Meaningful even on a busy machine.
-      processorMsPerInstance: {
-        daemon: each(imported.cpuMs),
-        registry: each(imported.registryCpuMs),
-      },
+      processorMsPerInstance: perInstance(instances, {
+        daemon: imported.cpuMs,
+        registry: imported.registryCpuMs,
+      }),
       rssPeakMb: imported.rssPeakMb,
     },
     bareLoader: {
       concurrency,
       seconds: round(bare.seconds, 2),
       instancesPerSecond: Math.round(instances / bare.seconds),
-      processorMsPerInstance: { loader: each(bare.cpuMs), registry: each(bare.registryCpuMs) },
+      processorMsPerInstance: perInstance(instances, {
+        loader: bare.cpuMs,
+        registry: bare.registryCpuMs,
+      }),
     },
     shareOfBareLoader: round(share, 3),
   };

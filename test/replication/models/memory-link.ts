@@ -2,7 +2,7 @@
 // and the whole may be cut at any moment. It is opened again by itself, as a dialer would.
 
 import type { ImportSink } from '../../../daemon/model/records.ts';
-import { silentLogger } from '../../../daemon/support/logger.ts';
+import { silentLogger, type Logger } from '../../../daemon/support/logger.ts';
 import {
   decodeExporterFrame,
   decodeImporterFrame,
@@ -26,6 +26,7 @@ export interface MemoryLinkOptions {
   readonly limits?: Partial<ReplicationLimits>;
   /** How many streams both ends seem to have. */
   readonly streams?: number;
+  readonly importerLogger?: Logger;
   readonly importerVersions?: VersionRange;
   readonly exporterVersions?: VersionRange;
   /** Changes or drops (`undefined`) what the exporter sends. */
@@ -55,7 +56,7 @@ export class MemoryLink {
     const streams = (): number => options.streams ?? 1;
     const common = { clock, limits, streams, registry: '', onChange: () => undefined };
     this.importEdge = new ImportEdge({
-      logger: silentLogger,
+      logger: options.importerLogger ?? silentLogger,
       ...common,
       sink,
       cluster: 'importer',
