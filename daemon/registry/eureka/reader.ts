@@ -59,11 +59,11 @@ export function createReader(parts: ReaderParts): Reader {
   const watch = createServerWatch(api, settings, clock, logger);
   const feed = new ViewFeed<Entry>({
     ...{ ...settings, ...parts, view: mirror },
-    look: createSecondLook(
-      api,
-      () => parts.others(),
-      (instances) => feed.took(mirror.applyUnlisted(instances)),
-    ),
+    look: createSecondLook({
+      ...parts,
+      isCommonAddress: () => settings.addresses.length === 1 && watch.mayHavePeers,
+      found: (instances) => feed.took(mirror.applyUnlisted(instances)),
+    }),
     round: () => round(),
     failed(trouble) {
       if (trouble.kind === 'failed') forgotten = true;

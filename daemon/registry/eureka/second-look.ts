@@ -1,6 +1,7 @@
 // Looks up each missing instance at every server that answers, without any cache.
 // common/removals.ts decides whether it is gone.
 
+import { askAllBehind } from '../common/common-address.ts';
 import { eachLimited } from '../common/each-limited.ts';
 import { isOfNacosSync } from '../common/nacos-sync.ts';
 import type { Look } from '../common/removals.ts';
@@ -12,16 +13,21 @@ import type { EurekaInstance } from './wire.ts';
 
 /** Instances to look up at the same time. */
 const parallel = 6;
+/** After this many searches behind a common address have failed in a row, all servers have had the same loss. */
+const mostInVain = 20;
 
-/**
- * `others` returns the servers that are not in use. `found` receives the instances that exist,
- * although no list contains them.
- */
-export function createSecondLook(
-  api: EurekaApi,
-  others: () => readonly EurekaAddress[],
-  found: (instances: readonly EurekaInstance[]) => void,
-): Look<Entry> {
+export interface SecondLookParts {
+  readonly api: EurekaApi;
+  /** Returns the servers that are not in use. */
+  others(): readonly EurekaAddress[];
+  /** Whether the address in use may be that of several servers. */
+  isCommonAddress(): boolean;
+  /** Called with the instances that exist, although no list contains them. */
+  found(instances: readonly EurekaInstance[]): void;
+}
+
+export function createSecondLook(parts: SecondLookParts): Look<Entry> {
+  const { api } = parts;
   const find = async (
     { app, instanceId: id }: Entry,
     how: { readonly address?: EurekaAddress } = {},
@@ -42,18 +48,32 @@ export function createSecondLook(
     const late: Entry[] = [];
     const present: EurekaInstance[] = [];
     let trouble: Trouble | undefined;
+    let inVain = 0;
+    /** A server that has restarted may lack applications until their next renewal. A copy is simply written again. */
+    const search = async (entry: Entry): Promise<EurekaInstance | undefined> => {
+      const isDoubtful = entry.from === undefined && entry.deregistered !== true;
+      if (!isDoubtful || !parts.isCommonAddress() || inVain >= mostInVain) return undefined;
+      const answers = await askAllBehind(
+        () => find(entry),
+        (all) => all.some(Boolean),
+      );
+      const instance = answers.find(Boolean);
+      inVain = instance === undefined ? inVain + 1 : 0;
+      return instance;
+    };
     await eachLimited(entries, parallel, async (entry) => {
       const here = await find(entry);
       if (!here.ok) {
         trouble = here.trouble;
         return;
       }
-      if (here.value !== undefined) {
-        present.push(here.value);
+      const instance = here.value ?? (await search(entry));
+      if (instance !== undefined) {
+        present.push(instance);
         late.push(entry);
         return;
       }
-      for (const address of others()) {
+      for (const address of parts.others()) {
         const there = await find(entry, { address });
         if (there.ok && there.value !== undefined) {
           elsewhere.push(entry);
@@ -62,7 +82,7 @@ export function createSecondLook(
       }
       absent.push(entry);
     });
-    found(present);
+    parts.found(present);
     return { absent, elsewhere, late, trouble };
   };
 }

@@ -42,6 +42,8 @@ export interface ServerWatch {
   readonly shortestIntervalMs: number;
   /** In this time, the server expects a renewal of each instance. `Infinity` if it does not say so. */
   readonly renewalMs: number;
+  /** False only if the server says that it has none. */
+  readonly mayHavePeers: boolean;
   /** For `facts()`. */
   readonly findings: Readonly<Record<string, string>>;
 }
@@ -115,6 +117,9 @@ export function createServerWatch(
       const { fewestRenewals = 0 } = state ?? {};
       if (fewestRenewals === 0 || instances === 0) return Infinity;
       return Math.max(shortestRenewalMs, (renewalShare * 60_000 * instances) / fewestRenewals);
+    },
+    get mayHavePeers() {
+      return state?.peers?.length !== 0;
     },
     get findings() {
       const delayMs = listDelayMs();

@@ -1,81 +1,11 @@
 // Tests copies in a cluster, for each version, as consumers see them.
 
-import { afterEach, describe, expect, it } from 'vitest';
-import type { Instance, ServiceKey } from '../../model/service.ts';
-import { stampInstance } from '../../model/stamp.ts';
-import { systemClock } from '../../support/clock.ts';
-import { silentLogger } from '../../support/logger.ts';
-import { seededRandom } from '../../support/random.ts';
-import type { InstanceRef, RegistryChange, RegistryCondition, RegistryDriver } from '../driver.ts';
-import { driver as nacosDriver } from './driver.ts';
-import { serviceFrom } from '../common/service-content.ts';
-import { runInProcess } from '../plugin/in-process.ts';
+import { describe, expect, it } from 'vitest';
 import { encodeInstance } from './codec.ts';
-import {
-  startFakeCluster,
-  type FakeCluster,
-  type FakeClusterOptions,
-} from './fake-cluster.fixture.ts';
 import { identityFor } from './service-id.ts';
+import { copyOf, found, limit, never, orders, putAll, refOf, site } from './site.fixture.ts';
+import { usualLagMs } from './whole-cluster.ts';
 import { encodeRegistration } from './writes.ts';
-
-const limit = { timeout: 20_000 };
-const never = new AbortController().signal;
-const ending: (() => unknown)[] = [];
-
-afterEach(async () => {
-  for (const end of ending.splice(0).reverse()) await end();
-});
-
-const orders: ServiceKey = {
-  ...{ domain: 'default', project: 'default', environment: '', app: 'default' },
-  ...{ name: 'orders', version: '0.0.1' },
-};
-const refOf = ({ instanceId }: Instance): InstanceRef => ({
-  ...{ domain: 'default', project: 'default', serviceId: 'orders', instanceId },
-});
-
-function copyOf(id: number, change: Partial<Instance> = {}): Instance {
-  const stamp = { originCluster: 'sc', originService: 's', originInstance: `i${id}`, epoch: 1 };
-  return {
-    ...{ serviceId: 'orders', instanceId: `copy-${id}`, hostName: 'h', status: 'UP', version: '' },
-    endpoints: [`rest://10.0.0.${id}:80`],
-    properties: stampInstance({}, stamp, undefined),
-    ...{ healthCheck: undefined, dataCenterInfo: undefined, ...change },
-  };
-}
-
-async function site(options: FakeClusterOptions, more: object = {}) {
-  const cluster = await startFakeCluster(options);
-  ending.push(() => cluster.close());
-  const driver = runInProcess(nacosDriver)(
-    { addresses: cluster.urls, pollMinMs: 20, pushSubscriptions: 0, ...more },
-    { clock: systemClock, random: seededRandom(1), logger: silentLogger },
-  );
-  ending.push(() => driver.stop());
-  const changes: RegistryChange[] = [];
-  const conditions: RegistryCondition[] = [];
-  driver.start(
-    {
-      changed: (change) => changes.push(change),
-      condition: (condition) => conditions.push(condition),
-    },
-    { known: 0 },
-  );
-  const told = (): readonly Instance[] => changes.flatMap(({ instances }) => instances);
-  const answering = () => expect.poll(() => conditions.at(-1)?.state, limit).toBe('answering');
-  return { cluster, driver, changes, conditions, told, answering };
-}
-
-async function putAll(driver: RegistryDriver, copies: readonly Instance[]): Promise<void> {
-  for (const copy of copies) {
-    expect(await driver.putInstance(orders, copy, never)).toMatchObject({ ok: true });
-  }
-}
-
-/** Returns how many copies consumers find at each server. */
-const found = ({ urls, consumed }: FakeCluster): readonly number[] =>
-  urls.map((_url, server) => consumed(server, 'orders').length);
 
 const many = Array.from({ length: 8 }, (_each, index) => copyOf(index + 1));
 
@@ -133,7 +63,7 @@ it('reports a removal soon, even if one of two servers is frozen', async () => {
   await expect.poll(() => told().length, limit).toBe(2);
 });
 
-describe('two servers behind one address', () => {
+describe('servers behind one address', () => {
   it('do not remove an application that the second one does not know yet', async () => {
     const options = { servers: 2, balanced: true, lagMs: 700 };
     const { cluster, driver, answering, changes, told, conditions } = await site(options);
@@ -148,6 +78,19 @@ describe('two servers behind one address', () => {
     await expect
       .poll(() => changes.flatMap(({ removedInstances }) => removedInstances), limit)
       .toMatchObject([{ instanceId: '10.0.0.1:80', proof: 'tombstone' }]);
+  });
+
+  it('keep an application that only one of them ever knows, until it leaves', async () => {
+    const { cluster, changes, told, conditions } = await site({ servers: 3, balanced: true });
+    const removed = () => changes.flatMap(({ removedInstances }) => removedInstances);
+    cluster.connect({ name: 'orders', ip: '10.0.0.1' });
+    const leave = cluster.keepAt(1, { name: 'orders', ip: '10.0.0.2' });
+    await expect.poll(told, limit).toHaveLength(2);
+    await new Promise((resolve) => setTimeout(resolve, usualLagMs + 2_000));
+    expect(removed()).toEqual([]);
+    expect(conditions.at(-1)).toEqual({ state: 'answering' });
+    leave();
+    await expect.poll(removed, limit).toMatchObject([{ instanceId: '10.0.0.2:80' }]);
   });
 });
 
@@ -166,120 +109,6 @@ describe('a Nacos whose version changes while the syncer runs', () => {
     await expect.poll(() => told().map((each) => each.instanceId), limit).toContain('10.0.0.9:80');
     expect(found(cluster)).toEqual([3]);
     expect(conditions).not.toContainEqual(expect.objectContaining({ reason: 'bad-answer' }));
-  });
-});
-
-describe('an application at the address of a copy', () => {
-  it('makes the copy stand aside until it leaves, if it registered over gRPC', async () => {
-    const { cluster, driver, answering, changes, told } = await site({});
-    await answering();
-    const copy = copyOf(1);
-    await putAll(driver, [copy]);
-    await expect.poll(told, limit).toHaveLength(1);
-    const leave = cluster.connect({ name: 'orders', ip: '10.0.0.1' });
-    const missed = () => changes.flatMap(({ removedInstances }) => removedInstances);
-    await expect.poll(missed, limit).toMatchObject([{ instanceId: 'copy-1', proof: 'absence' }]);
-    await putAll(driver, [copy]);
-    expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: {} }]);
-    leave();
-    await expect
-      .poll(async () => {
-        await driver.renew([refOf(copy)], never);
-        return cluster.consumed(0, 'orders').map(({ metadata }) => metadata.sy);
-      }, limit)
-      .toEqual(['copy-1']);
-  });
-
-  it('is not replaced when the service of the copy changes', async () => {
-    const { cluster, driver, answering } = await site({});
-    const copy = encodeInstance(copyOf(1), identityFor(orders, ['default']), undefined);
-    const register = async (metadata: string): Promise<void> => {
-      const body = new URLSearchParams({ ...encodeRegistration(copy, 'public'), metadata });
-      await fetch(`${cluster.urls[0]}/nacos/v1/ns/instance`, { method: 'POST', body });
-    };
-    await register(JSON.stringify(copy.metadata));
-    // Lists go on showing the copy.
-    cluster.edit(cluster.consumed(0, 'orders')[0]!);
-    await register('{"own":"yes"}');
-    await answering();
-    const service = { ...serviceFrom(orders, 'orders', undefined, 'sc'), description: 'changed' };
-    expect(await driver.updateService(service, 'sc', never)).toMatchObject({ ok: true });
-    expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: { own: 'yes' } }]);
-  });
-
-  it('is neither replaced nor renewed, if it registered over HTTP', async () => {
-    const { cluster, driver, answering } = await site({});
-    await answering();
-    const copy = copyOf(1);
-    await putAll(driver, [copy]);
-    const form = { serviceName: 'orders', groupName: 'DEFAULT_GROUP', ip: '10.0.0.1', port: '80' };
-    const body = new URLSearchParams({ ...form, clusterName: 'DEFAULT', weight: '1' });
-    body.set('metadata', '{"own":"yes"}');
-    await fetch(`${cluster.urls[0]}/nacos/v1/ns/instance`, { method: 'POST', body });
-    expect(await driver.renew([refOf(copy)], never)).toMatchObject({
-      value: { missing: [refOf(copy)] },
-    });
-    await putAll(driver, [{ ...copy, hostName: 'changed' }]);
-    expect(await driver.removeInstance(refOf(copy), 'sc', never)).toMatchObject({ ok: true });
-    expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: { own: 'yes' } }]);
-  });
-
-  it('is neither replaced nor removed at a Nacos 3.2, which does not say whose an address is', async () => {
-    const { cluster, driver, answering } = await site({ version: 3.2 });
-    await answering();
-    await putAll(driver, [copyOf(1)]);
-    const place = { serviceName: 'orders', groupName: 'DEFAULT_GROUP', ip: '10.0.0.1', port: '80' };
-    const more = { clusterName: 'DEFAULT', weight: '1', metadata: '{"own":"yes"}' };
-    const body = new URLSearchParams({ ...place, ...more });
-    await fetch(`${cluster.urls[0]}/nacos/v3/client/ns/instance`, { method: 'POST', body });
-    await putAll(driver, [copyOf(1, { hostName: 'changed' })]);
-    expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: { own: 'yes' } }]);
-    await driver.removeInstance(refOf(copyOf(1)), 'sc', never);
-    expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: { own: 'yes' } }]);
-  });
-
-  it.each([
-    [2, '{"zone":"a"}'],
-    [3, '{"zone":"a"}'],
-    [2, '{}'],
-    [3, '{}'],
-  ] as const)(
-    'is not taken for a copy that an operator of a Nacos %d has edited there, with metadata %s',
-    async (version, metadata) => {
-      const { cluster, driver, answering, told } = await site({ version });
-      await answering();
-      await putAll(driver, [copyOf(1)]);
-      const [copy] = cluster.consumed(0, 'orders');
-      cluster.edit(copy!);
-      const application = { serviceName: 'orders', groupName: 'DEFAULT_GROUP', ip: '10.0.0.1' };
-      const place = { port: '80', weight: '1', clusterName: 'DEFAULT' };
-      const body = new URLSearchParams({ ...application, ...place, metadata });
-      await fetch(`${cluster.urls[0]}/nacos/v1/ns/instance`, { method: 'POST', body });
-      expect(await driver.renew([refOf(copyOf(1))], never)).toMatchObject({
-        value: { missing: [refOf(copyOf(1))] },
-      });
-      expect(await driver.removeInstance(refOf(copyOf(1)), 'sc', never)).toMatchObject({
-        ok: true,
-      });
-      expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: JSON.parse(metadata) }]);
-      await expect
-        .poll(() => told().map((each) => each.instanceId), limit)
-        .toContain('10.0.0.1:80');
-    },
-  );
-
-  it('is found if it registered over gRPC, and an operator has edited the copy', async () => {
-    const { cluster, driver, answering, told } = await site({});
-    const copy = encodeInstance(copyOf(1), identityFor(orders, ['default']), undefined);
-    const body = new URLSearchParams(encodeRegistration(copy, 'public'));
-    await fetch(`${cluster.urls[0]}/nacos/v1/ns/instance`, { method: 'POST', body });
-    cluster.edit(cluster.consumed(0, 'orders')[0]!);
-    cluster.connect({ name: 'orders', ip: '10.0.0.1', metadata: { zone: 'a' } });
-    await answering();
-    expect(told()).toMatchObject([{ instanceId: 'copy-1' }]);
-    await driver.removeInstance(refOf(copyOf(1)), 'sc', never);
-    await expect.poll(() => told().map((each) => each.instanceId), limit).toContain('10.0.0.1:80');
-    expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: { zone: 'a' } }]);
   });
 });
 
@@ -355,86 +184,6 @@ it('reports a removed copy again if a server that missed the removal restores it
   cluster.options = { ...cluster.options, keepsRemoved: true };
   expect(await driver.removeInstance(refOf(copy!), 'sc', never)).toMatchObject({ ok: true });
   await expect.poll(told, limit).toHaveLength(2);
-});
-
-describe('the configuration of a Nacos', () => {
-  it('reports an address where no Nacos answers', async () => {
-    const { conditions } = await site({ contextPath: '/elsewhere' });
-    await expect
-      .poll(() => conditions.at(-1), limit)
-      .toMatchObject({ detail: expect.stringContaining('no Nacos answers here') as unknown });
-  });
-
-  it('reports a missing login', async () => {
-    const { conditions } = await site({ refuse: () => 403 });
-    await expect
-      .poll(() => conditions.at(-1), limit)
-      .toMatchObject({
-        reason: 'refused-rights',
-        detail: expect.stringContaining('give registry.credentials.account') as unknown,
-      });
-  });
-
-  it('reports an instance without weight as out of service', async () => {
-    const { cluster, told } = await site({});
-    cluster.connect({ name: 'orders', ip: '10.0.0.1', weight: 0 });
-    await expect.poll(told, limit).toMatchObject([{ status: 'OUTOFSERVICE' }]);
-  });
-
-  it.each(['', '/nacos'])(
-    'finds the context path %j if the configured address has none',
-    async (path) => {
-      const { cluster, driver, answering, told } = await site({ contextPath: path });
-      cluster.connect({ name: 'orders', ip: '10.0.0.1' });
-      await answering();
-      expect(told()).toHaveLength(1);
-      await putAll(driver, [copyOf(2)]);
-      expect(found(cluster)).toEqual([2]);
-    },
-  );
-
-  it.each([
-    ['dev', "'dev' is the name of a namespace; give its id, which is '4f2e'"],
-    ['typo', "no namespace has the id 'typo', and nothing is registered there; there are 4f2e"],
-  ])('reports the invalid namespace id %s, and names the valid ones', async (namespace, said) => {
-    const { conditions, changes } = await site(
-      { namespaces: { public: '', dev: '4f2e' } },
-      { namespace },
-    );
-    await expect
-      .poll(() => conditions.at(-1), limit)
-      .toMatchObject({ state: 'unknown', detail: expect.stringContaining(said) as unknown });
-    expect(changes).toEqual([]);
-  });
-
-  it('accepts a namespace that was never created once applications have used it', async () => {
-    const { cluster, answering, changes } = await site(
-      { namespaces: { public: '' } },
-      { namespace: 'wild' },
-    );
-    const leave = cluster.connect({ name: 'orders', ip: '10.0.0.1', namespace: 'wild' });
-    await answering();
-    leave();
-    const removed = () => changes.flatMap(({ removedInstances }) => removedInstances);
-    await expect.poll(removed, limit).toHaveLength(1);
-  });
-
-  it('requires only the right to read and write one namespace', async () => {
-    const { cluster, driver, answering } = await site(
-      {
-        namespaces: { dev: 'dev' },
-        refuse: ({ path, form }) =>
-          /\/ns\/(service\/list|instance)/.test(path) && form.get('namespaceId') === 'dev'
-            ? undefined
-            : 403,
-      },
-      { namespace: 'dev' },
-    );
-    await answering();
-    await putAll(driver, [copyOf(1)]);
-    expect(await driver.renew([refOf(copyOf(1))], never)).toMatchObject({ value: { missing: [] } });
-    expect(found(cluster)).toEqual([1]);
-  });
 });
 
 describe('an application that only another server of the cluster lists', () => {

@@ -71,12 +71,11 @@ export interface ReaderParts {
 export function createReader(parts: ReaderParts): Reader {
   const { api, mirror, push, settings, clock } = parts;
   const now = (): number => clock.monotonicMs();
-  const secondLook = createSecondLook(
-    api,
-    () => parts.others(),
-    clock,
-    (instances) => feed.took(mirror.applyUnlisted(instances)),
-  );
+  const isCommonAddress = (): boolean => isOfCluster && settings.addresses.length === 1;
+  const secondLook = createSecondLook({
+    ...{ ...parts, isCommonAddress },
+    found: (instances) => feed.took(mirror.applyUnlisted(instances)),
+  });
   const lock = createKeyedLock();
   const alone = (work: () => Promise<void>): Promise<void> => lock.run('reading', work);
   const feed = new ViewFeed<Entry>({
@@ -201,8 +200,7 @@ export function createReader(parts: ReaderParts): Reader {
       feed.times.told();
       glances.changed(place);
       // Behind a common address, another server than the one that pushes may answer.
-      if (!isOfCluster || settings.addresses.length > 1) return;
-      clock.after(othersListMs, () => glances.changed(place));
+      if (isCommonAddress()) clock.after(othersListMs, () => glances.changed(place));
     },
     get version() {
       return version ?? 'unknown';

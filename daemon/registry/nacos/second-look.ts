@@ -3,6 +3,7 @@
 // learn of a write.
 
 import type { Clock } from '../../support/clock.ts';
+import { askAllBehind } from '../common/common-address.ts';
 import { eachLimited } from '../common/each-limited.ts';
 import { instanceKey } from '../common/instance-texts.ts';
 import type { Look } from '../common/removals.ts';
@@ -29,18 +30,23 @@ export interface SecondLook {
   noteNews(instances: readonly Pick<InstanceRef, 'serviceId' | 'instanceId'>[]): void;
 }
 
-/**
- * Returns the lookup. `others` returns the servers that are not in use. `found` receives instances
- * that exist but are not listed.
- */
-export function createSecondLook(
-  api: Pick<NacosApi, 'service'>,
-  others: () => readonly NacosAddress[],
-  clock: Clock,
-  found: (instances: readonly NacosInstance[]) => void,
-): SecondLook {
+export interface SecondLookParts {
+  readonly api: Pick<NacosApi, 'service'>;
+  readonly clock: Clock;
+  /** Returns the servers that are not in use. */
+  others(): readonly NacosAddress[];
+  /** Whether the address in use may be that of several servers. */
+  isCommonAddress(): boolean;
+  /** Called with instances that exist but are not listed. */
+  found(instances: readonly NacosInstance[]): void;
+}
+
+export function createSecondLook(parts: SecondLookParts): SecondLook {
+  const { api, clock } = parts;
   /** Since when instances have been listed only by another server, by key. */
   let elsewhereSince: ReadonlyMap<string, number> = new Map();
+  /** Since when only some answers from a common address have contained an instance, by key. */
+  const patchySince = new Map<string, number>();
   /** When instances were last reported as new or changed, by `instanceKey`. */
   const news = new Map<string, number>();
   let isLagging = false;
@@ -59,6 +65,7 @@ export function createSecondLook(
   const ask = async (entries: readonly Entry[]) => {
     const absent: Entry[] = [];
     const elsewhere: Entry[] = [];
+    const patchy: Entry[] = [];
     const present: NacosInstance[] = [];
     let trouble: Trouble | undefined;
     const services = Map.groupBy(entries, ({ place }) => JSON.stringify(place));
@@ -77,16 +84,28 @@ export function createSecondLook(
       });
       if (missing.length === 0) return;
       const there = new Set<string>();
-      for (const address of others()) {
+      for (const address of parts.others()) {
         const other = await list(place, { address });
         if (other.ok) for (const id of other.value.keys()) there.add(id);
       }
+      // Copies are written so that every server learns of them.
+      const sought = missing.filter(({ from }) => from === undefined && parts.isCommonAddress());
+      const lists = await askAllBehind(
+        () => list(place),
+        (all) => sought.every(({ instanceId }) => all.some((each) => each.has(instanceId))),
+      );
       for (const entry of missing) {
-        (there.has(entry.instanceId) ? elsewhere : absent).push(entry);
+        const [behind] = lists.flatMap((each) => each.get(entry.instanceId) ?? []);
+        if (behind === undefined) (there.has(entry.instanceId) ? elsewhere : absent).push(entry);
+        else {
+          present.push(behind);
+          patchy.push(entry);
+        }
       }
     });
-    found(present);
-    return { absent, elsewhere, trouble };
+    parts.found(present);
+    for (const { key } of absent) patchySince.delete(key);
+    return { absent, elsewhere, patchy, trouble };
   };
 
   return {
@@ -98,15 +117,21 @@ export function createSecondLook(
       const nowMs = clock.monotonicMs();
       const asked = await ask(entries);
       if (isNoted === undefined) return asked;
-      const absent = asked.absent.filter(
-        (entry) => nowMs - (news.get(instanceKey(entry)) ?? -Infinity) >= usualLagMs,
-      );
+      const isOld = (entry: Entry): boolean =>
+        nowMs - (news.get(instanceKey(entry)) ?? -Infinity) >= usualLagMs;
+      const absent = asked.absent.filter(isOld);
+      // At first, this may be a removal that has not reached every server.
+      const leaving = asked.patchy.filter((entry) => {
+        const sinceMs = patchySince.get(entry.key) ?? nowMs;
+        if (isOld(entry)) patchySince.set(entry.key, sinceMs);
+        return nowMs - sinceMs < usualLagMs;
+      });
       const sinceMs = ({ key }: Entry): number => elsewhereSince.get(key) ?? nowMs;
       const lagging = asked.elsewhere.filter(
         (entry) => !isNoted(entry) && nowMs - sinceMs(entry) < usualLagMs,
       );
       elsewhereSince = new Map(lagging.map((entry) => [entry.key, sinceMs(entry)]));
-      isLagging = lagging.length > 0 || absent.length < asked.absent.length;
+      isLagging = lagging.length + leaving.length > 0 || absent.length < asked.absent.length;
       const elsewhere = asked.elsewhere.filter((entry) => !elsewhereSince.has(entry.key));
       return { ...asked, absent, elsewhere };
     },

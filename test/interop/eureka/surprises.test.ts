@@ -306,6 +306,29 @@ describe.skipIf(skipped !== '')(`a driver with several Eurekas${skipped}`, () =>
     expect(Number(reads)).toBeLessThan(3);
   });
 
+  it('removes nothing if a server behind their load balancer has come back empty', async () => {
+    const ports = [await freePort(), await freePort()];
+    // Neither reaches a peer, as if renewals had not filled the empty one yet.
+    const peers = [`http://localhost:${await freePort()}/eureka/`];
+    const [full, empty] = await Promise.all(
+      ports.map((port) => server(fastServer, { port, peers })),
+    );
+    const native = eurekaNative(full!.url);
+    const ref = await native.registerService(sampleService());
+    const one = await native.registerInstance(ref, sampleInstance());
+    const behind = [full!.port];
+    let turn = 0;
+    const observed = driverAt([
+      `${await startGateway(() => behind[turn++ % behind.length]!)}/eureka`,
+    ]);
+    await observed.until(() => observed.instance(one), cacheLimitMs);
+    behind.push(empty!.port, empty!.port);
+    await wait(10_000);
+    expect(observed.removed).toEqual([]);
+    await native.removeInstance(one);
+    await observed.until(() => observed.instance(one) === undefined || undefined, cacheLimitMs);
+  });
+
   it('uses another server while one is still waiting for its peers', async () => {
     const fresh = await server(
       [

@@ -9,6 +9,7 @@ import type { WriteResult } from '../../../daemon/registry/driver.ts';
 import { driver as nacosDriver } from '../../../daemon/registry/nacos/driver.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
+import { startGateway } from '../../support/gateway.ts';
 import { poll } from '../../support/poll.ts';
 import { never, runDriver } from '../driver-under-test.ts';
 import {
@@ -176,6 +177,35 @@ describe.skipIf(missing !== '')(`a cluster of two Nacos servers${missing}`, () =
     // That server is responsible for about half of them, and keeps the others to itself.
     const elsewhere = () => Number(observed.driver.facts().findings['only-at-other-servers']);
     await observed.until(() => elsewhere() > 0 || undefined, limitMs);
+  });
+
+  it('keeps such applications behind a load balancer, until they leave', async () => {
+    const ports = servers.map(({ url }) => Number(new URL(url).port));
+    let turn = 0;
+    const gateway = await startGateway(() => ports[turn++ % ports.length]!);
+    const observed = driverWith({ addresses: [`${gateway}/nacos`] });
+    const addresses = Array.from({ length: 6 }, (_each, index) => `10.8.0.${index + 1}`);
+    const send = async (method: string, ip: string): Promise<void> => {
+      const query = new URLSearchParams({
+        namespaceId: 'dev',
+        serviceName: 'mail',
+        ip,
+        port: '80',
+      });
+      const url = `${servers[1]?.url}/v3/client/ns/instance?${query.toString()}`;
+      const answer = await fetch(url, { method, headers: { accessToken: token } });
+      expect(await answer.json()).toMatchObject({ code: 0 });
+    };
+    const mail = { domain: 'default', project: 'default', serviceId: 'mail' };
+    const known = () =>
+      addresses.filter((ip) => observed.instance({ ...mail, instanceId: `${ip}:80` }));
+    // Repeating the registration is its heartbeat.
+    const beat = () => Promise.all(addresses.map((ip) => send('POST', ip)));
+    await poll(() => beat().then(() => known().length === 6 || undefined), limitMs, 1_000);
+    for (let second = 0; second < 20; second += 1) await beat().then(() => wait(1_000));
+    expect(observed.removed.filter(({ serviceId }) => serviceId === 'mail')).toEqual([]);
+    for (const ip of addresses) await send('DELETE', ip);
+    await observed.until(() => known().length === 0 || undefined, limitMs);
   });
 
   it('suggests the id of a namespace that was configured by its name', async () => {
