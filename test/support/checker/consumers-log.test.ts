@@ -70,6 +70,18 @@ describe('the log of what consumers could read', () => {
     ]);
   });
 
+  it.each([
+    [2, []],
+    [4, [['vanished', 0, 3]]],
+  ])('judges a copy that goes %d looks before its own site is seen to lack it', (looks, wrong) => {
+    log.lives('west', address);
+    look(4, address);
+    look(looks);
+    atHome = false;
+    look(2);
+    expect(found()).toEqual(wrong);
+  });
+
   it('does not accept a fault as a reason long after its end', () => {
     log.lives('west', address);
     look(3, address);

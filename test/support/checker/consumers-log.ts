@@ -49,6 +49,9 @@ export interface ConsumersLogOptions {
   readonly recoveryMs: number;
 }
 
+/** A look at a site ends at most this long after the site has changed: the pause between two looks, and the reading. */
+const lookLagMs = 2_000;
+
 interface Life {
   readonly origin: string;
   state: 'alive' | 'crashed' | 'dead';
@@ -98,7 +101,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
   };
 
   /** Handles a look at its own site. An instance that is missing there is not expected at other sites. */
-  const lookAtHome = (life: Life, reader: string, isShown: boolean): void => {
+  const lookAtHome = (address: string, life: Life, reader: string, isShown: boolean): void => {
     const { listedBy } = life;
     const wasListed = listedBy.size > 0;
     if (isShown) listedBy.add(reader);
@@ -111,7 +114,18 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
     if (life.state === 'crashed' && !isListed) life.state = 'dead';
     else if (isListed === wasListed) return;
     life.sinceMs = options.nowMs();
+    if (life.state === 'alive' && !isListed) withdrawVanished(address, life);
     life.shownBy.clear();
+  };
+
+  /** A syncer may learn sooner than we do that a site has lost a running instance. Then its copies were right to go. */
+  const withdrawVanished = (address: string, { shownBy }: Life): void => {
+    for (const key of [...shownBy].map((reader) => `${reader} ${address}`)) {
+      const episode = open.get(key);
+      if (episode?.kind !== 'vanished' || options.nowMs() - episode.fromMs > lookLagMs) continue;
+      open.delete(key);
+      episodes.splice(episodes.indexOf(episode), 1);
+    }
   };
 
   return {
@@ -152,7 +166,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
       for (const [address, life] of lives) {
         const isShown = addresses.has(address);
         if (life.origin === site) {
-          lookAtHome(life, reader, isShown);
+          lookAtHome(address, life, reader, isShown);
           continue;
         }
         lookedSeconds += sinceMs / 1_000;
