@@ -216,3 +216,21 @@ describe('an application that only another server of the cluster lists', () => {
     expect(performance.now() - frozenMs).toBeGreaterThan(6_000);
   });
 });
+
+it('keeps an application for a lease if only the server in use listed it, and then sees it leave', async () => {
+  const { cluster, changes, conditions, told } = await site({ servers: 2 });
+  cluster.connect({ name: 'billing', ip: '10.0.0.1' });
+  cluster.keepAt(0, {
+    name: 'orders',
+    ip: '10.0.0.2',
+    metadata: { 'preserved.ip.delete.timeout': '6000' },
+  });
+  await expect.poll(told, limit).toHaveLength(2);
+  cluster.stop(0);
+  const stoppedMs = performance.now();
+  await expect
+    .poll(() => changes.flatMap(({ removedInstances }) => removedInstances), limit)
+    .toMatchObject([{ instanceId: '10.0.0.2:80', proof: 'tombstone' }]);
+  expect(performance.now() - stoppedMs).toBeGreaterThan(6_000);
+  expect(conditions).not.toContainEqual(expect.objectContaining({ reason: 'waiting-for-owners' }));
+});

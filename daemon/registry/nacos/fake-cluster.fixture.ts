@@ -74,6 +74,8 @@ export interface FakeCluster {
    * server to it.
    */
   restart(server: number): () => void;
+  /** From now on, this server refuses connections. */
+  stop(server: number): void;
   close(): void;
 }
 
@@ -252,6 +254,7 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
       }
       heard.clear();
     },
+    stop: (server) => servers[server]?.close().closeAllConnections(),
     close() {
       for (const server of servers) {
         server.closeAllConnections();

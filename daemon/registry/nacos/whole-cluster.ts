@@ -48,6 +48,8 @@ export interface WholeClusterParts {
 export class WholeCluster {
   readonly #parts: WholeClusterParts;
   readonly #others = new Map<NacosAddress, Other>();
+  /** By `keyOf`: applications that only the server in use lists. If it fails, they stay like those of any other. */
+  readonly #onlyHere = new Map<string, NacosInstance>();
   /** By `placeText`. */
   readonly #timers = new Map<string, Timer>();
 
@@ -107,6 +109,7 @@ export class WholeCluster {
       const twin = here.get(keyOf(instance));
       return twin === undefined || (instance.healthy && !twin.healthy);
     };
+    this.#noteOnlyHere(here, others, covers);
     const value = [...own.value];
     for (const { lists, list = [] } of others) {
       const listed = new Set<string>();
@@ -132,6 +135,36 @@ export class WholeCluster {
     return { ok: true, value };
   }
 
+  #noteOnlyHere(
+    here: ReadonlyMap<string, NacosInstance>,
+    others: readonly { readonly list: readonly NacosInstance[] | undefined }[],
+    covers: (instance: NacosInstance) => boolean,
+  ): void {
+    for (const [key, instance] of this.#onlyHere) {
+      if (covers(instance) && !here.has(key)) this.#onlyHere.delete(key);
+    }
+    if (others.some(({ list }) => list === undefined)) return;
+    const shared = new Set(others.flatMap(({ list = [] }) => list.map(keyOf)));
+    for (const [key, instance] of here) {
+      if (shared.has(key) || isCopy(instance)) this.#onlyHere.delete(key);
+      else this.#onlyHere.set(key, instance);
+    }
+  }
+
+  /** Returns a server that is not in use. Except at the start, a new one is the one that was in use until now. */
+  #otherAt(address: NacosAddress): Other {
+    const known = this.#others.get(address);
+    if (known !== undefined) return known;
+    const sinceMs = this.#parts.clock.monotonicMs();
+    const other: Other = { lists: new Map(), state: 'answers' };
+    for (const [key, instance] of this.#onlyHere) {
+      other.lists.set(key, { instance, sinceMs, keptUntilMs: sinceMs + instance.leaseMs });
+    }
+    this.#onlyHere.clear();
+    this.#others.set(address, other);
+    return other;
+  }
+
   /** Asks the server in use, and then the others. The `list` of one that does not answer is `undefined`. */
   async #ask<T>(read: Read<T>) {
     const { clock } = this.#parts;
@@ -144,8 +177,7 @@ export class WholeCluster {
       if (!addresses.includes(address)) this.#others.delete(address);
     }
     const others = addresses.map(async (address) => {
-      const other: Other = this.#others.get(address) ?? { lists: new Map(), state: 'answers' };
-      this.#others.set(address, other);
+      const other = this.#otherAt(address);
       const list = await this.#askOther(other, () => read({ address }), limitMs);
       return { lists: other.lists, list };
     });
