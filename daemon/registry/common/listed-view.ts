@@ -70,6 +70,8 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
   /** The id of the service that has this key. */
   readonly #byKey = new Map<string, string>();
   #listed = 0;
+  /** Kept until a registration changes, because finding them reads all entries. */
+  #witnesses: readonly string[] | undefined;
 
   /** Number of instances in the view, those that are no longer listed included. */
   get size(): number {
@@ -93,11 +95,7 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
   }
   /** The latest registrations, for a later run. */
   witnesses(): readonly string[] {
-    return newestOf(
-      [...this.#entries].flatMap(([key, { registered }]) =>
-        registered === undefined ? [] : [[key, registered] as const],
-      ),
-    );
+    return (this.#witnesses ??= newestOf(this.#registrations()));
   }
   /** Whether one of these registrations is listed still. */
   hasKept(witnesses: readonly string[]): boolean {
@@ -126,6 +124,7 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
     if (there === undefined) return;
     this.unlist(key);
     this.#entries.delete(key);
+    this.#witnesses = undefined;
     this.#services.get(there.serviceId)?.members.delete(key);
   }
 
@@ -185,6 +184,7 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
       const same = before?.serviceId === serviceId && before.hash === entry.hash;
       this.unlist(key);
       this.#entries.set(key, entry);
+      if (before?.registered !== entry.registered) this.#witnesses = undefined;
       if (entry.listed) this.#listed += 1;
       if (!same) instances.push(instance);
       const serviceSame = same && before.from === entry.from && before.content === entry.content;
@@ -201,6 +201,12 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
     entry.listed = false;
     this.#listed -= 1;
     return entry;
+  }
+
+  *#registrations(): Generator<readonly [string, string]> {
+    for (const { key, registered } of this.#entries.values()) {
+      if (registered !== undefined) yield [key, registered];
+    }
   }
 
   #membersOf(serviceId: string, reading: Listed<E, I>): Set<string> {

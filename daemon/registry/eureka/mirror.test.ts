@@ -49,3 +49,16 @@ it('does not bring an instance back if a delta has lost its removal, but does if
   }));
   expect(mirror.applyDelta(again).instances).toHaveLength(1);
 });
+
+it('looks for witnesses again only if a registration has changed', () => {
+  const mirror = new Mirror();
+  const instance = listing('ADDED', 0).entries[0]!.instance;
+  mirror.applyAll([instance]);
+  const first = mirror.witnesses();
+  mirror.applyAll([instance]);
+  expect(mirror.witnesses()).toBe(first);
+  mirror.applyAll([{ ...instance, registeredMs: 7 }]);
+  expect([first, mirror.witnesses()]).toEqual([[`${renewedMs} ORDERS/a`], ['7 ORDERS/a']]);
+  mirror.remove(mirror.entry('ORDERS', 'a')!);
+  expect(mirror.witnesses()).toEqual([]);
+});

@@ -149,6 +149,8 @@ export function createTenantView(
    */
   let listedMs = -Infinity;
   let listedBeforeMs = -Infinity;
+  /** Kept until a registration changes, because finding them reads all instances. */
+  let witnesses: readonly string[] | undefined;
 
   const refOf = (key: string): InstanceRef => {
     const slash = key.indexOf('/');
@@ -273,14 +275,15 @@ export function createTenantView(
         const hash = hash52(contentText(instance));
         const known = entry.instances.get(key);
         if (known !== undefined) stays.add(instance.serviceId);
+        const registered = registeredIn(value);
+        if (known?.registered !== registered) witnesses = undefined;
         if (known?.hash === hash) {
-          known.registered = registeredIn(value);
+          known.registered = registered;
           continue;
         }
         if (known === undefined) size += 1;
         const bornAfterMs = known?.bornAfterMs ?? entry.lastReadMs;
         const leaseMs = leaseMsOf(instance);
-        const registered = registeredIn(value);
         entry.instances.set(key, { hash, leaseMs, bornAfterMs, registered });
         changed.push(instance);
         if (readInstanceStamp(instance.properties) === undefined) opened.add(instance.serviceId);
@@ -321,6 +324,7 @@ export function createTenantView(
     removeInstance(ref) {
       const entry = view.entryOf(ref.serviceId);
       const key = instanceKey(ref);
+      witnesses = undefined;
       entry?.unread?.delete(key);
       if (entry?.instances.delete(key) === true) size -= 1;
     },
@@ -329,6 +333,7 @@ export function createTenantView(
       const entry = view.entryOf(serviceId);
       services.delete(serviceId);
       if (entry === undefined) return;
+      witnesses = undefined;
       const hasOthers = [...services.values()].some((other) => other.entry === entry);
       if (!hasOthers) names.delete(nameText(entry.key));
     },
@@ -337,10 +342,10 @@ export function createTenantView(
       for (const entry of names.values()) entry.rev = '0';
     },
 
-    witnesses: () => newestOf(registrations()),
+    witnesses: () => (witnesses ??= newestOf(registrations())),
     newest: () => newestOf(registrations(), newestKept),
-    hasKept: (witnesses, isMissing = () => false) =>
-      hasKept(witnesses, (key) => (isMissing(key) ? undefined : registered(key))),
+    hasKept: (earlier, isMissing = () => false) =>
+      hasKept(earlier, (key) => (isMissing(key) ? undefined : registered(key))),
   };
   return view;
 }
