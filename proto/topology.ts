@@ -22,6 +22,8 @@ export function topologyOf(state: State): Topology {
     return made;
   };
 
+  const links = state.links?.links ?? [];
+  const refused = new Set(links.filter((link) => link.state === 'refused').map(({ from }) => from));
   const ours = clusterOf(own);
   ours.services = state.figures?.exportedServices;
   ours.instances = state.figures?.exportedInstances;
@@ -30,6 +32,8 @@ export function topologyOf(state: State): Topology {
     // Until a peer has been heard, its counts are 0 only because nothing is known.
     if (peer.lastHeardMs === undefined) continue;
     if (peer.registryKind !== '') cluster.registryKind = peer.registryKind;
+    // Of a refused export, we have at most a part.
+    if (refused.has(peer.cluster)) continue;
     cluster.services = peer.services;
     cluster.instances = peer.instances;
   }
@@ -44,10 +48,10 @@ export function topologyOf(state: State): Topology {
   return {
     nowMs: state.nowMs,
     clusters: [...clusters.values()],
-    links: state.links?.links ?? [],
+    links,
     between: {
       links: (state.peers?.peers ?? [])
-        .flatMap(({ links }) => links?.links ?? [])
+        .flatMap((peer) => peer.links?.links ?? [])
         .filter(({ from, to }) => from !== own && from !== to && clusters.has(from)),
     },
   };

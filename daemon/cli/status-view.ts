@@ -170,7 +170,9 @@ function delay(session: Session, link: Link, nowMs: number): Cell | string {
   if (link.state === 'connected' && link.lag.p50Ms !== undefined) {
     return figure(session, link, 'p50');
   }
-  if (link.state === 'connected') return { text: say('cli.say.unknown'), tone: 'quiet' };
+  if (link.state === 'connected' || link.state === 'refused') {
+    return { text: say('cli.say.unknown'), tone: 'quiet' };
+  }
   const time = timeOfDay(link.sinceMs, say, nowMs, '-second');
   return { text: say('cli.say.unknown-since', { time }), tone: 'warning' };
 }

@@ -43,6 +43,7 @@ const marks: Readonly<Record<string, readonly [string, Tone]>> = {
   connected: ['●', 'good'],
   connecting: ['◌', 'warning'],
   silent: ['?', 'warning'],
+  refused: ['✗', 'bad'],
   left: ['○', 'quiet'],
   alive: ['●', 'good'],
   leaving: ['○', 'quiet'],

@@ -5,6 +5,7 @@ import { assess, type HealthInput } from '../health/assess.ts';
 import { incidentOf } from '../health/incident-of.ts';
 import type { LeadView } from '../health/cluster-conditions.ts';
 import type { Condition } from '../health/condition.ts';
+import { isRefused } from '../health/peer-conditions.ts';
 import { overallOf, probes, sentence } from '../health/summary.ts';
 import { readTags } from '../membership/tags.ts';
 import type { LagFigures } from '../model/import-report.ts';
@@ -206,7 +207,7 @@ function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
   const incoming = sync.peers.map((peer): Link => ({
     from: peer.cluster,
     to: own,
-    state: peer.paused || sync.pausedAll ? 'paused' : peer.link,
+    state: peer.paused || sync.pausedAll ? 'paused' : isRefused(peer) ? 'refused' : peer.link,
     reason: peer.linkReason,
     sinceMs: peer.pausedSinceMs ?? peer.sinceMs,
     instances: peer.copies,

@@ -32,8 +32,7 @@ export function peerConditions(
       }),
     );
   }
-  // The link is down for a moment whenever the export is asked for again.
-  if (peer.excess !== undefined && ['connected', 'connecting'].includes(peer.link)) {
+  if (isRefused(peer)) {
     found.push(condition('peer-too-large', { subject, values: { ...peer.excess } }));
   }
   if (peer.paused) found.push(condition('peer-paused', { subject, ...pauseFacts(peer) }));
@@ -54,6 +53,11 @@ export function peerConditions(
     );
   }
   return found;
+}
+
+/** Whether its export does not fit into our memory. The link is down for a moment whenever that is asked for again. */
+export function isRefused({ excess, link }: PeerStatus): boolean {
+  return excess !== undefined && (link === 'connected' || link === 'connecting');
 }
 
 /** The same from what another site reports, such as `unreachable: no answer`. Some versions report only words. */

@@ -18,8 +18,8 @@ export function linkLabel(link: Link, nowMs: number): string {
       ? ''
       : formatLag(p50Ms, p50ErrorMs === undefined ? undefined : 0, locale);
   }
-  // Since when it is paused stands above the picture, with the way to go on.
-  if (link.state === 'paused') return stateWord('paused');
+  // The details and the remedy stand above the picture.
+  if (link.state === 'paused' || link.state === 'refused') return stateWord(link.state);
   return t('ui.topology.state-for', {
     state: stateWord(link.state),
     duration: formatBriefly(nowMs - link.sinceMs, t),

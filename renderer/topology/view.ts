@@ -12,6 +12,7 @@ export function lookOf(link: Link): LinkLook {
     case 'paused':
       return 'paused';
     case 'silent':
+    case 'refused':
       return 'broken';
     case 'left':
       return 'gone';

@@ -336,7 +336,7 @@ export interface Links {
 export interface Link {
   from: string;
   to: string;
-  /** Those of a peer, and `paused`. */
+  /** Those of a peer, `paused`, and `refused` if there is no memory for the export. */
   state: string;
   reason: string;
   sinceMs: number;
