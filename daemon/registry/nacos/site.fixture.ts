@@ -65,5 +65,5 @@ export async function putAll(driver: RegistryDriver, copies: readonly Instance[]
 }
 
 /** Returns how many copies consumers find at each server. */
-export const found = ({ urls, consumed }: FakeCluster): readonly number[] =>
-  urls.map((_url, server) => consumed(server, 'orders').length);
+export const found = (cluster: FakeCluster): readonly number[] =>
+  cluster.urls.map((_url, server) => cluster.consumed(server, 'orders').length);
