@@ -1,6 +1,7 @@
 // The HTTP client for the servers of one Eureka cluster, with keep-alive pools, deadlines, gzip,
 // failover, TLS and basic authentication. It reports different kinds of failures separately.
 
+import { readConnections } from '../common/common-address.ts';
 import { textOf, type ExchangeAnswer } from '../common/exchange.ts';
 import type { FailoverEvents } from '../common/failover.ts';
 import { createRegistryHttp } from '../common/registry-http.ts';
@@ -49,12 +50,6 @@ const starting: Trouble = {
       'the server refuses its lists and answers otherwise: it has started without its peers, and waits up to five minutes for applications',
   },
 };
-
-/**
- * Connections for reads, per server. With a higher value, many missing instances are looked up
- * faster.
- */
-const readConnections = 6;
 
 /** Connects at the first call. */
 export function createHttpClient(

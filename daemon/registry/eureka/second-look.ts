@@ -50,26 +50,28 @@ export function createSecondLook(parts: SecondLookParts): Look<Entry> {
     let trouble: Trouble | undefined;
     let inVain = 0;
     /** A server that has restarted may lack applications until their next renewal. A copy is simply written again. */
-    const search = async (entry: Entry): Promise<EurekaInstance | undefined> => {
+    const search = async (entry: Entry): Promise<Outcome<EurekaInstance | undefined>> => {
+      const here = await find(entry);
+      if (!here.ok || here.value !== undefined) return here;
       const isDoubtful = entry.from === undefined && entry.deregistered !== true;
-      if (!isDoubtful || !parts.isCommonAddress() || inVain >= mostInVain) return undefined;
+      if (!isDoubtful || !parts.isCommonAddress() || inVain >= mostInVain) return here;
       const answers = await askAllBehind(
         () => find(entry),
         (all) => all.some(Boolean),
       );
-      const instance = answers.find(Boolean);
+      if (!answers.ok) return answers;
+      const instance = answers.value.find(Boolean);
       inVain = instance === undefined ? inVain + 1 : 0;
-      return instance;
+      return { ok: true, value: instance };
     };
     await eachLimited(entries, parallel, async (entry) => {
-      const here = await find(entry);
+      const here = await search(entry);
       if (!here.ok) {
         trouble = here.trouble;
         return;
       }
-      const instance = here.value ?? (await search(entry));
-      if (instance !== undefined) {
-        present.push(instance);
+      if (here.value !== undefined) {
+        present.push(here.value);
         late.push(entry);
         return;
       }

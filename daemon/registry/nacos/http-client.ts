@@ -1,5 +1,6 @@
 // The HTTP client for the servers of one Nacos cluster, with failover and login.
 
+import { readConnections } from '../common/common-address.ts';
 import { textOf } from '../common/exchange.ts';
 import type { FailoverEvents } from '../common/failover.ts';
 import { createRegistryHttp } from '../common/registry-http.ts';
@@ -32,9 +33,6 @@ export interface HttpClient {
   token(address: NacosAddress): Promise<string | undefined>;
   close(): Promise<void>;
 }
-
-/** Connections for reads, per server. A higher value confirms many absences faster. */
-const readConnections = 6;
 
 /** A call that 2.x has, and that needs no rights. */
 const greeting: Call = {

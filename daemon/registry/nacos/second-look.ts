@@ -18,6 +18,8 @@ import type { NacosInstance, ServicePlace } from './wire.ts';
 
 /** Services that are looked up in parallel. */
 const parallel = 6;
+/** If all answers have contained an instance for this long, the servers agree on it again. */
+const agreedAfterMs = 60_000;
 
 export interface SecondLook {
   readonly look: Look<Entry>;
@@ -45,8 +47,8 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
   const { api, clock } = parts;
   /** Since when instances have been listed only by another server, by key. */
   let elsewhereSince: ReadonlyMap<string, number> = new Map();
-  /** Since when only some answers from a common address have contained an instance, by key. */
-  const patchySince = new Map<string, number>();
+  /** When an instance was first and last in only some answers from a common address, by key. */
+  const patchyTimes = new Map<string, { readonly sinceMs: number; readonly lastMs: number }>();
   /** When instances were last reported as new or changed, by `instanceKey`. */
   const news = new Map<string, number>();
   let isLagging = false;
@@ -94,8 +96,12 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
         () => list(place),
         (all) => sought.every(({ instanceId }) => all.some((each) => each.has(instanceId))),
       );
+      if (!lists.ok) {
+        trouble = lists.trouble;
+        return;
+      }
       for (const entry of missing) {
-        const [behind] = lists.flatMap((each) => each.get(entry.instanceId) ?? []);
+        const [behind] = lists.value.flatMap((each) => each.get(entry.instanceId) ?? []);
         if (behind === undefined) (there.has(entry.instanceId) ? elsewhere : absent).push(entry);
         else {
           present.push(behind);
@@ -104,7 +110,7 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
       }
     });
     parts.found(present);
-    for (const { key } of absent) patchySince.delete(key);
+    for (const { key } of absent) patchyTimes.delete(key);
     return { absent, elsewhere, patchy, trouble };
   };
 
@@ -120,10 +126,13 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
       const isOld = (entry: Entry): boolean =>
         nowMs - (news.get(instanceKey(entry)) ?? -Infinity) >= usualLagMs;
       const absent = asked.absent.filter(isOld);
+      for (const [key, { lastMs }] of patchyTimes) {
+        if (nowMs - lastMs > agreedAfterMs) patchyTimes.delete(key);
+      }
       // At first, this may be a removal that has not reached every server.
       const leaving = asked.patchy.filter((entry) => {
-        const sinceMs = patchySince.get(entry.key) ?? nowMs;
-        if (isOld(entry)) patchySince.set(entry.key, sinceMs);
+        const sinceMs = patchyTimes.get(entry.key)?.sinceMs ?? nowMs;
+        if (isOld(entry)) patchyTimes.set(entry.key, { sinceMs, lastMs: nowMs });
         return nowMs - sinceMs < usualLagMs;
       });
       const sinceMs = ({ key }: Entry): number => elsewhereSince.get(key) ?? nowMs;
