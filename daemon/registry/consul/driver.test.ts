@@ -8,21 +8,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { systemClock } from '../../support/clock.ts';
-import { silentLogger } from '../../support/logger.ts';
-import { seededRandom } from '../../support/random.ts';
-import type { RegistryChange, RegistryCondition, RegistryDriver } from '../driver.ts';
 import { driver as consul } from './driver.ts';
-import { runInProcess } from '../plugin/in-process.ts';
+import { startRecorded } from '../common/recorded.fixture.ts';
 import { decodeTransaction } from './transaction-wire.ts';
 import { AnswerError } from '../common/answers.ts';
 import { decodeChecks, decodeInstances, decodeNames } from './wire.ts';
 
 const servers: Server[] = [];
-const drivers: RegistryDriver[] = [];
 
-afterEach(async () => {
-  await Promise.all(drivers.splice(0).map((driver) => driver.stop()));
+afterEach(() => {
   for (const server of servers.splice(0)) {
     server.closeAllConnections();
     server.close();
@@ -104,27 +98,16 @@ async function fakeConsul(): Promise<{ readonly fake: Fake; readonly url: string
 }
 
 function started(url: string, options: object = {}) {
-  const driver = runInProcess(consul)(
+  const { conditions, ...run } = startRecorded(
+    consul,
     { addresses: [url], pollMinMs: 20, requestTimeoutMs: 2_000, ...options },
-    { clock: systemClock, random: seededRandom(1), logger: silentLogger },
-  );
-  drivers.push(driver);
-  const changes: RegistryChange[] = [];
-  const conditions: RegistryCondition[] = [];
-  driver.start(
-    {
-      changed: (change) => changes.push(change),
-      condition: (condition) => conditions.push(condition),
-    },
     { known: 0 },
   );
   const reason = (): string => {
     const last = conditions.at(-1);
     return last?.state === 'unknown' ? last.reason : (last?.state ?? '');
   };
-  const removed = (): readonly unknown[] =>
-    changes.flatMap(({ removedInstances }) => removedInstances);
-  return { driver, changes, reason, removed };
+  return { ...run, reason };
 }
 
 const patient = { timeout: 10_000 };

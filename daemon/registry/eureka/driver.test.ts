@@ -5,20 +5,14 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import { once } from 'node:events';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
-import { systemClock } from '../../support/clock.ts';
-import { silentLogger } from '../../support/logger.ts';
-import { seededRandom } from '../../support/random.ts';
-import type { RegistryChange, RegistryCondition, RegistryDriver } from '../driver.ts';
 import { driver as eureka } from './driver.ts';
-import { runInProcess } from '../plugin/in-process.ts';
+import { startRecorded } from '../common/recorded.fixture.ts';
 import { AnswerError } from '../common/answers.ts';
 import { decodeListing } from './wire.ts';
 
 const servers: Server[] = [];
-const drivers: RegistryDriver[] = [];
 
-afterEach(async () => {
-  await Promise.all(drivers.splice(0).map((driver) => driver.stop()));
+afterEach(() => {
   for (const server of servers.splice(0)) {
     server.closeAllConnections();
     server.close();
@@ -34,16 +28,11 @@ async function serve(listener: RequestListener): Promise<number> {
 }
 
 function started(addresses: string | readonly string[], options: object = {}) {
-  const driver = runInProcess(eureka)(
-    { addresses: [addresses].flat(), pollMinMs: 20, requestTimeoutMs: 2_000, ...options },
-    { clock: systemClock, random: seededRandom(1), logger: silentLogger },
-  );
-  drivers.push(driver);
-  const changes: RegistryChange[] = [];
-  const conditions: RegistryCondition[] = [];
-  driver.start({
-    changed: (change) => changes.push(change),
-    condition: (condition) => conditions.push(condition),
+  const { driver, changes, conditions } = startRecorded(eureka, {
+    addresses: [addresses].flat(),
+    pollMinMs: 20,
+    requestTimeoutMs: 2_000,
+    ...options,
   });
   const reasons = (): readonly string[] =>
     conditions.map((each) => (each.state === 'unknown' ? each.reason : each.state));

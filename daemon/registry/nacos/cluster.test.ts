@@ -52,12 +52,11 @@ describe.each([2, 3, 3.2] as const)('a cluster of two Nacos %d servers', (versio
 
 it('reports a removal soon, even if one of two servers is frozen', async () => {
   const options = { requestTimeoutMs: 60_000 };
-  const { cluster, changes, answering, told } = await site({ servers: 2, frozen: 1 }, options);
+  const { cluster, removed, answering, told } = await site({ servers: 2, frozen: 1 }, options);
   await answering();
   const leave = cluster.connect({ name: 'orders', ip: '10.1.0.1' });
   await expect.poll(() => told().length, limit).toBe(1);
   leave();
-  const removed = () => changes.flatMap(({ removedInstances }) => removedInstances);
   await expect.poll(() => removed().length, limit).toBe(1);
   cluster.connect({ name: 'orders', ip: '10.1.0.2' });
   await expect.poll(() => told().length, limit).toBe(2);
@@ -66,23 +65,22 @@ it('reports a removal soon, even if one of two servers is frozen', async () => {
 describe('servers behind one address', () => {
   it('do not remove an application that the second one does not know yet', async () => {
     const options = { servers: 2, balanced: true, lagMs: 700 };
-    const { cluster, driver, answering, changes, told, conditions } = await site(options);
+    const { cluster, driver, answering, removed, told, conditions } = await site(options);
     await answering();
     await expect.poll(() => driver.facts().version, limit).toBe('3.0');
     const leaving = [1, 2, 3].map((id) => cluster.connect({ name: 'orders', ip: `10.0.0.${id}` }));
     await expect.poll(() => told().length, limit).toBe(3);
     await new Promise((resolve) => setTimeout(resolve, 1_500));
-    expect(changes.flatMap(({ removedInstances }) => removedInstances)).toEqual([]);
+    expect(removed()).toEqual([]);
     expect(conditions.at(-1)).toEqual({ state: 'answering' });
     leaving[0]?.();
     await expect
-      .poll(() => changes.flatMap(({ removedInstances }) => removedInstances), limit)
+      .poll(removed, limit)
       .toMatchObject([{ instanceId: '10.0.0.1:80', proof: 'tombstone' }]);
   });
 
   it('keep an application that only one of them ever knows, until it leaves', async () => {
-    const { cluster, changes, told, conditions } = await site({ servers: 3, balanced: true });
-    const removed = () => changes.flatMap(({ removedInstances }) => removedInstances);
+    const { cluster, removed, told, conditions } = await site({ servers: 3, balanced: true });
     cluster.connect({ name: 'orders', ip: '10.0.0.1' });
     const leave = cluster.keepAt(1, { name: 'orders', ip: '10.0.0.2' });
     await expect.poll(told, limit).toHaveLength(2);
@@ -189,13 +187,12 @@ it('reports a removed copy again if a server that missed the removal restores it
 describe('an application that only another server of the cluster lists', () => {
   const lease = { 'preserved.ip.delete.timeout': '6000' };
   const withApplication = async () => {
-    const { cluster, changes, ...rest } = await site({ servers: 2 });
+    const { cluster, ...rest } = await site({ servers: 2 });
     cluster.connect({ name: 'billing', ip: '10.0.0.1' });
     const leave = cluster.keepAt(1, { name: 'orders', ip: '10.0.0.2', metadata: lease });
     const ids = () => rest.told().map(({ instanceId }) => instanceId);
     await expect.poll(ids, limit).toContain('10.0.0.2:80');
-    const removed = () => changes.flatMap(({ removedInstances }) => removedInstances);
-    return { ...rest, cluster, leave, ids, removed };
+    return { ...rest, cluster, leave, ids };
   };
 
   it('is reported, and so is its end, while the registry counts as answering', async () => {
@@ -218,7 +215,7 @@ describe('an application that only another server of the cluster lists', () => {
 });
 
 it('keeps an application for a lease if only the server in use listed it, and then sees it leave', async () => {
-  const { cluster, changes, conditions, told } = await site({ servers: 2 });
+  const { cluster, removed, conditions, told } = await site({ servers: 2 });
   cluster.connect({ name: 'billing', ip: '10.0.0.1' });
   cluster.keepAt(0, {
     name: 'orders',
@@ -229,7 +226,7 @@ it('keeps an application for a lease if only the server in use listed it, and th
   cluster.stop(0);
   const stoppedMs = performance.now();
   await expect
-    .poll(() => changes.flatMap(({ removedInstances }) => removedInstances), limit)
+    .poll(removed, limit)
     .toMatchObject([{ instanceId: '10.0.0.2:80', proof: 'tombstone' }]);
   expect(performance.now() - stoppedMs).toBeGreaterThan(6_000);
   expect(conditions).not.toContainEqual(expect.objectContaining({ reason: 'waiting-for-owners' }));

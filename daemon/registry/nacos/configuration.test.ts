@@ -54,14 +54,13 @@ describe('the configuration of a Nacos', () => {
   });
 
   it('accepts a namespace that was never created once applications have used it', async () => {
-    const { cluster, answering, changes } = await site(
+    const { cluster, answering, removed } = await site(
       { namespaces: { public: '' } },
       { namespace: 'wild' },
     );
     const leave = cluster.connect({ name: 'orders', ip: '10.0.0.1', namespace: 'wild' });
     await answering();
     leave();
-    const removed = () => changes.flatMap(({ removedInstances }) => removedInstances);
     await expect.poll(removed, limit).toHaveLength(1);
   });
 

@@ -3,12 +3,9 @@
 import { expect, onTestFinished } from 'vitest';
 import type { Instance, ServiceKey } from '../../model/service.ts';
 import { stampInstance } from '../../model/stamp.ts';
-import { systemClock } from '../../support/clock.ts';
-import { silentLogger } from '../../support/logger.ts';
-import { seededRandom } from '../../support/random.ts';
-import type { InstanceRef, RegistryChange, RegistryCondition, RegistryDriver } from '../driver.ts';
+import type { InstanceRef, RegistryDriver } from '../driver.ts';
 import { driver as nacosDriver } from './driver.ts';
-import { runInProcess } from '../plugin/in-process.ts';
+import { startRecorded } from '../common/recorded.fixture.ts';
 import {
   startFakeCluster,
   type FakeCluster,
@@ -39,23 +36,15 @@ export function copyOf(id: number, change: Partial<Instance> = {}): Instance {
 export async function site(options: FakeClusterOptions, more: object = {}) {
   const cluster = await startFakeCluster(options);
   onTestFinished(() => cluster.close());
-  const driver = runInProcess(nacosDriver)(
+  const run = startRecorded(
+    nacosDriver,
     { addresses: cluster.urls, pollMinMs: 20, pushSubscriptions: 0, ...more },
-    { clock: systemClock, random: seededRandom(1), logger: silentLogger },
-  );
-  onTestFinished(() => driver.stop());
-  const changes: RegistryChange[] = [];
-  const conditions: RegistryCondition[] = [];
-  driver.start(
-    {
-      changed: (change) => changes.push(change),
-      condition: (condition) => conditions.push(condition),
-    },
     { known: 0 },
   );
+  const { changes, conditions } = run;
   const told = (): readonly Instance[] => changes.flatMap(({ instances }) => instances);
   const answering = () => expect.poll(() => conditions.at(-1)?.state, limit).toBe('answering');
-  return { cluster, driver, changes, conditions, told, answering };
+  return { ...run, cluster, told, answering };
 }
 
 export async function putAll(driver: RegistryDriver, copies: readonly Instance[]): Promise<void> {
