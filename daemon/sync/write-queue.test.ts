@@ -256,6 +256,18 @@ describe('WriteQueue', () => {
     expect(queue.etaMs).toBeUndefined();
   });
 
+  it('keeps its estimate when the registry stalls for a moment', async () => {
+    const { clock, queue, job } = setUp();
+    for (let each = 0; each < 50_000; each++) queue.put(job(`key ${each}`, 'x', 1));
+    queue.setOpen(true);
+    await clock.runUntil(() => queue.waiting < 25_000, 10_000);
+    const beforeMs = queue.etaMs ?? Number.NaN;
+    // These take twenty times as long.
+    for (let each = 0; each < 64; each++) queue.put(job(`fill ${each}`, 'x', 0));
+    await clock.runUntil(() => !queue.isPending('fill 63'), 10_000);
+    expect((queue.etaMs ?? Number.NaN) / beforeMs).toBeLessThan(1.3);
+  });
+
   it('gives up draining a registry that does not answer', async () => {
     const { clock, queue, job } = setUp(() => ({ ok: false, failure: down }));
     queue.setOpen(true);

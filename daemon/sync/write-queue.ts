@@ -9,6 +9,7 @@ import { sharedDeadlines } from '../support/deadline.ts';
 import type { Random } from '../support/random.ts';
 import { DeadlineQueue } from './deadline-queue.ts';
 import { RateMeter } from './rate-meter.ts';
+import { RecentMean } from './recent-mean.ts';
 import { WaitingLine } from './waiting-line.ts';
 import { WriteBudget } from './write-budget.ts';
 import { nothingSpent, spend, writableAtMs, type Spent } from './write-pace.ts';
@@ -63,8 +64,8 @@ export interface WriteQueueOptions {
   readonly progressed: () => void;
 }
 
-/** How many writes the estimate of the remaining time follows. A lower value follows a change of pace sooner. */
-const estimatedFrom = 32;
+/** The remaining time is estimated from the writes of about this long. A lower value makes it jump with every stall. */
+const estimatedFromMs = 3_000;
 /** After a failed write, the remaining time is not estimated for this long. */
 const doubtfulMs = 3_000;
 
@@ -103,8 +104,8 @@ export class WriteQueue {
   readonly #deadlines: ReturnType<typeof sharedDeadlines>;
   #waiting = 0;
   #inFlight = 0;
-  /** How much time each write adds at the present concurrency; `undefined` before the first one. */
-  #eachMs: number | undefined;
+  /** How much time each write adds at the present concurrency. */
+  readonly #eachMs = new RecentMean(estimatedFromMs);
   #failedAtMs = Number.NEGATIVE_INFINITY;
   #open = false;
   #timer: Timer | undefined;
@@ -137,8 +138,9 @@ export class WriteQueue {
     const open = this.#waiting + this.#inFlight;
     const isDoubtful = this.#options.clock.monotonicMs() < this.#failedAtMs + doubtfulMs;
     const isLearning = Object.values(this.#budgets).every((budget) => budget.isLearning);
-    if (open === 0 || isDoubtful || isLearning || this.#eachMs === undefined) return undefined;
-    return Math.round(open * this.#eachMs);
+    const eachMs = this.#eachMs.value;
+    if (open === 0 || isDoubtful || isLearning || eachMs === undefined) return undefined;
+    return Math.round(open * eachMs);
   }
 
   /** Allows writes, or holds them back in a follower, or while the registry has not been read. */
@@ -333,9 +335,7 @@ export class WriteQueue {
       if (result.ok) {
         this.#budgets[job.work].succeeded(latencyMs, full, endMs);
         this.#rate.count();
-        const eachMs = latencyMs / underWay;
-        this.#eachMs ??= eachMs;
-        this.#eachMs += (eachMs - this.#eachMs) / estimatedFrom;
+        this.#eachMs.add(latencyMs / underWay, endMs);
         // The same write was requested again before the view showed it. The aim of a service does not include its
         // content.
         if (job.work !== 'service' && this.#intentOf(key)?.aim === job.aim) this.cancel(key);
