@@ -19,6 +19,12 @@ it('compares with the limit of the same run, so that a slow machine does not mat
   expect(judge(slow, { level, noise }).isWorse).toBe(false);
 });
 
+it('allows for some noise even if all samples are alike', () => {
+  const memory: Figure = { ...delay, samples: [177, 177], limits: [] };
+  expect(judge(memory, { level: 176, noise: 0 }).isWorse).toBe(false);
+  expect(judge(memory, { level: 170, noise: 0 }).isWorse).toBe(true);
+});
+
 it('calls a lower figure worse if higher is better', () => {
   const rate: Figure = { ...delay, better: 'more', samples: [0.5, 0.5], limits: [] };
   expect(judge(rate, { level: 0.6, noise: 0.05 }).isWorse).toBe(true);

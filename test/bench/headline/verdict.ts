@@ -28,6 +28,9 @@ export interface Verdict extends Accepted {
   readonly isWorse: boolean | undefined;
 }
 
+/** The samples of one process may all be alike, while the next process takes a megabyte more. */
+const leastNoise = 0.02;
+
 /** Judges a figure; `accepted` is from the last accepted run, if there was one. */
 export function judge(
   { samples, limits, better }: Figure,
@@ -41,7 +44,7 @@ export function judge(
   const level = limit === undefined ? measured : measured / limit;
   const noise = Math.max(0, ...levels.map((each) => Math.abs(each - level))) / level;
   const isKnown = accepted !== undefined && Number.isFinite(level);
-  const room = 1 + noise + (accepted?.noise ?? 0);
+  const room = 1 + Math.max(leastNoise, noise + (accepted?.noise ?? 0));
   const isWorse =
     better === 'less'
       ? level > (accepted?.level ?? 0) * room
