@@ -22,8 +22,8 @@ export function topologyOf(state: State): Topology {
     return made;
   };
 
-  const links = state.links?.links ?? [];
-  const refused = new Set(links.filter((link) => link.state === 'refused').map(({ from }) => from));
+  const tooLarge = state.summary?.conditions.filter(({ code }) => code === 'peer-too-large');
+  const refused = new Set(tooLarge?.map(({ subject }) => subject));
   const ours = clusterOf(own);
   ours.services = state.figures?.exportedServices;
   ours.instances = state.figures?.exportedInstances;
@@ -48,7 +48,7 @@ export function topologyOf(state: State): Topology {
   return {
     nowMs: state.nowMs,
     clusters: [...clusters.values()],
-    links,
+    links: state.links?.links ?? [],
     between: {
       links: (state.peers?.peers ?? [])
         .flatMap((peer) => peer.links?.links ?? [])

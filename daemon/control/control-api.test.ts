@@ -169,13 +169,17 @@ describe('requests', () => {
     expect(links.at(-1)).toMatchObject({ to: 'shanghai', state: 'paused', sinceMs: 5 });
   });
 
-  it('shows neither a working link nor a size for a site that there is no memory for', async () => {
-    const status = backend.engine.status();
-    const peers = [{ ...status.peers[0]!, instances: 0, excess: { records: 9, room: 5 } }];
-    backend.engine.status = () => ({ ...status, peers });
-    const { clusters, links } = await client.call('getTopology', {});
-    expect([links[0]?.state, clusters[1]?.instances]).toEqual(['refused', undefined]);
-  });
+  it.each(['refused', 'paused'])(
+    'shows a %s link and no size for a site that there is no memory for',
+    async (state) => {
+      const status = backend.engine.status();
+      const excess = { records: 9, room: 5 };
+      const peers = [{ ...status.peers[0]!, instances: 0, excess, paused: state === 'paused' }];
+      backend.engine.status = () => ({ ...status, peers });
+      const { clusters, links } = await client.call('getTopology', {});
+      expect([links[0]?.state, clusters[1]?.instances]).toEqual([state, undefined]);
+    },
+  );
 
   it('answers before it shuts down', async () => {
     await client.call('shutdown', { reason: 'test' });
