@@ -1,15 +1,19 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { exchange } from './exchange.ts';
 import { createHttpPools } from './http-pools.ts';
 
-it('reports a cut only if no connection is left, because load balancers close idle ones', async () => {
-  const sockets: Socket[] = [];
-  const server = createServer((_request, response) => setTimeout(() => response.end(), 50));
+/** Returns pools with three connections, of which the server has closed the two for reads. */
+async function withOneLeft() {
+  const sockets = new Map<Socket, string | undefined>();
+  const server = createServer(({ socket, url }, response) => {
+    sockets.set(socket, url);
+    if (url === '/last') response.setHeader('connection', 'close');
+    setTimeout(() => response.end(), 50);
+  }).listen(0, '127.0.0.1');
   server.keepAliveTimeout = 60_000;
-  server.on('connection', (socket) => sockets.push(socket)).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const cuts: string[] = [];
   const pools = createHttpPools<'read' | 'write'>({
@@ -21,20 +25,37 @@ it('reports a cut only if no connection is left, because load balancers close id
     server.close().closeAllConnections();
   });
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const request = { method: 'GET', path: '/', headers: {}, body: undefined } as const;
+  const call = (use: 'read' | 'write', path = `/${use}`) => {
+    const request = { method: 'GET', path, headers: {}, body: undefined } as const;
+    return exchange(pools.to(origin, use), request, 10_000, undefined);
+  };
   const connected = (): number =>
     pools.to(origin, 'read').stats.connected + pools.to(origin, 'write').stats.connected;
-  await Promise.all(
-    (['read', 'read', 'write'] as const).map((use) =>
-      exchange(pools.to(origin, use), request, 10_000, undefined),
-    ),
-  );
+  const close = (path: string): void => {
+    for (const [socket, url] of sockets) if (url === path) socket.end();
+  };
+  await Promise.all([call('read'), call('read'), call('write')]);
   expect(connected()).toBe(3);
-  for (const left of [2, 1]) {
-    sockets.pop()?.end();
-    await expect.poll(connected).toBe(left);
-  }
+  close('/read');
+  await expect.poll(connected).toBe(1);
+  return { cuts, call, close, writes: pools.to(origin, 'write') };
+}
+
+it('reports a cut only if no connection is left, because load balancers close idle ones', async () => {
+  const { cuts, close } = await withOneLeft();
   expect(cuts).toEqual([]);
-  sockets.pop()?.end();
+  close('/write');
   await expect.poll(() => cuts).toHaveLength(1);
+});
+
+it.each([
+  ['a cut if the last connection ends in good order at the same time', 0, 1],
+  ['no cut if the last connection ends in good order much later', 60_000, 0],
+])('reports %s', async (_name, afterMs, count) => {
+  const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+  onTestFinished(() => now.mockRestore());
+  const { cuts, call, writes } = await withOneLeft();
+  now.mockReturnValue(performance.now() + afterMs);
+  await Promise.all([once(writes, 'disconnect'), call('write', '/last')]);
+  expect(cuts).toHaveLength(count);
 });

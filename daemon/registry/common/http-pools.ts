@@ -7,6 +7,9 @@ import { trustSystemAuthorities } from '../../support/system-authorities.ts';
 import { classifyError, isCut, type CallFailure } from './call-failure.ts';
 import { maxAnswerBytes } from './exchange.ts';
 
+/** A server that ends closes all its connections within this time. An older cut was that of an idle connection. */
+const togetherMs = 3_000;
+
 export interface HttpPoolsOptions<Use extends string> {
   /** Connections to one address. Raising one does more at a time, and leaves the registry's others less. */
   readonly connections: Readonly<Record<Use, number>>;
@@ -34,8 +37,8 @@ export function createHttpPools<Use extends string>(
   options: HttpPoolsOptions<Use>,
 ): HttpPools<Use> {
   const pools = new Map<string, Pool>();
-  /** Why a connection to an address was cut, while others are left. */
-  const cuts = new Map<string, string>();
+  /** Why and when a connection to an address was last cut. */
+  const cuts = new Map<string, { readonly detail: string; readonly atMs: number }>();
   return {
     to(origin, use) {
       const key = `${use} ${origin}`;
@@ -51,15 +54,17 @@ export function createHttpPools<Use extends string>(
           connect: connectorOf(tls, options.connectTimeoutMs / 2),
         });
         pool.on('disconnect', (_origin, _targets, error) => {
-          if (use !== options.aside && isCut(error)) cuts.set(origin, error.message);
-          const detail = cuts.get(origin);
+          const atMs = performance.now();
+          if (use !== options.aside && isCut(error))
+            cuts.set(origin, { detail: error.message, atMs });
+          const cut = cuts.get(origin);
           // A server that ends closes all connections. A load balancer closes single ones that were idle.
           const isAny = [...pools].some(
             ([each, { stats }]) => each.endsWith(` ${origin}`) && stats.connected > 0,
           );
-          if (detail === undefined || isAny) return;
+          if (cut === undefined || atMs - cut.atMs > togetherMs || isAny) return;
           cuts.delete(origin);
-          options.cut(origin, detail);
+          options.cut(origin, cut.detail);
         });
         pools.set(key, pool);
       }
