@@ -22,6 +22,8 @@ export async function startGateway(
     });
     call.pipe(forward).on('error', () => reply.destroy());
   }).listen(0, '127.0.0.1');
+  // As long as a Java server announces in the headers that we pass on. Otherwise, calls would run into closed connections.
+  gateway.keepAliveTimeout = 60_000;
   onTestFinished(() => gateway.close().closeAllConnections());
   await once(gateway, 'listening');
   return `http://127.0.0.1:${(gateway.address() as AddressInfo).port}`;
