@@ -11,6 +11,17 @@ import { spreadMs, startAgent, startOurs } from './pool-of-six.ts';
 
 const missing = serfUnavailable();
 const fakes = Array.from({ length: 1000 }, (_, index) => `fake-${index}`);
+const tagsOf = (name: string) => ({ 'syncer-cluster-name': name, 'syncer-rpc-port': '30190' });
+
+/**
+ * Expects all fakes with their tags, but for a few. They answer no probe, so the sender suspects another one in each probe
+ * interval, and nobody takes on a new member that is suspected.
+ */
+function expectFakes(members: readonly { name: string; tags: object }[]): void {
+  const known = members.filter(({ name }) => name.startsWith('fake-'));
+  expect(known.length).toBeGreaterThanOrEqual(fakes.length - 20);
+  expect(known.map(({ tags }) => tags)).toEqual(known.map(({ name }) => tagsOf(name)));
+}
 
 /** Tells a member about a thousand others that do not exist, like a peer in a large pool. */
 async function pushFakes(address: string): Promise<void> {
@@ -20,7 +31,7 @@ async function pushFakes(address: string): Promise<void> {
       name,
       addr: Uint8Array.of(127, 0, 0, 1),
       port: 9,
-      meta: encodeTags({ 'syncer-cluster-name': name, 'syncer-rpc-port': '30190' }),
+      meta: encodeTags(tagsOf(name)),
       incarnation: 1,
       state: 0,
       vsn: Uint8Array.of(1, 5, 2, 2, 5, 4),
@@ -61,12 +72,7 @@ describe.skipIf(missing !== undefined)(
       );
       const ours = await startOurs('ours-1');
       expect(await ours.pool.join([agent.address])).toEqual({ joined: 1, failures: [] });
-      const known = new Map(ours.pool.members().map((member) => [member.name, member]));
-      expect(known.size).toBe(fakes.length + 2);
-      expect(known.get('fake-999')?.tags).toEqual({
-        'syncer-cluster-name': 'fake-999',
-        'syncer-rpc-port': '30190',
-      });
+      expectFakes(ours.pool.members());
     });
 
     it('reaches an agent in one join', async () => {
@@ -78,11 +84,7 @@ describe.skipIf(missing !== undefined)(
       );
       const agent = await startAgent('serf-1');
       await agent.run('join', ours.address);
-      const members = await agent.members();
-      expect(members).toHaveLength(fakes.length + 2);
-      expect(members.find(({ name }) => name === 'fake-0')?.tags['syncer-cluster-name']).toBe(
-        'fake-0',
-      );
+      expectFakes(await agent.members());
     });
   },
 );
