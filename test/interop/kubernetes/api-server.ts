@@ -37,8 +37,8 @@ export function requireToolAtNight(): void {
   if ('missing' in kubernetesTool && wanted) throw new Error(kubernetesTool.missing);
 }
 
-/** The very first start builds the program. */
-const startLimitMs = 900_000;
+/** The very first start builds the program, which takes 17 minutes on two cores beside other tests. */
+export const startLimitMs = 1_800_000;
 /** Needed because the certificate of the server is self-signed. */
 const trusting = new Agent({ connect: { rejectUnauthorized: false } });
 

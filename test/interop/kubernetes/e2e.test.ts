@@ -15,6 +15,7 @@ import {
   kubernetesTool,
   requireToolAtNight,
   startApiServer,
+  startLimitMs,
   type ApiServer,
 } from './api-server.ts';
 import { kubeconfigOf } from './fixture.ts';
@@ -75,7 +76,7 @@ describe.skipIf(missing !== '')(`a Kubernetes site and a ServiceCenter site${mis
       flags: ['--sc-plugin', 'kubernetes'],
       env: { KUBECONFIG: kubeconfig },
     });
-  }, 900_000);
+  }, startLimitMs);
 
   afterAll(async () => {
     applications.stop();

@@ -20,7 +20,7 @@ import { createNetwork, hostsUnavailable, type Host, type Network } from '../../
 import { poll } from '../../support/poll.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { layLine } from '../eureka/cut-line.ts';
-import { kubernetesTool, startApiServer, type ApiServer } from './api-server.ts';
+import { kubernetesTool, startApiServer, startLimitMs, type ApiServer } from './api-server.ts';
 import { kubeconfigOf } from './fixture.ts';
 
 const coreDns = process.env.COREDNS_BIN ?? 'coredns';
@@ -128,7 +128,7 @@ describe.skipIf(skipped !== '')(`a pod${skipped}`, () => {
       ...{ flags: ['--sc-plugin', 'kubernetes'], env: { KUBECONFIG: kubeconfig } },
     });
     undo.push(() => north.stop());
-  }, 900_000);
+  }, startLimitMs);
   afterAll(async () => {
     for (const end of undo.reverse()) await end();
   }, 120_000);
