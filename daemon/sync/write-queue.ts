@@ -335,7 +335,8 @@ export class WriteQueue {
       if (result.ok) {
         this.#budgets[job.work].succeeded(latencyMs, full, endMs);
         this.#rate.count();
-        this.#eachMs.add(latencyMs / underWay, endMs);
+        // The first writes are sent a few at a time, and would make the rest look slow.
+        if (!this.#budgets[job.work].isLearning) this.#eachMs.add(latencyMs / underWay, endMs);
         // The same write was requested again before the view showed it. The aim of a service does not include its
         // content.
         if (job.work !== 'service' && this.#intentOf(key)?.aim === job.aim) this.cancel(key);
