@@ -258,12 +258,12 @@ describe('WriteQueue', () => {
 
   it('keeps its estimate when the registry stalls for a moment', async () => {
     const { clock, queue, job } = setUp();
-    for (let each = 0; each < 50_000; each++) queue.put(job(`key ${each}`, 'x', 1));
+    for (let each = 0; each < 50_000; each++) queue.put(job(`key ${each}`, 'x', priorities.fill));
     queue.setOpen(true);
     await clock.runUntil(() => queue.waiting < 25_000, 10_000);
     const beforeMs = queue.etaMs ?? Number.NaN;
     // These take twenty times as long.
-    for (let each = 0; each < 64; each++) queue.put(job(`fill ${each}`, 'x', 0));
+    for (let each = 0; each < 64; each++) queue.put(job(`fill ${each}`, 'x', priorities.add));
     await clock.runUntil(() => !queue.isPending('fill 63'), 10_000);
     expect((queue.etaMs ?? Number.NaN) / beforeMs).toBeLessThan(1.3);
   });

@@ -14,11 +14,13 @@ const fakes = Array.from({ length: 1000 }, (_, index) => `fake-${index}`);
 const tagsOf = (name: string) => ({ 'syncer-cluster-name': name, 'syncer-rpc-port': '30190' });
 
 /**
- * Expects all fakes with their tags, but for a few. They answer no probe, so the sender suspects another one in each probe
- * interval, and nobody takes on a new member that is suspected.
+ * Expects both real members, and all but a few fakes with their tags. Fakes answer no probe, so the sender suspects
+ * another one in each probe interval, and nobody takes on a new member that is suspected.
  */
 function expectFakes(members: readonly { name: string; tags: object }[]): void {
   const known = members.filter(({ name }) => name.startsWith('fake-'));
+  const real = members.map(({ name }) => name).filter((name) => !name.startsWith('fake-'));
+  expect(real.toSorted()).toEqual(['ours-1', 'serf-1']);
   expect(known.length).toBeGreaterThanOrEqual(fakes.length - 20);
   expect(known.map(({ tags }) => tags)).toEqual(known.map(({ name }) => tagsOf(name)));
 }
