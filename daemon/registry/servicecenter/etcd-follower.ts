@@ -1,17 +1,22 @@
 // Uses the registry's own etcd. When it reports a change, the names are read at once. If it
 // provably belongs to the registry, complete rounds are only a check.
 
-import type { Clock } from '../../support/clock.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
 import type { EtcdAccess } from '../../support/etcd/client.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
-import { createEtcdWatcher, type EtcdStanding } from './etcd-watch.ts';
+import { createEtcdWatcher, type EtcdStanding, type EtcdWatcherParts } from './etcd-watch.ts';
 import { createHintedLooks } from './hinted-looks.ts';
 import type { Tenant } from './options.ts';
 import type { TenantReader } from './tenant-reader.ts';
 
 /** How often the etcd is compared with the registry, until it provably belongs to it. */
 const compareMs = 1_000;
+/**
+ * An etcd reports a change within about this time (servicecenter.md §17). A higher value makes the measured delay look
+ * longer, and less exact.
+ */
+const reportsWithinMs = 20;
 
 export interface EtcdFollower {
   start(): void;
@@ -23,6 +28,11 @@ export interface EtcdFollower {
    * check.
    */
   readonly isProven: boolean;
+  /**
+   * Returns the time after which a service has changed, on the monotonic clock, if that was reported and is not read yet.
+   * Otherwise returns -Infinity.
+   */
+  changedAfterMs(serviceId: string): number;
   readonly standing: EtcdStanding;
 }
 
@@ -33,22 +43,41 @@ export interface EtcdFollowerParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly connect?: EtcdWatcherParts['connect'];
   /** Called when the watch starts. Earlier changes have to be found by a round. */
   started(): void;
-  /** Reads these services, because something changed in them. */
-  look(tenant: Tenant, services: ReadonlySet<string>): Promise<void>;
+  /** Reads these services, because something changed in them. Returns those that have to be read later. */
+  look(tenant: Tenant, serviceIds: readonly string[]): Promise<readonly string[]>;
 }
 
 export function createEtcdFollower(parts: EtcdFollowerParts): EtcdFollower {
   const { clock, logger, settings } = parts;
-  const hinted = new Map<Tenant, Set<string>>();
+  /** When services were first reported, by their ids: those that wait, and those that are being read. */
+  const hinted = new Map<Tenant, Map<string, number>>();
+  let looking: ReadonlyMap<string, number> | undefined;
+  let again: Timer | undefined;
   let comparedAtMs = -Infinity;
+
+  const note = (tenant: Tenant, serviceId: string, atMs = clock.monotonicMs()): void => {
+    const services = hinted.get(tenant) ?? new Map<string, number>();
+    hinted.set(tenant, services.set(serviceId, Math.min(atMs, services.get(serviceId) ?? atMs)));
+  };
 
   const look = async (tenants: ReadonlySet<Tenant>): Promise<void> => {
     for (const tenant of tenants) {
       const services = hinted.get(tenant);
+      if (services === undefined) continue;
       hinted.delete(tenant);
-      if (services !== undefined) await parts.look(tenant, services);
+      looking = services;
+      const postponed = await parts.look(tenant, [...services.keys()]);
+      looking = undefined;
+      for (const serviceId of postponed) note(tenant, serviceId, services.get(serviceId));
+      if (postponed.length > 0) {
+        again ??= clock.after(settings.pollMinMs, () => {
+          again = undefined;
+          for (const each of hinted.keys()) looks.hint(each);
+        });
+      }
     }
   };
   const looks = createHintedLooks<Tenant>({
@@ -60,9 +89,7 @@ export function createEtcdFollower(parts: EtcdFollowerParts): EtcdFollower {
   const watcher = createEtcdWatcher({
     ...parts,
     changed(tenant, serviceId) {
-      const services = hinted.get(tenant);
-      if (services === undefined) hinted.set(tenant, new Set([serviceId]));
-      else services.add(serviceId);
+      note(tenant, serviceId);
       looks.hint(tenant);
     },
   });
@@ -72,6 +99,7 @@ export function createEtcdFollower(parts: EtcdFollowerParts): EtcdFollower {
     stop() {
       watcher.stop();
       looks.stop();
+      again?.cancel();
     },
     async compare(readers) {
       const { standing } = watcher;
@@ -87,6 +115,11 @@ export function createEtcdFollower(parts: EtcdFollowerParts): EtcdFollower {
     },
     get isProven() {
       return watcher.standing === 'proven';
+    },
+    changedAfterMs(serviceId) {
+      const services = [looking, ...hinted.values()].find((each) => each?.has(serviceId));
+      const atMs = watcher.standing === 'proven' ? services?.get(serviceId) : undefined;
+      return (atMs ?? -Infinity) - reportsWithinMs;
     },
     get standing() {
       return watcher.standing;

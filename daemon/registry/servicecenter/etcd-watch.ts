@@ -36,7 +36,7 @@ export interface EtcdWatcherParts {
   /** Called when the watch starts. Earlier changes are not reported. */
   started(): void;
   /** Returns a client. If this is missing, the usual one is used. */
-  readonly connect?: (access: EtcdAccess) => WatchedEtcd;
+  readonly connect?: ((access: EtcdAccess) => WatchedEtcd) | undefined;
 }
 
 export type WatchedEtcd = Pick<EtcdClient, 'watch' | 'read' | 'close'>;

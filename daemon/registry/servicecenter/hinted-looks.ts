@@ -1,5 +1,4 @@
-// Reads what was reported as changed: soon, together with other reports, and in a tenth of the time
-// at most.
+// Reads what was reported as changed: at once if reports are rare, otherwise together, in about a tenth of the time.
 
 import type { Clock, Timer } from '../../support/clock.ts';
 
@@ -8,6 +7,8 @@ import type { Clock, Timer } from '../../support/clock.ts';
  * with many changes less.
  */
 const pauseFactor = 9;
+/** Pauses are only taken once they add up to this much, so that a few changes in a row do not wait. */
+const creditMs = 1_000;
 
 export interface HintedLooks<Subject> {
   /** Call this when something may have changed. */
@@ -30,6 +31,8 @@ export function createHintedLooks<Subject>(parts: HintedLooksParts<Subject>): Hi
   let isLooking = false;
   let stopped = false;
   let dueMs = -Infinity;
+  /** When the pauses for all looks so far would be over. */
+  let paidAtMs = -Infinity;
 
   const schedule = (): void => {
     if (subjects.size === 0 || isLooking || stopped) return;
@@ -44,7 +47,9 @@ export function createHintedLooks<Subject>(parts: HintedLooksParts<Subject>): Hi
     const startMs = clock.monotonicMs();
     await parts.look(seen);
     const endMs = clock.monotonicMs();
-    dueMs = endMs + Math.min(parts.longestPauseMs, (endMs - startMs) * pauseFactor);
+    const pauseMs = Math.min(parts.longestPauseMs, (endMs - startMs) * pauseFactor);
+    paidAtMs = Math.max(paidAtMs, startMs) + (endMs - startMs) + pauseMs;
+    dueMs = paidAtMs - creditMs;
     isLooking = false;
     schedule();
   };

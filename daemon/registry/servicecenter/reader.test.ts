@@ -1,10 +1,13 @@
+import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import type { EtcdWatchListener } from '../../support/etcd/kv.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { Instance } from '../../model/service.ts';
 import { stampInstance } from '../../model/stamp.ts';
-import type { RegistryChange } from '../driver.ts';
+import type { RegistryChange, Span } from '../driver.ts';
 import type { ServiceCenterApi } from './api.ts';
+import type { WatchedEtcd } from './etcd-watch.ts';
 import { serviceCenterSettings } from './options.ts';
 import { createReader } from './reader.ts';
 import { decodeService } from './wire.ts';
@@ -19,7 +22,13 @@ const nameTakesMs = 0.035;
 interface Told {
   readonly atMs: number;
   readonly change: RegistryChange;
+  /** When the registry received each instance. */
+  readonly spans: readonly (Span | undefined)[];
 }
+
+const inEtcd = '/cse-sr/inst/files/default/default/';
+/** As the registry calculates it for a service with one instance. */
+const revisionOf = (rev: number): string => createHash('sha1').update(`${rev}.1,`).digest('hex');
 
 const stamp = { originCluster: 'beijing', originService: 's', originInstance: 'i', epoch: 1 };
 
@@ -39,22 +48,35 @@ class Scene {
   /** Number of instances in all answers. */
   answered = 0;
   readonly #reader;
+  #watch: EtcdWatchListener | undefined;
+  /** Names whose change the etcd has reported, but the registry's cache does not have yet. */
+  readonly #stale = new Map<string, { rev: number; ids: string[]; status: string }>();
 
   readonly #by: 'copies' | 'applications';
 
-  constructor(serviceCount = 500, by: 'copies' | 'applications' = 'copies') {
+  constructor(serviceCount = 500, by: 'copies' | 'applications' = 'copies', etcd: string[] = []) {
     this.#by = by;
     for (let index = 0; index < serviceCount; index += 1) {
       this.instances.set(`s${index}`, { rev: 1, ids: [`i${index}`], status: 'UP' });
     }
     this.#reader = createReader(
       this.#api(),
-      serviceCenterSettings({ addresses: ['http://127.0.0.1:1'], pollMinMs: 20 }),
-      { clock: this.clock, random: { next: () => 0.5 }, logger: silentLogger },
+      serviceCenterSettings({ addresses: ['http://127.0.0.1:1'], pollMinMs: 20, etcd }),
+      {
+        clock: this.clock,
+        random: { next: () => 0.5 },
+        logger: silentLogger,
+        connect: () => this.#etcd(),
+      },
       () => 'http://127.0.0.1:1',
     );
     this.#reader.start({
-      changed: (change) => this.told.push({ atMs: this.clock.monotonicMs(), change }),
+      changed: (change) =>
+        this.told.push({
+          atMs: this.clock.monotonicMs(),
+          change,
+          spans: change.instances.map((each) => change.since?.(each)),
+        }),
       condition: () => undefined,
     });
   }
@@ -62,6 +84,14 @@ class Scene {
   change(service: string, to: Partial<{ ids: string[]; status: string }>): number {
     const before = this.instances.get(service)!;
     this.instances.set(service, { ...before, ...to, rev: before.rev + 1 });
+    if (this.#watch !== undefined) {
+      this.#stale.set(service, before);
+      this.clock.after(5, () => this.#stale.delete(service));
+      this.#watch.changed(
+        [{ type: 'delete', key: `${inEtcd}${service}/i`, changedRevision: 1 }],
+        1,
+      );
+    }
     return this.clock.monotonicMs();
   }
 
@@ -110,6 +140,21 @@ class Scene {
     return this.#reader.loop.intervalMs ?? NaN;
   }
 
+  #etcd(): WatchedEtcd {
+    return {
+      watch: (prefix, _from, listener) => {
+        if (prefix === inEtcd) this.#watch = listener;
+        this.clock.after(1, () => listener.started?.());
+        return { stop: () => undefined };
+      },
+      read: async (prefix) => {
+        const { rev } = this.instances.get(prefix.slice(inEtcd.length, -1))!;
+        return { entries: [{ changedRevision: rev } as never], revision: rev };
+      },
+      close: () => undefined,
+    };
+  }
+
   #api(): ServiceCenterApi {
     const takes = (ms: number): Promise<void> =>
       new Promise((resolve) => this.clock.after(ms, resolve));
@@ -139,18 +184,19 @@ class Scene {
       listServices: never,
       listAgain: async () => ({ ok: true, value: [...this.instances.keys()].map(listed) }),
       service: async (_tenant, serviceId) => ({ ok: true, value: listed(serviceId) }),
-      batchFind: async (_tenant, names) => {
+      batchFind: async (_tenant, names, noCache) => {
         this.finds.push(names.length);
         await takes(names.length * nameTakesMs);
         this.#reader.answered();
         return {
           ok: true,
           value: names.map(({ key: { name }, rev }) => {
-            const { rev: now, ids, status } = this.instances.get(name)!;
-            if (rev === String(now)) return { kind: 'same' };
+            const cached = noCache ? undefined : this.#stale.get(name);
+            const { rev: now, ids, status } = cached ?? this.instances.get(name)!;
+            if (rev === revisionOf(now)) return { kind: 'same' };
             const instances = ids.map((id) => instanceOf(name, id, status, now));
             this.answered += instances.length;
-            return { kind: 'updated', rev: String(now), instances };
+            return { kind: 'updated', rev: revisionOf(now), instances };
           }),
         };
       },
@@ -345,6 +391,63 @@ describe('reader of a large registry', () => {
     for (const name of scene.instances.keys()) scene.change(name, { ids: [] });
     await scene.clock.advanceAsync(30_000);
     expect(scene.told.flatMap(({ change }) => change.removedInstances)).toEqual([]);
+    await scene.stop();
+  });
+});
+
+describe('reader that follows the etcd', () => {
+  const following = async (): Promise<Scene> => {
+    const scene = new Scene(500, 'applications', ['http://127.0.0.1:1']);
+    await scene.settle();
+    // Halfway between two rounds.
+    await scene.clock.runUntil(() => scene.finds.includes(500), 2_000);
+    await scene.clock.advanceAsync(400);
+    return scene;
+  };
+  const has =
+    (service: string) =>
+    ({ instances }: RegistryChange): boolean =>
+      instances.some(({ serviceId }) => serviceId === service);
+
+  it('reports changes in a row without a pause, before the cache of the registry has them', async () => {
+    const scene = await following();
+    for (const service of ['s1', 's2', 's3']) {
+      expect(
+        await scene.delay(scene.change(service, { status: 'DOWN' }), has(service)),
+      ).toBeLessThan(0.1);
+    }
+    await scene.stop();
+  });
+
+  it('dates a change by the report, and not by the last round', async () => {
+    const scene = await following();
+    const changedMs = scene.clock.nowMs();
+    await scene.delay(scene.change('s1', { status: 'DOWN' }), has('s1'));
+    const { spans } = scene.told.findLast((told) => has('s1')(told.change))!;
+    const { fromMs, toMs } = spans[0]!;
+    expect(fromMs).toBeLessThanOrEqual(changedMs);
+    expect(toMs).toBeGreaterThanOrEqual(changedMs);
+    expect(toMs - fromMs).toBeLessThan(25);
+    await scene.stop();
+  });
+
+  it('does not ask again for names that have just changed', async () => {
+    const scene = await following();
+    await scene.delay(scene.change('s1', { status: 'DOWN' }), has('s1'));
+    scene.finds.length = 0;
+    await scene.clock.advanceAsync(3_000);
+    expect(new Set(scene.finds)).toEqual(new Set([500]));
+    await scene.stop();
+  });
+
+  it('reads a name that had to rest as soon as it may, between two rounds', async () => {
+    const scene = await following();
+    const ids = Array.from({ length: 4_100 }, (_, index) => `i${index}`);
+    await scene.delay(scene.change('s1', { ids }), has('s1'));
+    await scene.clock.advanceAsync(1);
+    const delayMs = await scene.delay(scene.change('s1', { status: 'DOWN' }), has('s1'));
+    expect(delayMs).toBeGreaterThan(20);
+    expect(delayMs).toBeLessThan(100);
     await scene.stop();
   });
 });

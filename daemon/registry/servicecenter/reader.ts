@@ -1,9 +1,6 @@
 // The change feed: reads all tenants in rounds whose interval depends on their cost, runs the
 // audit, and determines the condition (servicecenter.md §11, §12).
 
-import type { Clock } from '../../support/clock.ts';
-import type { Logger } from '../../support/logger.ts';
-import type { Random } from '../../support/random.ts';
 import type { Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
 import type { RegistryMemory, RegistryObserver, Span } from '../driver.ts';
@@ -11,7 +8,7 @@ import { badAnswer, isAway, type Trouble } from '../common/trouble.ts';
 import type { ServiceCenterApi } from './api.ts';
 import { createAudit } from './audit.ts';
 import { findCapabilities, type Capabilities } from './capabilities.ts';
-import { createEtcdFollower } from './etcd-follower.ts';
+import { createEtcdFollower, type EtcdFollowerParts } from './etcd-follower.ts';
 import type { LeaseHabits } from './habits.ts';
 import { createLostRights } from './lost-rights.ts';
 import { ChangeTeller } from '../common/change-teller.ts';
@@ -21,6 +18,7 @@ import { tenantsOf, type ServiceCenterSettings, type Tenant } from './options.ts
 import {
   createTenantReader,
   type Glance,
+  type RoundContext,
   type TenantReader,
   type TenantRound,
 } from './tenant-reader.ts';
@@ -65,6 +63,8 @@ const quietMs = 100;
  * (`shortestGapMs` in trust.ts), so that a removal is still proven if the lease ended meanwhile.
  */
 const calmMs = 900;
+/** A timer may fire this much too early. */
+const earlyMs = 2;
 /** Services per second whose details the sweep reads. If a dump shows changes, fewer are enough. */
 const sweepPerSecond = { withDump: 2, withoutDump: 20 };
 
@@ -98,7 +98,7 @@ export interface Reader {
 export function createReader(
   api: ServiceCenterApi,
   settings: ServiceCenterSettings,
-  parts: { readonly clock: Clock; readonly random: Random; readonly logger: Logger },
+  parts: Pick<EtcdFollowerParts, 'clock' | 'random' | 'logger' | 'connect'>,
   address: () => string,
   leases?: LeaseHabits,
 ): Reader {
@@ -169,7 +169,7 @@ export function createReader(
 
   /** Rounds and looks run one after the other. */
   let turn: Promise<unknown> = Promise.resolve();
-  const inTurn = (read: () => Promise<void>): Promise<void> => {
+  const inTurn = <T>(read: () => Promise<T>): Promise<T> => {
     const done = turn.then(read);
     turn = done.catch(() => undefined);
     return done;
@@ -183,13 +183,16 @@ export function createReader(
       look: (tenant, services) =>
         inTurn(async () => {
           const reader = readerOf(tenant);
-          if (reader === undefined || capabilities === undefined || !teller.whole) return;
-          settle(await reader.look(contextOf(capabilities, 0), services));
+          if (reader === undefined || capabilities === undefined || !teller.whole) return [];
+          const look = await reader.look(contextOf(capabilities, 0), services);
+          if (settle(look) && look.unsettled) loop.wake();
+          return look.postponed;
         }),
     });
 
   const round = async (hinted: boolean): Promise<void> => {
-    if (!hinted && !revisionsForgotten && capabilities !== undefined && now() < roundDueMs) {
+    const isDue = now() >= roundDueMs - earlyMs;
+    if (!hinted && !revisionsForgotten && capabilities !== undefined && !isDue) {
       await glance(capabilities);
       return;
     }
@@ -277,7 +280,7 @@ export function createReader(
 
   const usesCache = ({ cache }: Capabilities): boolean => cache && !audit.cacheSeemsOff;
 
-  const contextOf = (found: Capabilities, sweep: number): Parameters<TenantReader['round']>[0] => ({
+  const contextOf = (found: Capabilities, sweep: number): RoundContext => ({
     continuity: () => teller.continuity,
     cacheOff: !usesCache(found),
     mostBetween: mostGlanced(),
@@ -288,7 +291,12 @@ export function createReader(
       if (teller.whole) tell(whatIsNew);
       else pending.push(whatIsNew);
     },
-    noted: (instance, since) => teller.whole && spans.set(instance, since),
+    noted(instance, { fromMs, toMs }) {
+      if (!teller.whole) return;
+      // With an etcd, rounds are far apart, and the last one says little about the time of a change.
+      const reportedMs = etcd?.changedAfterMs(instance.serviceId) ?? -Infinity;
+      spans.set(instance, { fromMs: Math.min(toMs, Math.max(fromMs, reportedMs)), toMs });
+    },
   });
 
   /** Reads only the names that changed recently. */
@@ -317,7 +325,8 @@ export function createReader(
   /** Sets when the loop runs again: for a glance, or else for the next full round. */
   const glanceLater = (): void => {
     const restMs = roundDueMs - now();
-    const isLively = readers.some((reader) => reader.livelyNames(now(), 1) > 0);
+    const isLively =
+      etcd?.isProven !== true && readers.some((reader) => reader.livelyNames(now(), 1) > 0);
     // A full round that follows soon shows just as much.
     const worthIt = isLively && restMs > settings.pollMinMs * 1.5;
     loop.sooner(worthIt ? settings.pollMinMs : restMs);

@@ -15,7 +15,7 @@ import { createRemovals } from './removals.ts';
 import { createServiceReader } from './service-reader.ts';
 import { createTenantView, type NameEntry, type TenantView } from './tenant-view.ts';
 
-interface RoundContext extends Omit<FindContext, 'answered'> {
+export interface RoundContext extends Omit<FindContext, 'answered'> {
   continuity(): Continuity;
   readonly nodesDiffer: boolean;
   /** Number of services whose details the sweep reads in this round. */
@@ -46,6 +46,11 @@ export interface Glance extends Pick<TenantRound, 'change' | 'trouble'> {
   readonly unsettled: boolean;
 }
 
+interface Look extends Glance {
+  /** Services that were left out, because their names have to rest. */
+  readonly postponed: readonly string[];
+}
+
 export interface TenantReader {
   readonly view: TenantView;
   round(context: RoundContext, listDue: boolean): Promise<TenantRound>;
@@ -54,7 +59,7 @@ export interface TenantReader {
    */
   glance(context: RoundContext, most: number): Promise<Glance>;
   /** Reads these services and their instances, because etcd reported that they have changed. */
-  look(context: RoundContext, serviceIds: Iterable<string>): Promise<Glance>;
+  look(context: RoundContext, serviceIds: readonly string[]): Promise<Look>;
   /** Returns how many names changed recently, `most` at most. */
   livelyNames(nowMs: number, most: number): number;
   /**
@@ -229,18 +234,20 @@ export function createTenantReader(
 
     async look(context, serviceIds) {
       const askedMs = now();
-      const trouble = await services.read([...serviceIds].filter((id) => !view.services.has(id)));
+      const trouble = await services.read(serviceIds.filter((id) => !view.services.has(id)));
       const entries = new Set<NameEntry>();
+      const postponed: string[] = [];
       for (const serviceId of serviceIds) {
         const entry = view.entryOf(serviceId);
-        if (entry === undefined || names.rests(entry, askedMs)) continue;
-        // The registry's own cache may be outdated. This revision makes it read past the cache
-        // (§7).
-        entry.rev = '0';
-        entries.add(entry);
+        if (entry === undefined) continue;
+        if (names.rests(entry, askedMs)) postponed.push(serviceId);
+        else entries.add(entry);
       }
-      const seen = await glanceAt(context, [...entries]);
-      return { ...seen, trouble: trouble ?? seen.trouble };
+      // The revision may be the same although a copy has come and gone.
+      for (const entry of entries) entry.rev = '0';
+      // We may hear of a change before the registry's cache does.
+      const seen = await glanceAt({ ...context, cacheOff: true }, [...entries]);
+      return { ...seen, trouble: trouble ?? seen.trouble, postponed };
     },
 
     livelyNames: (nowMs, most) => names.lively(nowMs, most).length,
