@@ -45,6 +45,8 @@ class Scene {
   /** The version of the server. */
   version = '1';
   totalsAsked = 0;
+  /** How much longer the next find takes. */
+  stallMs = 0;
   /** Number of instances in all answers. */
   answered = 0;
   readonly #reader;
@@ -186,7 +188,9 @@ class Scene {
       service: async (_tenant, serviceId) => ({ ok: true, value: listed(serviceId) }),
       batchFind: async (_tenant, names, noCache) => {
         this.finds.push(names.length);
-        await takes(names.length * nameTakesMs);
+        const { stallMs } = this;
+        this.stallMs = 0;
+        await takes(names.length * nameTakesMs + stallMs);
         this.#reader.answered();
         return {
           ok: true,
@@ -428,6 +432,16 @@ describe('reader that follows the etcd', () => {
     expect(fromMs).toBeLessThanOrEqual(changedMs);
     expect(toMs).toBeGreaterThanOrEqual(changedMs);
     expect(toMs - fromMs).toBeLessThan(25);
+    await scene.stop();
+  });
+
+  it('does not trust the time of a report after rounds were missed', async () => {
+    const scene = await following();
+    scene.stallMs = 5_000;
+    await scene.clock.advanceAsync(4_000);
+    await scene.delay(scene.change('s1', { status: 'DOWN' }), has('s1'));
+    const { fromMs, toMs } = scene.told.findLast((told) => has('s1')(told.change))!.spans[0]!;
+    expect(toMs - fromMs).toBeGreaterThan(5_000);
     await scene.stop();
   });
 

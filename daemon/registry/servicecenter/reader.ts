@@ -293,8 +293,11 @@ export function createReader(
     },
     noted(instance, { fromMs, toMs }) {
       if (!teller.whole) return;
-      // With an etcd, rounds are far apart, and the last one says little about the time of a change.
-      const reportedMs = etcd?.changedAfterMs(instance.serviceId) ?? -Infinity;
+      // With an etcd, rounds are far apart, and its report dates a change better. But if rounds were missed, this process
+      // or the network stood still, and the report may be late too.
+      const isSteady = toMs - fromMs <= 2 * (loop.intervalMs ?? 0);
+      const reportedMs =
+        (isSteady ? etcd?.changedAfterMs(instance.serviceId) : undefined) ?? -Infinity;
       spans.set(instance, { fromMs: Math.min(toMs, Math.max(fromMs, reportedMs)), toMs });
     },
   });
