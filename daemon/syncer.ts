@@ -13,7 +13,8 @@ import { startControlServer } from './control/server.ts';
 import { createGossipPool } from './gossip/worker/worker-pool.ts';
 import { createMembership } from './membership/membership.ts';
 import { hostPort, isWildcard } from './support/address.ts';
-import { readTags, registryIdentity, writeTags, type SyncerTags } from './membership/tags.ts';
+import { createSyncerHosts } from './membership/syncer-hosts.ts';
+import { registryIdentity, writeTags, type SyncerTags } from './membership/tags.ts';
 import { createPeople } from './people/people.ts';
 import { createDriver } from './registry/drivers.ts';
 import { createReplication } from './replication/replication.ts';
@@ -227,14 +228,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     pool.answer(lookupQuery, (query) => answerLookup(engine, query));
     const gossip = await pool.start();
     undo.push({ name: 'gossip', run: () => pool.leave() });
-    syncersOf = (peer) => {
-      const members = pool.members().filter((member) => readTags(member)?.cluster === peer);
-      const named = config.peers.static.filter((site) => site.cluster === peer);
-      return [
-        ...members.map(({ address }) => address),
-        ...named.map(({ address }) => address.host),
-      ];
-    };
+    syncersOf = createSyncerHosts(pool, config.peers.static);
     // Tell the peers before the pool announces that we left, because then nobody listens to us any more.
     undo.push({ name: 'replication', run: sayGoodbye });
 

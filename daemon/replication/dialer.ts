@@ -8,6 +8,7 @@ import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import type { StreamEnd } from './frames.ts';
+import { largePoolGridMs, onGrid } from './limits.ts';
 
 export interface DialerOptions {
   readonly addresses: readonly string[];
@@ -92,7 +93,8 @@ export class Dialer {
     const waitMs = this.#backoff.nextMs();
     switch (end.code) {
       case 'duplicate':
-        return slowMs;
+        // This repeats for as long as the other stream works, and for each site of a large pool.
+        return onGrid(slowMs, largePoolGridMs, this.#options.clock.nowMs());
       case 'version':
       case 'wrong-cluster':
       case 'unknown-cluster':

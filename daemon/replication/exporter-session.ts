@@ -10,7 +10,7 @@ import type { Echo, ExporterContent, ImporterFrame, ImporterHello, StreamEnd } f
 import type { ExporterFrame, Relayed } from './frames.ts';
 import { ExportFeed } from './export-feed.ts';
 import { frameOverheadBytes, revisionAfter, tooLarge } from './frame-filling.ts';
-import { ownVersions, paceOf } from './limits.ts';
+import { onGrid, ownVersions, paceOf } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import type { RelayedStreams } from './relayed-streams.ts';
 import { SendWindow } from './send-window.ts';
@@ -271,7 +271,8 @@ export class ExporterSession {
 
   #awaitBeat(): void {
     const { clock, limits, streams } = this.#options;
-    this.#beat = clock.after(paceOf(limits, streams()).heartbeatMs, () => this.#onBeat());
+    const { heartbeatMs, gridMs } = paceOf(limits, streams());
+    this.#beat = clock.after(onGrid(heartbeatMs, gridMs, clock.nowMs()), () => this.#onBeat());
   }
 
   #sendHeartbeat(): void {

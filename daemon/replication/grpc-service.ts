@@ -24,15 +24,21 @@ export const replicationService = {
   lookup: ReplicationServiceService.lookup,
 } as const satisfies ServiceDefinition;
 
+/**
+ * Pings detect a frozen peer, whose kernel would still keep the TCP connection alive. An importer needs none, because it
+ * misses the heartbeats sooner.
+ */
+export const pingOptions = {
+  'grpc.keepalive_time_ms': 10_000,
+  'grpc.keepalive_timeout_ms': 5_000,
+  'grpc.keepalive_permit_without_calls': 1,
+} as const;
+
 /** Returns the channel options of both sides. README.md explains the sizes. */
 export function channelOptions(limits: ReplicationLimits): Record<string, number | string> {
   return {
     'grpc.max_receive_message_length': limits.messageBytes,
     'grpc.max_send_message_length': limits.messageBytes,
-    // Detects a frozen peer, whose kernel would still keep the TCP connection alive.
-    'grpc.keepalive_time_ms': 10_000,
-    'grpc.keepalive_timeout_ms': 5_000,
-    'grpc.keepalive_permit_without_calls': 1,
     // The default HTTP/2 window of 64 KB would stop the stream after every third frame.
     'grpc-node.flow_control_window': limits.windowBytes,
     // We retry ourselves. gRPC would keep copies of everything sent.

@@ -9,7 +9,7 @@ import { BucketRepair } from './bucket-repair.ts';
 import type { ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
 import type { Follower, ImporterFrame, RecordsContent, Relayed, StreamEnd } from './frames.ts';
 import { IncomingSnapshot } from './incoming-snapshot.ts';
-import { ownVersions, paceOf } from './limits.ts';
+import { onGrid, ownVersions, paceOf } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { FrameError } from './record-frames.ts';
 import type { EdgeFigures } from './stream-figures.ts';
@@ -357,14 +357,15 @@ export class ImporterSession {
   }
 
   #watchSilence(): void {
-    const { clock, limits } = this.#options;
+    const { clock, limits, streams } = this.#options;
     const limitMs = this.#state === 'streaming' ? limits.silentAfterMs : limits.helloTimeoutMs;
     const quietMs = clock.monotonicMs() - this.#heardMs;
     if (quietMs >= limitMs) {
       this.#end({ code: 'silent', reason: `nothing heard for ${Math.round(quietMs / 1_000)} s` });
       return;
     }
-    this.#watch = clock.after(limitMs - quietMs, () => this.#watchSilence());
+    const delayMs = onGrid(limitMs - quietMs, paceOf(limits, streams()).gridMs, clock.nowMs());
+    this.#watch = clock.after(delayMs, () => this.#watchSilence());
   }
 
   #end(end: StreamEnd): void {

@@ -88,7 +88,15 @@ export interface Pace {
   readonly heartbeatMs: number;
   /** After this long, a heartbeat is answered even if the answer contains nothing new. */
   readonly echoMs: number;
+  /** Timers end on multiples of this time (`onGrid`); 0 if there are too few streams for that to matter. */
+  readonly gridMs: number;
 }
+
+/**
+ * Waking up costs more than a heartbeat, so the streams of a large pool wake up together. With a higher value, more
+ * heartbeats wait for each other, which adds to the measured round trip.
+ */
+export const largePoolGridMs = 200;
 
 /**
  * Returns how often the streams of one syncer send heartbeats and echoes, if it has `streams` in each direction. One
@@ -102,7 +110,16 @@ export function paceOf(
   return {
     heartbeatMs: Math.max(heartbeatMs, Math.min(shareMs, silentAfterMs * 0.4)),
     echoMs: shareMs <= heartbeatMs ? 0 : Math.min(shareMs, deafAfterMs / 3),
+    gridMs: shareMs <= heartbeatMs ? 0 : largePoolGridMs,
   };
+}
+
+/**
+ * Shortens a delay so that it ends on the grid, if possible. It uses the wall clock, so that the heartbeats of other
+ * sites tend to arrive at the same time.
+ */
+export function onGrid(delayMs: number, gridMs: number, nowMs: number): number {
+  return gridMs === 0 || delayMs <= gridMs ? delayMs : delayMs - ((nowMs + delayMs) % gridMs);
 }
 
 /**

@@ -1,7 +1,7 @@
 // The streams that we open. Subscribe pulls a peer's export, and Push sends it ours.
 
 import { Client } from '@grpc/grpc-js';
-import type { ChannelCredentials, ServiceError } from '@grpc/grpc-js';
+import type { ChannelCredentials, ChannelOptions, ServiceError } from '@grpc/grpc-js';
 import type { LookupResponse } from '../../proto/gen/syncer/replication/v1/replication.ts';
 import type { ExportRecord } from '../model/records.ts';
 import type { ExporterPort } from './exporter-session.ts';
@@ -12,7 +12,7 @@ import {
   encodeExporterFrame,
   encodeImporterFrame,
 } from './frame-codec.ts';
-import { channelOptions, replicationService } from './grpc-service.ts';
+import { channelOptions, pingOptions, replicationService } from './grpc-service.ts';
 import type { ImporterPort } from './importer-session.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { lookupRecord } from './lookup.ts';
@@ -56,7 +56,7 @@ export function push(
   options: PeerClientOptions,
   open: (port: ExporterPort) => OpenedSession<ImporterFrame> | StreamEnd,
 ): Promise<StreamEnd> {
-  return withClient(options, (client) => {
+  return withClient({ ...options, more: pingOptions }, (client) => {
     const { path, requestSerialize, responseDeserialize } = replicationService.push;
     const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
     return runCall(call, { open, encode: encodeExporterFrame, decode: decodeImporterFrame });
@@ -110,11 +110,12 @@ function unaryLookup(
 }
 
 async function withClient<T>(
-  { address, credentials, limits }: PeerClientOptions,
+  { address, credentials, limits, more }: PeerClientOptions & { readonly more?: ChannelOptions },
   use: (client: Client) => Promise<T>,
 ): Promise<T> {
   const client = new Client(address, credentials, {
     ...channelOptions(limits),
+    ...more,
     // Use a separate connection, which closes with the client and has the present certificates.
     'grpc.use_local_subchannel_pool': 1,
   });

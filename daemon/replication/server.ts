@@ -20,7 +20,7 @@ import {
   encodeImporterFrame,
 } from './frame-codec.ts';
 import type { ExporterPort } from './exporter-session.ts';
-import { channelOptions, replicationService } from './grpc-service.ts';
+import { channelOptions, pingOptions, replicationService } from './grpc-service.ts';
 import type { ImporterPort } from './importer-session.ts';
 import { largestConnectionCount, type ReplicationLimits } from './limits.ts';
 import { lookupPage } from './lookup.ts';
@@ -61,6 +61,7 @@ export async function startReplicationServer(options: ReplicationServerOptions):
   setLogVerbosity(logVerbosity.NONE);
   const server = new Server({
     ...channelOptions(limits),
+    ...pingOptions,
     'grpc.max_concurrent_streams': streamsPerConnection,
   });
   const lookup: handleUnaryCall<LookupRequest, LookupResponse> = ({ request }, callback) => {

@@ -139,10 +139,11 @@ export class Events implements RegistryObserver {
     const { known, plans, decisions, log } = this.#parts;
     decisions.peer(peer);
     const { all } = known.peers;
-    const links = [...all.values()].map(({ cluster, linkState: state, sinceMs }): SiteLink => {
+    const told = all.size > linksTold ? [] : [...all.values()];
+    const links = told.map(({ cluster, linkState: state, sinceMs }): SiteLink => {
       return { cluster, state, sinceMs };
     });
-    log.tell({ links: links.length > linksTold ? [] : links });
+    log.tell({ links });
     plans.touchPeer(peer.cluster);
     this.#parts.changed();
   }

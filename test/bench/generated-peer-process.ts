@@ -9,7 +9,7 @@ import { readTags, writeTags } from '../../daemon/membership/tags.ts';
 import { encodeInstance, encodeService } from '../../daemon/model/record-codec.ts';
 import { instanceRecordKey, serviceRecordKey } from '../../daemon/model/records.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
-import { defaultLimits, paceOf } from '../../daemon/replication/limits.ts';
+import { defaultLimits } from '../../daemon/replication/limits.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
@@ -44,9 +44,8 @@ async function play(cluster: string, index: number): Promise<string> {
     }
   }
   // Each site behaves as if it were connected to all others, and not only to the daemon.
-  const { heartbeatMs } = paceOf(defaultLimits, sites);
+  const limits = { beatsPerSecond: defaultLimits.beatsPerSecond / sites };
   const state = { source, sinks: new Map() };
-  const limits = { heartbeatMs };
   const site = await startSite(state, { push: 'never', registry, limits, through });
   played.push({ cluster, address: site.address });
   if (order.pushedBy !== undefined) {

@@ -296,6 +296,18 @@ describe('a stream between two clusters', () => {
     expect(link.exportEdges.statuses[0]?.report?.paused).toBe(true);
   });
 
+  it('sends the heartbeats of a large pool together, whenever their streams began', () => {
+    const { clock, source } = world(5);
+    const sinks = [7, 31, 113].map((afterMs) => {
+      clock.advance(afterMs);
+      const sink = new MemoryImport('exporter');
+      new MemoryLink({ clock, source, sink, delayMs: 5, streams: 200 });
+      return sink;
+    });
+    clock.advance(9_000);
+    expect(new Set(sinks.map(({ beats }) => beats.at(-1)?.receivedAtMs)).size).toBe(1);
+  });
+
   it('speaks the highest common version with a newer peer, and refuses one with none', () => {
     const newer = world(3, { exporterVersions: { min: 1, max: 7 } });
     newer.clock.advance(1_000);
