@@ -392,6 +392,11 @@ export function isVouchedFor({ kept, contribution }: DesiredInstance): boolean {
   return kept === undefined && contribution.peer.provesAbsence;
 }
 
+/** Whether the instance came with a whole export, and not as a change that somebody may be waiting for. */
+export function isOfSnapshot({ source }: DesiredInstance): boolean {
+  return source.receivedAtMs === 0;
+}
+
 /** Returns the name at the origin, if a rule here has renamed the service. */
 export function formerName({ exported, keyText }: Contribution): string | undefined {
   return serviceKeyText(exported) === keyText ? undefined : serviceTitle(exported);

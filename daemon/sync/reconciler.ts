@@ -6,6 +6,7 @@ import type { WriteFailure } from '../registry/driver.ts';
 import type { Clock } from '../support/clock.ts';
 import { AbsenceGuard } from './absence-guard.ts';
 import type { DecisionLog } from './decision-log.ts';
+import { isOfSnapshot } from './desired.ts';
 import { groundOf } from './evidence.ts';
 import type { HeldRemovals } from './held-removals.ts';
 import type { Known } from './known.ts';
@@ -88,7 +89,8 @@ export class Reconciler {
       wantedJobs.add(job.key);
       this.#order(job);
     };
-    if (plan.create !== undefined) order(writer.services.make(plan.create));
+    if (plan.create !== undefined)
+      order(writer.services.make(plan.create, plan.adds.every(isOfSnapshot)));
     for (const wanted of plan.adds) order(writer.put(wanted, true, plan.update));
     for (const { wanted } of plan.updates) order(writer.put(wanted, false));
     if (local !== undefined && plan.release) order(writer.services.release(local));

@@ -39,12 +39,12 @@ export class ServiceWriter {
     this.#options = options;
   }
 
-  /** Creates a missing service. A job of its own lets all services of an import be created first, concurrently. */
-  make(contribution: Contribution): WriteJob {
+  /** Creates a missing service. A job of its own lets services be created concurrently, ahead of their copies. */
+  make(contribution: Contribution, isOfSnapshot: boolean): WriteJob {
     const { keyText, peer, service, source } = contribution;
     return {
       ...serviceJob(keyText, service),
-      priority: priorities.make,
+      priority: isOfSnapshot ? priorities.prepare : priorities.make,
       cluster: peer.cluster,
       aim: 'make service',
       run: async (signal) => {
@@ -111,13 +111,15 @@ export class ServiceWriter {
   /** Returns the local id of a service, with a single call that finds or creates it for all instances. */
   ensure(contribution: Maker, signal: AbortSignal): Promise<WriteResult<string>> {
     const { keyText } = contribution;
+    // This comes first, because a reading may show the service before its schemas are written.
+    const begun = this.#ensuring.get(keyText);
+    if (begun !== undefined) return begun;
     const local = this.#options.known.view.byKey(keyText);
     if (local !== undefined) return Promise.resolve({ ok: true, value: local.service.serviceId });
-    let ensuring = this.#ensuring.get(keyText);
-    if (ensuring === undefined) {
-      ensuring = this.#create(contribution, signal).finally(() => this.#ensuring.delete(keyText));
-      this.#ensuring.set(keyText, ensuring);
-    }
+    const ensuring = this.#create(contribution, signal).finally(() =>
+      this.#ensuring.delete(keyText),
+    );
+    this.#ensuring.set(keyText, ensuring);
     return ensuring;
   }
 

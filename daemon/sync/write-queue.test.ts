@@ -98,31 +98,45 @@ describe('WriteQueue', () => {
     ]);
   });
 
-  it('does not let a large import hold up what changes or leaves meanwhile', async () => {
+  it.each(['prepare', 'fill'] as const)(
+    'does not let a large import (%s) hold up what changes or leaves meanwhile',
+    async (lane) => {
+      const { clock, queue, starts, job } = setUp();
+      for (let each = 0; each < 20_000; each++) {
+        queue.put(job(`fill ${each}`, 'x', priorities[lane]));
+      }
+      queue.put(job('unwanted', 'x', priorities.drop, 'remove'));
+      queue.put(job('early', 'x', priorities.remove, 'remove'));
+      queue.setOpen(true);
+      await clock.advanceAsync(900);
+      // A short import is written first, so that consumers always have a provider.
+      expect(starts.every(({ key }) => key.startsWith('fill'))).toBe(true);
+      const changedMs = clock.monotonicMs();
+      queue.put(job('new', 'x', priorities.add));
+      queue.put(job('changed', 'x', priorities.update));
+      queue.put(job('left', 'x', priorities.remove, 'remove'));
+      await clock.advanceAsync(1_200);
+      expect(queue.waiting).toBeGreaterThan(5_000);
+      const afterMs = (key: string): number =>
+        (starts.find((start) => start.key === key)?.atMs ?? Number.NaN) - changedMs;
+      // It waits for one of the writes under way.
+      expect(afterMs('new')).toBeLessThanOrEqual(100);
+      expect(afterMs('early')).toBeLessThan(200);
+      expect(afterMs('changed')).toBeLessThan(1_100);
+      expect(afterMs('left')).toBeLessThan(1_100);
+      expect(afterMs('unwanted')).toBeNaN();
+    },
+  );
+
+  it('writes the first copies of an import before all its services are made', async () => {
     const { clock, queue, starts, job } = setUp();
-    for (let each = 0; each < 20_000; each++) {
-      queue.put(job(`fill ${each}`, 'x', priorities.fill));
+    for (const service of ['a', 'b', 'c']) {
+      queue.put(job(service, 'x', priorities.prepare, 'service'));
+      for (const copy of [1, 2]) queue.put(job(`${service}${copy}`, 'x', priorities.fill));
     }
-    queue.put(job('unwanted', 'x', priorities.drop, 'remove'));
-    queue.put(job('early', 'x', priorities.remove, 'remove'));
     queue.setOpen(true);
-    await clock.advanceAsync(900);
-    // A short import is written first, so that consumers always have a provider.
-    expect(starts.every(({ key }) => key.startsWith('fill'))).toBe(true);
-    const changedMs = clock.monotonicMs();
-    queue.put(job('new', 'x', priorities.add));
-    queue.put(job('changed', 'x', priorities.update));
-    queue.put(job('left', 'x', priorities.remove, 'remove'));
-    await clock.advanceAsync(1_200);
-    expect(queue.waiting).toBeGreaterThan(5_000);
-    const afterMs = (key: string): number =>
-      (starts.find((start) => start.key === key)?.atMs ?? Number.NaN) - changedMs;
-    // It waits for one of the writes under way.
-    expect(afterMs('new')).toBeLessThanOrEqual(100);
-    expect(afterMs('early')).toBeLessThan(200);
-    expect(afterMs('changed')).toBeLessThan(1_100);
-    expect(afterMs('left')).toBeLessThan(1_100);
-    expect(afterMs('unwanted')).toBeNaN();
+    await clock.advanceAsync(100);
+    expect(starts.map(({ key }) => key).join(' ')).toBe('a a1 b a2 c b1 b2 c1 c2');
   });
 
   it('retries with growing delays, and reports each failure', async () => {

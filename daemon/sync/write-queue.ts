@@ -15,17 +15,18 @@ import { WriteBudget } from './write-budget.ts';
 import { nothingSpent, spend, writableAtMs, type Spent } from './write-pace.ts';
 
 /**
- * Lower numbers are written first. `fill` is for copies of a snapshot, of which there may be very many. `drop` is for
- * instances that still run, but are no longer wanted here.
+ * Lower numbers are written first. `prepare` and `fill` are for the services and copies of a snapshot, of which there may
+ * be very many. `drop` is for instances that still run, but are no longer wanted here.
  */
 export const priorities = {
   make: 0,
   add: 1,
-  fill: 2,
-  update: 3,
-  remove: 4,
-  drop: 5,
-  service: 6,
+  prepare: 2,
+  fill: 3,
+  update: 4,
+  remove: 5,
+  drop: 6,
+  service: 7,
 } as const;
 
 /**
@@ -108,6 +109,7 @@ export class WriteQueue {
   readonly #eachMs = new RecentMean(estimatedFromMs);
   #failedAtMs = Number.NEGATIVE_INFINITY;
   #open = false;
+  #wasPreparing = false;
   #timer: Timer | undefined;
   #timerDueMs = Number.POSITIVE_INFINITY;
   #forgetTimer: Timer | undefined;
@@ -295,6 +297,7 @@ export class WriteQueue {
       }
       if (this.#inFlight >= this.#budgets[state.job.work].limit) return;
       lane.delete(key);
+      this.#wasPreparing = state.job.priority === priorities.prepare;
       void this.#run(key, state, state.job);
     }
   }
@@ -302,13 +305,16 @@ export class WriteQueue {
   /** Returns the lane whose first job is next; `undefined` if nothing is waiting. */
   #nextLane(): WaitingLine<string> | undefined {
     const next = this.#lanes.findIndex((lane) => lane.first !== undefined);
-    if (next !== priorities.fill) return this.#lanes[next];
+    if (next !== priorities.prepare && next !== priorities.fill) return this.#lanes[next];
     const sinceMs = this.#options.clock.monotonicMs() - patienceMs;
     const late = [priorities.update, priorities.remove].find((priority) => {
       const state = this.#keys.get(this.#lanes[priority]?.first ?? '');
       return state !== undefined && state.listedMs <= sinceMs;
     });
-    return this.#lanes[late ?? next];
+    if (late !== undefined) return this.#lanes[late];
+    // Services and copies take turns, so that consumers need not wait until thousands of services have been made.
+    const copies = this.#lanes[priorities.fill];
+    return this.#wasPreparing && copies?.first !== undefined ? copies : this.#lanes[next];
   }
 
   async #run(key: string, state: KeyState, job: WriteJob): Promise<void> {

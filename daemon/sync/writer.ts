@@ -10,7 +10,7 @@ import type { MappingStore } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Contests } from './contests.ts';
 import { copyHash, copyIdOf } from './copy.ts';
-import type { Contribution, DesiredInstance } from './desired.ts';
+import { isOfSnapshot, type Contribution, type DesiredInstance } from './desired.ts';
 import type { RemovalGround } from './guard.ts';
 import type { HeldRemovals } from './held-removals.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
@@ -75,12 +75,11 @@ export class Writer {
    */
   put(wanted: DesiredInstance, isNew: boolean, update?: Contribution): WriteJob {
     const { keyText, peer } = wanted.contribution;
-    const isFromSnapshot = wanted.source.receivedAtMs === 0;
     return {
       key: copyJobKey(keyText, wanted.copyId),
       service: wanted.contribution.service.name,
       instance: wanted.copyId,
-      priority: priorities[!isNew ? 'update' : isFromSnapshot ? 'fill' : 'add'],
+      priority: priorities[!isNew ? 'update' : isOfSnapshot(wanted) ? 'fill' : 'add'],
       cluster: peer.cluster,
       aim: `put ${wanted.hash}`,
       work: 'put',
