@@ -21,7 +21,7 @@ export function bucketOf(key: string): number {
  */
 export function recordDigest(key: string, hash: number): number {
   let left = 0xdeadbeef ^ Math.floor(hash / 2 ** 32);
-  let right = 0x41c6ce57 ^ (hash % 2 ** 32);
+  let right = 0x41c6ce57 ^ hash;
   for (let index = 0; index < key.length; index++) {
     const code = key.charCodeAt(index);
     left = Math.imul(left ^ code, 0x9e3779b1);

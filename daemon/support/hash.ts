@@ -11,7 +11,6 @@ const low = 2 ** 32;
 
 /** Bitwise exclusive or of two 52-bit numbers. */
 export function xor52(left: number, right: number): number {
-  const highBits = (Math.floor(left / low) ^ Math.floor(right / low)) >>> 0;
-  const lowBits = ((left % low) ^ (right % low)) >>> 0;
-  return highBits * low + lowBits;
+  // The operator cuts off fractions, and takes the lowest 32 bits.
+  return ((left / low) ^ (right / low)) * low + ((left ^ right) >>> 0);
 }
