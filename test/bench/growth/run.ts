@@ -2,7 +2,7 @@
 
 import type { BenchContext } from '../bench.ts';
 import { idleAmong, idleFollowing } from '../idle/run.ts';
-import { importMany } from '../leases/run.ts';
+import { importMany } from '../leases/lab-import.ts';
 import { round } from '../statistics.ts';
 
 const copies = { full: [1_500, 15_000, 150_000, 600_000], quick: [1_500, 15_000] };
@@ -16,9 +16,9 @@ export async function runGrowthBench(context: BenchContext): Promise<object> {
   const size = context.quick ? 'quick' : 'full';
   const imports = [];
   for (const count of has('copies') ? copies[size] : []) {
-    const { seconds, cores, rssPeakMb } = await importMany(context, count);
+    const { seconds, bareLoaderSeconds, cores, rssPeakMb } = await importMany(context, count);
     const processorMsPerCopy = round((cores * seconds * 1000) / count, 2);
-    imports.push({ copies: count, seconds, processorMsPerCopy, rssPeakMb });
+    imports.push({ copies: count, seconds, bareLoaderSeconds, processorMsPerCopy, rssPeakMb });
   }
   const idle = [];
   for (const count of has('sites') ? sites[size] : []) {

@@ -5,7 +5,7 @@ import { benchRegistryKind, type BenchContext } from '../bench.ts';
 import { bareWithLibraries, idleBeside } from '../idle/run.ts';
 import { compare } from '../import/run.ts';
 import { measure } from '../latency/run.ts';
-import { importMany } from '../leases/run.ts';
+import { importMany } from '../leases/lab-import.ts';
 import { runSnapshotBench } from '../snapshot/run.ts';
 import { judge, type Accepted, type Figure } from './verdict.ts';
 
@@ -66,10 +66,11 @@ const steps: Readonly<Record<string, Step>> = {
     ];
   },
   copies: async (context) => {
-    const runs = [await importMany(context), await importMany(context)];
+    const runs = [await importMany(context, 150_000), await importMany(context, 150_000)];
     const [seconds, memory] = [runs.map((run) => run.seconds), runs.map((run) => run.rssPeakMb)];
+    const bare = runs.map((run) => run.bareLoaderSeconds);
     return [
-      figure('150,000 copies of one site in place', 's', seconds),
+      figure('150,000 copies of one site in place', 's', seconds, bare),
       figure('150,000 copies of one site, most memory', 'MB', memory),
     ];
   },
@@ -84,8 +85,11 @@ const steps: Readonly<Record<string, Step>> = {
     ];
   },
   many: async (context) => {
-    const { register, ownP50 } = await latency(context, 5_000, false);
-    return [figure('new instance, 5,000 services, p50', 'ms', register, ownP50)];
+    const { register, registerP99, ownP50, ownP99 } = await latency(context, 5_000, false);
+    return [
+      figure('new instance, 5,000 services, p50', 'ms', register, ownP50),
+      figure('new instance, 5,000 services, p99', 'ms', registerP99, ownP99),
+    ];
   },
 };
 

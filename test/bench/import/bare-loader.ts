@@ -11,14 +11,16 @@ export interface Bodies {
 const root = '/v4/default/registry';
 const headers = { 'content-type': 'application/json', 'x-domain-name': 'default' };
 
-/** Reads the content of a registry, as request bodies that register it again with the same ids. */
-export async function readBodies(url: string): Promise<Bodies> {
+/** Reads up to `mostServices` of a registry, as request bodies that register them again with the same ids. */
+export async function readBodies(url: string, mostServices = Infinity): Promise<Bodies> {
   const pool = new Pool(url, { connections: 8 });
   try {
     const { services } = (await get(pool, '/microservices?noCache=1')) as {
       services: { serviceId: string; serviceName: string }[];
     };
-    const own = services.filter(({ serviceName }) => serviceName !== 'SERVICECENTER');
+    const own = services
+      .filter(({ serviceName }) => serviceName !== 'SERVICECENTER')
+      .slice(0, mostServices);
     const instances: { serviceId: string; body: string }[] = [];
     await atOnce(own, 8, async ({ serviceId }) => {
       const path = `/microservices/${serviceId}/instances?noCache=1`;

@@ -214,6 +214,7 @@ export async function measure({ services, goalMs, etcd }: Size, context: BenchCo
       p50: thirds(inTime(ours), 'p50'),
       p99: thirds(inTime(ours), 'p99'),
       register: thirds(ours.get('register') ?? [], 'p50'),
+      registerP99: thirds(ours.get('register') ?? [], 'p99'),
       rightAfter: thirds(inARow, 'p50'),
       ownP50: thirds(inTime(own), 'p50'),
       ownP99: thirds(inTime(own), 'p99'),

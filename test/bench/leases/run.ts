@@ -2,8 +2,6 @@
 // s, for `grace 30s`) and with a 10-minute lease. This is compared with a bare loop that sends single heartbeats, like
 // SDKs.
 
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,15 +9,13 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { Pool } from 'undici';
 import { goal, type BenchContext } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
-import { configFile, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
-import { memoryMb, processLoad, processorMs } from '../process-load.ts';
+import { configFile } from '../measured-daemon.ts';
+import { processLoad } from '../process-load.ts';
 import { round } from '../statistics.ts';
-import type { LeaseCount } from './counting-lab.ts';
+import { startCountingLab } from './counting-lab.ts';
+import { importing, importLimitMs, imports, peer, services } from './lab-import.ts';
 
-const services = 500;
 const sizes = { full: 300, quick: 40 };
-const importLimitMs = 600_000;
-const peer = 'shanghai';
 /** Shorter than the time between two renewals of one lease, so that the load is steady. */
 const windowSeconds = 15;
 /** After a start all leases are renewed within 30 s (daemon/sync/lease-keeper.ts). */
@@ -144,67 +140,6 @@ async function atLongLease(context: BenchContext, gossip: string, copies: number
   };
 }
 
-/** Imports copies of one peer into a lab. */
-export async function importMany(context: BenchContext, copies = services * sizes.full) {
-  const instancesPerService = copies / services;
-  await using stack = new AsyncDisposableStack();
-  const generated = stack.use(
-    await startGeneratedPeer({ cluster: peer, services, instancesPerService }),
-  );
-  const lab = stack.use(await startCountingLab());
-  const daemon = stack.use(await importing(context, lab.url, generated.gossip, []));
-  return await imports(context, daemon, copies, `${copies} copies`);
-}
-
-function importing(
-  context: BenchContext,
-  url: string,
-  gossip: string,
-  flags: readonly string[],
-  dataDir?: string,
-): Promise<MeasuredDaemon> {
-  return startMeasuredDaemon(context, {
-    cluster: 'beijing',
-    registries: [url],
-    join: [gossip],
-    flags,
-    ...(dataDir === undefined ? {} : { dataDir }),
-  });
-}
-
-/** Waits for the first import. Returns its speed, its memory, and how long it blocked the event loop. */
-async function imports(
-  { say }: BenchContext,
-  daemon: MeasuredDaemon,
-  copies: number,
-  what: string,
-) {
-  const startMs = performance.now();
-  const startCpuMs = processorMs(daemon.daemon.pid);
-  const stopWatching = daemon.watchAnswers();
-  await daemon.until(
-    ({ peers, figures }) => {
-      const found = peers?.peers.find(({ cluster }) => cluster === peer);
-      say(`${what}: ${found?.copies ?? 0} of ${copies} copies, ETA ${eta(figures?.etaMs)}`);
-      return found?.copies === copies && found.pending === 0 ? true : undefined;
-    },
-    importLimitMs,
-    2_000,
-  );
-  const seconds = (performance.now() - startMs) / 1000;
-  return {
-    seconds: round(seconds),
-    perSecond: Math.round(copies / seconds),
-    cores: round((processorMs(daemon.daemon.pid) - startCpuMs) / 1000 / seconds, 2),
-    rssPeakMb: round(memoryMb(daemon.daemon.pid).peak),
-    millisecondsToAnswer: await stopWatching(),
-  };
-}
-
-function eta(ms: number | undefined): string {
-  return ms === undefined ? 'unknown' : `${Math.round(ms / 1000)} s`;
-}
-
 /** Sends one heartbeat per call, like SDKs. Returns the rate that a loop reaches, and the cost of each. */
 async function heartbeatsByBareLoop(url: string, copies: number) {
   const pool = new Pool(url, { connections: singleConnections });
@@ -254,25 +189,4 @@ async function heartbeatsByBareLoop(url: string, copies: number) {
   } finally {
     await pool.destroy();
   }
-}
-
-async function startCountingLab() {
-  const child = fork(new URL('./counting-lab.ts', import.meta.url));
-  const exited = once(child, 'exit');
-  const [url] = (await Promise.race([
-    once(child, 'message'),
-    exited.then(() => Promise.reject(new Error('the lab did not start'))),
-  ])) as [string];
-  return {
-    url,
-    async count(): Promise<LeaseCount> {
-      const answer = once(child, 'message') as Promise<[LeaseCount]>;
-      child.send('count');
-      return (await answer)[0];
-    },
-    async [Symbol.asyncDispose]() {
-      child.kill('SIGTERM');
-      await exited;
-    },
-  };
 }
