@@ -247,6 +247,17 @@ describe('reader of a large registry', () => {
     await scene.stop();
   });
 
+  it('reads names that changed recently before each round', async () => {
+    const scene = new Scene(500, 'applications');
+    await scene.settle();
+    scene.change('s7', { status: 'DOWN' });
+    await scene.settle();
+    scene.change('s7', { status: 'UP' });
+    await scene.clock.advanceAsync(1_000);
+    expect(scene.finds.slice(-6).join(' ')).toMatch(/^(1 500 1 500 1 500|500 1 500 1 500 1)$/);
+    await scene.stop();
+  });
+
   it('notices changes of other services soon while applications change something', async () => {
     const scene = new Scene(1_200, 'applications');
     await scene.settle();

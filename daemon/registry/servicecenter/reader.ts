@@ -191,10 +191,15 @@ export function createReader(
     });
 
   const round = async (hinted: boolean): Promise<void> => {
-    const isDue = now() >= roundDueMs - earlyMs;
-    if (!hinted && !revisionsForgotten && capabilities !== undefined && !isDue) {
-      await glance(capabilities);
-      return;
+    if (!hinted && !revisionsForgotten && capabilities !== undefined && roundDueMs > -Infinity) {
+      const isDue = now() >= roundDueMs - earlyMs;
+      // Also before a round, whose answer takes several times as long.
+      const isWorthIt = !isDue || (isLively() && nameCount() > mostGlanced());
+      if (isWorthIt && !(await glance(capabilities))) return;
+      if (!isDue) {
+        glanceLater();
+        return;
+      }
     }
     if (capabilities === undefined || foundAfter !== interruptions) {
       const before = interruptions;
@@ -302,13 +307,17 @@ export function createReader(
     },
   });
 
-  /** Reads only the names that changed recently. */
-  const glance = async (found: Capabilities): Promise<void> => {
+  /** Whether there are names that may change again soon, and no etcd would report that. */
+  const isLively = (): boolean =>
+    etcd?.isProven !== true && readers.some((reader) => reader.livelyNames(now(), 1) > 0);
+
+  /** Reads only the names that changed recently. Returns false if that failed. */
+  const glance = async (found: Capabilities): Promise<boolean> => {
     for (const reader of readers) {
       if (reader.livelyNames(now(), 1) === 0) continue;
-      if (!settle(await reader.glance(contextOf(found, 0), mostGlanced()))) return;
+      if (!settle(await reader.glance(contextOf(found, 0), mostGlanced()))) return false;
     }
-    glanceLater();
+    return true;
   };
 
   /** Reports the result of a glance. Returns false if it failed. */
@@ -328,10 +337,8 @@ export function createReader(
   /** Sets when the loop runs again: for a glance, or else for the next full round. */
   const glanceLater = (): void => {
     const restMs = roundDueMs - now();
-    const isLively =
-      etcd?.isProven !== true && readers.some((reader) => reader.livelyNames(now(), 1) > 0);
     // A full round that follows soon shows just as much.
-    const worthIt = isLively && restMs > settings.pollMinMs * 1.5;
+    const worthIt = isLively() && restMs > settings.pollMinMs * 1.5;
     loop.sooner(worthIt ? settings.pollMinMs : restMs);
   };
 
