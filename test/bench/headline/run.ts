@@ -32,7 +32,7 @@ type Step = (context: BenchContext) => Promise<readonly Figure[]>;
 const steps: Readonly<Record<string, Step>> = {
   idle: async (context) => {
     const bare = [(await bareWithLibraries(context.signal)).rssMb];
-    const [empty, many] = [await idleBeside(0, context), await idleBeside(500, context)];
+    const [empty, many] = await Promise.all([idleBeside(0, context), idleBeside(500, context)]);
     const percent = (windows: typeof empty): number[] => windows.map(({ cores }) => cores * 100);
     const memory = (windows: typeof empty): number[] => windows.map(({ rssMb }) => rssMb);
     return [

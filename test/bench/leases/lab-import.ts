@@ -13,7 +13,7 @@ export const services = 500;
 export const peer = 'shanghai';
 export const importLimitMs = 600_000;
 /** The loader sends about this many instances at most, to save time. Its time for all is calculated from that. */
-const mostLoaded = 50_000;
+const mostLoaded = 30_000;
 const loaderConcurrency = 16;
 
 /** Measures the import of this many copies, and then the loader. */
