@@ -269,7 +269,9 @@ export function createReader(
     loop.succeeded(costMs ?? findMs, { mostMs, shortestMs, share });
     const intervalMs = loop.intervalMs ?? settings.pollMinMs;
     nameMs = Math.min(nameCostMs, (costMs ?? findMs) / Math.max(1, nameCount()));
-    roundDueMs = now() + intervalMs;
+    // In a burst, the round itself counts towards the interval, as long as a pause of half its time remains.
+    const tookMs = share > 1 ? now() - loop.startedAtMs : 0;
+    roundDueMs = now() + Math.max(intervalMs - tookMs, Math.min(intervalMs, tookMs / 2));
     glanceLater();
     const isAuditDue = isAwaited || now() - auditedAtMs >= settings.auditMs;
     if (isAuditDue) auditedAtMs = now();
