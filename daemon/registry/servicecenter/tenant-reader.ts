@@ -156,12 +156,30 @@ export function createTenantReader(
     return counted >= left - Math.max(2, left / 50);
   };
 
-  /** Reads only some names, and decides whatever does not need a full round. */
-  const glanceAt = async (
+  /**
+   * Finds names that the etcd has reported. Revision 0 makes the registry read its etcd (§7), but it keeps that answer
+   * until its own watch reports the next change, which may be after ours. So names that look unchanged are read again
+   * without any cache, which takes longer.
+   */
+  const findReported = async (
     context: RoundContext,
     entries: readonly NameEntry[],
+  ): Promise<Found> => {
+    const before = entries.map(({ rev }) => rev);
+    for (const entry of entries) entry.rev = '0';
+    const first = await find(context, entries);
+    const same = entries.filter(({ rev }, index) => rev === before[index]);
+    if (first.trouble !== undefined || same.length === 0) return first;
+    const second = await find({ ...context, cacheOff: true }, same);
+    const unexplained = first.unexplained || second.unexplained;
+    return { ...second, unexplained, read: new Map([...first.read, ...second.read]) };
+  };
+
+  /** After only some names were read, decides whatever does not need a full round. */
+  const conclude = async (
+    context: RoundContext,
+    { trouble, unexplained, read }: Found,
   ): Promise<Glance> => {
-    const { trouble, unexplained, read } = await find(context, entries);
     names.noteRead(read);
     const settled = trouble === undefined && (await lostNoMore());
     if (!settled || removals.noticed.instances === 0) {
@@ -230,7 +248,8 @@ export function createTenantReader(
       };
     },
 
-    glance: (context, most) => glanceAt(context, names.lively(now(), most)),
+    glance: async (context, most) =>
+      conclude(context, await find(context, names.lively(now(), most))),
 
     async look(context, serviceIds) {
       const askedMs = now();
@@ -243,10 +262,7 @@ export function createTenantReader(
         if (names.rests(entry, askedMs)) postponed.push(serviceId);
         else entries.add(entry);
       }
-      // The revision may be the same although a copy has come and gone.
-      for (const entry of entries) entry.rev = '0';
-      // We may hear of a change before the registry's cache does.
-      const seen = await glanceAt({ ...context, cacheOff: true }, [...entries]);
+      const seen = await conclude(context, await findReported(context, [...entries]));
       return { ...seen, trouble: trouble ?? seen.trouble, postponed };
     },
 
