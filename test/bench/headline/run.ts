@@ -7,7 +7,7 @@ import { compare } from '../import/run.ts';
 import { measure } from '../latency/run.ts';
 import { importMany } from '../leases/lab-import.ts';
 import { runSnapshotBench } from '../snapshot/run.ts';
-import { judge, type Accepted, type Figure } from './verdict.ts';
+import { judge, type Accepted, type Figure, type Verdict } from './verdict.ts';
 
 const limitMs = 600_000;
 /** Committed, so that everybody who runs the benchmark notices a change that makes something slower. */
@@ -93,56 +93,83 @@ const steps: Readonly<Record<string, Step>> = {
   },
 };
 
-/** Runs the benchmark. `accept` stores its figures for later runs. Rejects if a figure is worse than accepted. */
+/** Runs the benchmark. `accept` stores its figures for later runs. Rejects if a figure is worse than accepted, twice. */
 export async function runHeadline(context: BenchContext, accept: boolean): Promise<object> {
   const ended = AbortSignal.timeout(limitMs);
   const signal = AbortSignal.any([context.signal, ended]);
   const before = readAccepted();
-  const kept: Record<string, Accepted> = { ...before };
-  const worse: string[] = [];
-  const rows: object[] = [];
+  const measured = new Map<Step, readonly Row[]>();
   const left: string[] = [];
-  /** A lab is faster than a ServiceCenter, so their figures are kept apart. */
-  const beside = benchRegistryKind() === 'lab' ? 'beside a lab' : '';
-  for (const [step, run] of Object.entries(steps)) {
-    if (context.parts.length > 0 && !context.parts.includes(step)) continue;
-    let figures: readonly Figure[];
+  for (const [name, step] of Object.entries(steps)) {
+    if (context.parts.length > 0 && !context.parts.includes(name)) continue;
     try {
       signal.throwIfAborted();
-      figures = await run({ ...context, signal, quick: true });
+      measured.set(step, await rowsOf(step, { ...context, signal }, before));
     } catch (error) {
       context.signal.throwIfAborted();
       if (!ended.aborted) throw error;
-      left.push(step);
-      continue;
-    }
-    for (const one of figures) {
-      const key = [one.name, one.unit, beside].filter((part) => part !== '').join(', ');
-      const { measured, limit, level, noise, isWorse } = judge(one, before[key]);
-      if (Number.isFinite(level)) kept[key] = { level, noise };
-      if (isWorse === true) worse.push(key);
-      const was = before[key];
-      const last = was === undefined ? undefined : was.level * (limit ?? 1);
-      rows.push({ figure: key, measured, limit, accepted: last, noise, isWorse });
-      context.say(
-        [
-          `${one.name}: ${text(measured)} ${one.unit}`,
-          limit === undefined ? 'no limit' : `limit ${text(limit)}`,
-          last === undefined ? 'nothing accepted yet' : `accepted ${text(last)}`,
-          `noise ${Math.round(noise * 100)} %${isWorse === true ? '  WORSE' : ''}`,
-        ].join(' | '),
-      );
+      left.push(name);
     }
   }
   if (left.length > 0) context.say(`not measured within ten minutes: ${left.join(', ')}`);
-  if (accept) writeFileSync(acceptedFile, `${JSON.stringify(kept, undefined, 2)}\n`);
-  else if (worse.length > 0) {
+  const rows = [...measured.values()].flat();
+  if (accept) {
+    const kept = { ...before };
+    for (const { figure, level, noise } of rows) {
+      if (Number.isFinite(level)) kept[figure] = { level, noise };
+    }
+    writeFileSync(acceptedFile, `${JSON.stringify(kept, undefined, 2)}\n`);
+  }
+  const worse: string[] = [];
+  // A shared machine is slow for minutes at a time, which the samples of one step do not show.
+  for (const [step, first] of accept ? [] : measured) {
+    if (worseIn(first).length === 0) continue;
+    context.say(`measuring again: ${worseIn(first).join('; ')}`);
+    const again = worseIn(await rowsOf(step, context, before));
+    worse.push(...worseIn(first).filter((figure) => again.includes(figure)));
+  }
+  if (worse.length > 0) {
     throw new Error(
       `worse than accepted by more than the noise: ${worse.join('; ')}. ` +
         'Where that is meant: npm run bench -- --accept',
     );
   }
   return { registry: benchRegistryKind(), figures: rows, notMeasured: left };
+}
+
+interface Row extends Verdict {
+  readonly figure: string;
+  /** The last accepted figure, scaled to the limit of this run. */
+  readonly accepted: number | undefined;
+}
+
+const worseIn = (rows: readonly Row[]): readonly string[] =>
+  rows.filter(({ isWorse }) => isWorse === true).map(({ figure }) => figure);
+
+/** Measures one step, and judges and shows its figures. */
+async function rowsOf(
+  step: Step,
+  context: BenchContext,
+  before: Readonly<Record<string, Accepted>>,
+): Promise<readonly Row[]> {
+  /** A lab is faster than a ServiceCenter, so their figures are kept apart. */
+  const beside = benchRegistryKind() === 'lab' ? 'beside a lab' : '';
+  return (await step({ ...context, quick: true })).map((one) => {
+    const key = [one.name, one.unit, beside].filter((part) => part !== '').join(', ');
+    const was = before[key];
+    const verdict = judge(one, was);
+    const { measured, limit, noise, isWorse } = verdict;
+    const accepted = was === undefined ? undefined : was.level * (limit ?? 1);
+    context.say(
+      [
+        `${one.name}: ${text(measured)} ${one.unit}`,
+        limit === undefined ? 'no limit' : `limit ${text(limit)}`,
+        accepted === undefined ? 'nothing accepted yet' : `accepted ${text(accepted)}`,
+        `noise ${Math.round(noise * 100)} %${isWorse === true ? '  WORSE' : ''}`,
+      ].join(' | '),
+    );
+    return { figure: key, ...verdict, accepted };
+  });
 }
 
 function readAccepted(): Readonly<Record<string, Accepted>> {
