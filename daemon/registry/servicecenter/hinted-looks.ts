@@ -30,13 +30,15 @@ export function createHintedLooks<Subject>(parts: HintedLooksParts<Subject>): Hi
   let timer: Timer | undefined;
   let isLooking = false;
   let stopped = false;
-  let dueMs = -Infinity;
   /** When the pauses for all looks so far would be over. */
   let paidAtMs = -Infinity;
 
   const schedule = (): void => {
     if (subjects.size === 0 || isLooking || stopped) return;
-    timer ??= clock.after(Math.max(0, dueMs - clock.monotonicMs()), () => void look());
+    timer ??= clock.after(
+      Math.max(0, paidAtMs - creditMs - clock.monotonicMs()),
+      () => void look(),
+    );
   };
 
   const look = async (): Promise<void> => {
@@ -49,7 +51,6 @@ export function createHintedLooks<Subject>(parts: HintedLooksParts<Subject>): Hi
     const endMs = clock.monotonicMs();
     const pauseMs = Math.min(parts.longestPauseMs, (endMs - startMs) * pauseFactor);
     paidAtMs = Math.max(paidAtMs, startMs) + (endMs - startMs) + pauseMs;
-    dueMs = paidAtMs - creditMs;
     isLooking = false;
     schedule();
   };
