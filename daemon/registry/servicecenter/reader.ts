@@ -1,5 +1,5 @@
-// The change feed: reads all tenants in rounds whose interval depends on their cost, runs the
-// audit, and determines the condition (servicecenter.md §11, §12).
+// The change feed: reads all tenants when timetable.ts says so, runs the audit, and determines the
+// condition (servicecenter.md §11, §12).
 
 import type { Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
@@ -13,7 +13,6 @@ import type { LeaseHabits } from './habits.ts';
 import { createLostRights } from './lost-rights.ts';
 import { ChangeTeller } from '../common/change-teller.ts';
 import { createRoundLoop, type RoundLoop } from '../common/round-loop.ts';
-import { createRoundPace } from './round-pace.ts';
 import { tenantsOf, type ServiceCenterSettings, type Tenant } from './options.ts';
 import {
   createTenantReader,
@@ -22,49 +21,8 @@ import {
   type TenantReader,
   type TenantRound,
 } from './tenant-reader.ts';
-/**
- * The most that an unchanged name costs the server, in milliseconds. 12 µs were measured on an idle
- * machine (§11), and 20 to 26 on a busy one. If a round takes longer, the rest is waiting for a busy
- * or distant machine. A higher value makes the feed slower there. With a lower value, a slow server
- * may spend more than a tenth of a core.
- */
-const nameCostMs = 0.024;
-/**
- * The list shows new services. It may take 2 % of the time, within limits: with 500 services (2
- * ms), a new one is noticed within 200 ms, and with 5,000 within one or two seconds.
- */
-const listFactor = 50;
-/**
- * The most that the list costs a server for each name, in milliseconds (`servicecenter.md §11`: 12
- * ms for 5,000, or 31 ms if it bypasses the cache). Any longer time is waiting for a busy machine,
- * and no reason to read the list less often.
- */
-const listedNameCostMs = 0.006;
-const listBoundsMs = { shortest: 200, longest: 5_000 };
-/**
- * Between two rounds, the names that changed recently are read, because they usually change again
- * soon (a deployment, a restart). Such a glance may take this part of the time between two glances,
- * and full rounds take less accordingly. With a higher value, more names are noticed early, and the
- * others later.
- */
-const glanceShare = 0.03;
-/** All readings together may take this part of the time (§11). */
-const wholeShare = 0.1;
-/** Limits for the number of names in a glance, whatever they cost. */
-const glanceBounds = { shortest: 10, longest: 250 };
-/**
- * Shortest interval while no name has changed for a while. A name that has changed usually changes
- * again soon. A higher value costs the registry less, but the first change after a quiet time is
- * noticed later.
- */
-const quietMs = 100;
-/**
- * The time between two rounds while nobody waits for changes. It is shorter than a gap
- * (`shortestGapMs` in trust.ts), so that a removal is still proven if the lease ended meanwhile.
- */
-const calmMs = 900;
-/** A timer may fire this much too early. */
-const earlyMs = 2;
+import { createTimetable } from './timetable.ts';
+
 /** Services per second whose details the sweep reads. If a dump shows changes, fewer are enough. */
 const sweepPerSecond = { withDump: 2, withoutDump: 20 };
 
@@ -132,8 +90,6 @@ export function createReader(
   let witnesses: ReadonlyMap<TenantReader, readonly string[]> | undefined;
   let isAwaited = true;
   let auditedAtMs = -Infinity;
-  let listMs = 0;
-  let listedAtMs = -Infinity;
   let sweptAtMs = 0;
   let auditing: Promise<void> | undefined;
   const pending: TenantRound['change'][] = [];
@@ -142,12 +98,10 @@ export function createReader(
    */
   const spans = new Map<Instance, Span>();
 
-  const pace = createRoundPace();
-
   const tell = (change: TenantRound['change']): void => {
     const isByApplication = ({ properties }: Instance): boolean =>
       readInstanceStamp(properties) === undefined;
-    if (teller.whole && change.instances.some(isByApplication)) pace.changed(now());
+    if (teller.whole && change.instances.some(isByApplication)) timetable.changed();
     const offsetMs = clock.nowMs() - now();
     const since = (instance: Instance): Span | undefined => {
       const span = spans.get(instance);
@@ -160,12 +114,6 @@ export function createReader(
     );
     spans.clear();
   };
-
-  const nameCount = (): number => readers.reduce((sum, { view }) => sum + view.names.size, 0);
-
-  let roundDueMs = -Infinity;
-  /** The last known cost of one name for the registry, in milliseconds. */
-  let nameMs = nameCostMs;
 
   /** Rounds and looks run one after the other. */
   let turn: Promise<unknown> = Promise.resolve();
@@ -191,13 +139,11 @@ export function createReader(
     });
 
   const round = async (hinted: boolean): Promise<void> => {
-    if (!hinted && !revisionsForgotten && capabilities !== undefined && roundDueMs > -Infinity) {
-      const isDue = now() >= roundDueMs - earlyMs;
-      // Also before a round, whose answer takes several times as long.
-      const isWorthIt = !isDue || (isLively() && nameCount() > mostGlanced());
-      if (isWorthIt && !(await glance(capabilities))) return;
-      if (!isDue) {
-        glanceLater();
+    if (!hinted && !revisionsForgotten && capabilities !== undefined) {
+      const due = timetable.due();
+      if (due.glance && !(await glance(capabilities))) return;
+      if (!due.round) {
+        timetable.glanced();
         return;
       }
     }
@@ -221,26 +167,25 @@ export function createReader(
     if (revisionsForgotten) {
       revisionsForgotten = false;
       for (const reader of readers) reader.forgetRevisions();
-      listedAtMs = -Infinity;
+      timetable.listSoon();
     }
-    const sinceListMs = now() - listedAtMs;
-    const listCostMs = Math.min(listMs, Math.max(1, nameCount() * listedNameCostMs));
-    const listDue = !teller.whole || sinceListMs >= clamp(listCostMs * listFactor, listBoundsMs);
+    const listDue = !teller.whole || timetable.isListDue();
     const sweep = sweepCount();
     let trouble: Trouble | undefined;
     let findMs = 0;
     let costMs: number | undefined;
+    let listMs: number | undefined;
     const changes: TenantRound['change'][] = [];
     for (const reader of readers) {
       const done = await reader.round(contextOf(capabilities, sweep), listDue);
       changes.push(done.change);
       findMs += done.findMs;
       if (done.costMs !== undefined) costMs = (costMs ?? 0) + done.costMs;
-      if (done.listMs !== undefined) listMs = done.listMs;
+      listMs = done.listMs ?? listMs;
       trouble = done.trouble;
       if (trouble !== undefined) break;
     }
-    if (listDue && trouble === undefined) listedAtMs = loop.startedAtMs;
+    if (listDue && trouble === undefined) timetable.listed(listMs);
     publish(changes, trouble);
     if (trouble !== undefined) {
       failed(trouble);
@@ -253,26 +198,12 @@ export function createReader(
       witnesses = undefined;
     }
 
-    // Without its cache, every round reads everything, so only the time shows its cost.
-    const mostMs = usesCache(capabilities) ? Math.max(1, nameCount() * nameCostMs) : Infinity;
-    const lively = readers.reduce(
-      (sum, reader) => sum + reader.livelyNames(now(), mostGlanced()),
-      0,
-    );
-    const glances = (lively * nameMs) / settings.pollMinMs;
     await etcd?.compare(readers);
-    const usual = wholeShare - glances;
-    const cheapestMs = Math.min(mostMs, costMs ?? findMs, loop.cheapestMs);
-    const share = (pace.after(cheapestMs, usual, now()) * usual) / wholeShare;
-    const activeMs = lively > 0 ? 0 : quietMs;
-    const shortestMs = isAwaited && etcd?.isProven !== true ? activeMs : calmMs;
-    loop.succeeded(costMs ?? findMs, { mostMs, shortestMs, share });
-    const intervalMs = loop.intervalMs ?? settings.pollMinMs;
-    nameMs = Math.min(nameCostMs, (costMs ?? findMs) / Math.max(1, nameCount()));
-    // In a burst, the round itself counts towards the interval, as long as a pause of half its time remains.
-    const tookMs = share > 1 ? now() - loop.startedAtMs : 0;
-    roundDueMs = now() + Math.max(intervalMs - tookMs, Math.min(intervalMs, tookMs / 2));
-    glanceLater();
+    timetable.roundDone({
+      costMs: costMs ?? findMs,
+      usesCache: usesCache(capabilities),
+      isAwaited,
+    });
     const isAuditDue = isAwaited || now() - auditedAtMs >= settings.auditMs;
     if (isAuditDue) auditedAtMs = now();
     if (isAuditDue)
@@ -290,7 +221,7 @@ export function createReader(
   const contextOf = (found: Capabilities, sweep: number): RoundContext => ({
     continuity: () => teller.continuity,
     cacheOff: !usesCache(found),
-    mostBetween: mostGlanced(),
+    mostBetween: timetable.mostGlanced(),
     nodesDiffer: audit.nodesDiffer !== undefined,
     sweep,
     told: (change) => {
@@ -309,15 +240,11 @@ export function createReader(
     },
   });
 
-  /** Whether there are names that may change again soon, and no etcd would report that. */
-  const isLively = (): boolean =>
-    etcd?.isProven !== true && readers.some((reader) => reader.livelyNames(now(), 1) > 0);
-
   /** Reads only the names that changed recently. Returns false if that failed. */
   const glance = async (found: Capabilities): Promise<boolean> => {
     for (const reader of readers) {
       if (reader.livelyNames(now(), 1) === 0) continue;
-      if (!settle(await reader.glance(contextOf(found, 0), mostGlanced()))) return false;
+      if (!settle(await reader.glance(contextOf(found, 0), timetable.mostGlanced()))) return false;
     }
     return true;
   };
@@ -326,22 +253,8 @@ export function createReader(
   const settle = ({ change, trouble, unsettled }: Glance): boolean => {
     publish([change], trouble);
     if (trouble !== undefined) failed(trouble);
-    // A full round has to follow soon, but at least a third of the interval after the last one.
-    else if (unsettled) {
-      roundDueMs = Math.min(roundDueMs, loop.startedAtMs + (loop.intervalMs ?? 0) / 3);
-    }
+    else if (unsettled) timetable.roundSoon();
     return trouble === undefined;
-  };
-
-  const mostGlanced = (): number =>
-    Math.floor(clamp((glanceShare * settings.pollMinMs) / nameMs, glanceBounds));
-
-  /** Sets when the loop runs again: for a glance, or else for the next full round. */
-  const glanceLater = (): void => {
-    const restMs = roundDueMs - now();
-    // A full round that follows soon shows just as much.
-    const worthIt = isLively() && restMs > settings.pollMinMs * 1.5;
-    loop.sooner(worthIt ? settings.pollMinMs : restMs);
   };
 
   /** Reports the changes. The first report waits until all tenants were read completely. */
@@ -369,8 +282,7 @@ export function createReader(
     });
 
   const failed = (trouble: Trouble): void => {
-    loop.failed();
-    roundDueMs = -Infinity;
+    timetable.failed();
     // Another server may answer at this address next time.
     if (trouble.kind === 'failed') revisionsForgotten = true;
     if (isAway(trouble)) capabilities = undefined;
@@ -390,6 +302,13 @@ export function createReader(
     pollMinMs: settings.pollMinMs,
     round: (hinted) => inTurn(() => round(hinted)),
     broke: (detail) => failed(badAnswer(detail)),
+  });
+  const timetable = createTimetable({
+    ...{ loop, now, pollMinMs: settings.pollMinMs },
+    names: () => readers.reduce((sum, { view }) => sum + view.names.size, 0),
+    livelyNames: (most) =>
+      readers.reduce((sum, reader) => sum + reader.livelyNames(now(), most), 0),
+    isWatched: () => etcd?.isProven === true,
   });
 
   return {
@@ -441,8 +360,4 @@ export function createReader(
 
 function sameTenant(left: Tenant, right: Tenant): boolean {
   return left.domain === right.domain && left.project === right.project;
-}
-
-function clamp(value: number, bounds: { shortest: number; longest: number }): number {
-  return Math.min(bounds.longest, Math.max(bounds.shortest, value));
 }
