@@ -228,7 +228,7 @@ export async function serviceCenterPair(): Promise<SoakSite> {
     },
     applications,
     servers: servers.map((server, at) => ({
-      read: () => readRegistry(lines[at]!.url),
+      read: () => readRegistry(lines[at]!.url, { instancesAlone: true }),
       restart: restarting({ stop: () => server.end('kill'), start: () => server.begin() }),
       freeze: pausing(server),
     })),

@@ -2,7 +2,7 @@
 // killed, frozen and upgraded. Counts every second in which consumers could not find a running instance, or found a
 // dead one. Each must be explained by a fault.
 
-import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -44,8 +44,8 @@ const patience = Number(process.env.SOAK_PATIENCE ?? (availableParallelism() < 4
 const only = process.env.SOAK_KINDS?.split(',');
 const wanted = process.env.SOAK_TROUBLES;
 const pauseMs = Number(process.env.SOAK_PAUSE_SECONDS ?? 25 * patience) * 1_000;
-/** A folder for the logs and decisions of the syncers. */
-const logs = process.env.SOAK_LOGS;
+/** A folder for the logs and decisions of the syncers. A failure may not happen again, so they are always written. */
+const logs = process.env.SOAK_LOGS ?? join(tmpdir(), `soak-logs-${process.pid}`);
 const tools = [consulTool, nacosTool, kubernetesTool];
 const missing = [
   ...tools.flatMap((tool) => ('missing' in tool ? [tool.missing] : [])),
@@ -84,9 +84,13 @@ it.skipIf(missing.length > 0)(
   title,
   async () => {
     const closers: (() => Promise<unknown>)[] = [];
-    onTestFinished(async () => {
+    onTestFinished(async ({ task }) => {
       for (const close of closers.reverse()) await close();
+      const keeps = process.env.SOAK_LOGS !== undefined || task.result?.state === 'fail';
+      if (keeps) process.stdout.write(`The logs are in ${logs}.\n`);
+      else await rm(logs, { recursive: true, force: true });
     }, 120_000);
+    await mkdir(logs, { recursive: true });
     const generator = seededRandom(seed);
     const random = (): number => generator.next();
     const log = createConsumersLog({
@@ -125,7 +129,7 @@ it.skipIf(missing.length > 0)(
     /** Appends the new lines in the log of a syncer to the file of its site. */
     const keepLog = async (site: SoakSite): Promise<void> => {
       const daemon = daemons.get(site);
-      if (logs === undefined || daemon === undefined) return;
+      if (daemon === undefined) return;
       const lines = daemon.log.slice(keptLines.get(daemon));
       keptLines.set(daemon, daemon.log.length);
       const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
@@ -151,9 +155,10 @@ it.skipIf(missing.length > 0)(
       servers.map(async ({ read }, server) => {
         let before: ReadonlySet<string> = new Set();
         while (!ended.signal.aborted) {
+          const askedMs = performance.now();
           const addresses = await read().then(addressesIn, () => undefined);
           if (addresses !== undefined) {
-            log.look(kind, server, addresses);
+            log.look(kind, server, addresses, performance.now() - askedMs);
             await keepChanges(`${kind}/${server}`, before, addresses);
             before = addresses;
           }
@@ -203,14 +208,12 @@ it.skipIf(missing.length > 0)(
     await Promise.all([...living, ...looking]);
     process.stdout.write(`${tableOf(log).join('\n')}\n`);
 
-    if (logs !== undefined) {
-      await writeFile(join(logs, 'episodes.json'), JSON.stringify(log.episodes, undefined, 1));
-      for (const [site, { cluster, dataDir }] of daemons) {
-        await keepLog(site);
-        for (const command of ['activity', 'instances', 'diff']) {
-          const { out } = await runSyncer(dataDir, [command, '--limit', '1000', '--json']);
-          await writeFile(join(logs, `${cluster}-${command}.json`), out);
-        }
+    await writeFile(join(logs, 'episodes.json'), JSON.stringify(log.episodes, undefined, 1));
+    for (const [site, { cluster, dataDir }] of daemons) {
+      await keepLog(site);
+      for (const command of ['activity', 'instances', 'diff']) {
+        const { out } = await runSyncer(dataDir, [command, '--limit', '1000', '--json']);
+        await writeFile(join(logs, `${cluster}-${command}.json`), out);
       }
     }
 
@@ -288,7 +291,7 @@ async function keepChanges(
       (address) =>
         `${new Date().toISOString()} ${server} ${now.has(address) ? '+' : '-'} ${address}\n`,
     );
-  if (logs === undefined || changes.length === 0) return;
+  if (changes.length === 0) return;
   await appendFile(join(logs, 'listed.log'), changes.join(''));
 }
 

@@ -57,6 +57,16 @@ describe('the log of what consumers could read', () => {
     expect(tableOf(log).at(-1)).toBe('| east | vanished | 0 | 2 | 2.0 |');
   });
 
+  it('does not take an old copy in a slow reading for the copy of a restarted instance', () => {
+    log.lives('west', address);
+    look(1, address);
+    nowMs += 3_000;
+    log.look('east', 0, new Set([address]), 2_500);
+    look(2);
+    look(1, address);
+    expect(found().map(([kind]) => kind)).toEqual(['late']);
+  });
+
   it('accepts a stopped syncer as a reason for late and dead instances, but not for vanished ones', () => {
     const over = log.trouble({ what: 'killed', sites: ['east'] });
     log.lives('west', address);

@@ -30,8 +30,11 @@ export interface ConsumersLog {
   ends(address: string, how: 'left' | 'crashed'): void;
   /** Records the start of a fault. Returns a function that records its end. */
   trouble(trouble: Trouble): () => void;
-  /** Records what a consumer reads from a server of a site. Do not call it if the server does not answer. */
-  look(site: string, server: number, addresses: ReadonlySet<string>): void;
+  /**
+   * Records what a consumer reads from a server of a site. Do not call it if the server does not answer. The reading took
+   * `tookMs`, so it may lack changes of that time.
+   */
+  look(site: string, server: number, addresses: ReadonlySet<string>, tookMs?: number): void;
   /** Returns the addresses that crashed more than `agoMs` ago, and that their own site still lists. */
   lingering(agoMs: number): readonly string[];
   /** Returns the servers of a site that have not answered for `forMs`. Nothing is counted for them. */
@@ -87,8 +90,12 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
           : sites.includes(site) || sites.includes(origin)),
     );
 
-  const kindAt = (life: Life, reader: string, isShown: boolean): Episode['kind'] | undefined => {
-    const settled = options.nowMs() - life.sinceMs > allowanceMs;
+  const kindAt = (
+    life: Life,
+    reader: string,
+    isShown: boolean,
+    settled: boolean,
+  ): Episode['kind'] | undefined => {
     if (life.state === 'alive' && life.listedBy.size > 0 && !isShown) {
       // Its own site may also have missed it for a moment between two looks.
       if (life.shownBy.has(reader)) return life.missedBy.has(reader) ? 'vanished' : undefined;
@@ -158,7 +165,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
       troubles.push(made);
       return () => (made.endedMs = options.nowMs());
     },
-    look(site, server, addresses) {
+    look(site, server, addresses, tookMs = 0) {
       const reader = `${site}/${server}`;
       const nowMs = options.nowMs();
       const sinceMs = nowMs - (lastLookMs.get(reader) ?? nowMs);
@@ -171,11 +178,11 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
         }
         lookedSeconds += sinceMs / 1_000;
         const key = `${reader} ${address}`;
-        const kind = kindAt(life, reader, isShown);
+        const settled = nowMs - tookMs - life.sinceMs > allowanceMs;
+        const kind = kindAt(life, reader, isShown, settled);
         if (isShown) life.missedBy.delete(reader);
         else life.missedBy.add(reader);
         // Before that, this may be a copy from before the restart, which is still being removed.
-        const settled = nowMs - life.sinceMs > allowanceMs;
         if (isShown && settled && life.state === 'alive') life.shownBy.add(reader);
         let episode = open.get(key);
         if (episode !== undefined && episode.kind !== kind) {
