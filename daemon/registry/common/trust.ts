@@ -23,7 +23,7 @@ export interface Continuity {
 export const unseen: Continuity = { lastAnswerMs: undefined, interrupted: false, gaps: [] };
 
 /** Silence below this is no gap: rounds, and pauses of our own process, take as long. */
-const shortestGapMs = 1_000;
+export const shortestGapMs = 1_000;
 /** After this long a gap has no bearing on any lease that is in use. */
 const longestLeaseMs = 3_600_000;
 /**
