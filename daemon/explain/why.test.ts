@@ -2,90 +2,23 @@
 
 import { describe, expect, it } from 'vitest';
 import { renderText, timeOfDay } from '../../proto/health.ts';
-import { createTranslator } from '../../proto/translate.ts';
-import { because, type Reason } from '../model/reason.ts';
-import type { ServiceKey } from '../model/service.ts';
-import type { KnownService } from '../sync/engine.ts';
+import { because } from '../model/reason.ts';
 import { commandOf } from './answer.ts';
-import type { Facts, FoundInstance, Site } from './facts.ts';
-import { readQuestion } from './question.ts';
-import { siteLines } from './sites.ts';
+import {
+  decided,
+  factsOf,
+  found,
+  key,
+  known,
+  minutesAgo,
+  nowMs,
+  registry,
+  say,
+  silent,
+  site,
+} from './facts.fixture.ts';
+import type { Facts } from './facts.ts';
 import { answerWhy } from './why.ts';
-
-const nowMs = 1_700_000_000_000;
-const minutesAgo = (minutes: number): number => nowMs - minutes * 60_000;
-const say = createTranslator('en');
-
-function key(more: Partial<ServiceKey> = {}): ServiceKey {
-  const place = { domain: 'default', project: 'default', environment: '' };
-  return { ...place, app: 'shop', name: 'payments', version: '1.0.0', ...more };
-}
-
-function found(
-  originCluster: string,
-  state: FoundInstance['state'],
-  more: {
-    readonly reason?: Reason;
-    readonly status?: FoundInstance['instance']['status'];
-    readonly endpoint?: string;
-    readonly key?: Partial<ServiceKey>;
-    readonly unreachable?: Reason;
-  } = {},
-): FoundInstance {
-  return {
-    key: key(more.key),
-    instance: {
-      ...{ serviceId: 's', instanceId: 'i', hostName: 'host', properties: {}, version: '' },
-      ...{ healthCheck: undefined, dataCenterInfo: undefined },
-      status: more.status ?? 'UP',
-      endpoints: [more.endpoint ?? 'rest://10.0.0.7:8080'],
-    },
-    ...{ originCluster, originServiceId: 's', originInstanceId: 'o' },
-    state,
-    stateReason: more.reason,
-    unreachable: more.unreachable,
-  };
-}
-
-function known(cluster: string, more: Partial<KnownService> = {}): KnownService {
-  const here = key(more);
-  return { ...here, cluster, origin: here, instances: 2, included: true, rule: '', ...more };
-}
-
-function site(cluster: string, more: Partial<Site> = {}): Site {
-  return {
-    ...{ cluster, link: 'connected', linkReason: '', sinceMs: minutesAgo(90) },
-    ...{ lastHeardMs: nowMs, paused: false, isWhole: true, keepsBack: false },
-    ...more,
-  };
-}
-
-const silent = { link: 'silent', lastHeardMs: minutesAgo(4) } as const;
-
-function decided(reason: Reason): Facts['decisions'][number] {
-  const entry = { action: 'removed', cluster: 'shanghai', service: 'payments', instance: 'i' };
-  return { ...entry, timeMs: minutesAgo(60), reason };
-}
-
-function registry(more: Partial<Facts['registry']> = {}): Facts['registry'] {
-  return {
-    ...{ address: 'http://10.0.0.1:30100', condition: { state: 'answering' } },
-    ...{ sinceMs: minutesAgo(2), ignoresCase: false, unreadable: [], unreachable: [] },
-    ...more,
-  };
-}
-
-function factsOf(asked: string, more: Partial<Facts> = {}): Facts {
-  return {
-    question: readQuestion(asked),
-    cluster: 'beijing',
-    registry: registry(),
-    ...{ withdrawn: false, pausedAll: false, pausedThere: [], waiting: 3 },
-    sites: [site('shanghai')],
-    ...{ instances: [], services: [], decisions: [] },
-    ...more,
-  };
-}
 
 /** The question, what is known, the answer and the suggested command. */
 type Situation = readonly [
@@ -458,33 +391,5 @@ describe('why something cannot be reached', () => {
     const reason = because('excluded', { rule: 'no-pay' });
     const instances = [found('wuhan', 'left-out', { reason }), found('shanghai', 'in-sync')];
     expect(answerWhy(factsOf('payments', { instances })).code).toBe('here');
-  });
-
-  it('lists what each site has, and counts those that have nothing', () => {
-    const lines = siteLines(
-      factsOf('payments', {
-        instances: [found('beijing', 'native'), found('shanghai', 'in-sync', { status: 'DOWN' })],
-        sites: [
-          site('shanghai'),
-          site('wuhan', silent),
-          ...['a', 'b', 'c', 'd'].map((name) => site(name)),
-        ],
-      }),
-    );
-    expect(lines.map(({ cluster, text }) => [cluster, renderText(text, say, nowMs)])).toEqual([
-      ['beijing', '1 instance of its own, 1 UP'],
-      ['shanghai', 'offers 1 instance, 0 UP'],
-      ['wuhan', 'silent for 4 min'],
-      ['', '4 other sites do not offer it'],
-    ]);
-  });
-
-  it('says which instances of a site are left out, also if local ones are here', () => {
-    const instances = [found('beijing', 'native'), found('shanghai', 'left-out')];
-    const lines = siteLines(factsOf('payments', { instances, sites: [site('shanghai')] }));
-    expect(lines.map(({ text }) => renderText(text, say, nowMs))).toEqual([
-      '1 instance of its own, 1 UP',
-      'offers 1 instance, 1 UP; 1 left out here',
-    ]);
   });
 });

@@ -53,6 +53,11 @@ export class Memory implements MemoryClient {
   get paths(): readonly string[] {
     return [...this.#nodes.keys()].sort();
   }
+  /** Returns the paths below a folder, relative to it. */
+  below(folder: string): readonly string[] {
+    const prefix = `${folder}/`;
+    return this.paths.flatMap((path) => (path.startsWith(prefix) ? path.slice(prefix.length) : []));
+  }
   text(path: string): string {
     return this.#at(path).data.toString();
   }

@@ -1,0 +1,141 @@
+// Tests where copies are written for consumers of Spring Cloud and java-chassis.
+
+import { beforeEach, describe, expect, it } from 'vitest';
+import { Memory } from './memory.fixture.ts';
+import {
+  chassisInstance,
+  dubboInstance,
+  plain,
+  restInstance,
+  springInstance,
+  syncerAt,
+} from './site.fixture.ts';
+
+let memory: Memory;
+let syncer: ReturnType<typeof syncerAt>;
+beforeEach(() => {
+  memory = new Memory();
+  syncer = syncerAt(memory);
+});
+
+describe('an application that is called over HTTP', () => {
+  it('is not written for consumers if Dubbo has registered it at another kind of registry', async () => {
+    const properties = { ...restInstance.properties, 'dubbo.metadata.revision': '971d' };
+    expect(await syncer.put(plain, { ...restInstance, properties })).toMatchObject({ ok: true });
+    expect([...memory.below('/services'), ...memory.below('/servicecomb/registry')]).toEqual([]);
+  });
+
+  it('is copied in each layout that is used here, and in no other', async () => {
+    memory.put('/services/stock/6a156682', springInstance);
+    expect(await syncer.put(plain, restInstance)).toMatchObject({ ok: true });
+    expect(memory.below('/servicecomb/registry')).toEqual([]);
+    expect(JSON.parse(memory.text('/services/stock/syncer-copy-c1'))).toMatchObject({
+      ...{ address: '10.9.0.1', port: 8443, sslPort: 8443 },
+      payload: { metadata: { zone: 'z2', instance_status: 'OUT_OF_SERVICE' } },
+    });
+    const { instances } = syncer.view.snapshot;
+    expect(instances.filter(({ instanceId }) => instanceId !== 'c1')).toMatchObject([
+      { instanceId: '6a156682', endpoints: ['rest://10.0.0.6:8080'], properties: { zone: 'z1' } },
+    ]);
+  });
+
+  it('stays when the last application of its service leaves', async () => {
+    memory.put('/services/stock/6a156682', springInstance);
+    expect(await syncer.put({ ...plain, version: '0.0.1' }, restInstance)).toMatchObject({
+      ok: true,
+    });
+    await syncer.look();
+    expect(memory.below('/services/stock')).toEqual(['6a156682', 'syncer-copy-c1']);
+    memory.remove('/services/stock/6a156682');
+    await syncer.look();
+    expect(memory.below('/services/stock')).toEqual(['syncer-copy-c1']);
+    const { services, instances } = syncer.view.snapshot;
+    expect(services).toMatchObject([{ serviceId: 'stock' }]);
+    expect(instances).toMatchObject([{ instanceId: 'c1' }]);
+  });
+
+  it('is called where its own consumers call it if it has a port for TLS, too', async () => {
+    memory.put('/services/stock/1', springInstance.replace('"sslPort":null', '"sslPort":8443'));
+    await syncer.look();
+    expect(syncer.view.snapshot.instances).toMatchObject([
+      { endpoints: ['rest://10.0.0.6:8443?sslEnabled=true'] },
+    ]);
+  });
+
+  it('has a version that java-chassis can compare', async () => {
+    expect(await syncer.put({ ...plain, version: '1.4.40123' }, restInstance)).toMatchObject({
+      ok: true,
+    });
+    const path = '/servicecomb/registry/production/default/stock/syncer-copy-c1';
+    expect(JSON.parse(memory.text(path))).toMatchObject({ payload: { version: '1.4.32767.7356' } });
+  });
+
+  it('is beside an application of its kind without a port', async () => {
+    memory.put('/services/stock/1', springInstance.replace('"port":8080', '"port":null'));
+    expect(await syncer.put(plain, restInstance)).toMatchObject({ ok: true });
+    expect(memory.below('/services/stock')).toEqual(['1', 'syncer-copy-c1']);
+  });
+
+  it('leaves a folder that Dubbo uses, and returns later', async () => {
+    syncer = syncerAt(memory, ['spring-cloud']);
+    expect(await syncer.put(plain, restInstance)).toMatchObject({ ok: true });
+    memory.put('/services/stock/10.0.0.5:1', dubboInstance(1));
+    await syncer.look();
+    expect(memory.below('/services/stock')).toEqual(['10.0.0.5:1']);
+    expect(await syncer.put(plain, { ...restInstance, hostName: 'x' })).toMatchObject({
+      failure: { code: 'conflict' },
+    });
+    memory.remove('/services/stock/10.0.0.5:1');
+    await syncer.look();
+    expect(memory.below('/services/stock')).toEqual(['syncer-copy-c1']);
+  });
+
+  it('is written with large contracts as soon as an application here can read them', async () => {
+    memory.put('/services/stock/6a156682', springInstance);
+    for (const name of ['a', 'b', 'c']) {
+      const schemas = [{ id: 'api', summary: '', text: name.repeat(400_000) }];
+      expect(await syncer.put({ ...plain, name, schemas }, restInstance)).toMatchObject({
+        ok: true,
+      });
+    }
+    expect(memory.below('/servicecomb/registry')).toEqual([]);
+    memory.put('/servicecomb/registry/production/default/d/1', chassisInstance);
+    await syncer.look();
+    expect(memory.below('/servicecomb/registry/production/default')).toEqual(
+      ['a', 'b', 'c'].flatMap((name) => [name, `${name}/syncer-copy-c1`]).concat('d', 'd/1'),
+    );
+  });
+
+  it('is found by consumers with a prefix, unless this would hide an application from others', async () => {
+    const name = 'prod/stock';
+    expect(await syncer.put({ ...plain, name }, restInstance)).toMatchObject({ ok: true });
+    expect(memory.below('/services')).toEqual(['prod', name, `${name}/syncer-copy-c1`]);
+    expect(memory.below('/servicecomb/registry')).toEqual([]);
+    // Consumers of `prod` could not read a folder between its instances.
+    memory.put('/services/prod/6a156682', springInstance.replaceAll('"stock"', '"prod"'));
+    await syncer.look();
+    memory.sweep();
+    expect(memory.below('/services')).toEqual(['prod', 'prod/6a156682']);
+    expect(await syncer.put({ ...plain, name: 'prod/orders' }, restInstance)).toMatchObject({
+      failure: { code: 'conflict' },
+    });
+  });
+
+  it('is written again if somebody removes it, and a full quota is no trouble for the readings', async () => {
+    expect(await syncer.put(plain, restInstance)).toMatchObject({ ok: true });
+    const all = memory.paths;
+    memory.remove('/services/stock/syncer-copy-c1');
+    memory.isFull = true;
+    await syncer.look();
+    expect(memory.paths).not.toEqual(all);
+    memory.isFull = false;
+    memory.put('/services/other', '');
+    await syncer.look();
+    memory.remove('/services/other');
+    await syncer.look();
+    expect(memory.paths).toEqual(all);
+    expect(memory.below('/servicecomb/registry/production/default/stock')).toEqual([
+      'syncer-copy-c1',
+    ]);
+  });
+});
