@@ -30,6 +30,7 @@ export const healthTable = {
   'peer-too-large': 'error',
   'peer-paused': 'info',
   'paused-there': 'info',
+  'refused-there': 'info',
   'peer-foreign-version': 'warning',
   'clock-skew': 'warning',
 

@@ -169,6 +169,18 @@ describe('requests', () => {
     expect(links.at(-1)).toMatchObject({ to: 'shanghai', state: 'paused', sinceMs: 5 });
   });
 
+  it('says that the other side has no memory for our export, for as long as it says so', async () => {
+    const [link] = backend.exportLinks();
+    const report = { ...link!.report!, refused: true };
+    const shown = async (state: 'connected' | 'silent') => {
+      backend.exportLinks = () => [{ ...link!, state, report }];
+      const { links, summary } = await client.call('getState', {});
+      return [links?.links.at(-1)?.state, summary?.conditions.map(({ code }) => code)];
+    };
+    expect(await shown('connected')).toEqual(['refused', ['refused-there']]);
+    expect(await shown('silent')).toEqual(['silent', []]);
+  });
+
   it.each(['refused', 'paused'])(
     'shows a %s link and no size for a site that there is no memory for',
     async (state) => {

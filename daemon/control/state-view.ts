@@ -24,7 +24,7 @@ import type {
   State,
   Summary,
 } from '../../proto/gen/syncer/control/v1/control.ts';
-import type { ControlBackend } from './ports.ts';
+import type { ControlBackend, ExportLink } from './ports.ts';
 
 /** Returns the whole present state. */
 export function viewState(backend: ControlBackend): State {
@@ -60,6 +60,7 @@ export function conditionsOf(
     node: backend.identity.node,
     sync,
     pausedThere: pausedThere(backend),
+    refusedThere: refusedThere(backend),
     members: backend.pool?.members(),
     join: backend.joinState(),
     view: backend.poolView(),
@@ -76,11 +77,24 @@ export function pausedThere({
   exportLinks,
 }: Pick<ControlBackend, 'exportLinks'>): NonNullable<HealthInput['pausedThere']> {
   return exportLinks()
-    .filter(({ state, report }) => state === 'connected' && report?.paused === true)
+    .filter((link) => stateOf(link) === 'paused')
     .map(({ cluster, pausedSinceMs: sinceMs }) => ({
       cluster,
       ...(sinceMs === undefined ? {} : { sinceMs }),
     }));
+}
+
+/** Returns the sites that have too little memory for our export. */
+export function refusedThere({
+  exportLinks,
+}: Pick<ControlBackend, 'exportLinks'>): readonly string[] {
+  return exportLinks().flatMap((link) => (stateOf(link) === 'refused' ? link.cluster : []));
+}
+
+/** Returns the state of our export to a site. An open stream does not mean that the site takes anything. */
+function stateOf({ state, report }: ExportLink): string {
+  if (state !== 'connected') return state;
+  return report?.paused === true ? 'paused' : report?.refused === true ? 'refused' : state;
 }
 
 function viewSummary(backend: ControlBackend, sync: SyncStatus, nowMs: number): Summary {
@@ -223,7 +237,7 @@ function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
   const outgoing = backend.exportLinks().map((link): Link => ({
     from: own,
     to: link.cluster,
-    state: link.state === 'connected' && link.report?.paused === true ? 'paused' : link.state,
+    state: stateOf(link),
     reason: link.reason,
     sinceMs: (link.state === 'connected' ? link.pausedSinceMs : undefined) ?? link.sinceMs,
     // The peer itself reports how many copies it has, and how fast they were.

@@ -75,7 +75,7 @@ export function factsOf(asked: string, more: Partial<Facts> = {}): Facts {
     question: readQuestion(asked),
     cluster: 'beijing',
     registry: registry(),
-    ...{ withdrawn: false, pausedAll: false, pausedThere: [], waiting: 3 },
+    ...{ withdrawn: false, pausedAll: false, pausedThere: [], refusedThere: [], waiting: 3 },
     sites: [site('shanghai')],
     ...{ instances: [], services: [], decisions: [] },
     ...more,

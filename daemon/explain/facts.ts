@@ -55,6 +55,8 @@ export interface Facts {
   readonly pausedAll: boolean;
   /** Sites where a person has paused the import from here. */
   readonly pausedThere: readonly { readonly cluster: string; readonly sinceMs?: number }[];
+  /** Sites that have too little memory for our export. */
+  readonly refusedThere: readonly string[];
   /** Writes that wait. */
   readonly waiting: number;
   readonly sites: readonly Site[];

@@ -117,13 +117,11 @@ function answerFor(
     case 'here': {
       const rule = ruleThatKeepsHome(facts, instances);
       if (rule !== undefined) return answer('kept-home', { service, rule }, 'edit-rule', rule);
-      const [paused] = facts.pausedThere;
-      if (paused === undefined || instances.some(({ state }) => state !== 'native')) {
-        return answer('here', { service, count, address }, 'show-instances', name);
-      }
-      const { cluster: there, sinceMs } = paused;
-      const values = { service, site: there, ...beginOf(sinceMs) };
-      return answer('paused-there', values, 'resume-there', there);
+      const isOurs = instances.every(({ state }) => state === 'native');
+      return (
+        (isOurs ? notTakenThere(facts, service) : undefined) ??
+        answer('here', { service, count, address }, 'show-instances', name)
+      );
     }
     case 'unreachable': {
       const how =
@@ -202,4 +200,16 @@ function ruleThatKeepsHome(
   const titles = new Set(instances.map(({ key }) => serviceTitle(key)));
   const own = services.filter((each) => each.cluster === cluster && titles.has(serviceTitle(each)));
   return own.length > 0 && own.every(({ included }) => !included) ? own[0]?.rule : undefined;
+}
+
+/** Returns the answer for a service of this site if another site takes nothing from here. */
+function notTakenThere(facts: Facts, service: string): Answer | undefined {
+  const [paused] = facts.pausedThere;
+  if (paused !== undefined) {
+    const { cluster: site, sinceMs } = paused;
+    return answer('paused-there', { service, site, ...beginOf(sinceMs) }, 'resume-there', site);
+  }
+  const [site] = facts.refusedThere;
+  if (site === undefined) return undefined;
+  return answer('refused-there', { service, site }, 'show-site', site);
 }

@@ -65,6 +65,13 @@ const situations: readonly Situation[] = [
     'syncer resume beijing',
   ],
   [
+    'registered here, and another site has no memory for this one',
+    'payments',
+    { instances: [found('beijing', 'native')], refusedThere: ['shanghai'] },
+    'shop/payments 1.0.0 is here and UP, but shanghai has too little memory for the instances of this site, so its changes do not arrive there.',
+    'syncer status',
+  ],
+  [
     'left out by a rule here',
     'payments',
     {

@@ -25,6 +25,8 @@ export interface HealthInput {
   readonly sync: SyncStatus;
   /** Sites where a person has paused the import from here, if any. */
   readonly pausedThere?: readonly { readonly cluster: string; readonly sinceMs?: number }[];
+  /** Sites that have too little memory for our export, if any. */
+  readonly refusedThere?: readonly string[];
   /** `undefined` if the daemon runs without a pool. */
   readonly members: readonly PoolMember[] | undefined;
   readonly join: JoinState | undefined;
@@ -63,6 +65,7 @@ export function assess(input: HealthInput): readonly Condition[] {
       const values = { ...facts.values, own: shellWord(input.sync.cluster) };
       return condition('paused-there', { ...facts, subject: cluster, values });
     }),
+    ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
     ...poolConditions(input),
     ...(input.lead === undefined ? [] : leadConditions(input.lead, input.nowMs)),
     ...syncConditions(input.sync, (input.view?.doubles ?? []).length > 0),

@@ -94,6 +94,7 @@ const clauseCodes = [
   'peer-too-large',
   'peer-paused',
   'paused-there',
+  'refused-there',
   'clock-skew',
   'name-taken',
   'name-shared',

@@ -36,6 +36,8 @@ export interface ImportReport extends Partial<DifferenceFigures> {
   readonly paused: boolean;
   /** Since when, milliseconds since 1970. */
   readonly pausedSinceMs?: number | undefined;
+  /** The reporting cluster has too little memory for the export. */
+  readonly refused?: boolean | undefined;
   /** From a change in the registry of the origin until consumers here can read it. */
   readonly lag: LagFigures;
 }

@@ -111,6 +111,7 @@ const report = fc.record({
   copies: count,
   paused: fc.boolean(),
   pausedSinceMs: measured,
+  refused: fc.boolean(),
   lag: fc.record({
     ...{ windowSeconds: time, samples: count, lastSampleMs: measured },
     ...{ p50Ms: measured, p99Ms: measured, worstMs: measured },

@@ -109,6 +109,7 @@ function importReport(message: ReportMessage | undefined): ImportReport | undefi
     copies: message.copies,
     paused: message.paused,
     pausedSinceMs: optionalTime('paused_since_ms', message.pausedSinceMs),
+    ...(message.refused === undefined ? {} : { refused: message.refused }),
     ...(message.differences === undefined ? {} : { differences: message.differences }),
     ...(message.leftOut === undefined ? {} : { leftOut: message.leftOut }),
     ...(message.unreachable === undefined ? {} : { unreachable: message.unreachable }),

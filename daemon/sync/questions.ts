@@ -117,6 +117,7 @@ export function importReport(parts: QuestionedParts, peer: PeerState): ImportRep
     copies: view.copiesOf(cluster),
     paused: peers.isPaused(cluster),
     pausedSinceMs: peers.pauseOf(cluster)?.sinceMs,
+    refused: peer.excess !== undefined,
     lag: parts.readBack.meter(cluster).figures(),
     ...figuresOf(parts, peer),
   };

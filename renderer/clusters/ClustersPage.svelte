@@ -61,7 +61,7 @@
     passingOf(state_?.summary?.conditions ?? []).filter(
       ({ code, subject }) =>
         /^(pool|name)-|same-registry$/.test(code) ||
-        (/^peer-|^paused-there$/.test(code) && (cluster === '' || cluster === subject)),
+        (/^peer-|^(paused|refused)-there$/.test(code) && (cluster === '' || cluster === subject)),
     ),
   );
   const alive = $derived(members.filter(({ status }) => status === 'alive').length);

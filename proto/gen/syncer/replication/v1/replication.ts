@@ -117,6 +117,8 @@ export interface ImportReport {
   paused: boolean;
   /** By the importer's clock, milliseconds since 1970; absent: unknown. */
   pausedSinceMs?: number | undefined;
+  /** The importer has too little memory for the export. */
+  refused?: boolean | undefined;
   /** Instances that consumers there find otherwise than here, or not at all; absent: it does not say. */
   differences?: number | undefined;
   /** Left out there by a rule, or because another instance has the endpoint. */
@@ -1043,6 +1045,7 @@ function createBaseImportReport(): ImportReport {
     lag: undefined,
     paused: false,
     pausedSinceMs: undefined,
+    refused: undefined,
     differences: undefined,
     leftOut: undefined,
     unreachable: undefined,
@@ -1062,6 +1065,9 @@ export const ImportReport: MessageFns<ImportReport> = {
     }
     if (message.pausedSinceMs !== undefined) {
       writer.uint32(33).double(message.pausedSinceMs);
+    }
+    if (message.refused !== undefined) {
+      writer.uint32(40).bool(message.refused);
     }
     if (message.differences !== undefined) {
       writer.uint32(240).uint64(message.differences);
@@ -1120,6 +1126,14 @@ export const ImportReport: MessageFns<ImportReport> = {
             message.pausedSinceMs = reader.double();
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.refused = reader.bool();
+            continue;
+          }
           case 30: {
             if (tag !== 240) {
               break;
@@ -1166,6 +1180,7 @@ export const ImportReport: MessageFns<ImportReport> = {
       object.lag !== undefined && object.lag !== null ? Lag.fromPartial(object.lag) : undefined;
     message.paused = object.paused ?? false;
     message.pausedSinceMs = object.pausedSinceMs ?? undefined;
+    message.refused = object.refused ?? undefined;
     message.differences = object.differences ?? undefined;
     message.leftOut = object.leftOut ?? undefined;
     message.unreachable = object.unreachable ?? undefined;
