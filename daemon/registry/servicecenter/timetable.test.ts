@@ -39,9 +39,15 @@ async function read(site: Site) {
         counts.glances += 1;
         await spend(Math.min(lively, timetable.mostGlanced()));
       }
-      if (!due.round) return timetable.glanced();
+      if (!due.round) {
+        timetable.glanced();
+        return;
+      }
       counts.rounds += 1;
-      if (site.isDown === true) return timetable.failed();
+      if (site.isDown === true) {
+        timetable.failed();
+        return;
+      }
       if (timetable.isListDue()) {
         counts.lists += 1;
         timetable.listed(names * 0.0024);
