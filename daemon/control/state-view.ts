@@ -59,8 +59,7 @@ export function conditionsOf(
     nowMs,
     node: backend.identity.node,
     sync,
-    pausedThere: pausedThere(backend),
-    refusedThere: refusedThere(backend),
+    ...sitesNotTaking(backend.exportLinks()),
     members: backend.pool?.members(),
     join: backend.joinState(),
     view: backend.poolView(),
@@ -72,23 +71,18 @@ export function conditionsOf(
   });
 }
 
-/** Returns the sites where a person has paused the import from here. */
-export function pausedThere({
-  exportLinks,
-}: Pick<ControlBackend, 'exportLinks'>): NonNullable<HealthInput['pausedThere']> {
-  return exportLinks()
-    .filter((link) => stateOf(link) === 'paused')
-    .map(({ cluster, pausedSinceMs: sinceMs }) => ({
+/** Returns the sites that take nothing from here: a person has paused the import, or they have too little memory. */
+export function sitesNotTaking(
+  links: readonly ExportLink[],
+): Required<Pick<HealthInput, 'pausedThere' | 'refusedThere'>> {
+  const inState = (state: string) => links.filter((link) => stateOf(link) === state);
+  return {
+    pausedThere: inState('paused').map(({ cluster, pausedSinceMs: sinceMs }) => ({
       cluster,
       ...(sinceMs === undefined ? {} : { sinceMs }),
-    }));
-}
-
-/** Returns the sites that have too little memory for our export. */
-export function refusedThere({
-  exportLinks,
-}: Pick<ControlBackend, 'exportLinks'>): readonly string[] {
-  return exportLinks().flatMap((link) => (stateOf(link) === 'refused' ? link.cluster : []));
+    })),
+    refusedThere: inState('refused').map(({ cluster }) => cluster),
+  };
 }
 
 /** Returns the state of our export to a site. An open stream does not mean that the site takes anything. */

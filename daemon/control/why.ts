@@ -12,7 +12,7 @@ import { textOf } from '../../proto/health.ts';
 import type { WhyAnswer } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewActivity, viewInstance } from './row-view.ts';
-import { pausedThere, refusedThere } from './state-view.ts';
+import { sitesNotTaking } from './state-view.ts';
 
 /** The parts of the backend that the answer needs. */
 export interface WhySources {
@@ -49,8 +49,7 @@ export async function why(sources: WhySources, subject: string): Promise<WhyAnsw
     },
     withdrawn: status.withdrawn === true,
     pausedAll: status.pausedAll,
-    pausedThere: pausedThere(sources),
-    refusedThere: refusedThere(sources),
+    ...sitesNotTaking(sources.exportLinks()),
     waiting: status.queue.waiting + status.queue.inFlight,
     sites: status.peers.map((peer) => ({ ...peer, keepsBack: false })),
     instances: rows,
