@@ -19,7 +19,7 @@ export interface DialerOptions {
   readonly logger: Logger;
 }
 
-/** The waits between rounds. A returning peer is found within 10 s, ±20 %. */
+/** The waits between rounds. A returning peer that does not call us is found within 10 s, ±20 %. */
 const waits = { initialMs: 100, maxMs: 10_000, factor: 2 } as const;
 /** After a stream that lasted this long, the waits begin again with the shortest. */
 const provenMs = 5_000;
@@ -34,6 +34,7 @@ export class Dialer {
   #next = 0;
   #wake = new AbortController();
   #lastReason = '';
+  #hurriedMs = -Infinity;
 
   constructor(options: DialerOptions) {
     this.#options = options;
@@ -57,6 +58,16 @@ export class Dialer {
   prefer(address: string): void {
     // The end of a stream moves on by one.
     this.#next = this.#addresses.indexOf(address) + this.#addresses.length - 1;
+  }
+
+  /** Call it when the peer has shown that it is running: the next attempt follows at once. */
+  hurry(): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    // Otherwise two sites whose streams break right away would wake each other without a pause.
+    if (nowMs - this.#hurriedMs < provenMs) return;
+    this.#hurriedMs = nowMs;
+    this.#backoff.reset();
+    this.#wake.abort();
   }
 
   stop(): void {

@@ -29,6 +29,8 @@ export interface ExportEdgesOptions {
   readonly streams: () => number;
   /** Set if other sites can be followed through us. */
   readonly relay?: Relay | undefined;
+  /** Called when a member of `cluster` begins to receive the export. */
+  onImporter?(cluster: string): void;
   onChange(): void;
 }
 
@@ -190,6 +192,7 @@ export class ExportEdges {
       if (this.#edges.size <= remembered) break;
       if (open === undefined) this.#edges.delete(old);
     }
+    this.#options.onImporter?.(cluster);
     this.#options.onChange();
     return edge;
   }

@@ -137,7 +137,11 @@ export function createReplication(options: ReplicationOptions): Replication {
   const common = { node, registry, registryKind, clock, limits, streams, onChange, ...versions };
   const { relayed, through = [] } = options;
   const relay = relayed && new Relay({ ...common, followed: (name) => followed(name) });
-  const exports = new ExportEdges({ ...common, source, impostor, relay });
+  const onImporter = (name: string): void => {
+    const known = peers.get(name);
+    if (known?.edge.isConnected === false) known.puller.hurry();
+  };
+  const exports = new ExportEdges({ ...common, source, impostor, relay, onImporter });
   const peers = new Map<string, Peer>();
   let server: Server | undefined;
   let unlisten = (): void => undefined;

@@ -1,6 +1,7 @@
 // Two real servers on loopback: what one exports the other holds.
 
 import { describe, expect, it } from 'vitest';
+import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { poll } from '../support/poll.ts';
 import { fill, isEqual, newState, payload, startSite } from './models/site.ts';
 
@@ -60,5 +61,27 @@ describe('pull', () => {
     await poll(() => truly(isEqual(there.source, sink)), limitMs);
     expect(b2.port).toBe(b1.port);
     expect(sink.snapshotsBegun).toBe(1);
+  });
+
+  it('follows a site that returns as soon as it calls, without waiting for the next attempt', async () => {
+    const [here, there] = [newState('here'), newState('there')];
+    fill(there.source, 10);
+    const away = await startSite(there);
+    await away.replication.stop(false);
+    // This clock stands still, so no pause between two attempts ever ends.
+    await using a = await startSite(here, { clock: new VirtualClock() });
+    a.replication.connect({ cluster: 'there', addresses: [away.address], tls: false });
+    await poll(
+      () => truly(a.replication.links()[0]?.reason.includes('ECONNREFUSED') === true),
+      limitMs,
+    );
+
+    await using back = await startSite(there, {
+      listen: { host: '127.0.0.1', port: away.port },
+      push: 'never',
+    });
+    back.replication.connect({ cluster: 'here', addresses: [a.address], tls: false });
+    await poll(() => truly(a.sink('there').snapshotsEnded === 1), limitMs);
+    expect(isEqual(there.source, a.sink('there'))).toBe(true);
   });
 });
