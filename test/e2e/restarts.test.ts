@@ -33,8 +33,6 @@ it('while either the syncer of the origin or the one with the copies was away', 
   const { sites, register, leave } = all;
   await register(9);
   await sites.inSync();
-  // Every few seconds it records how to recognise the registry.
-  await sleep(systemClock, 5_500);
   for (const away of sites.all) {
     await away.daemon.stop();
     await leave(4);
