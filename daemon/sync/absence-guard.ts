@@ -195,7 +195,7 @@ export class AbsenceGuard {
       const source = peer?.isCurrent === true ? peer.service(originServiceId) : undefined;
       const named = source?.instances.get(originInstanceId)?.unproven === false;
       if (named) held.release(id);
-      else if (!there.has(id)) held.releaseUnseen(id);
+      else if (!there.has(id) && !known.isBehind) held.releaseUnseen(id);
     }
   }
 }

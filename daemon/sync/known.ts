@@ -35,6 +35,8 @@ export class Known {
   leads = false;
   /** Since when `leads` is so, in milliseconds since 1970. */
   ledSinceMs = 0;
+  /** Whether the view may still lack copies that another replica wrote. */
+  isBehind = false;
   readonly #options: KnownOptions;
   #limits: GuardLimits;
   #desired: DesiredState;

@@ -47,6 +47,7 @@ export class Leading {
 
   constructor(parts: LeadingParts) {
     this.#parts = parts;
+    parts.known.isBehind = parts.role !== undefined;
   }
 
   /** Keeps the mapping of the last run until this replica leads. */
@@ -77,7 +78,8 @@ export class Leading {
 
   /** Takes over the export log and the mapping, or leaves them to the new leader. */
   #changeLog(leads: boolean): void {
-    const { random, clock, log, exporter, mirror } = this.#parts;
+    const { random, clock, log, exporter, mirror, known, plans } = this.#parts;
+    known.isBehind = true;
     this.#aligning?.cancel();
     this.#confirming?.cancel();
     if (!leads) {
@@ -89,7 +91,11 @@ export class Leading {
     log.takeOver(random, newest);
     exporter.lead(clock.nowMs());
     mirror.filled();
-    this.#confirming = clock.after(viewedWithinMs, () => exporter.confirm(newest, clock.nowMs()));
+    this.#confirming = clock.after(viewedWithinMs, () => {
+      exporter.confirm(newest, clock.nowMs());
+      known.isBehind = false;
+      plans.touchDoubtful();
+    });
     // Outdated, because another leader has written since this process started.
     this.#mappings = undefined;
     this.#align(0);

@@ -11,6 +11,7 @@ import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import type { Knock } from '../../daemon/sync/refused-endpoints.ts';
 import { createSyncEngine } from '../../daemon/sync/sync-engine.ts';
+import type { SyncRole } from '../../daemon/sync/writer-epoch.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelDriver } from './model-driver.ts';
 import { ModelRegistry } from './model-registry.ts';
@@ -66,7 +67,7 @@ export function setUp(
   own: Clock = clock,
 ) {
   const registry = new ModelRegistry(clock);
-  const start = async (writer = 1, kept = disk, ruled = rules) => {
+  const start = async (writer = 1, kept = disk, ruled = rules, role?: SyncRole) => {
     const driver = new ModelDriver({ registry, clock: own, writer, windowMs: 500 });
     const engine = createSyncEngine({
       cluster: 'a',
@@ -77,6 +78,7 @@ export function setUp(
       clock: own,
       random: seededRandom(1),
       logger: silentLogger,
+      ...(role === undefined ? {} : { role }),
       ...(knock === undefined ? {} : { knock }),
     });
     await engine.start();
