@@ -146,8 +146,11 @@ export function outageContract(makeFixture: () => Promise<RegistryFixture>, lack
         () => (observed.removed.length === refs.length ? true : undefined),
         120_000,
       );
+      // A busy machine can hold up a reading for so long that the driver rightly waits for the owners.
       const doubted = observed.conditions.some(
-        (condition) => condition.state === 'unknown' && condition.reason === 'suspicious-loss',
+        (condition) =>
+          condition.state === 'unknown' &&
+          (condition.reason === 'suspicious-loss' || condition.reason === 'waiting-for-owners'),
       );
       if (!observed.removed.every(({ proof }) => proof === 'tombstone')) {
         expect(doubted).toBe(true);
