@@ -39,7 +39,7 @@ export function describeDriver(
     }
     throw new Error(
       woken === 'timed-out'
-        ? `it did not load within ${loadLimitMs / 1_000} s: does it wait for something at the top of its module?`
+        ? `it did not load within ${loadLimitMs / 1_000} s; it may be waiting for something at the top of its module`
         : 'it ended its thread while it was loading: a module only exports its driver',
     );
   } catch (error) {
