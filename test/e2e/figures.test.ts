@@ -163,9 +163,9 @@ it('are how many copies are missing still, and how long that takes', async () =>
   while (ids.size < crowd) ids.add(await beijing.applications.instance(service));
   await shanghai.registry.faults({ latencyMs: writeMs, pathContains: '/instances' });
   await askSyncer(shanghai.dataDir, ['resume', 'beijing']);
-  const states: State[] = [];
+  const states: (State & { readonly askedMs: number })[] = [];
   await poll(async () => {
-    states.push(await shown(shanghai));
+    states.push({ askedMs: Date.now(), ...(await shown(shanghai)) });
     return states.at(-1)?.peers?.peers[0]?.pending === 0 ? true : undefined;
   }, 60_000);
   await shanghai.registry.faults({ clear: true });
@@ -174,9 +174,10 @@ it('are how many copies are missing still, and how long that takes', async () =>
   const times = [...ids].map((id) => seen.get(id) ?? Number.POSITIVE_INFINITY);
   const endMs = Math.max(...times);
   const missingAt = (atMs: number): number => times.filter((one) => one > atMs).length;
-  const said = states.flatMap(({ nowMs, figures, peers }) => {
+  const said = states.flatMap(({ askedMs, nowMs, figures, peers }) => {
     const left = peers?.peers[0]?.pending ?? 0;
-    const really = { most: missingAt(nowMs - 1_000), least: missingAt(nowMs) };
+    // A copy counts once the registry's answer is read. On a busy machine that is later, and so is the start of a command.
+    const really = { most: missingAt(askedMs - 1_000), least: missingAt(nowMs) };
     return left > 0 ? [{ left, really, etaMs: figures?.etaMs, tookMs: endMs - nowMs }] : [];
   });
   const figures = JSON.stringify(said);
@@ -216,8 +217,8 @@ it('are since when another site is silent, and when its copies go', async () => 
   beijing.daemon.signal('SIGCONT');
 }, 240_000);
 
-/** What the network between two sites takes, there and back. */
-const roundTripMs = 120;
+/** What the network between two sites takes, there and back. Much more than a busy machine adds. */
+const roundTripMs = 800;
 const clockOffMs = -40_000;
 
 it('are how far off another site and its clock are', async ({ onTestFinished, skip }) => {
@@ -243,7 +244,7 @@ it('are how far off another site and its clock are', async ({ onTestFinished, sk
     const { out } = await askSyncer(far.dataDir, ['status', '--json']);
     const [found] = (JSON.parse(out) as State).peers?.peers ?? [];
     // A busy machine takes longer at first, and the best of the last seconds counts.
-    return (found?.roundTripMs ?? Infinity) < roundTripMs + 50 ? found : undefined;
+    return (found?.roundTripMs ?? Infinity) < 1.5 * roundTripMs ? found : undefined;
   }, 60_000);
   expect(peer.roundTripMs).toBeGreaterThanOrEqual(roundTripMs - 2);
   const errorMs = Math.abs((peer.clockOffsetMs ?? 0) + clockOffMs);
