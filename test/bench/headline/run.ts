@@ -1,17 +1,17 @@
 // Benchmark: the headline figures in ten minutes at most, each compared with its limit and the last accepted run.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { benchRegistryKind, type BenchContext } from '../bench.ts';
 import { bareWithLibraries, idleBeside } from '../idle/run.ts';
 import { compare } from '../import/run.ts';
 import { measure } from '../latency/run.ts';
 import { importMany } from '../leases/lab-import.ts';
 import { runSnapshotBench } from '../snapshot/run.ts';
-import { judge, type Accepted, type Figure, type Verdict } from './verdict.ts';
+import { measureAccepted, readAccepted, writeAccepted, type AcceptedFigures } from './accepted.ts';
+import { judge, type Figure, type Verdict } from './verdict.ts';
 
 const limitMs = 600_000;
-/** Committed, so that everybody who runs the benchmark notices a change that makes something slower. */
-const acceptedFile = new URL('../accepted.json', import.meta.url);
+/** How often a figure that looks worse is measured beside the accepted version. One pair can differ by chance. */
+const pairs = 2;
 
 const figure = (
   name: string,
@@ -93,18 +93,18 @@ const steps: Readonly<Record<string, Step>> = {
   },
 };
 
-/** Runs the benchmark. `accept` stores its figures for later runs. Rejects if a figure is worse than accepted, twice. */
+/** Runs the benchmark. `accept` stores its figures for later runs. Rejects if a figure is worse each time. */
 export async function runHeadline(context: BenchContext, accept: boolean): Promise<object> {
   const ended = AbortSignal.timeout(limitMs);
   const signal = AbortSignal.any([context.signal, ended]);
   const before = readAccepted();
-  const measured = new Map<Step, readonly Row[]>();
+  const measured = new Map<string, readonly Row[]>();
   const left: string[] = [];
   for (const [name, step] of Object.entries(steps)) {
     if (context.parts.length > 0 && !context.parts.includes(name)) continue;
     try {
       signal.throwIfAborted();
-      measured.set(step, await rowsOf(step, { ...context, signal }, before));
+      measured.set(name, await rowsOf(step, { ...context, signal }, before));
     } catch (error) {
       context.signal.throwIfAborted();
       if (!ended.aborted) throw error;
@@ -118,15 +118,18 @@ export async function runHeadline(context: BenchContext, accept: boolean): Promi
     for (const { figure, level, noise } of rows) {
       if (Number.isFinite(level)) kept[figure] = { level, noise };
     }
-    writeFileSync(acceptedFile, `${JSON.stringify(kept, undefined, 2)}\n`);
+    writeAccepted(kept);
   }
   const worse: string[] = [];
-  // A shared machine is slow for minutes at a time, which the samples of one step do not show.
-  for (const [step, first] of accept ? [] : measured) {
-    if (worseIn(first).length === 0) continue;
-    context.say(`measuring again: ${worseIn(first).join('; ')}`);
-    const again = worseIn(await rowsOf(step, context, before));
-    worse.push(...worseIn(first).filter((figure) => again.includes(figure)));
+  // A shared machine is slow for hours at a time, which neither the samples of one step nor its limit show in full.
+  for (const [name, step] of accept ? [] : Object.entries(steps)) {
+    let suspects = worseIn(measured.get(name) ?? []);
+    for (let pair = 0; pair < pairs && suspects.length > 0; pair += 1) {
+      context.say(`measuring again, beside the accepted version: ${suspects.join('; ')}`);
+      const again = worseIn(await rowsOf(step, context, await measureAccepted(name, context)));
+      suspects = suspects.filter((figure) => again.includes(figure));
+    }
+    worse.push(...suspects);
   }
   if (worse.length > 0) {
     throw new Error(
@@ -150,7 +153,7 @@ const worseIn = (rows: readonly Row[]): readonly string[] =>
 async function rowsOf(
   step: Step,
   context: BenchContext,
-  before: Readonly<Record<string, Accepted>>,
+  before: AcceptedFigures,
 ): Promise<readonly Row[]> {
   /** A lab is faster than a ServiceCenter, so their figures are kept apart. */
   const beside = benchRegistryKind() === 'lab' ? 'beside a lab' : '';
@@ -170,11 +173,6 @@ async function rowsOf(
     );
     return { figure: key, ...verdict, accepted };
   });
-}
-
-function readAccepted(): Readonly<Record<string, Accepted>> {
-  if (!existsSync(acceptedFile)) return {};
-  return JSON.parse(readFileSync(acceptedFile, 'utf8')) as Record<string, Accepted>;
 }
 
 const text = (value: number): string => String(Number(value.toPrecision(3)));
