@@ -65,15 +65,6 @@ const steps: Readonly<Record<string, Step>> = {
       figure('snapshot of 150,000, mutual TLS', 'ms', mutualTls.snapshotMs, mutualTls.bareMs),
     ];
   },
-  copies: async (context) => {
-    const runs = [await importMany(context, 150_000), await importMany(context, 150_000)];
-    const [seconds, memory] = [runs.map((run) => run.seconds), runs.map((run) => run.rssPeakMb)];
-    const bare = runs.map((run) => run.bareLoaderSeconds);
-    return [
-      figure('150,000 copies of one site in place', 's', seconds, bare),
-      figure('150,000 copies of one site, most memory', 'MB', memory),
-    ];
-  },
   import: async (context) => {
     const runs = [await compare(context, 60, 'shared'), await compare(context, 60, 'shared')];
     const shares = runs.map(({ shareOfBareLoader }) => shareOfBareLoader);
@@ -89,6 +80,21 @@ const steps: Readonly<Record<string, Step>> = {
     return [
       figure('new instance, 5,000 services, p50', 'ms', register, ownP50),
       figure('new instance, 5,000 services, p99', 'ms', registerP99, ownP99),
+    ];
+  },
+  copies: async (context) => {
+    const runs = [await importMany(context, 150_000)];
+    try {
+      runs.push(await importMany(context, 150_000));
+    } catch (error) {
+      // The second run only shows the noise, and may not fit into the time.
+      if (!context.signal.aborted) throw error;
+    }
+    const [seconds, memory] = [runs.map((run) => run.seconds), runs.map((run) => run.rssPeakMb)];
+    const bare = runs.map((run) => run.bareLoaderSeconds);
+    return [
+      figure('150,000 copies of one site in place', 's', seconds, bare),
+      figure('150,000 copies of one site, most memory', 'MB', memory),
     ];
   },
 };
@@ -111,6 +117,7 @@ export async function runHeadline(context: BenchContext, accept: boolean): Promi
       left.push(name);
     }
   }
+  context.signal.throwIfAborted();
   if (left.length > 0) context.say(`not measured within ten minutes: ${left.join(', ')}`);
   const rows = [...measured.values()].flat();
   if (accept) {
@@ -129,6 +136,7 @@ export async function runHeadline(context: BenchContext, accept: boolean): Promi
       const again = worseIn(await rowsOf(step, context, await measureAccepted(name, context)));
       suspects = suspects.filter((figure) => again.includes(figure));
     }
+    context.signal.throwIfAborted();
     worse.push(...suspects);
   }
   if (worse.length > 0) {
