@@ -1,7 +1,7 @@
 // Derives the map of clusters, replicas and links from a state. The daemon uses it for `GetTopology`; a page that
 // already gets the state needs no further request.
 
-import type { State, Topology, TopologyCluster } from './gen/syncer/control/v1/control.ts';
+import type { Peer, State, Topology, TopologyCluster } from './gen/syncer/control/v1/control.ts';
 
 /** Returns the topology. Figures that only other clusters know are absent. */
 export function topologyOf(state: State): Topology {
@@ -22,8 +22,6 @@ export function topologyOf(state: State): Topology {
     return made;
   };
 
-  const tooLarge = state.summary?.conditions.filter(({ code }) => code === 'peer-too-large');
-  const refused = new Set(tooLarge?.map(({ subject }) => subject));
   const ours = clusterOf(own);
   ours.services = state.figures?.exportedServices;
   ours.instances = state.figures?.exportedInstances;
@@ -33,7 +31,7 @@ export function topologyOf(state: State): Topology {
     if (peer.lastHeardMs === undefined) continue;
     if (peer.registryKind !== '') cluster.registryKind = peer.registryKind;
     // Of a refused export, we have at most a part.
-    if (refused.has(peer.cluster)) continue;
+    if (isRefused(peer, state)) continue;
     cluster.services = peer.services;
     cluster.instances = peer.instances;
   }
@@ -55,4 +53,15 @@ export function topologyOf(state: State): Topology {
         .filter(({ from, to }) => from !== own && from !== to && clusters.has(from)),
     },
   };
+}
+
+/** Returns the state of the import from a site. An open stream does not mean that anything is taken from it. */
+export function stateOfPeer(peer: Peer, state: State): string {
+  if (peer.paused) return 'paused';
+  return peer.link === 'connected' && isRefused(peer, state) ? 'refused' : peer.link;
+}
+
+function isRefused({ cluster }: Peer, { summary }: State): boolean {
+  const conditions = summary?.conditions ?? [];
+  return conditions.some(({ code, subject }) => code === 'peer-too-large' && subject === cluster);
 }

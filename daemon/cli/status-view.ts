@@ -11,6 +11,7 @@ import type {
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { formatMeasured, renderSentence, renderText, timeOfDay } from '../../proto/health.ts';
 import { plainReason } from '../../proto/system-reason.ts';
+import { stateOfPeer } from '../../proto/topology.ts';
 import type { MessageKey } from '../../proto/translate.ts';
 import type { Session } from './session.ts';
 import { markOf } from './style.ts';
@@ -23,7 +24,7 @@ export function printState(session: Session, state: State): void {
   if (figures !== undefined) printFigures(session, figures);
   if (registry !== undefined) printRegistry(session, registry, state.nowMs);
   if (state.pool !== undefined) printPool(session, state.pool);
-  printPeers(session, state.peers?.peers ?? [], state.nowMs);
+  printPeers(session, state);
   printLinks(session, state.links?.links ?? [], state.nowMs);
   printObjectives(session, state.identity?.cluster ?? '', state.peers?.peers ?? []);
   printConditions(session, summary?.conditions ?? [], state.nowMs);
@@ -92,13 +93,18 @@ function printPool(session: Session, { standing, sites, waiting }: Pool): void {
   session.paragraph(text, '  ', isOpen ? `${style.paint('!', 'warning')} ` : '  ');
 }
 
-function printPeers(session: Session, peers: readonly Peer[], nowMs: number): void {
+function printPeers(session: Session, state: State): void {
+  const { nowMs } = state;
+  const peers = state.peers?.peers ?? [];
   if (peers.length === 0) return;
   const { say, words } = session;
   session.line();
   session.table(peers, [
     { title: say('cli.column.cluster'), cell: (peer) => peer.cluster },
-    { title: say('cli.column.state'), cell: (peer) => stateCell(session, peerState(peer)) },
+    {
+      title: say('cli.column.state'),
+      cell: (peer) => stateCell(session, stateOfPeer(peer, state)),
+    },
     { title: say('cli.column.copies'), align: 'right', cell: (peer) => words.count(peer.copies) },
     { title: say('cli.column.pending'), align: 'right', cell: (peer) => words.count(peer.pending) },
     { title: say('cli.column.held'), align: 'right', cell: (peer) => words.count(peer.held) },
@@ -228,10 +234,6 @@ function printConditions(session: Session, conditions: readonly Condition[], now
     if (remedy !== undefined)
       session.paragraph(renderText(remedy, session.say, nowMs), '    ', '  → ');
   }
-}
-
-function peerState(peer: Peer): string {
-  return peer.paused ? 'paused' : peer.link;
 }
 
 /** A state as a cell: its mark, its word, its colour. */

@@ -1,6 +1,7 @@
 <!-- The other sites: whether each is connected, its copies here, and pending or held changes. -->
 <script lang="ts">
   import type { Peer } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { stateOfPeer } from '../../proto/topology.ts';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import Time from '../components/Time.svelte';
@@ -22,7 +23,9 @@
   const { t } = language;
   const { daemon } = getHost();
   const own = $derived(daemonState.state?.identity?.cluster ?? '');
-  const isStale = $derived(daemonState.connection.state !== 'connected');
+  const current = $derived(
+    daemonState.connection.state === 'connected' ? daemonState.state : undefined,
+  );
   /** Columns that only contain zeros are hidden. */
   const some = $derived({
     pending: peers.some(({ pending }) => pending > 0),
@@ -54,7 +57,7 @@
     </thead>
     <tbody>
       {#each peers as peer (peer.cluster)}
-        {@const word = isStale ? 'unknown' : peer.paused ? 'paused' : peer.link}
+        {@const word = current === undefined ? 'unknown' : stateOfPeer(peer, current)}
         <tr>
           <th scope="row">
             <a

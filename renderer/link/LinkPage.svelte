@@ -14,6 +14,8 @@
   import { pause } from '../lib/pause.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { stateWord } from '../lib/words.ts';
+  import Conditions from '../overview/Conditions.svelte';
+  import { passingOf } from '../shell/standing.ts';
   import { linkSentence } from '../topology/link-words.ts';
   import { lookOf, toneOfLook } from '../topology/view.ts';
   import DelayBars from './DelayBars.svelte';
@@ -34,6 +36,13 @@
   /** Consumers do not get the same, whatever the two syncers hold. */
   const differences = $derived((link?.differences ?? 0) + (link?.unreachable ?? 0));
   const stale = $derived(daemonState.connection.state !== 'connected');
+  /** What is wrong in this direction, with the remedy. */
+  const troubles = $derived(
+    passingOf(daemonState.state?.summary?.conditions ?? []).filter(
+      ({ code, subject }) =>
+        subject === other && (to === own ? code.startsWith('peer-') : code.endsWith('-there')),
+    ),
+  );
   const look = $derived(link === undefined || stale ? 'unknown' : lookOf(link));
   const delay = (ms: number | undefined): string =>
     ms === undefined ? stateWord('unknown') : formatDelay(ms, language.locale);
@@ -72,6 +81,7 @@
   {/snippet}
 
   {#if link !== undefined}
+    {#if !stale}<Conditions conditions={troubles} />{/if}
     {#if link.lag === undefined}
       <Notice
         tone="unknown"

@@ -44,8 +44,10 @@ export function linkSentence(link: Link, nowMs: number): string {
     parts.push(t('ui.topology.carries', { count: link.instances }));
   }
   if (link.lag === undefined) parts.push(t('ui.topology.measured-there', { cluster: link.to }));
-  else if (link.lag.p50Ms === undefined) parts.push(t('ui.topology.no-sample'));
-  else {
+  else if (link.lag.p50Ms === undefined) {
+    // On any other link, there may have been changes that did not arrive.
+    if (link.state === 'connected') parts.push(t('ui.topology.no-sample'));
+  } else {
     parts.push(
       t('ui.topology.delay', {
         p50: formatLag(link.lag.p50Ms, link.lag.p50ErrorMs, locale),

@@ -19,6 +19,15 @@ it('says why a site is silent where its notification leads, and nothing wrong ab
   expect(await page.getByText('No other site yet').count()).toBe(0);
 });
 
+it('says what is wrong with a link on its page, and what to do', async ({ open }) => {
+  const { page, visit } = await open('loaded', 'link?from=guangzhou&to=beijing');
+  const trouble = page.getByText(/^guangzhou has been silent for/);
+  await trouble.click();
+  await page.getByText('Check that the syncer of guangzhou is running').waitFor();
+  await visit('link?from=shanghai&to=beijing');
+  await eventually(() => trouble.count()).toBe(0);
+});
+
 it('offers to pause a link only where that is what it does', async ({ open }) => {
   const { page, visit } = await open('calm', 'link?from=shanghai&to=beijing');
   const pause = page.getByRole('button', { name: 'Pause', exact: true });
