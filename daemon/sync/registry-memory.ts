@@ -1,5 +1,4 @@
-// Stores what the next run of this syncer needs to know about the registry: every few seconds while it answers, and
-// at a stop.
+// Stores what the next run of this syncer needs to know about the registry, every few seconds while it answers.
 
 import type { RegistryDriver, RegistryMemory } from '../registry/driver.ts';
 import type { StateStore } from '../store/ports.ts';

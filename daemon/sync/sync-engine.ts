@@ -272,7 +272,6 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       readBack.stop();
       shown.stop();
       reach.stop();
-      if (known.isAnswering) noteRegistry();
       await driver.stop();
       peers.keepHeard();
       decisions.stop();

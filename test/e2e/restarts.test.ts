@@ -33,6 +33,8 @@ it('while either the syncer of the origin or the one with the copies was away', 
   const { sites, register, leave } = all;
   await register(9);
   await sites.inSync();
+  // Every five seconds it records how to recognise the registry. On a busy machine, one record may be late.
+  await sleep(systemClock, 11_000);
   for (const away of sites.all) {
     await away.daemon.stop();
     await leave(4);

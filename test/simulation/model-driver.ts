@@ -94,9 +94,6 @@ export class ModelDriver implements RegistryDriver {
   wake(): void {
     // The next round comes soon.
   }
-  witnesses(): readonly string[] {
-    return [...this.#seenInstances.keys()].map((key) => `0 ${key}`);
-  }
   normalise(instance: Instance): Instance {
     return instance;
   }
