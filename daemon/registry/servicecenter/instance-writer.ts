@@ -30,6 +30,8 @@ export const renewBatch = 1_000;
 const feedLagMs = 10_000;
 /** Lists that are read in parallel to find the missing instances of a failed batch. */
 const listsParallel = 6;
+/** Attempts to register a replaced copy. After them, the write fails and is repeated later. */
+const registrations = 3;
 
 export interface InstanceWriterParts {
   readonly api: ServiceCenterApi;
@@ -177,8 +179,27 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     const covered = await register(key, standIn, signal);
     if (!covered.ok) return covered;
     const removed = await unregister(key, copy, signal);
-    const registered = removed.ok ? await register(key, copy, signal) : removed;
+    const registered = removed.ok ? await registerAgain(key, copy, signal) : removed;
     return registered.ok ? unregister(key, standIn, signal) : registered;
+  };
+
+  /**
+   * Registers a copy that was just removed, and makes sure that it is there. While its cache still has the old lease,
+   * the registry answers 200 and registers nothing (§5).
+   */
+  const registerAgain = async (
+    key: ServiceKey,
+    copy: Instance,
+    signal: AbortSignal,
+  ): Promise<WriteResult<void>> => {
+    for (let attempt = 0; attempt < registrations; attempt += 1) {
+      const registered = await register(key, copy, signal);
+      if (!registered.ok) return registered;
+      const found = await api.instance(key, copy.serviceId, copy.instanceId, signal);
+      if (!found.ok) return failedBy(found.trouble, `read ${copy.instanceId}`);
+      if (found.value !== undefined) return done;
+    }
+    return failedAs('server-error', `register ${copy.instanceId}: accepted, but not stored`);
   };
 
   /**
