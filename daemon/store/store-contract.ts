@@ -177,8 +177,9 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
   ),
 );
 
-const by = (left: unknown, right: unknown): number =>
-  JSON.stringify(left) < JSON.stringify(right) ? -1 : 1;
+/** A store may return the fields of an entry in any order. */
+const textOf = (entry: object): string => JSON.stringify(entry, Object.keys(entry).sort());
+const by = (left: object, right: object): number => (textOf(left) < textOf(right) ? -1 : 1);
 
 async function expectModel(store: Store, model: Model): Promise<void> {
   expect([...(await store.loadMappings())].sort(by)).toEqual([...model.mappings.values()].sort(by));
