@@ -4,6 +4,7 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { setTimeout as wait } from 'node:timers/promises';
 
 interface KubeObject {
   metadata: {
@@ -43,6 +44,8 @@ export class FakeApiServer {
   readonly full = new Set<string>();
   /** The number of calls that the server still refuses because it is overloaded. */
   busy = 0;
+  /** How long each call waits before it is answered. Watches that are open are not slowed. */
+  latencyMs = 0;
   /** Whether the Multi-Cluster Services API is installed. */
   multiCluster = false;
   token = 'secret';
@@ -138,6 +141,7 @@ export class FakeApiServer {
     const url = new URL(request.url ?? '/', 'http://localhost');
     const method = request.method ?? 'GET';
     this.asked.push(`${method} ${url.pathname}${url.search}`);
+    if (this.latencyMs > 0) await wait(this.latencyMs);
     const parts: Buffer[] = [];
     for await (const part of request) parts.push(part as Buffer);
     const body = JSON.parse(Buffer.concat(parts).toString() || '{}') as KubeObject;

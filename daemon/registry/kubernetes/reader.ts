@@ -191,8 +191,10 @@ export function createReader(
    */
   const ask = async (): Promise<Outcome<unknown>> => {
     const [part = ''] = settings.scopes;
+    const answer = await client.ask(`/api/v1${part}/services?limit=1`);
+    // From the answer on, or each round would wait for a slow server again.
     lastCallMs = clock.monotonicMs();
-    return client.ask(`/api/v1${part}/services?limit=1`);
+    return answer;
   };
   const askVersion = async (): Promise<void> => {
     const answer = await client.ask('/version');
@@ -234,6 +236,7 @@ export function createReader(
         pinged = answer.ok ? undefined : answer.trouble;
         if (answer.ok && (version === 'unknown' || !answers)) await askVersion();
       }
+      const askedMs = clock.monotonicMs();
       const needed = watches.filter((each) => !isDispensable(each));
       const trouble = pinged ?? needed.find((each) => each.trouble !== undefined)?.trouble;
       if (trouble !== undefined) {
@@ -251,7 +254,9 @@ export function createReader(
         feed.seen({ ...snapshot, lossless: lists === listsSeen });
         listsSeen = lists;
       }
-      loop.succeeded(clock.monotonicMs() - beganMs);
+      // A round for a change reads only memory, so a slow server is no reason to delay it.
+      const endMs = clock.monotonicMs();
+      loop.succeeded(endMs - beganMs, { mostMs: endMs - askedMs });
     },
     broke: (detail) => feed.failed({ reason: 'bad-answer', detail, interrupts: false }),
   });
