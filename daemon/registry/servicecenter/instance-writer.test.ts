@@ -14,7 +14,7 @@ const copy: Instance = {
 };
 
 /** Changes the host of the copy, while the registry ignores so many registrations of it. */
-async function replace(ignored: number) {
+async function replace(ignored: number, tries = 1) {
   const stored = new Map([['copy', copy]]);
   let [left, fewest] = [ignored, 1];
   const api = {
@@ -41,7 +41,9 @@ async function replace(ignored: number) {
     ...{ registered: nothing, takenOut: nothing },
   } as unknown as InstanceWriterParts);
   const moved = { ...copy, hostName: 'moved' };
-  const result = await writer.putInstance(sampleService(), moved, new AbortController().signal);
+  const put = () => writer.putInstance(sampleService(), moved, new AbortController().signal);
+  let result = await put();
+  for (let count = 1; count < tries; count += 1) result = await put();
   return { result, fewest, hosts: [...stored].map(([id, { hostName }]) => `${id} ${hostName}`) };
 }
 
@@ -58,5 +60,12 @@ it('leaves the stand-in and asks for a retry if the copy is never stored', async
     result: { ok: false, failure: { code: 'server-error', retry: true } },
     fewest: 1,
     hosts: ['next-copy moved'],
+  });
+});
+
+it('also makes sure of a later registration, while the old lease may be cached', async () => {
+  expect(await replace(4, 2)).toMatchObject({
+    result: { ok: true },
+    hosts: ['next-copy moved', 'copy moved'],
   });
 });

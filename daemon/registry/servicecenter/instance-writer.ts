@@ -15,6 +15,7 @@ import type { Habits } from './habits.ts';
 import { isUnscoped, type Answer } from './http-client.ts';
 import { createKeyedLock } from '../common/keyed-lock.ts';
 import type { Tenant } from './options.ts';
+import { RecentIds } from './recent-ids.ts';
 import { encodeInstance, encodeLargeInstance } from './wire.ts';
 import { done, failedAs, tooLarge } from '../common/write-failure.ts';
 import { failedBy } from './write-failure.ts';
@@ -30,7 +31,7 @@ export const renewBatch = 1_000;
 const feedLagMs = 10_000;
 /** Lists that are read in parallel to find the missing instances of a failed batch. */
 const listsParallel = 6;
-/** Attempts to register a replaced copy. After them, the write fails and is repeated later. */
+/** Attempts to register a copy that was just removed. After them, the write fails and is repeated later. */
 const registrations = 3;
 
 export interface InstanceWriterParts {
@@ -55,21 +56,10 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     `/registry/microservices/${encodeURIComponent(serviceId)}/instances` +
     (instanceId === undefined ? '' : `/${encodeURIComponent(instanceId)}`);
 
-  /**
-   * Copies that were registered in the last `feedLagMs`, and some older ones. The feed may lack them,
-   * although they exist. There are two sets, because looking for the oldest of many is slow.
-   */
-  const recent = { sinceMs: -Infinity, now: new Set<string>(), before: new Set<string>() };
-  const noteRecent = (id: string): void => {
-    const nowMs = parts.nowMs();
-    if (nowMs - recent.sinceMs >= feedLagMs) {
-      recent.before = recent.now;
-      recent.now = new Set();
-      recent.sinceMs = nowMs;
-    }
-    recent.now.add(id);
-  };
-  const isRecent = (id: string): boolean => recent.now.has(id) || recent.before.has(id);
+  /** The feed may lack these copies, although they exist. */
+  const justRegistered = new RecentIds(feedLagMs);
+  /** The cache of the registry may still have the leases of these copies. */
+  const justRemoved = new RecentIds(feedLagMs);
 
   /** The server that the added properties were learnt from. */
   let learning: { readonly server: Capabilities; readonly done: Promise<void> } | undefined;
@@ -102,11 +92,11 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     return learning.done;
   };
 
-  const register = async (
+  const send = async (
     key: ServiceKey,
     copy: Instance,
     signal: AbortSignal,
-    encoded = encodeInstance(copy),
+    encoded: string,
   ): Promise<WriteResult<void>> => {
     let body = encoded;
     let path = pathOf(copy.serviceId);
@@ -119,9 +109,29 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     if (answer.kind !== 'ok') return failedBy(answer, `register ${copy.instanceId}`);
     parts.habits.renewed(copy.instanceId);
     parts.registered(key, copy);
-    noteRecent(copy.instanceId);
+    justRegistered.add(copy.instanceId, parts.nowMs());
     await learnOnce(key, copy, signal);
     return done;
+  };
+
+  /**
+   * Registers a copy, and reads it back if it was just removed. While its cache still has the old lease, the registry
+   * answers 200 and registers nothing (§5).
+   */
+  const register = async (
+    key: ServiceKey,
+    copy: Instance,
+    signal: AbortSignal,
+    encoded = encodeInstance(copy),
+  ): Promise<WriteResult<void>> => {
+    for (let attempt = 0; attempt < registrations; attempt += 1) {
+      const sent = await send(key, copy, signal, encoded);
+      if (!sent.ok || !justRemoved.has(copy.instanceId)) return sent;
+      const found = await api.instance(key, copy.serviceId, copy.instanceId, signal);
+      if (!found.ok) return failedBy(found.trouble, `read ${copy.instanceId}`);
+      if (found.value !== undefined) return done;
+    }
+    return failedAs('server-error', `register ${copy.instanceId}: accepted, but not stored`);
   };
 
   const unregister = async (
@@ -131,7 +141,10 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
   ): Promise<WriteResult<void>> => {
     const path = pathOf(ref.serviceId, ref.instanceId);
     const answer = await api.raw(tenant, 'DELETE', path, undefined, signal);
-    if (answer.kind === 'ok') parts.takenOut(tenant, ref.serviceId, ref.instanceId);
+    if (answer.kind === 'ok') {
+      justRemoved.add(ref.instanceId, parts.nowMs());
+      parts.takenOut(tenant, ref.serviceId, ref.instanceId);
+    }
     if (answer.kind === 'ok' || isGone(answer)) return done;
     return failedBy(answer, `remove ${ref.instanceId}`);
   };
@@ -179,27 +192,8 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     const covered = await register(key, standIn, signal);
     if (!covered.ok) return covered;
     const removed = await unregister(key, copy, signal);
-    const registered = removed.ok ? await registerAgain(key, copy, signal) : removed;
+    const registered = removed.ok ? await register(key, copy, signal) : removed;
     return registered.ok ? unregister(key, standIn, signal) : registered;
-  };
-
-  /**
-   * Registers a copy that was just removed, and makes sure that it is there. While its cache still has the old lease,
-   * the registry answers 200 and registers nothing (§5).
-   */
-  const registerAgain = async (
-    key: ServiceKey,
-    copy: Instance,
-    signal: AbortSignal,
-  ): Promise<WriteResult<void>> => {
-    for (let attempt = 0; attempt < registrations; attempt += 1) {
-      const registered = await register(key, copy, signal);
-      if (!registered.ok) return registered;
-      const found = await api.instance(key, copy.serviceId, copy.instanceId, signal);
-      if (!found.ok) return failedBy(found.trouble, `read ${copy.instanceId}`);
-      if (found.value !== undefined) return done;
-    }
-    return failedAs('server-error', `register ${copy.instanceId}: accepted, but not stored`);
   };
 
   /**
@@ -267,7 +261,9 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     async find(ref, _, { to }, signal) {
       const { serviceId, instanceId } = ref;
       const isNew =
-        to === 'put' && !isRecent(instanceId) && parts.isUnknown(ref, serviceId, instanceId);
+        to === 'put' &&
+        !justRegistered.has(instanceId) &&
+        parts.isUnknown(ref, serviceId, instanceId);
       return isNew
         ? { ok: true, value: undefined }
         : api.instance(ref, serviceId, instanceId, signal);
