@@ -194,8 +194,7 @@ export class AbsenceGuard {
       const peer = known.peers.all.get(cluster);
       const source = peer?.isCurrent === true ? peer.service(originServiceId) : undefined;
       const named = source?.instances.get(originInstanceId)?.unproven === false;
-      if (named) held.release(id);
-      else if (!there.has(id) && !known.isBehind) held.releaseUnseen(id);
+      if (named || (!there.has(id) && !known.isBehind)) held.release(id);
     }
   }
 }

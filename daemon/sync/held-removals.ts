@@ -97,14 +97,6 @@ export class HeldRemovals {
   }
 
   /**
-   * Drops a removal whose copy is not in our view of the registry. A follower does not remember that, because its view
-   * may be older than the copy. If the copy is really gone, that still shows when it leads.
-   */
-  releaseUnseen(id: string): void {
-    if (this.isOpen) this.release(id);
-  }
-
-  /**
    * Approves the selected removals that are waiting, and returns them. Copies that a person keeps are not affected.
    * Rejects like `HeldList.decide`.
    */

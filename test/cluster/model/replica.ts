@@ -221,8 +221,9 @@ export class ModelReplica {
     questions.seen(node, list);
     if (!this.#reaches()) return;
     for (const { id } of list) {
-      if (registry.wanted.has(id)) this.held.release(id);
-      else if (this.#view?.has(id) !== true) this.held.releaseUnseen(id);
+      // The view of a follower may be older than the copy.
+      const isGone = this.held.isOpen && this.#view?.has(id) !== true;
+      if (registry.wanted.has(id) || isGone) this.held.release(id);
     }
   }
 
