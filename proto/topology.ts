@@ -22,6 +22,7 @@ export function topologyOf(state: State): Topology {
     return made;
   };
 
+  const refused = refusedSites(state);
   const ours = clusterOf(own);
   ours.services = state.figures?.exportedServices;
   ours.instances = state.figures?.exportedInstances;
@@ -31,7 +32,7 @@ export function topologyOf(state: State): Topology {
     if (peer.lastHeardMs === undefined) continue;
     if (peer.registryKind !== '') cluster.registryKind = peer.registryKind;
     // Of a refused export, we have at most a part.
-    if (isRefused(peer, state)) continue;
+    if (refused.has(peer.cluster)) continue;
     cluster.services = peer.services;
     cluster.instances = peer.instances;
   }
@@ -58,10 +59,10 @@ export function topologyOf(state: State): Topology {
 /** Returns the state of the import from a site. An open stream does not mean that anything is taken from it. */
 export function stateOfPeer(peer: Peer, state: State): string {
   if (peer.paused) return 'paused';
-  return peer.link === 'connected' && isRefused(peer, state) ? 'refused' : peer.link;
+  return peer.link === 'connected' && refusedSites(state).has(peer.cluster) ? 'refused' : peer.link;
 }
 
-function isRefused({ cluster }: Peer, { summary }: State): boolean {
-  const conditions = summary?.conditions ?? [];
-  return conditions.some(({ code, subject }) => code === 'peer-too-large' && subject === cluster);
+function refusedSites({ summary }: State): ReadonlySet<string> {
+  const refusals = summary?.conditions.filter(({ code }) => code === 'peer-too-large');
+  return new Set(refusals?.map(({ subject }) => subject));
 }
