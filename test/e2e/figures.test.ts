@@ -172,13 +172,20 @@ it('are how many copies are missing still, and how long that takes', async () =>
 
   const seen = await arrivals(shanghai);
   const times = [...ids].map((id) => seen.get(id) ?? Number.POSITIVE_INFINITY);
-  const endMs = Math.max(...times);
+  /** The pace of the last hundred copies, by the registry's record. No estimate can know how busy the machine will be. */
+  const eachMsAt = (atMs: number): number => {
+    const last = times
+      .filter((one) => one <= atMs)
+      .sort((one, other) => one - other)
+      .slice(-100);
+    return (atMs - Math.min(...last)) / last.length;
+  };
   const missingAt = (atMs: number): number => times.filter((one) => one > atMs).length;
   const said = states.flatMap(({ askedMs, nowMs, figures, peers }) => {
     const left = peers?.peers[0]?.pending ?? 0;
     // A copy counts once the registry's answer is read. On a busy machine that is later, and so is the start of a command.
     const really = { most: missingAt(askedMs - 1_000), least: missingAt(nowMs) };
-    return left > 0 ? [{ left, really, etaMs: figures?.etaMs, tookMs: endMs - nowMs }] : [];
+    return left > 0 ? [{ left, really, etaMs: figures?.etaMs, eachMs: eachMsAt(nowMs) }] : [];
   });
   const figures = JSON.stringify(said);
   // In the first moment, not all are planned yet.
@@ -187,9 +194,8 @@ it('are how many copies are missing still, and how long that takes', async () =>
     expect(left, figures).toBeLessThanOrEqual(really.most);
     expect(left, figures).toBeGreaterThanOrEqual(really.least);
   }
-  // What is left in the last moments is too little to be estimated.
-  const estimates = said.flatMap(({ etaMs, tookMs }) =>
-    etaMs === undefined || tookMs < 2 * writeMs ? [] : [etaMs / tookMs],
+  const estimates = said.flatMap(({ left, etaMs, eachMs }) =>
+    etaMs === undefined ? [] : [etaMs / (left * eachMs)],
   );
   expect(estimates.length, figures).toBeGreaterThan(0);
   expect(Math.max(...estimates), figures).toBeLessThan(3);
