@@ -141,10 +141,9 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
   ): Promise<WriteResult<void>> => {
     const path = pathOf(ref.serviceId, ref.instanceId);
     const answer = await api.raw(tenant, 'DELETE', path, undefined, signal);
-    if (answer.kind === 'ok') {
-      justRemoved.add(ref.instanceId, parts.nowMs());
-      parts.takenOut(tenant, ref.serviceId, ref.instanceId);
-    }
+    // Whatever the answer: the lease may have ended just before, or the answer may be lost.
+    justRemoved.add(ref.instanceId, parts.nowMs());
+    if (answer.kind === 'ok') parts.takenOut(tenant, ref.serviceId, ref.instanceId);
     if (answer.kind === 'ok' || isGone(answer)) return done;
     return failedBy(answer, `remove ${ref.instanceId}`);
   };
