@@ -282,6 +282,28 @@ describe('WriteQueue', () => {
     expect((queue.etaMs ?? Number.NaN) / beforeMs).toBeLessThan(1.3);
   });
 
+  it.each<WriteWork>(['put', 'remove'])(
+    'does not estimate an import by the pace of an earlier queue (%s)',
+    async (work) => {
+      const { clock, queue, job } = setUp();
+      const isEmpty = (): boolean => queue.waiting + queue.inFlight === 0;
+      queue.setOpen(true);
+      for (let each = 0; each < 2_000; each++) queue.put(job(`key ${each}`, 'x', 0, work));
+      await clock.runUntil(isEmpty, 10_000);
+      await clock.advanceAsync(60_000);
+      queue.put(job('single', 'x', 0, work));
+      await clock.runUntil(isEmpty, 10_000);
+
+      // These take twenty times as long.
+      for (let each = 0; each < 2_000; each++) queue.put(job(`fill ${each}`, 'x'));
+      expect(queue.etaMs).toBeUndefined();
+      await clock.runUntil(() => queue.etaMs !== undefined, 10_000);
+      const [saidMs = Number.NaN, sinceMs] = [queue.etaMs, clock.monotonicMs()];
+      await clock.runUntil(isEmpty, 10_000);
+      expect(saidMs / (clock.monotonicMs() - sinceMs)).toBeCloseTo(1, 0);
+    },
+  );
+
   it('gives up draining a registry that does not answer', async () => {
     const { clock, queue, job } = setUp(() => ({ ok: false, failure: down }));
     queue.setOpen(true);

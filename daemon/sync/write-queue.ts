@@ -138,10 +138,10 @@ export class WriteQueue {
   /** Estimated time until the queue is empty; `undefined` if it is empty, or the time is not known. */
   get etaMs(): number | undefined {
     const open = this.#waiting + this.#inFlight;
-    const isDoubtful = this.#options.clock.monotonicMs() < this.#failedAtMs + doubtfulMs;
-    const isLearning = Object.values(this.#budgets).every((budget) => budget.isLearning);
-    const eachMs = this.#eachMs.value;
-    if (open === 0 || isDoubtful || isLearning || eachMs === undefined) return undefined;
+    const nowMs = this.#options.clock.monotonicMs();
+    const isDoubtful = nowMs < this.#failedAtMs + doubtfulMs;
+    const eachMs = this.#eachMs.valueAt(nowMs);
+    if (open === 0 || isDoubtful || eachMs === undefined) return undefined;
     return Math.round(open * eachMs);
   }
 
@@ -328,7 +328,8 @@ export class WriteQueue {
     this.#inFlight++;
     const result = await this.#perform(job);
     const underWay = this.#inFlight;
-    const full = underWay >= this.#budgets[job.work].limit;
+    const budget = this.#budgets[job.work];
+    const full = underWay >= budget.limit;
     this.#inFlight--;
     state.running = undefined;
     const endMs = clock.monotonicMs();
@@ -339,16 +340,16 @@ export class WriteQueue {
       const isBack = job.priority === priorities.add || job.priority === priorities.fill;
       state.spent = spend(state.spent, job.aim, !isBack, endMs);
       if (result.ok) {
-        this.#budgets[job.work].succeeded(latencyMs, full, endMs);
+        budget.succeeded(latencyMs, full, endMs);
         this.#rate.count();
-        // The first writes are sent a few at a time, and would make the rest look slow.
-        if (!this.#budgets[job.work].isLearning) this.#eachMs.add(latencyMs / underWay, endMs);
+        // Single writes, and the first ones of a queue, are sent a few at a time. They would make the rest look slow.
+        if (full && !budget.isLearning) this.#eachMs.add(latencyMs / underWay, endMs);
         // The same write was requested again before the view showed it. The aim of a service does not include its
         // content.
         if (job.work !== 'service' && this.#intentOf(key)?.aim === job.aim) this.cancel(key);
       } else {
         // With few writes in flight, their number cannot be the cause.
-        if (full && isOfLoad(result.failure)) this.#budgets[job.work].failed(latencyMs, endMs);
+        if (full && isOfLoad(result.failure)) budget.failed(latencyMs, endMs);
         this.#afterFailure(state, job, result.failure);
       }
     }

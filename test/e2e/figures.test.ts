@@ -183,9 +183,11 @@ it('are how many copies are missing still, and how long that takes', async () =>
   const missingAt = (atMs: number): number => times.filter((one) => one > atMs).length;
   const said = states.flatMap(({ askedMs, nowMs, figures, peers }) => {
     const left = peers?.peers[0]?.pending ?? 0;
+    const queued = (figures?.queueWaiting ?? 0) + (figures?.queueInFlight ?? 0);
     // A copy counts once the registry's answer is read. On a busy machine that is later, and so is the start of a command.
     const really = { most: missingAt(askedMs - 1_000), least: missingAt(nowMs) };
-    return left > 0 ? [{ left, really, etaMs: figures?.etaMs, eachMs: eachMsAt(nowMs) }] : [];
+    const estimate = { etaMs: figures?.etaMs, eachMs: eachMsAt(nowMs) };
+    return left > 0 ? [{ left, queued, really, ...estimate }] : [];
   });
   const figures = JSON.stringify(said);
   // In the first moment, not all are planned yet.
@@ -194,12 +196,14 @@ it('are how many copies are missing still, and how long that takes', async () =>
     expect(left, figures).toBeLessThanOrEqual(really.most);
     expect(left, figures).toBeGreaterThanOrEqual(really.least);
   }
-  const estimates = said.flatMap(({ left, etaMs, eachMs }) =>
-    etaMs === undefined ? [] : [etaMs / (left * eachMs)],
+  // The estimate is for the queue, which is a moment ahead of `pending`. A stall of the machine distorts single
+  // ratios, so the median counts. `write-queue.test.ts` has the exact cases, on a virtual clock.
+  const ratios = said.flatMap(({ queued, etaMs, eachMs }) =>
+    etaMs === undefined ? [] : [etaMs / (queued * eachMs)],
   );
-  expect(estimates.length, figures).toBeGreaterThan(0);
-  expect(Math.max(...estimates), figures).toBeLessThan(3);
-  expect(Math.min(...estimates), figures).toBeGreaterThan(1 / 3);
+  const median = ratios.sort((one, other) => one - other)[ratios.length >> 1];
+  expect(median, figures).toBeLessThan(3);
+  expect(median, figures).toBeGreaterThan(1 / 3);
 }, 240_000);
 
 it('are since when another site is silent, and when its copies go', async () => {
