@@ -1,6 +1,7 @@
 // Prints skipped tests with their reasons, failures, and totals at the end of a run, where they are
 // easy to find. A test that is skipped without a reason fails the run.
 
+import type { SerializedError } from 'vitest';
 import type { Reporter, TestModule } from 'vitest/node';
 
 export class SkipReporter implements Reporter {
@@ -19,15 +20,14 @@ export class SkipReporter implements Reporter {
       );
       for (const test of module.children.allTests()) {
         const result = test.result();
+        const withError = (): string =>
+          `${module.relativeModuleId}: ${test.fullName}\n      ${described(result.errors?.[0])}`;
         if (result.state === 'passed') {
           counts.passed += 1;
-          if (test.diagnostic()?.flaky === true) {
-            secondTry.push(`${module.relativeModuleId}: ${test.fullName}`);
-          }
+          if (test.diagnostic()?.flaky === true) secondTry.push(withError());
         } else if (result.state === 'failed') {
           counts.failed += 1;
-          const why = result.errors[0]?.message ?? 'no message';
-          failed.push(`${module.relativeModuleId}: ${test.fullName}\n      ${shortened(why)}`);
+          failed.push(withError());
         } else {
           counts.skipped += 1;
           const reason =
@@ -61,6 +61,14 @@ export class SkipReporter implements Reporter {
 /** Returns the reason in the title of a skipped group: `… (skipped: reason)`. */
 function reasonIn(title: string): string | undefined {
   return /\(skipped: ((?:[^()]|\([^()]*\))*)\)/.exec(title)?.[1];
+}
+
+/** Returns the message of an error, its cause, and the line of the test that failed. */
+function described(error: SerializedError | undefined): string {
+  if (error === undefined) return 'no message';
+  const line = /[\w-]+\.test\.ts:\d+/.exec(error.stack ?? '')?.[0];
+  const parts = [line, error.message, error.cause?.message];
+  return shortened(parts.filter((part) => part !== undefined).join(': '));
 }
 
 function shortened(message: string): string {
