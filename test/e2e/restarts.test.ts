@@ -3,6 +3,7 @@
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { sleep, systemClock } from '../../daemon/support/clock.ts';
+import { poll } from '../support/poll.ts';
 import { startSites, type Sites } from './sites.ts';
 
 /** The last change arrives within 2 s. The rest is a reserve for busy machines. */
@@ -39,6 +40,8 @@ it('while either the syncer of the origin or the one with the copies was away', 
     await away.daemon.stop();
     await leave(4);
     await away.startAgain();
+    // The first site has no join address. The other one calls it back, the later the longer it was away.
+    await poll(() => away.daemon.log.find(({ msg }) => msg.startsWith('member joined')), 60_000);
     await sites.inSync(soonMs);
   }
   expect(doubtsOf(sites)).toEqual([]);
