@@ -184,6 +184,8 @@ export class EtcdHeldList implements HeldList {
         throw new SyncerError('cluster.undecided', { reason: this.#detail || 'it is slow' });
       }
       try {
+        // Without a quorum, etcd keeps a write and may apply it long after we gave up. A read fails without a trace.
+        await etcd.get(heldPrefix);
         const wishes = asked.map((held) => ({ id: held.id, held }));
         if (await this.#commit(etcd, wishes)) return asked;
       } catch (cause) {

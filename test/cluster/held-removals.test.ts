@@ -183,6 +183,29 @@ describe('the held removals of a cluster', () => {
     expect(await again.decide([approved])).toEqual([approved]);
   });
 
+  it('send no decision to an etcd without a quorum, which would apply it later', async () => {
+    await empty();
+    let hasQuorum = true;
+    const lacking = (): Promise<never> => Promise.reject(new Error('no quorum'));
+    const late: EtcdKv = {
+      get: (key) => (hasQuorum ? client.get(key) : lacking()),
+      read: (prefix) => (hasQuorum ? client.read(prefix) : lacking()),
+      commit: (...all) => client.commit(...all).then((done) => (hasQuorum ? done : lacking())),
+      watch: (...all) => client.watch(...all),
+    };
+    const list = await replica(late);
+    await leads(list);
+    list.put(sampleHeld(1));
+    expect(await list.settled(5_000)).toBe(true);
+    hasQuorum = false;
+    await expect(list.decide([{ ...sampleHeld(1), decision: 'approved' }])).rejects.toMatchObject({
+      code: 'cluster.undecided',
+    });
+    const other = await replica();
+    await poll(() => other.all.size || undefined, 5_000);
+    expect([...other.all.values()]).toEqual([sampleHeld(1)]);
+  });
+
   it('notice a watch that has gone silent', async () => {
     await empty();
     const deaf: EtcdKv = {

@@ -204,5 +204,11 @@ describe('a site of three', () => {
     } finally {
       process.kill(pid, 'SIGCONT');
     }
+    // etcd applies writes in order. Once a later decision is stored, the refused one can no longer take effect.
+    const kept = before.find(({ decision }) => decision === 'keep')!;
+    await poll(async () => (await held(one, 'keep', kept.id)).code === 0 || undefined, 60_000);
+    expect((await listed(one)).map(({ decision }) => decision)).toEqual(
+      before.map(({ decision }) => decision),
+    );
   }, 120_000);
 });
