@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { sampleInstance, sampleService } from '../../driver-kit/conformance/native-application.ts';
 import type { Instance } from '../../model/service.ts';
 import { stampInstance } from '../../model/stamp.ts';
+import { codes } from './api.ts';
 import { createInstanceWriter, type InstanceWriterParts } from './instance-writer.ts';
 import { decodeInstance } from './wire.ts';
 
@@ -14,7 +15,7 @@ const copy: Instance = {
 };
 
 /** Changes the host of the copy, while the registry ignores so many registrations of it. */
-async function replace(ignored: number, tries = 1) {
+async function replace(ignored: number, tries = 1, ofRemoval: object = { kind: 'ok' }) {
   const stored = new Map([['copy', copy]]);
   let [left, fewest] = [ignored, 1];
   const api = {
@@ -30,7 +31,7 @@ async function replace(ignored: number, tries = 1) {
         else stored.set(instance.instanceId, instance);
       }
       fewest = Math.min(fewest, stored.size);
-      return { kind: 'ok' };
+      return method === 'DELETE' ? ofRemoval : { kind: 'ok' };
     },
   };
   const nothing = (): undefined => undefined;
@@ -53,6 +54,11 @@ it('registers the copy again, and consumers find it all the time', async () => {
     fewest: 1,
     hosts: ['copy moved'],
   });
+});
+
+it('also does that if the old copy expired just before its removal', async () => {
+  const gone = { kind: 'refused', status: 400, code: codes.instanceGone, message: '' };
+  expect(await replace(1, 1, gone)).toMatchObject({ result: { ok: true }, hosts: ['copy moved'] });
 });
 
 it('leaves the stand-in and asks for a retry if the copy is never stored', async () => {
