@@ -59,6 +59,7 @@ export async function startMeasuredDaemon(
     throw error;
   }
   const state = (): Promise<State> => control.call('getState', {}, 60_000);
+  let isClosed = false;
   return {
     daemon,
     control,
@@ -80,7 +81,7 @@ export async function startMeasuredDaemon(
       const ended = new AbortController();
       const own = { clientVersion: 'bench', apiMin: 1, apiMax: 1 };
       const asking = (async () => {
-        while (!ended.signal.aborted) {
+        while (!ended.signal.aborted && !isClosed) {
           const startMs = performance.now();
           await control.call('getVersion', own, 120_000);
           samples.push(performance.now() - startMs);
@@ -94,6 +95,7 @@ export async function startMeasuredDaemon(
       };
     },
     async [Symbol.asyncDispose]() {
+      isClosed = true;
       control.close();
       await daemon.stop();
     },
