@@ -2,6 +2,7 @@
 <script lang="ts">
   import Button from '../components/Button.svelte';
   import Failed from '../components/Failed.svelte';
+  import Loading from '../components/Loading.svelte';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -41,7 +42,7 @@
   {#if then.error !== undefined}
     <Failed what={t('ui.then.what')} error={then.error} onretry={() => void then.refresh()} />
   {:else if then.value === undefined}
-    <p class="quiet">{t('ui.loading.activity')}</p>
+    <p class="quiet"><Loading text={t('ui.loading.activity')} brief /></p>
   {:else if copies === undefined}
     <p>{t('ui.then.too-far')}</p>
   {:else}

@@ -3,6 +3,7 @@
   import type { Incident } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderSentence } from '../../proto/health.ts';
   import Failed from '../components/Failed.svelte';
+  import Loading from '../components/Loading.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import Timeline from '../components/Timeline.svelte';
   import type { Tone } from '../components/tone.ts';
@@ -48,7 +49,7 @@
       onretry={() => void decisions.refresh()}
     />
   {:else if decisions.value === undefined}
-    <p class="quiet">{t('ui.loading.activity')}</p>
+    <p class="quiet"><Loading text={t('ui.loading.activity')} brief /></p>
   {:else if entries.length === 0}
     <p class="quiet">{t('ui.activity.no-decisions')}</p>
   {:else}

@@ -3,6 +3,7 @@
   import type { HeldRemoval } from '../../proto/gen/syncer/control/v1/control.ts';
   import Counts from '../components/Counts.svelte';
   import Failed from '../components/Failed.svelte';
+  import Loading from '../components/Loading.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
@@ -35,7 +36,7 @@
     onretry={() => void plan.refresh()}
   />
 {:else if rows === undefined}
-  <p class="quiet">{t('ui.loading.plan')}</p>
+  <p class="quiet"><Loading text={t('ui.loading.plan')} brief /></p>
 {:else if rows.length === 0}
   <p class="quiet">{t('ui.plan.empty')}</p>
 {:else}

@@ -2,6 +2,7 @@
 <script lang="ts">
   import Button from '../components/Button.svelte';
   import Failed from '../components/Failed.svelte';
+  import Loading from '../components/Loading.svelte';
   import Notice from '../components/Notice.svelte';
   import Page from '../components/Page.svelte';
   import type { ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
@@ -109,8 +110,10 @@
 <Page title={t('ui.page.settings')}>
   {#snippet sentence()}
     <p>
-      {#if config.value === undefined}
-        {config.error === undefined ? t('ui.loading.settings') : t('ui.settings.unknown')}
+      {#if config.value === undefined && config.error === undefined}
+        <Loading text={t('ui.loading.settings')} brief />
+      {:else if config.value === undefined}
+        {t('ui.settings.unknown')}
       {:else if config.value.file === ''}
         {t('ui.settings.no-file')}
       {:else}

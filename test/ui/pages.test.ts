@@ -124,6 +124,8 @@ it('says in place of a list since when the daemon is away, and what to do', asyn
   await list.getByText('Check that it is running').waitFor();
   await page.getByRole('button', { name: '中文' }).click();
   await list.getByText('请检查它是否在运行').waitFor();
+  // From here on, requests stay open, like those to a machine that is off.
+  await page.route('**/api/*', () => undefined);
   for (const address of addresses) {
     await visit(address);
     // Neither that it is on its way, nor that there is none.
