@@ -41,6 +41,9 @@ async function conform(
   return { ...summary, page: await readFile(summary.reports.html, 'utf8') };
 }
 
+const brokenOf = (results: Summary['results']): Summary['results'] =>
+  results.filter(({ outcome }) => outcome === 'broken');
+
 it.concurrent(
   'the template of a new driver keeps every promise',
   { timeout: limitMs },
@@ -49,7 +52,7 @@ it.concurrent(
     expect((await runSyncer(['driver', 'new', folder])).code).toBe(0);
     expect((await runSyncer(['driver', 'new', folder])).code).not.toBe(0);
     const { broken, kept, inapplicable, results } = await conform(folder, onTestFinished);
-    expect(results.filter(({ outcome }) => outcome === 'broken')).toEqual([]);
+    expect(brokenOf(results), JSON.stringify(brokenOf(results))).toEqual([]);
     expect({ broken, inapplicable }).toEqual({ broken: 0, inapplicable: 0 });
     expect(kept).toBeGreaterThan(50);
   },
@@ -65,7 +68,7 @@ it.concurrent(
     );
     const folder = join(import.meta.dirname, '../../daemon/driver-kit/examples/file-driver');
     const { broken, kept, results, page } = await conform(folder, onTestFinished);
-    expect(results.filter(({ outcome }) => outcome === 'broken')).toEqual([]);
+    expect(brokenOf(results), JSON.stringify(brokenOf(results))).toEqual([]);
     expect(broken).toBe(0);
     expect(kept).toBeGreaterThan(50);
     expect(
@@ -105,7 +108,7 @@ it.concurrent.for(['driver-kit/template', 'examples/file-driver'])(
     if (missing !== undefined) skip(missing);
     const only = process.env.TEST_NIGHTLY === '1' ? '' : 'every field';
     const { kept, results } = await conform(releasedFolder(path), onTestFinished, only);
-    expect(results.filter(({ outcome }) => outcome === 'broken')).toEqual([]);
+    expect(brokenOf(results), JSON.stringify(brokenOf(results))).toEqual([]);
     expect(kept).toBeGreaterThan(only === '' ? 50 : 1);
   },
 );
