@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { serviceFrom } from '../common/service-content.ts';
 import { createTenantView } from './tenant-view.ts';
+import { decodeService } from './wire.ts';
 
 it('looks for witnesses again only if a registration has changed', () => {
   const tenant = { domain: 'default', project: 'default' };
@@ -20,4 +21,18 @@ it('looks for witnesses again only if a registration has changed', () => {
   witnessesAfter('300');
   view.removeService({ ...tenant, serviceId: 's' });
   expect(view.witnesses()).toEqual([]);
+});
+
+it('keeps a name until its last version is removed, however often each was read', () => {
+  const home = { domain: 'default', project: 'default' };
+  const view = createTenantView(home);
+  for (const version of ['1', '2', '2']) {
+    const service = decodeService({ serviceId: version, serviceName: 'orders', version }, home);
+    view.putService(service, { tags: {}, schemas: [] }, 0);
+  }
+  const namesAfter = (serviceId: string): number => {
+    view.removeService({ ...home, serviceId });
+    return view.names.size;
+  };
+  expect(['1', '1', '2'].map(namesAfter)).toEqual([1, 1, 0]);
 });

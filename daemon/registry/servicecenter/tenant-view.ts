@@ -42,6 +42,8 @@ export interface KnownService {
 /** All versions of one service name. */
 export interface NameEntry {
   readonly key: NameKey;
+  /** How many services have this name. */
+  versions: number;
   /**
    * The revision of the last find. With `'0'`, the server reads everything and bypasses its cache
    * (§7).
@@ -227,6 +229,7 @@ export function createTenantView(
       if (entry === undefined) {
         entry = {
           key: nameOf(listed),
+          versions: 0,
           rev: '0',
           lastReadMs: listedBeforeMs,
           changedAtMs: undefined,
@@ -247,6 +250,8 @@ export function createTenantView(
         lastPresentMs: Math.max(askedMs, known?.lastPresentMs ?? 0),
       };
       services.set(listed.serviceId, next);
+      if (known !== undefined) known.entry.versions -= 1;
+      entry.versions += 1;
       for (const { copy, atMs } of early.get(listed.serviceId) ?? []) view.registered(copy, atMs);
       early.delete(listed.serviceId);
       const same = known?.listedHash === next.listedHash && known.detailsHash === next.detailsHash;
@@ -334,8 +339,8 @@ export function createTenantView(
       services.delete(serviceId);
       if (entry === undefined) return;
       witnesses = undefined;
-      const hasOthers = [...services.values()].some((other) => other.entry === entry);
-      if (!hasOthers) names.delete(nameText(entry.key));
+      entry.versions -= 1;
+      if (entry.versions === 0) names.delete(nameText(entry.key));
     },
 
     forgetRevisions() {
