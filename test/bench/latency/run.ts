@@ -22,8 +22,8 @@ interface Size {
 }
 
 const sizes: readonly Size[] = [
-  { services: 500, goalMs: { p50: 150, p99: 500 } },
-  { services: 5_000, goalMs: { p50: 400, p99: 1_000 } },
+  { services: 500, goalMs: { p50: 60, p99: 150 } },
+  { services: 5_000, goalMs: { p50: 100, p99: 300 } },
 ];
 const instancesPerService = 2;
 /** Parallel changes, each in another service. */
