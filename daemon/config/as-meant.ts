@@ -2,7 +2,7 @@
 // which of them are numbers, words, lists or addresses. The schema then rejects what is still wrong.
 
 import { isIPv6 } from 'node:net';
-import { z } from 'zod';
+import * as z from 'zod';
 import {
   withoutOuterBlanks,
   withoutQuotes,

@@ -1,7 +1,7 @@
 // Checks one value against its schema. Every mistake becomes a problem with its key,
 // value, source and the closest valid value.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { MessageKey, MessageParameters } from '../../proto/translate.ts';
 import { unknownKey } from './layers.ts';
 import type { RawValue } from './layers.ts';

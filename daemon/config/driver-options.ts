@@ -1,7 +1,7 @@
 // The options of drivers as keys of the configuration (`registry.options.<name>`), checked by the driver's
 // own description. Those of external drivers are shown and explained like any other key.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { shapeOfCredentials } from '../registry/access.ts';
 import { driverNames } from '../registry/driver-names.ts';
 import { kinds } from '../registry/kinds.ts';

@@ -1,6 +1,6 @@
 // The keys of the schema as a list: path, flag, environment variable, kind, default.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { MessageKey } from '../../proto/translate.ts';
 import { configSchema, keyFacts } from './schema.ts';
 

@@ -2,7 +2,7 @@
 // value and all problems. A pure function: files and machine are passed in.
 
 import path from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { SyncerError } from '../../proto/errors.ts';
 import { asMeant } from './as-meant.ts';
 import { checkValue } from './check.ts';

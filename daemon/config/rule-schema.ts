@@ -1,6 +1,6 @@
 // The schema of one rule, with checks for its patterns and names.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { nameFields, parseNameTemplate, type NameField } from '../model/name-template.ts';
 import type { MessageKey } from '../../proto/translate.ts';
 import { isNetworkText, readNetwork } from '../model/network.ts';

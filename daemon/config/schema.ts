@@ -1,7 +1,7 @@
 // The schema of the configuration: every key with its check, its default and its flag. The
 // typed `Config`, `--help`, the variables and the table in docs/configuration.md all come from it.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { forms } from '../notify/forms.ts';
 import { exportRule, importRule, unreachablePolicy } from './rule-schema.ts';
 import {

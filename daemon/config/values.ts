@@ -2,7 +2,7 @@
 // the daemon uses. For a wrong value, a message key says what was expected.
 
 import { isIP } from 'node:net';
-import { z } from 'zod';
+import * as z from 'zod';
 import { durationMs } from '../../proto/duration.ts';
 import type { MessageKey } from '../../proto/translate.ts';
 import { readNetwork } from '../model/network.ts';

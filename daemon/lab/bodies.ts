@@ -1,7 +1,7 @@
 // Schemas for request bodies. Like the JSON reader of a real server, they drop unknown fields, treat
 // null as missing and reject wrong types.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { invalid } from './errors.ts';
 
 const text = z.string().nullish();

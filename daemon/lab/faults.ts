@@ -1,6 +1,6 @@
 // Injects faults, to test how clients behave when the registry has problems.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Random } from '../support/random.ts';
 import { invalid } from './errors.ts';

@@ -3,7 +3,7 @@
 
 import * as oidc from 'openid-client';
 import { EnvHttpProxyAgent, fetch as ask, type RequestInit } from 'undici';
-import { z } from 'zod';
+import * as z from 'zod';
 import { roles, type Role } from '../../proto/control/roles.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { Clock } from '../support/clock.ts';

@@ -3,7 +3,7 @@
 
 import { createHash, randomBytes } from 'node:crypto';
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { z } from 'zod';
+import * as z from 'zod';
 import { isRole, roles, type Role } from '../../proto/control/roles.ts';
 import { SyncerError, wrongArgument } from '../../proto/errors.ts';
 import type { Person } from '../../proto/gen/syncer/control/v1/control.ts';

@@ -3,7 +3,7 @@
 
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { SyncerError } from '../../proto/errors.ts';
 import { readSiteKey, type SiteKey } from './site-key.ts';
 

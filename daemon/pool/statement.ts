@@ -1,7 +1,7 @@
 // A statement about who belongs to a pool: a text, signed by the root that makes it.
 
 import { hash } from 'node:crypto';
-import { z } from 'zod';
+import * as z from 'zod';
 import { hasSigned, readRoot, type Root, type SiteKey } from './site-key.ts';
 
 const rootId = z.string().regex(/^[0-9a-f]{32}$/);

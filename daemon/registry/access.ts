@@ -1,6 +1,6 @@
 // Where a registry is and how to get in: what the configuration says for every kind alike.
 
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** Ways to log in: `registry.credentials.account` with `.password`, `.token`, or a file with a token. */
 export type Login = 'account' | 'token' | 'token-file';

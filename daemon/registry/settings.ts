@@ -1,7 +1,7 @@
 // What a driver is told, as it declared it: its own options with their defaults, beside where its
 // registry is. The configuration is checked with the same shapes.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { shapeOfAccess, type Login, type RegistryAccess } from './access.ts';
 import type { DriverDescription, DriverOption, OptionValuesOf } from './plugin/definition.ts';
 

@@ -13,7 +13,7 @@ import type {
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textArguments } from '../../proto/health.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { EndedRun } from './launcher.ts';
 import { ensureConfigFile } from './places.ts';
 

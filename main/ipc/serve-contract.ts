@@ -14,7 +14,7 @@ import {
 import { daemonContract, desktopContract } from '../../proto/ipc/contract.ts';
 import type { DaemonHandlers, DesktopHandlers } from '../../proto/ipc/contract.ts';
 import { parseRequest, remoteFailure } from '../../proto/ipc/failure.ts';
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** Streams of one page at once. */
 const largestStreamCount = 64;

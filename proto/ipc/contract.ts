@@ -2,7 +2,7 @@
 // daemon's own web server (over HTTP), which pass it on to the control API. The `desktop` group only exists in
 // Electron. The receiver checks every request against these schemas.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type {
   ApplyConfigResponse,
   ConfigState,

@@ -1,6 +1,6 @@
 // The settings of the desktop program. The daemon has its own configuration (daemon/config).
 
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** Grows with each change of meaning; `main/settings/migrations.ts` leads from one to the next. */
 export const settingsVersion = 1;

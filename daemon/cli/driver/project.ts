@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { DriverFixture, Lacks } from '../../driver-kit/conformance/fixture.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { locateDriver, type DriverLocation } from '../../registry/plugin/locate.ts';

@@ -1,6 +1,6 @@
 // The schema of a whole instance as JSON, for registries without fields for all of it.
 
-import { z } from 'zod';
+import * as z from 'zod';
 
 export const instanceShape = z.object({
   serviceId: z.string(),

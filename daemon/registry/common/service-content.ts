@@ -1,7 +1,7 @@
 // Converts the content of a service to a text that each of its copies carries, for registries that cannot store it
 // elsewhere. The text is short, because every client reads it with each instance.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Service, ServiceKey, StringMap } from '../../model/service.ts';
 import { readServiceStamp, stampService, withoutStamp } from '../../model/stamp.ts';
 

@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { z } from 'zod';
+import * as z from 'zod';
 import { readPem } from '../../support/pem-file.ts';
 import { trustSystemAuthorities } from '../../support/system-authorities.ts';
 import type { KubeContext, Material } from './kubeconfig.ts';

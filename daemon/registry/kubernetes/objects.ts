@@ -1,6 +1,6 @@
 // The fields of Kubernetes objects that we need. All others are dropped when an object is received.
 
-import { z } from 'zod';
+import * as z from 'zod';
 
 const textMap = z
   .record(z.string(), z.string())

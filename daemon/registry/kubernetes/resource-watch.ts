@@ -1,7 +1,7 @@
 // Reads all objects of one kind: lists them page by page, then watches them from that version on.
 
 import { setImmediate as turn } from 'node:timers/promises';
-import { z } from 'zod';
+import * as z from 'zod';
 import { backoff } from '../../support/backoff.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import type { Random } from '../../support/random.ts';

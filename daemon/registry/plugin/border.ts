@@ -1,6 +1,6 @@
 // Checks everything that arrives from a driver's thread. A single invalid value invalidates the whole message.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Instance, Service } from '../../model/service.ts';
 import type { RegistryCondition, RegistryFacts, WriteFailure } from '../driver.ts';
 import { driverApi, type DriverDescription } from './definition.ts';

@@ -1,7 +1,7 @@
 // The syncer's own notes contain each copy and each of our services with all fields. The nodes that
 // consumers read are derived from them, so a layout need not have a field for everything.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { instanceShape } from '../common/instance-shape.ts';
 import type { Instance, Service } from '../../model/service.ts';
 

@@ -2,7 +2,7 @@
 // with its own class of payload. A reader that finds another class in a service ignores the whole
 // service.
 
-import { z } from 'zod';
+import * as z from 'zod';
 
 const port = z.number().int().nullish();
 const shape = z.object({

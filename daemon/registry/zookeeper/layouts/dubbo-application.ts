@@ -3,7 +3,7 @@
 // there (`storage-type: remote`), because consumers would otherwise ask the provider for it, which
 // other sites may not reach.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { markForNacosSync } from '../../common/nacos-sync.ts';
 import type { DubboUrl } from './dubbo-url.ts';
 import { writeCurator, type CuratorInstance } from './curator.ts';

@@ -1,6 +1,6 @@
 // java-chassis 3: `/servicecomb/registry/<environment>/<application>/<service>/<id>`.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Instance, InstanceStatus, Service, ServiceKey } from '../../../model/service.ts';
 import { fitVersion } from '../../common/fit-version.ts';
 import { usualKey, versionFrom } from '../../common/service-ids.ts';

@@ -1,6 +1,6 @@
 // Spring Cloud Zookeeper: `/services/<name>/<id>`.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Instance, InstanceStatus } from '../../../model/service.ts';
 import { dialOf, endpointAt } from '../../common/endpoint-texts.ts';
 import { usualKey, versionFrom } from '../../common/service-ids.ts';
