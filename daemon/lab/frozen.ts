@@ -2,6 +2,7 @@
 // the data has changed. This includes "not modified" and "does not exist" (servicecenter.md §12).
 
 import type { Clock } from '../support/clock.ts';
+import { putNewest } from '../support/newest.ts';
 import type { Instance } from './content.ts';
 
 /** The result of a find. */
@@ -36,10 +37,7 @@ export class Frozen {
     let kept = this.#answers.get(key);
     if (kept === undefined || kept.untilMs <= nowMs) {
       kept = { found: read(), untilMs: nowMs + keepMs, refreshed: false };
-      this.#answers.delete(key);
-      this.#answers.set(key, kept);
-      const oldest = this.#answers.keys().next().value;
-      if (this.#answers.size > maxAnswers && oldest !== undefined) this.#answers.delete(oldest);
+      putNewest(this.#answers, key, kept, maxAnswers);
     }
     if (rev !== '' && rev !== kept.found.rev && !kept.refreshed) {
       kept.refreshed = true;

@@ -6,6 +6,7 @@ import type { ExportSource } from '../model/records.ts';
 import { hasDrifted } from '../model/registry-sample.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
+import { putNewest } from '../support/newest.ts';
 import type { Random } from '../support/random.ts';
 import { createAnnouncer } from './announcer.ts';
 import { createJoinKeeper, type JoinState } from './join-keeper.ts';
@@ -186,15 +187,8 @@ export function createMembership(options: MembershipOptions): Membership {
 
   const remember = (trouble: PoolTrouble): void => {
     const key = `${trouble.code} ${trouble.source}`;
-    const before = troubles.get(key);
-    troubles.delete(key);
-    troubles.set(key, {
-      ...trouble,
-      count: trouble.count + (before?.count ?? 0),
-      lastMs: clock.nowMs(),
-    });
-    const oldest = troubles.keys().next().value;
-    if (troubles.size > troublesKept && oldest !== undefined) troubles.delete(oldest);
+    const count = trouble.count + (troubles.get(key)?.count ?? 0);
+    putNewest(troubles, key, { ...trouble, count, lastMs: clock.nowMs() }, troublesKept);
     logger.warn({ ...trouble }, `gossip: ${trouble.detail}`);
   };
 

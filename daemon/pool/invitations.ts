@@ -2,6 +2,7 @@
 
 import { hash, randomBytes } from 'node:crypto';
 import { SyncerError } from '../../proto/errors.ts';
+import { putNewest } from '../support/newest.ts';
 import { secretBytes } from './code.ts';
 import type { KeptInvitation } from './pool-file.ts';
 import type { RootId } from './site-key.ts';
@@ -63,10 +64,7 @@ export class Invitations {
   }
 
   #remember(address: string, nowMs: number): void {
-    this.#tries.delete(address);
-    this.#tries.set(address, { count: 1, untilMs: nowMs + triesWindowMs });
-    const [oldest] = this.#tries.keys();
-    if (this.#tries.size > mostKept && oldest !== undefined) this.#tries.delete(oldest);
+    putNewest(this.#tries, address, { count: 1, untilMs: nowMs + triesWindowMs }, mostKept);
   }
 }
 

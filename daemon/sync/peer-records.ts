@@ -13,6 +13,7 @@ import {
   type RemovalRecord,
 } from '../model/records.ts';
 import type { Instance, Service } from '../model/service.ts';
+import { putNewest } from '../support/newest.ts';
 import { ownText, packBytes } from '../support/texts.ts';
 
 /** How many records one peer may send, which limits our memory. Further ones are refused and reported. */
@@ -330,14 +331,6 @@ export class PeerRecords {
       instanceId === undefined ? service?.record !== undefined : instance !== undefined;
     return service !== undefined && isHeld ? { service, instance } : undefined;
   }
-}
-
-/** Puts an entry last, and drops the first one if there are more than `atMost`. */
-function putNewest<T>(map: Map<string, T>, key: string, value: T, atMost: number): void {
-  map.delete(key);
-  map.set(key, value);
-  const oldest = map.size > atMost ? map.keys().next().value : undefined;
-  if (oldest !== undefined) map.delete(oldest);
 }
 
 function keyOf({ serviceId }: PeerService, instance?: PeerInstance): string {

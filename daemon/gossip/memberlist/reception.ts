@@ -2,6 +2,7 @@
 // strangers), and are handled in slices short enough for timers to run in between.
 
 import type { Clock } from '../../support/clock.ts';
+import { putNewest } from '../../support/newest.ts';
 import type { Address } from '../transport/transport.ts';
 import type { Limits } from './config.ts';
 import type { Counters } from './counters.ts';
@@ -117,9 +118,7 @@ export class Reception {
     let bucket = this.#buckets.get(key);
     if (bucket === undefined) {
       bucket = { tokens: rate, atMs: nowMs };
-      this.#buckets.set(key, bucket);
-      const [oldest] = this.#buckets.keys();
-      if (this.#buckets.size > maxBuckets && oldest !== undefined) this.#buckets.delete(oldest);
+      putNewest(this.#buckets, key, bucket, maxBuckets);
     }
     if (!takeToken(bucket, rate, nowMs)) return false;
     return known || takeToken(this.#strangers, allStrangersFactor * strangerRate, nowMs);

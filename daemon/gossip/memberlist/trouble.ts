@@ -2,6 +2,7 @@
 // then one report per minute with the count. The number of sources is limited.
 
 import type { Clock } from '../../support/clock.ts';
+import { putNewest } from '../../support/newest.ts';
 import type { Trouble } from './delegate.ts';
 
 /** A flood is over in a moment, and its size should be known then. */
@@ -38,9 +39,7 @@ export class TroubleLog {
     }
     if (!this.#withinBudget()) return;
     const seen: Seen = { count: 0 };
-    this.#seen.set(key, seen);
-    const [oldest] = this.#seen.keys();
-    if (this.#seen.size > maxSources && oldest !== undefined) this.#seen.delete(oldest);
+    putNewest(this.#seen, key, seen, maxSources);
     const lookAgain = (delayMs: number): void =>
       void this.#clock.after(delayMs, () => {
         if (this.#seen.get(key) !== seen) return;

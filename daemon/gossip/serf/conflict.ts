@@ -2,6 +2,7 @@
 // know, and the member that the majority does not know shuts down (serf.md §8 "Name conflict").
 
 import { sleep, type Clock } from '../../support/clock.ts';
+import { putNewest } from '../../support/newest.ts';
 import { formatAddress, socketAddress, type Node } from '../memberlist/node.ts';
 import type { MemberStatus, PoolTrouble } from '../pool.ts';
 import type { Address } from '../transport/transport.ts';
@@ -177,11 +178,7 @@ export class NameConflicts {
       seen.count += 1;
       return;
     }
-    if (seen === undefined && this.#reported.size >= maxNames) {
-      const [oldest] = this.#reported.keys();
-      if (oldest !== undefined) this.#reported.delete(oldest);
-    }
-    this.#reported.set(name, { lastMs: nowMs, count: 0 });
+    putNewest(this.#reported, name, { lastMs: nowMs, count: 0 }, maxNames);
     this.#port.report({
       code: 'name-conflict',
       source: name,

@@ -2,6 +2,7 @@
 // before the member itself (serf.md §8).
 
 import type { Clock } from '../../support/clock.ts';
+import { putNewest } from '../../support/newest.ts';
 
 export type IntentKind = 'join' | 'leave';
 
@@ -31,12 +32,7 @@ export class RecentIntents {
   upsert(node: string, kind: IntentKind, lTime: number): boolean {
     const known = this.#intents.get(node);
     if (known !== undefined && known.lTime >= lTime) return false;
-    this.#intents.delete(node);
-    this.#intents.set(node, { kind, lTime, atMs: this.#clock.monotonicMs() });
-    if (this.#intents.size > maxIntents) {
-      const [oldest] = this.#intents.keys();
-      if (oldest !== undefined) this.#intents.delete(oldest);
-    }
+    putNewest(this.#intents, node, { kind, lTime, atMs: this.#clock.monotonicMs() }, maxIntents);
     return true;
   }
 

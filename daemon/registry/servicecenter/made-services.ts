@@ -2,6 +2,7 @@
 // only later registrations, so a first registration needs no lookup. That saves half of the calls
 // of an import.
 
+import { putNewest } from '../../support/newest.ts';
 import type { Tenant } from './options.ts';
 
 /**
@@ -30,10 +31,7 @@ export function createMadeServices(): MadeServices {
 
   return {
     made(tenant, serviceId) {
-      services.set(keyOf(tenant, serviceId), new Set());
-      if (services.size <= capacity) return;
-      const oldest = services.keys().next();
-      if (oldest.done !== true) services.delete(oldest.value);
+      putNewest(services, keyOf(tenant, serviceId), new Set(), capacity);
     },
     isFirst(tenant, serviceId, instanceId) {
       const put = services.get(keyOf(tenant, serviceId));
