@@ -4,6 +4,8 @@ import fc from 'fast-check';
 
 const seedByDay = 20_261;
 
-fc.configureGlobal(
-  process.env.TEST_NIGHTLY === '1' ? { numRuns: 2000 } : { seed: seedByDay, numRuns: 50 },
-);
+fc.configureGlobal({
+  // Otherwise, a list with `maxLength: 200` never gets more than 10 entries.
+  defaultSizeToMaxWhenMaxSpecified: true,
+  ...(process.env.TEST_NIGHTLY === '1' ? { numRuns: 2000 } : { seed: seedByDay, numRuns: 50 }),
+});

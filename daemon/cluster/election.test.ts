@@ -274,9 +274,9 @@ describe('the election', () => {
         expect(leading.map(({ leader }) => leader)).toEqual([model.leader]);
         leads += model.leads;
       }),
-      { numRuns: 2000 },
+      { numRuns: 800 },
     );
-    expect(leads).toBeGreaterThan(2000);
+    expect(leads).toBeGreaterThan(800);
   });
 
   it('probes a doubted leader once, and deposes it only after the second sign', () => {

@@ -65,6 +65,7 @@ export interface ExportStateStore {
   >;
   /** Forgets everything, and starts a new epoch. */
   startEpoch(epoch: string): void;
+  /** Entries may come in any order, but within an epoch the revision of one key must not fall. */
   putExported(entry: ExportedKey): void;
   /** Replaces a live key by its tombstone. */
   putTombstone(entry: Tombstone): void;

@@ -19,7 +19,8 @@ interface Model {
   readonly keys: Map<string, ExportedKey>;
   readonly tombstones: Map<string, Tombstone>;
   epoch: string | undefined;
-  revision: number;
+  /** The last revision of each key in this epoch, even if its tombstone was trimmed. */
+  readonly revisions: Map<string, number>;
   readonly held: Map<string, HeldRemoval>;
   readonly state: Map<string, string>;
 }
@@ -105,6 +106,13 @@ function step(name: string, value: unknown, run: Step['run']): Step {
   return { text: `${name} ${JSON.stringify(value)}`, run };
 }
 
+/** Entries come in any order, but the revision of one key never falls. */
+function notOlder<T extends ExportedKey | Tombstone>(entry: T, model: Model): T {
+  const revision = Math.max(entry.revision, model.revisions.get(keyId(entry)) ?? 0);
+  model.revisions.set(keyId(entry), revision);
+  return { ...entry, revision };
+}
+
 const steps: fc.Arbitrary<Step> = fc.oneof(
   mapping.map((value) =>
     step('putMapping', value, (store, model) => {
@@ -118,20 +126,20 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
       model.mappings.delete(mappingId(value));
     }),
   ),
-  exported.map((entry) =>
-    step('putExported', entry, (store, model) => {
+  exported.map((drawn) =>
+    step('putExported', drawn, (store, model) => {
+      const entry = notOlder(drawn, model);
       store.putExported(entry);
       model.tombstones.delete(keyId(entry));
       model.keys.set(keyId(entry), entry);
-      model.revision = Math.max(model.revision, entry.revision);
     }),
   ),
-  tombstone.map((entry) =>
-    step('putTombstone', entry, (store, model) => {
+  tombstone.map((drawn) =>
+    step('putTombstone', drawn, (store, model) => {
+      const entry = notOlder(drawn, model);
       store.putTombstone(entry);
       model.keys.delete(keyId(entry));
       model.tombstones.set(keyId(entry), entry);
-      model.revision = Math.max(model.revision, entry.revision);
     }),
   ),
   revision.map((upTo) =>
@@ -148,7 +156,7 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
       model.keys.clear();
       model.tombstones.clear();
       model.epoch = epoch;
-      model.revision = 0;
+      model.revisions.clear();
     }),
   ),
   held.map((value) =>
@@ -188,7 +196,7 @@ async function expectModel(store: Store, model: Model): Promise<void> {
   const log = await store.loadExport();
   expect(log?.epoch).toBe(model.epoch);
   if (log === undefined) return;
-  expect(log.revision).toBe(model.revision);
+  expect(log.revision).toBe(Math.max(0, ...model.revisions.values()));
   expect([...log.keys].sort(by)).toEqual([...model.keys.values()].sort(by));
   expect([...log.tombstones].sort(by)).toEqual([...model.tombstones.values()].sort(by));
 }
@@ -232,7 +240,7 @@ export function describeStoreContract(name: string, open: OpenStore): void {
             const where = mkdtempSync(path.join(directory, 'run-'));
             const model: Model = {
               ...{ mappings: new Map(), keys: new Map(), tombstones: new Map(), epoch: undefined },
-              ...{ revision: 0, held: new Map(), state: new Map() },
+              ...{ revisions: new Map(), held: new Map(), state: new Map() },
             };
             // An epoch must be started before anything is exported.
             let first = true;

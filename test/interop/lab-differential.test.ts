@@ -250,7 +250,7 @@ describe.skipIf(missing !== undefined)(
 
     it('status, error code and content', async () => {
       await fc.assert(
-        fc.asyncProperty(fc.array(call, { minLength: 5, maxLength: 40 }), async (calls) => {
+        fc.asyncProperty(fc.array(call, { minLength: 5, maxLength: 20 }), async (calls) => {
           // Each run has its own domain, so that it does not see data of earlier ones.
           const domain = `domain${String(++round)}`;
           for (const one of calls) {
