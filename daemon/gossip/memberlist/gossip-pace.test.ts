@@ -40,10 +40,8 @@ describe('the pace of gossip', () => {
           times.push(nowMs);
         }
         for (const [first, fromMs] of times.entries()) {
-          for (const [last, untilMs] of times.entries()) {
-            if (last < first) continue;
-            expect(last - first + 1).toBeLessThanOrEqual((untilMs - fromMs) / 100 + 5.001);
-          }
+          const extra = times.slice(first).map((untilMs, at) => at + 1 - (untilMs - fromMs) / 100);
+          expect(Math.max(...extra)).toBeLessThanOrEqual(5.001);
         }
       }),
     );

@@ -113,8 +113,10 @@ describe('an instance', () => {
         const there = encodeInstance(once, identityFor(plainKey, projects), undefined, true);
         expect(lengthOf(there.metadata)).toBeLessThanOrEqual(metadataLimit);
         expect(normaliseInstance(once)).toEqual(once);
-        const lost = Object.keys(original.properties).filter((name) => !(name in once.properties));
-        expect((once.properties['syncer-lost'] ?? '') === '').toBe(lost.join('') === '');
+        const lost = Object.keys(original.properties).filter(
+          (name) => !Object.hasOwn(once.properties, name),
+        );
+        expect(once.properties['syncer-lost'] ?? '').toBe(lost.sort().join(',').slice(0, 100));
       }),
     );
   });
