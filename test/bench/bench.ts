@@ -18,6 +18,15 @@ export interface BenchContext {
 /** Runs a benchmark. Returns the content of the result file. Names of figures contain the unit. */
 export type Bench = (context: BenchContext) => Promise<object>;
 
+/** Returns the requested parts, or all if none is. Throws for an unknown one, which would pass without measuring. */
+export function chosenParts({ parts }: BenchContext, all: readonly string[]): readonly string[] {
+  const unknown = parts.filter((part) => !all.includes(part));
+  if (unknown.length > 0) {
+    throw new Error(`no part ${unknown.join(', ')}; there are: ${all.join(', ')}`);
+  }
+  return parts.length > 0 ? parts : all;
+}
+
 /** A figure that should be at most, or at least, a certain value. */
 export interface Goal {
   readonly figure: string;

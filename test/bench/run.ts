@@ -82,8 +82,10 @@ const say = (text: string): void => void process.stderr.write(`${text}\n`);
 
 const usage = `npm run bench -- [OPTION ...] [NAME[:PART ...] ...]
 
-Runs the headline benchmark, which takes ten minutes at most, or those that are named:
+Runs the headline benchmark, or those that are named:
 ${Object.keys(benches).join(', ')}.
+
+The headline figures take ten minutes at most. One that looks worse than accepted is measured again after that.
 
   --all           all but the headline benchmark
   --quick         short variants

@@ -11,7 +11,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { createNetwork, type Network } from '../../support/netns.ts';
 import { losePackets, lossUnavailable } from '../../support/packet-loss.ts';
 import { serfUnavailable } from '../../support/serf-agent.ts';
-import { goal, type BenchContext } from '../bench.ts';
+import { chosenParts, goal, type BenchContext } from '../bench.ts';
 import { distribution } from '../statistics.ts';
 import { measureCodec } from './codec.ts';
 import { idleDaemon } from './idle-daemon.ts';
@@ -56,14 +56,14 @@ interface EventTimes {
 
 /** Runs the benchmark, or its parts `10` and `50`: the size of the pools. Takes about twenty minutes. */
 export async function runGossipBench(context: BenchContext): Promise<object> {
+  const counts = chosenParts(context, ['10', '50']).map(Number);
   const missing = serfUnavailable();
   if (missing !== undefined) throw new Error(missing);
   const noLoss = lossUnavailable();
   const swimScript = await installSwim();
   const pools: Record<string, object> = {};
   const goals: object[] = [];
-  for (const count of [10, 50]) {
-    if (context.parts.length > 0 && !context.parts.includes(String(count))) continue;
+  for (const count of counts) {
     const places = noLoss === undefined ? { hosts: count === 10 ? 10 : 5 } : undefined;
     context.say(`pools of ${count}`);
     const times = await formPools(context, count, places?.hosts);

@@ -1,6 +1,6 @@
 // Benchmark: what copies and sites cost, from few to many. Time and memory should not grow faster than the number.
 
-import type { BenchContext } from '../bench.ts';
+import { chosenParts, type BenchContext } from '../bench.ts';
 import { idleAmong, idleFollowing } from '../idle/run.ts';
 import { importMany } from '../leases/lab-import.ts';
 import { round } from '../statistics.ts';
@@ -12,21 +12,21 @@ const windowSeconds = 15;
 
 /** Runs the benchmark, or its parts `copies`, `sites` and `followed`. Takes a quarter of an hour. */
 export async function runGrowthBench(context: BenchContext): Promise<object> {
-  const has = (part: string): boolean => context.parts.length === 0 || context.parts.includes(part);
+  const parts = chosenParts(context, ['copies', 'sites', 'followed']);
   const size = context.quick ? 'quick' : 'full';
   const imports = [];
-  for (const count of has('copies') ? copies[size] : []) {
+  for (const count of parts.includes('copies') ? copies[size] : []) {
     const { seconds, bareLoaderSeconds, cores, rssPeakMb } = await importMany(context, count);
     const processorMsPerCopy = round((cores * seconds * 1000) / count, 2);
     imports.push({ copies: count, seconds, bareLoaderSeconds, processorMsPerCopy, rssPeakMb });
   }
   const idle = [];
-  for (const count of has('sites') ? sites[size] : []) {
+  for (const count of parts.includes('sites') ? sites[size] : []) {
     const { cores, rssMb } = await idleAmong(count, windowSeconds, context);
     idle.push({ sites: count, cores, rssMb });
   }
   const following = [];
-  for (const count of has('followed') ? followed[size] : []) {
+  for (const count of parts.includes('followed') ? followed[size] : []) {
     const { secondsUntilAllCopied, cores, rssMb } = await idleFollowing(
       count,
       windowSeconds,

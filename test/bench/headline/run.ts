@@ -1,6 +1,6 @@
 // Benchmark: the headline figures in ten minutes at most, each compared with its limit and the last accepted run.
 
-import { benchRegistryKind, type BenchContext } from '../bench.ts';
+import { benchRegistryKind, chosenParts, type BenchContext } from '../bench.ts';
 import { bareWithLibraries, idleBeside } from '../idle/run.ts';
 import { compare } from '../import/run.ts';
 import { measure } from '../latency/run.ts';
@@ -101,13 +101,14 @@ const steps: Readonly<Record<string, Step>> = {
 
 /** Runs the benchmark. `accept` stores its figures for later runs. Rejects if a figure is worse each time. */
 export async function runHeadline(context: BenchContext, accept: boolean): Promise<object> {
+  const parts = chosenParts(context, Object.keys(steps));
   const ended = AbortSignal.timeout(limitMs);
   const signal = AbortSignal.any([context.signal, ended]);
   const before = readAccepted();
   const measured = new Map<string, readonly Row[]>();
   const left: string[] = [];
   for (const [name, step] of Object.entries(steps)) {
-    if (context.parts.length > 0 && !context.parts.includes(name)) continue;
+    if (!parts.includes(name)) continue;
     try {
       signal.throwIfAborted();
       measured.set(name, await rowsOf(step, { ...context, signal }, before));
@@ -118,7 +119,9 @@ export async function runHeadline(context: BenchContext, accept: boolean): Promi
     }
   }
   context.signal.throwIfAborted();
-  if (left.length > 0) context.say(`not measured within ten minutes: ${left.join(', ')}`);
+  if (left.length > 0) {
+    context.say(`not measured within ten minutes: npm run bench -- headline:${left.join(':')}`);
+  }
   const rows = [...measured.values()].flat();
   if (accept) {
     const kept = { ...before };
@@ -145,7 +148,11 @@ export async function runHeadline(context: BenchContext, accept: boolean): Promi
         'Where that is meant: npm run bench -- --accept',
     );
   }
-  return { registry: benchRegistryKind(), figures: rows, notMeasured: left };
+  // A figure that looked worse has passed its second measurement by now.
+  const figures = rows.map((row) =>
+    row.isWorse === true && !accept ? { ...row, isWorse: false, measuredAgain: true } : row,
+  );
+  return { registry: benchRegistryKind(), figures, notMeasured: left };
 }
 
 interface Row extends Verdict {
