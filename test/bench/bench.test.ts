@@ -6,6 +6,7 @@ const chosen = (...parts: readonly string[]) =>
 
 it('runs the requested parts of a benchmark, or all', () => {
   expect(chosen('sites')).toEqual(['sites']);
+  expect(chosen('sites', 'copies', 'sites')).toEqual(['copies', 'sites']);
   expect(chosen()).toEqual(['copies', 'sites']);
 });
 

@@ -24,7 +24,7 @@ export function chosenParts({ parts }: BenchContext, all: readonly string[]): re
   if (unknown.length > 0) {
     throw new Error(`no part ${unknown.join(', ')}; there are: ${all.join(', ')}`);
   }
-  return parts.length > 0 ? parts : all;
+  return parts.length > 0 ? all.filter((part) => parts.includes(part)) : all;
 }
 
 /** A figure that should be at most, or at least, a certain value. */

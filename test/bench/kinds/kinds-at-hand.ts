@@ -21,16 +21,13 @@ const all: readonly (KindAtHand & { readonly tool: object })[] = [
   { kind: 'consul', start: consulSite, tool: consulTool },
 ];
 
-/**
- * Returns the kinds in `wanted` (all if it is empty) that can be started, and why the others cannot. Throws for
- * unknown names.
- */
+export const kindNames: readonly string[] = all.map(({ kind }) => kind);
+
+/** Returns the kinds in `wanted` (all if it is empty) that can be started, and why the others cannot. */
 export function kindsAtHand(wanted: readonly string[]): {
   readonly kinds: readonly KindAtHand[];
   readonly leftOut: Readonly<Record<string, string>>;
 } {
-  const unknown = wanted.filter((name) => !all.some(({ kind }) => kind === name));
-  if (unknown.length > 0) throw new Error(`no part ${unknown.join(', ')} of the bench of kinds`);
   const asked = all.filter(({ kind }) => wanted.length === 0 || wanted.includes(kind));
   const leftOut = asked.flatMap(({ kind, tool }) =>
     'missing' in tool ? [[kind, String(tool.missing)]] : [],

@@ -2,9 +2,9 @@
 // import of 10,000 instances, and the cost of a daemon with 50,000 instances. Uses the real servers that are
 // available.
 
-import type { Bench, BenchContext, Goal } from '../bench.ts';
+import { chosenParts, type Bench, type BenchContext, type Goal } from '../bench.ts';
 import { measureImport } from './import.ts';
-import { kindsAtHand, type KindAtHand } from './kinds-at-hand.ts';
+import { kindNames, kindsAtHand, type KindAtHand } from './kinds-at-hand.ts';
 import { measurePairs } from './latency.ts';
 import { measureStanding } from './standing.ts';
 
@@ -15,8 +15,9 @@ const measures = ['latency', 'import', 'standing'];
  * select measurements and kinds: `kinds:import:nacos`.
  */
 export const runKindsBench: Bench = async (context) => {
-  const { kinds, leftOut } = kindsAtHand(context.parts.filter((part) => !measures.includes(part)));
-  const asked = context.parts.filter((part) => measures.includes(part));
+  const parts = chosenParts(context, [...measures, ...kindNames]);
+  const { kinds, leftOut } = kindsAtHand(parts.filter((part) => !measures.includes(part)));
+  const asked = parts.filter((part) => measures.includes(part));
   const isAsked = (measure: string): boolean => asked.length === 0 || asked.includes(measure);
   // ServiceCenter has benches of its own for these.
   const others = kinds.filter(({ kind }) => kind !== 'servicecenter');
