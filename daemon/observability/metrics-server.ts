@@ -2,10 +2,8 @@
 
 import { createServer } from 'node:http';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { hostPort } from '../support/address.ts';
 import { FairPlaces } from '../support/fair-places.ts';
-import { listenError } from '../support/listen-error.ts';
+import { listenOn } from '../support/listen.ts';
 
 /** Answers of the two health checks. */
 export interface Readiness {
@@ -39,13 +37,7 @@ export async function serveMetrics(settings: MetricsServerSettings): Promise<Met
   server.requestTimeout = 10_000;
   const places = new FairPlaces(largestConnectionCount);
   server.prependListener('connection', (socket) => void places.take(socket));
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (error) =>
-      reject(listenError(error, hostPort(settings.host, settings.port), '--metrics-addr')),
-    );
-    server.listen(settings.port, settings.host, resolve);
-  });
-  const { address, port } = server.address() as AddressInfo;
+  const { address, port } = await listenOn(server, settings, '--metrics-addr');
   return {
     host: address,
     port,

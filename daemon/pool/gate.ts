@@ -3,7 +3,7 @@
 
 import { Metadata, Server, ServerCredentials, type ServiceError } from '@grpc/grpc-js';
 import type { handleUnaryCall, UntypedHandleCall } from '@grpc/grpc-js';
-import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import { toServiceError } from '../../proto/control/error-transport.ts';
 import {
@@ -18,7 +18,7 @@ import { endStatus, replicationService } from '../replication/grpc-service.ts';
 import { largestConnectionCount } from '../replication/limits.ts';
 import { FairPlaces } from '../support/fair-places.ts';
 import type { Timer, Clock } from '../support/clock.ts';
-import { listenError } from '../support/listen-error.ts';
+import { listenOn } from '../support/listen.ts';
 import type { Logger } from '../support/logger.ts';
 import type { ClosedPool } from './closed-pool.ts';
 import { judgeCaller, type Caller } from './caller.ts';
@@ -131,7 +131,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
   return {
     speakerOf: (address) => callers.get(address)?.site,
 
-    listen(server, { host, port }) {
+    async listen(server, { host, port }) {
       const members = server.createConnectionInjector(ServerCredentials.createInsecure());
       server.addService(PoolServiceService, {
         join: ((_call, callback) => {
@@ -211,11 +211,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
       });
       closing.push(() => listener.close());
       renew();
-      return new Promise((resolve, reject) => {
-        const address = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
-        listener.once('error', (error) => reject(listenError(error, address, '--rpc-addr')));
-        listener.listen({ host, port }, () => resolve((listener.address() as AddressInfo).port));
-      });
+      return (await listenOn(listener, { host, port }, '--rpc-addr')).port;
     },
 
     close() {

@@ -4,13 +4,13 @@ import { logVerbosity, Server, setLogVerbosity, status } from '@grpc/grpc-js';
 import type { ServerCredentials, ServerDuplexStream, UntypedHandleCall } from '@grpc/grpc-js';
 import type { handleUnaryCall } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
 import type {
   LookupRequest,
   LookupResponse,
 } from '../../proto/gen/syncer/replication/v1/replication.ts';
 import { FairPlaces } from '../support/fair-places.ts';
-import { listenError } from '../support/listen-error.ts';
+import { listenOn } from '../support/listen.ts';
 import type { Gate } from './certificates.ts';
 import type { ExporterFrame, ImporterFrame, StreamEnd } from './frames.ts';
 import {
@@ -91,7 +91,6 @@ export async function startReplicationServer(options: ReplicationServerOptions):
     const taken = await options.gate.listen(server, { host, port });
     return { server, port: taken, unlisten: () => undefined };
   }
-  const address = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
   const injector = server.createConnectionInjector(credentials);
   const places = new FairPlaces(largestConnectionCount);
   // We listen ourselves, because gRPC would accept any number of connections.
@@ -99,10 +98,6 @@ export async function startReplicationServer(options: ReplicationServerOptions):
     socket.on('error', () => socket.destroy());
     if (places.take(socket)) injector.injectConnection(socket);
   });
-  await new Promise<void>((resolve, reject) => {
-    listener.once('error', (error) => reject(listenError(error, address, '--rpc-addr')));
-    listener.listen(port, host, resolve);
-  });
-  const { port: bound } = listener.address() as AddressInfo;
+  const { port: bound } = await listenOn(listener, { host, port }, '--rpc-addr');
   return { server, port: bound, unlisten: () => void listener.close() };
 }

@@ -8,10 +8,10 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { SyncerError } from '../../proto/errors.ts';
 import { FairPlaces } from '../support/fair-places.ts';
-import { listenError } from '../support/listen-error.ts';
+import { listenOn } from '../support/listen.ts';
 import { readConfigured, renewed } from '../support/renewed-certificates.ts';
 import type { ControlAddress } from '../../proto/control/address.ts';
 import { connectControl } from '../../proto/control/client.ts';
@@ -117,8 +117,7 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
   }
   const places = new FairPlaces(maxConnections);
   server.prependListener('connection', (socket: Socket) => void places.take(socket));
-  await listen(server, bind);
-  const { address, port } = server.address() as AddressInfo;
+  const { address, port } = await listenOn(server, bind, '--ui-addr');
   const place: Place = { host: bind.host, port, certificate: tls?.cert, publicUrl };
   const nowMs = (): number => clock.nowMs();
   const serve = (listener: Server, listenerScheme: Ground['scheme']): void => {
@@ -281,13 +280,4 @@ function withTlsDetection(secure: Server): Server {
     });
   });
   return server;
-}
-
-function listen(server: Server, { host, port }: WebServerSettings['bind']): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', (error: NodeJS.ErrnoException) => {
-      reject(listenError(error, `${host}:${port}`, '--ui-addr'));
-    });
-    server.listen(port, host, resolve);
-  });
 }

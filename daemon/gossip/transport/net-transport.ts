@@ -8,6 +8,7 @@ import { networkInterfaces } from 'node:os';
 import { isWildcard, plainAddress } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
 import { FairPlaces } from '../../support/fair-places.ts';
+import { backlog } from '../../support/listen.ts';
 import { SocketStream } from './socket-stream.ts';
 import type {
   Address,
@@ -22,8 +23,6 @@ import type {
 const receiveBufferBytes = 2 * 1024 * 1024;
 /** How many free TCP ports are tried until one is also free for UDP. */
 const portAttempts = 20;
-/** Connections that may wait to be accepted. */
-const backlog = 128;
 
 /** Opens real sockets. `0.0.0.0` listens on IPv4 and IPv6 if the host has both. */
 export function netTransport(clock: Clock): OpenTransport {

@@ -1,0 +1,23 @@
+// Opens a TCP port of the daemon.
+
+import type { AddressInfo, Server } from 'node:net';
+import { hostPort } from './address.ts';
+import { listenError } from './listen-error.ts';
+
+/**
+ * Connections that may wait to be accepted. The system drops further ones, whoever they come from, and their callers
+ * try again only after seconds. So this is the most that Linux allows by default, instead of Node's 511.
+ */
+export const backlog = 4_096;
+
+/** Starts to listen, and returns the bound address. Errors name `key`, the flag that set the address. */
+export function listenOn(
+  server: Server,
+  { host, port }: { readonly host: string; readonly port: number },
+  key: string,
+): Promise<AddressInfo> {
+  return new Promise((resolve, reject) => {
+    server.once('error', (error) => reject(listenError(error, hostPort(host, port), key)));
+    server.listen({ host, port, backlog }, () => resolve(server.address() as AddressInfo));
+  });
+}
