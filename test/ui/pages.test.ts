@@ -4,30 +4,16 @@
 import { expect } from 'vitest';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { axeFindings } from './flows/accessibility.ts';
+import { addresses as commonAddresses, waitForContent } from './flows/pages.ts';
 import { eventually, itWithPage } from './support/open-page.ts';
 
 const it = itWithPage();
 const minutesAgo = new Date(Date.now() - 300_000).toISOString().slice(0, 'yyyy-mm-ddThh:mm'.length);
 const addresses = [
-  'overview',
-  'overview?view=table',
-  'services',
-  'instances',
-  'clusters',
-  'held',
-  'activity',
+  ...commonAddresses,
   `activity?service=orders&until=${minutesAgo}`,
-  'diagnostics',
-  'logs',
-  'settings',
   'settings?section=desktop',
-  'link?from=shanghai&to=beijing',
-  'wizard?step=language',
-  'wizard?step=registry',
-  'wizard?step=pool',
-  'wizard?step=mode',
-  'wizard?step=summary',
-] as const;
+];
 
 /** Runs in the page: the names in the rows whose end is beyond the edge of its cell. */
 const lettersOutOfSight = `[...document.querySelectorAll('[role=gridcell]:has(.start)')]
@@ -75,15 +61,16 @@ it('shows the end of long names, which is where they differ', async ({ open }) =
   expect(await origin.first().getAttribute('title')).toBe('华东大区生产环境上海浦东数据中心-01');
 });
 
-it('has no serious finding of axe on any page in either theme', async ({ open }) => {
-  const { page, visit } = await open('loaded');
-  const found: string[] = [];
-  for (const address of addresses) {
-    await visit(address);
-    found.push(...(await axeFindings(page)).map((finding) => `${address}: ${finding}`));
-  }
-  expect(found).toEqual([]);
-});
+// One test for each page, because axe needs up to three seconds of processor time for one.
+for (const address of addresses) {
+  it(`has no serious finding of axe in either theme: ${address.replace(minutesAgo, '…')}`, async ({
+    open,
+  }) => {
+    const { page } = await open('loaded', address);
+    await waitForContent(page);
+    expect(await axeFindings(page)).toEqual([]);
+  });
+}
 
 it('names the copies of an earlier time by their addresses', async ({ open }) => {
   const { page } = await open('loaded', `activity?service=orders&until=${minutesAgo}`);

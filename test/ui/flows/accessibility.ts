@@ -4,39 +4,19 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Page } from 'playwright';
+import { addresses, waitForContent } from './pages.ts';
 
 const axeSource = readFileSync(
   createRequire(import.meta.url).resolve('axe-core/axe.min.js'),
   'utf8',
 );
 
-/** Every page that a daemon has something for, and every step of the wizard. */
-const addresses = [
-  'overview',
-  'overview?view=table',
-  'services',
-  'instances',
-  'clusters',
-  'held',
-  'activity',
-  'diagnostics',
-  'logs',
-  'settings',
-  'settings?section=rules',
-  'link?from=shanghai&to=beijing',
-  'wizard?step=language',
-  'wizard?step=registry',
-  'wizard?step=pool',
-  'wizard?step=mode',
-  'wizard?step=summary',
-] as const;
-
 /** Returns the serious and critical findings on every page, in both themes. */
 export async function seriousFindings(page: Page): Promise<readonly string[]> {
   const found: string[] = [];
   for (const address of addresses) {
     await page.evaluate(`location.hash = ${JSON.stringify(`#/${address}`)}`);
-    await page.locator('main h1').waitFor();
+    await waitForContent(page);
     found.push(...(await axeFindings(page)).map((violation) => `${address}: ${violation}`));
   }
   return found;
@@ -56,10 +36,6 @@ async function findingsIn(
   options: string,
 ): Promise<readonly string[]> {
   await page.evaluate(`document.documentElement.dataset.theme = '${theme}'`);
-  // What fades in has faded in.
-  await page.evaluate(
-    'Promise.all(document.getAnimations().map((one) => one.finished.catch(() => 0))).then(() => 0)',
-  );
   // We show the elements themselves: no selector has to be found for each.
   return page.evaluate<string[]>(
     `axe.run(document, { ${options} resultTypes: ['violations'], selectors: false, preload: false }).then(({ violations }) => violations
