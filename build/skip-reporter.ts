@@ -1,8 +1,8 @@
-// Prints skipped tests with their reasons, failures, and totals at the end of a run, where they are
+// Prints skipped tests with their reasons, unreliable tests, failures, and totals at the end of a run, where they are
 // easy to find. A test that is skipped without a reason fails the run.
 
 import type { SerializedError } from 'vitest';
-import type { Reporter, TestModule } from 'vitest/node';
+import type { Reporter, TestCase, TestModule } from 'vitest/node';
 
 export class SkipReporter implements Reporter {
   onTestRunEnd(
@@ -13,6 +13,7 @@ export class SkipReporter implements Reporter {
     const skipped = new Map<string, string[]>();
     const silent: string[] = [];
     const secondTry: string[] = [];
+    const slow: string[] = [];
     const failed: string[] = unhandled.map((error) => `outside a test: ${error.message}`);
     for (const module of modules) {
       failed.push(
@@ -25,6 +26,7 @@ export class SkipReporter implements Reporter {
         if (result.state === 'passed') {
           counts.passed += 1;
           if (test.diagnostic()?.flaky === true) secondTry.push(withError());
+          else if (isNearLimit(test)) slow.push(`${module.relativeModuleId}: ${test.fullName}`);
         } else if (result.state === 'failed') {
           counts.failed += 1;
           failed.push(withError());
@@ -37,25 +39,22 @@ export class SkipReporter implements Reporter {
         }
       }
     }
-    for (const [reason, names] of skipped) {
-      console.log(`\nskipped, because ${reason}:`);
-      for (const name of names) console.log(`  - ${name}`);
-    }
-    if (silent.length > 0) {
-      console.log('\nskipped without a reason (this fails the run):');
-      for (const name of silent) console.log(`  - ${name}`);
-      process.exitCode = 1;
-    }
-    if (secondTry.length > 0) {
-      console.log('\npassed at the second try only (each of them is a bug to be found):');
-      for (const name of secondTry) console.log(`  - ${name}`);
-    }
-    if (failed.length > 0) {
-      console.log('\nfailed:');
-      for (const name of failed) console.log(`  - ${name}`);
-    }
+    for (const [reason, names] of skipped) printList(`skipped, because ${reason}`, names);
+    printList('skipped without a reason (this fails the run)', silent);
+    if (silent.length > 0) process.exitCode = 1;
+    printList('took over half of the time limit (a slower machine may fail them)', slow);
+    printList('passed at the second try only (each of them is a bug to be found)', secondTry);
+    printList('failed', failed);
     console.log(`\n${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
   }
+}
+
+function printList(title: string, names: readonly string[]): void {
+  if (names.length > 0) console.log([`\n${title}:`, ...names].join('\n  - '));
+}
+
+function isNearLimit(test: TestCase): boolean {
+  return (test.diagnostic()?.duration ?? 0) > (test.options.timeout ?? Infinity) / 2;
 }
 
 /** Returns the reason in the title of a skipped group: `… (skipped: reason)`. */

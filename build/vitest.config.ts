@@ -11,7 +11,10 @@ process.env.NODE_COMPILE_CACHE ??= `${root}node_modules/.cache/compiled`;
 // Number of random runs for each simulation. `test:nightly` uses thousands.
 process.env.TEST_SEEDS ??= '15';
 
-/** Returns the time limit of a test. At night, properties get up to a thousand times as many inputs. */
+/**
+ * Returns the time limit of a test. It only ends tests that hang, so it leaves room for a busy machine. At night,
+ * properties get up to a thousand times as many inputs.
+ */
 const limitMs = (byDayMs: number): number =>
   process.env.TEST_NIGHTLY === '1' ? 1_800_000 : byDayMs;
 const alone = [
@@ -28,7 +31,7 @@ const common = {
   setupFiles: ['build/property-seed.ts'],
   // Shares loaded modules between the test files of a process, which saves a third to a half of the time.
   isolate: false,
-  testTimeout: limitMs(30_000),
+  testTimeout: limitMs(60_000),
   hookTimeout: 60_000,
 };
 /**
@@ -55,7 +58,7 @@ export default defineConfig({
           globalSetup: ['test/support/build-program.ts', 'test/ui/support/build-page.ts'],
           include: ['test/**/*.test.ts'],
           exclude: ['test/interop/**', 'test/desktop/**', ...alone],
-          testTimeout: limitMs(120_000),
+          testTimeout: limitMs(240_000),
         },
       },
       {
@@ -65,7 +68,7 @@ export default defineConfig({
           globalSetup: 'test/support/build-program.ts',
           include: ['test/interop/**/*.test.ts'],
           exclude: alone,
-          testTimeout: limitMs(600_000),
+          testTimeout: limitMs(900_000),
           hookTimeout: 300_000,
           // Each file starts its own servers. Only three at once, because a Java server needs a core to start.
           maxWorkers: 3,
