@@ -1,5 +1,5 @@
-// Five projects: `unit` beside the source, `across` in test/, `interop` with real peers, `desktop`
-// with a real Electron, and `alone`, whose nightly tests need the machine for themselves.
+// Six projects: `unit` beside the source, `across` in test/, `browser` with Chromium, `interop` with real peers,
+// `desktop` with a real Electron, and `alone`, whose nightly tests need the machine for themselves.
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './longest-first.ts';
 import { SkipReporter } from './skip-reporter.ts';
@@ -55,10 +55,21 @@ export default defineConfig({
         test: {
           ...withProcesses,
           name: 'across',
-          globalSetup: ['test/support/build-program.ts', 'test/ui/support/build-page.ts'],
+          globalSetup: 'test/support/build-program.ts',
           include: ['test/**/*.test.ts'],
-          exclude: ['test/interop/**', 'test/desktop/**', ...alone],
+          exclude: ['test/ui/**', 'test/interop/**', 'test/desktop/**', ...alone],
           testTimeout: limitMs(240_000),
+        },
+      },
+      {
+        test: {
+          ...withProcesses,
+          name: 'browser',
+          globalSetup: 'test/ui/support/build-page.ts',
+          include: ['test/ui/**/*.test.ts'],
+          testTimeout: limitMs(240_000),
+          // Not beside the others: some add network interfaces, and Chromium then aborts its requests.
+          sequence: { groupOrder: 1 },
         },
       },
       {
@@ -72,7 +83,7 @@ export default defineConfig({
           hookTimeout: 300_000,
           // Each file starts its own servers. Only three at once, because a Java server needs a core to start.
           maxWorkers: 3,
-          sequence: { groupOrder: 1 },
+          sequence: { groupOrder: 2 },
         },
       },
       {
@@ -84,7 +95,7 @@ export default defineConfig({
           testTimeout: 300_000,
           hookTimeout: 300_000,
           maxWorkers: 2,
-          sequence: { groupOrder: 2 },
+          sequence: { groupOrder: 3 },
         },
       },
       {
@@ -94,7 +105,7 @@ export default defineConfig({
           globalSetup: 'test/support/build-program.ts',
           include: alone,
           maxWorkers: 1,
-          sequence: { groupOrder: 3 },
+          sequence: { groupOrder: 4 },
         },
       },
     ],
