@@ -65,7 +65,7 @@ export default defineConfig({
         test: {
           ...withProcesses,
           name: 'browser',
-          globalSetup: 'test/ui/support/build-page.ts',
+          globalSetup: ['test/support/build-program.ts', 'test/ui/support/build-page.ts'],
           include: ['test/ui/**/*.test.ts'],
           testTimeout: limitMs(240_000),
           // Not beside the others: some add network interfaces, and Chromium then aborts its requests.

@@ -15,9 +15,9 @@ import {
   goTo,
   pauseALink,
   reloadInPlace,
-} from '../ui/flows/flows.ts';
-import { seriousFindings } from '../ui/flows/accessibility.ts';
-import { browserMissing, launchBrowser } from '../ui/support/browser.ts';
+} from './flows/flows.ts';
+import { seriousFindings } from './flows/accessibility.ts';
+import { browserMissing, launchBrowser } from './support/browser.ts';
 import { ensurePage } from '../web/page.ts';
 import { syncer } from '../web/ui-session.ts';
 
