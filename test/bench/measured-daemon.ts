@@ -25,9 +25,13 @@ export interface MeasuredDaemon extends AsyncDisposable {
   readonly control: ControlClient;
   state(): Promise<State>;
   /**
-   * Calls `look` with the state until it returns something. Rejects after `limitMs` or on abort.
+   * Calls `look` with the state until it returns something other than `false`. Rejects after `limitMs` or on abort.
    */
-  until<T>(look: (state: State) => T | undefined, limitMs: number, everyMs?: number): Promise<T>;
+  until<T>(
+    look: (state: State) => T | false | undefined,
+    limitMs: number,
+    everyMs?: number,
+  ): Promise<T>;
   /**
    * Sends trivial requests until the returned function is called. The time of the answers shows
    * how long the event loop was blocked.
@@ -69,7 +73,7 @@ export async function startMeasuredDaemon(
       for (;;) {
         signal.throwIfAborted();
         const found = look(await state());
-        if (found !== undefined) return found;
+        if (found !== undefined && found !== false) return found;
         if (performance.now() > endMs) {
           throw new Error(`not within ${limitMs} ms; ${daemon.cluster} says: ${await said(state)}`);
         }
