@@ -199,6 +199,22 @@ describe('WriteBudget', () => {
     expect(median(limits)).toBeGreaterThan(20);
   });
 
+  it('keeps its pace if the machine is busy for a moment while it tries other numbers', () => {
+    const budget = new WriteBudget();
+    let least = Infinity;
+    let busyUntilMs = Infinity;
+    for (let nowMs = 0; nowMs < 30_000;) {
+      if (nowMs > 10_000 && budget.limit < 64) busyUntilMs = Math.min(busyUntilMs, nowMs + 1_000);
+      const isBusy = busyUntilMs !== Infinity && nowMs < busyUntilMs;
+      const ms = isBusy ? budget.limit : 4 * Math.sqrt(budget.limit);
+      nowMs += ms / budget.limit;
+      budget.succeeded(ms, true, nowMs);
+      if (nowMs > 10_000) least = Math.min(least, budget.limit);
+    }
+    expect(busyUntilMs).toBeLessThan(20_000);
+    expect(least).toBeGreaterThanOrEqual(8);
+  });
+
   it('allows some parallel writes before anything is known', () => {
     expect(new WriteBudget().limit).toBe(8);
     // While one call is in flight, the next one is filled.

@@ -27,6 +27,8 @@ const samples = 32;
  * slowly.
  */
 const tryAgain = { firstMs: 250, lastMs: 4_000, timesItself: 20 };
+/** The pause between two steps down. A higher value outlasts longer busy moments, and relieves a registry later. */
+const tryFewerMs = 500;
 /** After this time without a queue of writes, learning starts over. */
 const idleMs = 2_000;
 
@@ -109,7 +111,7 @@ export class WriteBudget {
     if (this.#phase === 'first') {
       this.#trying.sinceMs = nowMs;
       if (latencyMs > worthwhile * Math.min(...this.#latencies)) {
-        this.#try(this.#calls, nowMs);
+        this.#try(nowMs);
         return;
       }
       // No write waited for others, as with a distant registry, so fewer calls would write less.
@@ -121,7 +123,7 @@ export class WriteBudget {
     if (this.#phase === 'holding') {
       if (nowMs > this.#trying.againAtMs) {
         this.#trying.sinceMs = nowMs;
-        this.#try(this.#calls, nowMs);
+        this.#try(nowMs);
       } else this.#set(this.#calls, nowMs);
       return;
     }
@@ -134,23 +136,23 @@ export class WriteBudget {
       return;
     }
     const { calls, paid } = this.#best ?? { calls: this.#calls, paid: true };
-    // Fewer calls wrote as much, so even fewer may be enough.
-    if (!paid && calls > this.#least) this.#try(calls, nowMs);
-    else this.#hold(calls * inReserve, nowMs);
+    // If fewer calls wrote as much, even fewer may be enough. That is tried soon, but not at once: a single busy moment
+    // would bring the number down to one.
+    this.#hold(calls * inReserve, nowMs, !paid && calls > this.#least);
   }
 
-  /** Starts trying with half of `calls`, because that may already be too many. */
-  #try(calls: number, nowMs: number): void {
+  /** Starts trying with half of the present number, because that may already be too many. */
+  #try(nowMs: number): void {
     this.#phase = 'trying';
     this.#best = undefined;
-    this.#set(Math.floor(calls / 2), nowMs);
+    this.#set(Math.floor(this.#calls / 2), nowMs);
   }
 
-  #hold(calls: number, nowMs: number): void {
+  #hold(calls: number, nowMs: number, triesSoon = false): void {
     const { sinceMs, everyMs } = this.#trying;
     const tookMs = this.#phase === 'trying' ? nowMs - sinceMs : 0;
     this.#phase = 'holding';
-    const pauseMs = Math.max(everyMs, tookMs * tryAgain.timesItself);
+    const pauseMs = triesSoon ? tryFewerMs : Math.max(everyMs, tookMs * tryAgain.timesItself);
     this.#trying.againAtMs = nowMs + Math.min(tryAgain.lastMs, pauseMs);
     this.#trying.everyMs = Math.min(tryAgain.lastMs, everyMs * 2);
     this.#set(calls, nowMs);
