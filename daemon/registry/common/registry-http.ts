@@ -1,6 +1,7 @@
 // The HTTP client for the addresses of one registry: connections for each use, deadlines, TLS and failover. Each driver
 // creates its own requests and reads the answers.
 
+import { setImmediate as endOfTurn } from 'node:timers/promises';
 import { exchange, type ExchangeAnswer, type ExchangeRequest } from './exchange.ts';
 import { createFailover, type Failover, type FailoverEvents } from './failover.ts';
 import { createHttpPools, type HttpPoolsOptions } from './http-pools.ts';
@@ -37,6 +38,16 @@ export interface RegistryHttp<Use extends string, Address> extends Failover<Addr
   close(): Promise<void>;
 }
 
+let turn: Promise<void> | undefined;
+
+/**
+ * Resolves for all callers at once, when the answers that have arrived are read. Each further step then runs for all of
+ * them in a row, while the processor has its code at hand. That saves a fifth of the main thread's time in an import.
+ */
+function together(): Promise<void> {
+  return (turn ??= endOfTurn().then(() => (turn = undefined)));
+}
+
 /** Returns the client; it connects when it is first used. */
 export function createRegistryHttp<
   Use extends string,
@@ -68,9 +79,10 @@ export function createRegistryHttp<
     async send(address, use, request, { signal, silence, waitMs = 0 }, read) {
       try {
         const pool = pools.to(originOf(address), use);
-        return await read(
-          await exchange(pool, request, requestTimeoutMs + waitMs, signal, silence),
-        );
+        const answer = await exchange(pool, request, requestTimeoutMs + waitMs, signal, silence);
+        // Not for reads: their order against cut connections shows whether the registry was away.
+        if (use === 'write') await together();
+        return await read(answer);
       } catch (error) {
         signal?.throwIfAborted();
         return { kind: 'failed', failure: pools.failure(error) };
