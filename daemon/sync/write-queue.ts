@@ -97,6 +97,8 @@ export class WriteQueue {
   readonly #budgets: Readonly<Record<WriteWork, WriteBudget>>;
   readonly #rate: RateMeter;
   readonly #keys = new Map<string, KeyState>();
+  /** Keys whose last job has ended or was cancelled. They may have another one by now. */
+  readonly #ended = new Set<string>();
   /** Keys that may run now, one queue per priority. */
   readonly #lanes = Object.values(priorities).map(() => new WaitingLine<string>());
   /** Keys that may only run later. */
@@ -175,7 +177,7 @@ export class WriteQueue {
     this.#unlist(key, state);
     state.job = undefined;
     this.#waiting--;
-    if (state.running === undefined) this.#forgetLater();
+    if (state.running === undefined) this.#forgetLater(key);
     this.#settleIdle();
   }
 
@@ -353,7 +355,7 @@ export class WriteQueue {
         this.#afterFailure(state, job, result.failure);
       }
     }
-    if (this.#intentOf(key) === undefined) this.#forgetLater();
+    if (this.#intentOf(key) === undefined) this.#forgetLater(key);
     this.#list(key, state);
     this.#options.progressed();
     this.#settleIdle();
@@ -395,20 +397,22 @@ export class WriteQueue {
     for (const done of this.#idle.splice(0)) done();
   }
 
-  /** Forgets idle keys with a full bucket, and repeats that while others remain. */
-  #forgetLater(): void {
+  /** Forgets a key once it is idle and its bucket is full. */
+  #forgetLater(key: string): void {
     if (this.#abort.signal.aborted) return;
-    this.#forgetTimer ??= this.#options.clock.after(forgetMs, () => {
-      this.#forgetTimer = undefined;
-      const nowMs = this.#options.clock.monotonicMs();
-      let idle = 0;
-      for (const [key, { job, running, spent }] of this.#keys) {
-        if ((job ?? running) !== undefined) continue;
-        if (spent.fullAtMs <= nowMs) this.#keys.delete(key);
-        else idle += 1;
-      }
-      if (idle > 0) this.#forgetLater();
-    });
+    this.#ended.add(key);
+    this.#forgetTimer ??= this.#options.clock.after(forgetMs, () => this.#forget());
+  }
+
+  #forget(): void {
+    this.#forgetTimer = undefined;
+    const nowMs = this.#options.clock.monotonicMs();
+    const idle = [...this.#ended].filter((key) => !this.isPending(key));
+    this.#ended.clear();
+    for (const key of idle) {
+      if (this.#state(key).spent.fullAtMs <= nowMs) this.#keys.delete(key);
+      else this.#forgetLater(key);
+    }
   }
 
   #arm(): void {

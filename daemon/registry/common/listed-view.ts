@@ -12,7 +12,7 @@ import { hash52 } from '../../support/hash.ts';
 import type { InstanceRef, ServiceRef } from '../driver.ts';
 import { contentText } from './instance-texts.ts';
 import { serviceFrom } from './service-content.ts';
-import { hasKept, newestOf } from './witnesses.ts';
+import { hasKept, NewestRegistrations } from './witnesses.ts';
 
 /** One instance as it was last listed. */
 export interface ListedEntry {
@@ -70,8 +70,7 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
   /** The id of the service that has this key. */
   readonly #byKey = new Map<string, string>();
   #listed = 0;
-  /** Kept until a registration changes, because finding them reads all entries. */
-  #witnesses: readonly string[] | undefined;
+  readonly #newest = new NewestRegistrations(() => this.#registrations());
 
   /** Number of instances in the view, those that are no longer listed included. */
   get size(): number {
@@ -95,7 +94,7 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
   }
   /** The latest registrations, for a later run. */
   witnesses(): readonly string[] {
-    return (this.#witnesses ??= newestOf(this.#registrations()));
+    return this.#newest.witnesses;
   }
   /** Whether one of these registrations is listed still. */
   hasKept(witnesses: readonly string[]): boolean {
@@ -124,7 +123,7 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
     if (there === undefined) return;
     this.unlist(key);
     this.#entries.delete(key);
-    this.#witnesses = undefined;
+    this.#newest.changed(key, undefined);
     this.#services.get(there.serviceId)?.members.delete(key);
   }
 
@@ -184,7 +183,7 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
       const same = before?.serviceId === serviceId && before.hash === entry.hash;
       this.unlist(key);
       this.#entries.set(key, entry);
-      if (before?.registered !== entry.registered) this.#witnesses = undefined;
+      if (before?.registered !== entry.registered) this.#newest.changed(key, entry.registered);
       if (entry.listed) this.#listed += 1;
       if (!same) instances.push(instance);
       const serviceSame = same && before.from === entry.from && before.content === entry.content;

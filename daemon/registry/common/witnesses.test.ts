@@ -1,5 +1,6 @@
-import { expect, it } from 'vitest';
-import { hasKept, newerThanKept, newestOf } from './witnesses.ts';
+import fc from 'fast-check';
+import { expect, it, vi } from 'vitest';
+import { hasKept, newerThanKept, newestOf, NewestRegistrations } from './witnesses.ts';
 
 const registered = new Map([
   ['s/a', '100'],
@@ -39,4 +40,38 @@ it('notes those that registered last, whatever their order', () => {
   const newest = newestOf(all, 8).map((witness) => witness.split(' ')[0]);
   expect(newest).toEqual([4999, 4998, 4997, 4996, 4995, 4994, 4993, 4992].map(String));
   expect(newestOf(all)).toHaveLength(256);
+});
+
+function followed() {
+  const now = new Map(Array.from({ length: 400 }, (_, index) => [`s/${index}`, `${index * 1e3}`]));
+  const all = vi.fn(() => now);
+  const newest = new NewestRegistrations(all);
+  const change = (key: string, value: string | undefined): void => {
+    if (value === undefined) now.delete(key);
+    else now.set(key, value);
+    newest.changed(key, value);
+  };
+  return { now, all, newest, change };
+}
+
+it('follows the newest registrations through any changes', () => {
+  const step = fc.tuple(fc.nat(600), fc.option(fc.nat(600), { freq: 3 }), fc.boolean());
+  fc.assert(
+    fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), (steps) => {
+      const { now, newest, change } = followed();
+      for (const [index, [id, time, isAsked]] of steps.entries()) {
+        change(`s/${id}`, time === null ? undefined : String(time * 1e3 + index + 1));
+        if (isAsked) expect(newest.witnesses).toEqual(newestOf(now));
+      }
+    }),
+  );
+});
+
+it('does not read all instances again while new ones are added', () => {
+  const { all, newest, change } = followed();
+  for (const time of ['900000', '900001', '900002']) {
+    change(`t/${time}`, time);
+    expect(newest.witnesses[0]).toBe(`${time} t/${time}`);
+  }
+  expect(all).toHaveBeenCalledOnce();
 });

@@ -12,9 +12,10 @@ const noted = 256;
 type Witness = string;
 
 const keyOf = (witness: Witness): string => witness.slice(witness.indexOf(' ') + 1);
+const registeredOf = (witness: Witness): string => witness.slice(0, witness.indexOf(' '));
 /** Returns what grows with each registration: the number, or the one after an `@`. 0 if there is no order. */
 const orderIn = (registered: string): number => Number(/(?:^|@)(\d+)$/.exec(registered)?.[1] ?? 0);
-const orderOf = (witness: Witness): number => orderIn(witness.slice(0, witness.indexOf(' ')));
+const orderOf = (witness: Witness): number => orderIn(registeredOf(witness));
 
 /** Returns the newest registrations, or any if their order is unknown. */
 export function newestOf(
@@ -37,6 +38,33 @@ export function newestOf(
   }
   sift();
   return newest.map(({ witness }) => witness);
+}
+
+/** Follows the newest registrations, because finding them anew reads all instances. */
+export class NewestRegistrations {
+  readonly #all: () => Iterable<readonly [key: string, registered: string]>;
+  /** The last result and all registrations since, by key. `undefined` if that is not enough to know the next one. */
+  #candidates: Map<string, string> | undefined;
+  #witnesses: readonly Witness[] | undefined;
+
+  constructor(all: () => Iterable<readonly [key: string, registered: string]>) {
+    this.#all = all;
+  }
+
+  /** Call this when an instance has another registration, or none any more. */
+  changed(key: string, registered: string | undefined): void {
+    if (this.#candidates?.has(key) === true) this.#candidates = undefined;
+    else if (registered !== undefined) this.#candidates?.set(key, registered);
+    this.#witnesses = undefined;
+  }
+
+  get witnesses(): readonly Witness[] {
+    if (this.#witnesses === undefined) {
+      this.#witnesses = newestOf(this.#candidates ?? this.#all());
+      this.#candidates = new Map(this.#witnesses.map((each) => [keyOf(each), registeredOf(each)]));
+    }
+    return this.#witnesses;
+  }
 }
 
 /** Whether one of them is there still. `registered`: what is known of an instance now. */

@@ -79,13 +79,15 @@ export function createNameFinder(
   const budget = createContentBudget();
   const news = new Map<string, Instance>();
   const unknownNames = new WeakSet<NameEntry>();
-  /** Names that changed recently. The latest one is at the end. */
-  const recent = new Set<NameEntry>();
+  /** Names that are read early, and when they changed. The latest one is at the end. */
+  const recent = new Map<NameEntry, number>();
 
-  const isLively = ({ changedAtMs: atMs }: NameEntry, nowMs: number): boolean =>
+  const isLively = (atMs: number | undefined, nowMs: number): boolean =>
     atMs !== undefined && atMs > nowMs - livelyForMs;
   const rests = (entry: NameEntry, nowMs: number): boolean =>
-    entry.rev !== '0' && isLively(entry, nowMs) && budget.rests(entry.lastReadMs, nowMs);
+    entry.rev !== '0' &&
+    isLively(entry.changedAtMs, nowMs) &&
+    budget.rests(entry.lastReadMs, nowMs);
 
   /**
    * Applies the content of a name with another revision. Returns the ids of services that no list
@@ -105,7 +107,7 @@ export function createNameFinder(
       entry.rev = '0';
       return applied.trouble;
     }
-    const { changed, missing: left, unknownServices } = applied.value;
+    const { changed, newCopies, missing: left, unknownServices } = applied.value;
     for (const instance of changed) {
       news.set(`${instance.serviceId}/${instance.instanceId}`, instance);
       context.noted(instance, { fromMs: entry.lastReadMs, toMs: span.toMs });
@@ -114,22 +116,24 @@ export function createNameFinder(
     missing(entry, left);
     // Ignore canaries, because they measure how long unexpected changes take.
     const others = changed.filter(({ properties }) => properties[stampKeys.canary] === undefined);
-    if (isKnown && others.length + left.length > 0) {
-      entry.changedAtMs = now();
+    if (!isKnown || others.length + left.length === 0) return { unknownServices };
+    entry.changedAtMs = now();
+    // Nobody waits for us to read our new copies, and an import would crowd out the names of applications.
+    if (changed.length + left.length > newCopies) {
       recent.delete(entry);
-      recent.add(entry);
+      recent.set(entry, now());
     }
     return { unknownServices };
   };
 
   const lively = (nowMs: number, most: number): readonly NameEntry[] => {
-    for (const entry of recent) {
-      if (isLively(entry, nowMs)) break;
+    for (const [entry, atMs] of recent) {
+      if (isLively(atMs, nowMs)) break;
       recent.delete(entry);
     }
-    // Stops early, because this runs before every glance, and after an import all names are recent.
+    // Stops early, because this runs before every glance, and thousands of names may be recent.
     const found: NameEntry[] = [];
-    for (const entry of [...recent].reverse()) {
+    for (const entry of [...recent.keys()].reverse()) {
       if (found.length >= most) break;
       if (!rests(entry, nowMs) && view.names.get(nameText(entry.key)) === entry) found.push(entry);
     }

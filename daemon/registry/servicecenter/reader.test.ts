@@ -23,6 +23,19 @@ describe('reader of a large registry', () => {
     await scene.stop();
   });
 
+  it.each([
+    ['copies', false],
+    ['applications', true],
+  ] as const)('glances at a name after new instances of %s: %s', async (by, glances) => {
+    const scene = new Scene(1_200, by);
+    scene.change('s7', { ids: [] });
+    await scene.settle();
+    await scene.delay(scene.change('s7', { ids: ['new'] }), isOf('s7'));
+    await scene.clock.advanceAsync(1_000);
+    expect(scene.finds.includes(1)).toBe(glances);
+    await scene.stop();
+  });
+
   it('reads names that changed recently before each round', async () => {
     const scene = new Scene(500, 'applications');
     await scene.settle();

@@ -11,7 +11,7 @@ import { detailsHash, listedServiceHash } from './content.ts';
 import type { LeaseHabits } from './habits.ts';
 import type { Tenant } from './options.ts';
 import { contentText, instanceKey } from '../common/instance-texts.ts';
-import { hasKept, newestOf } from '../common/witnesses.ts';
+import { hasKept, newestOf, NewestRegistrations } from '../common/witnesses.ts';
 import { decodeInstance, registeredIn, type ListedService } from './wire.ts';
 
 interface SeenInstance {
@@ -65,6 +65,8 @@ export interface NameEntry {
 /** The result of reading one name. */
 interface FoundChange {
   readonly changed: readonly Instance[];
+  /** How many of these are copies that were read for the first time. */
+  readonly newCopies: number;
   readonly missing: readonly InstanceRef[];
   /** Services in which an application has registered the first instance. */
   readonly opened: readonly string[];
@@ -74,6 +76,8 @@ interface FoundChange {
 
 /** How many of the latest registrations show that an interruption lost nothing. With fewer, the proof is stronger. */
 const newestKept = 8;
+/** No content has this hash, so the first reading reports a copy with it as new. */
+const neverRead = -1;
 
 export interface TenantView {
   readonly tenant: Tenant;
@@ -151,8 +155,7 @@ export function createTenantView(
    */
   let listedMs = -Infinity;
   let listedBeforeMs = -Infinity;
-  /** Kept until a registration changes, because finding them reads all instances. */
-  let witnesses: readonly string[] | undefined;
+  const newest = new NewestRegistrations(registrations);
 
   const refOf = (key: string): InstanceRef => {
     const slash = key.indexOf('/');
@@ -168,8 +171,8 @@ export function createTenantView(
     const key = instanceKey(copy);
     (entry.unread ??= new Map()).set(key, atMs);
     if (entry.instances.has(key)) return;
-    // No content has this hash, so the first reading reports the copy as new.
-    const seen = { hash: -1, leaseMs: leaseMsOf(copy), bornAfterMs: atMs, registered: undefined };
+    const leaseMs = leaseMsOf(copy);
+    const seen = { hash: neverRead, leaseMs, bornAfterMs: atMs, registered: undefined };
     entry.instances.set(key, seen);
     size += 1;
   };
@@ -260,6 +263,7 @@ export function createTenantView(
 
     applyFound(entry, found, rev, askedMs) {
       const changed: Instance[] = [];
+      let newCopies = 0;
       const opened = new Set<string>();
       const stays = new Set<string>();
       const unknownServices = new Set<string>();
@@ -281,7 +285,7 @@ export function createTenantView(
         const known = entry.instances.get(key);
         if (known !== undefined) stays.add(instance.serviceId);
         const registered = registeredIn(value);
-        if (known?.registered !== registered) witnesses = undefined;
+        if (known?.registered !== registered) newest.changed(key, registered);
         if (known?.hash === hash) {
           known.registered = registered;
           continue;
@@ -292,6 +296,7 @@ export function createTenantView(
         entry.instances.set(key, { hash, leaseMs, bornAfterMs, registered });
         changed.push(instance);
         if (readInstanceStamp(instance.properties) === undefined) opened.add(instance.serviceId);
+        else if (known === undefined || known.hash === neverRead) newCopies += 1;
       }
       const missing: InstanceRef[] = [];
       for (const key of entry.instances.keys()) {
@@ -303,6 +308,7 @@ export function createTenantView(
       entry.rev = unknownServices.size === 0 ? rev : '0';
       return {
         changed,
+        newCopies,
         missing,
         opened: [...opened].filter((id) => !stays.has(id)),
         unknownServices: [...unknownServices],
@@ -329,7 +335,7 @@ export function createTenantView(
     removeInstance(ref) {
       const entry = view.entryOf(ref.serviceId);
       const key = instanceKey(ref);
-      witnesses = undefined;
+      newest.changed(key, undefined);
       entry?.unread?.delete(key);
       if (entry?.instances.delete(key) === true) size -= 1;
     },
@@ -338,16 +344,17 @@ export function createTenantView(
       const entry = view.entryOf(serviceId);
       services.delete(serviceId);
       if (entry === undefined) return;
-      witnesses = undefined;
       entry.versions -= 1;
-      if (entry.versions === 0) names.delete(nameText(entry.key));
+      if (entry.versions !== 0) return;
+      names.delete(nameText(entry.key));
+      for (const key of entry.instances.keys()) newest.changed(key, undefined);
     },
 
     forgetRevisions() {
       for (const entry of names.values()) entry.rev = '0';
     },
 
-    witnesses: () => (witnesses ??= newestOf(registrations())),
+    witnesses: () => newest.witnesses,
     newest: () => newestOf(registrations(), newestKept),
     hasKept: (earlier, isMissing = () => false) =>
       hasKept(earlier, (key) => (isMissing(key) ? undefined : registered(key))),
