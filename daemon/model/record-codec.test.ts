@@ -77,6 +77,15 @@ describe('record codec', () => {
     );
   });
 
+  it('refuses a packed instance that ends within a text', () => {
+    fc.assert(
+      fc.property(instance, (value) => {
+        const packed = packBytes(encodeInstance({ ...value, version: '1.0.0' }));
+        expect(() => decodeInstance(packed.slice(0, -1))).toThrow(RecordError);
+      }),
+    );
+  });
+
   it('decodes every service that it encoded', () => {
     fc.assert(
       fc.property(service, (value) => {

@@ -65,7 +65,7 @@ export function encodeInstance(instance: Instance): Uint8Array {
  * instance refer to it, and take no memory of their own.
  */
 export function decodeInstance(payload: Uint8Array | string): Instance {
-  const input = typeof payload === 'string' ? readerOf(payload) : payload;
+  const input = typeof payload === 'string' ? new PackedReader(payload) : payload;
   const message = parse('instance', () => InstanceMessage.decode(input));
   if (message.serviceId === '' || message.instanceId === '') {
     throw new RecordError(
@@ -83,11 +83,23 @@ export function decodeInstance(payload: Uint8Array | string): Instance {
   };
 }
 
-function readerOf(packed: string): BinaryReader {
-  const bytes = unpackBytes(packed);
-  return new BinaryReader(bytes, (part) =>
-    textWithin(packed, part.byteOffset - bytes.byteOffset, part),
-  );
+/** Reads a text of `packBytes`, and takes the texts of the fields out of that. */
+class PackedReader extends BinaryReader {
+  readonly #packed: string;
+  readonly #bytes: Buffer;
+
+  constructor(packed: string, bytes = unpackBytes(packed)) {
+    super(bytes);
+    this.#packed = packed;
+    this.#bytes = bytes;
+  }
+
+  override string(): string {
+    const length = this.uint32();
+    this.pos += length;
+    if (this.pos > this.len) throw new RangeError('a text ends after the record');
+    return textWithin(this.#packed, this.#bytes, this.pos - length, this.pos);
+  }
 }
 
 function instanceStatus(text: string): InstanceStatus {

@@ -1,6 +1,6 @@
 // Texts that stay in memory for each of 150,000 instances, in the least space.
 
-import { Buffer, isAscii } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 
 /** Longer texts are rarely equal. */
 const longestShared = 40;
@@ -28,17 +28,22 @@ export function ownText(part: string): string {
 export function packBytes(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }
-export function unpackBytes(packed: string): Uint8Array {
+export function unpackBytes(packed: string): Buffer {
   return Buffer.from(packed, 'latin1');
 }
 
-const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
+/** The engine copies parts up to this length, and lets longer ones refer to the whole text. */
+const longestCopied = 12;
+const beyondAscii = /[\x80-\xff]/;
 
 /**
- * Returns the text of `bytes`, which stand at `start` in `packed`. If it is too long to be shared, it refers to `packed`
- * where it can, and keeps that in memory.
+ * Returns the text between `start` and `end` of `bytes`, which were unpacked from `packed`. If it is too long to be shared,
+ * it refers to `packed` where it can, and keeps that in memory.
  */
-export function textWithin(packed: string, start: number, bytes: Uint8Array): string {
-  const refers = bytes.length > longestShared && isAscii(bytes);
-  return refers ? packed.slice(start, start + bytes.length) : utf8.decode(bytes);
+export function textWithin(packed: string, bytes: Buffer, start: number, end: number): string {
+  if (end - start <= longestCopied || end - start > longestShared) {
+    const part = packed.slice(start, end);
+    if (!beyondAscii.test(part)) return part;
+  }
+  return bytes.toString('utf8', start, end);
 }

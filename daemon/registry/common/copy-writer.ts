@@ -163,7 +163,8 @@ export function createCopyWriter<Identity extends { readonly key: ServiceKey | u
       const ref = { domain, project, serviceId, instanceId };
       const identity = calls.identityOf(ref);
       const known = identity?.key ?? key;
-      if (identity === undefined || serviceKeyText(known) !== serviceKeyText(key)) {
+      const isOther = known !== key && serviceKeyText(known) !== serviceKeyText(key);
+      if (identity === undefined || isOther) {
         return failedAs('service-gone', `'${serviceId}' is no service of this registry`);
       }
       return calls.lock.run(calls.lockOf(identity, ref), async () => {

@@ -119,9 +119,10 @@ export function createApi(http: HttpClient): ServiceCenterApi {
   /** Sends a call below `/v4/{project}`. */
   const send = async (tenant: Tenant, call: Omit<Call, 'domain'>): Promise<Answer> => {
     const path = `/v4/${encodeURIComponent(tenant.project)}${call.path}`;
-    const answer = await http.call({ ...call, path, domain: tenant.domain });
+    const answer = await http.call({ domain: tenant.domain, ...call, path });
+    if (!isUnscoped(answer)) return answer;
     const [, id] = /^\/registry\/microservices\/([^/?]+)/.exec(call.path) ?? [];
-    if (id === undefined || !isUnscoped(answer)) return answer;
+    if (id === undefined) return answer;
     // The server says the same if it could not look, so the list decides.
     const list = await listNow(tenant);
     if (!list.ok) return list.trouble;
@@ -133,22 +134,8 @@ export function createApi(http: HttpClient): ServiceCenterApi {
   const get = (
     tenant: Tenant,
     path: string,
-    more: {
-      readonly large?: boolean;
-      readonly repeats?: Call['repeats'];
-      readonly signal?: AbortSignal | undefined;
-      readonly address?: string | undefined;
-    } = {},
-  ): Promise<Answer> =>
-    send(tenant, {
-      method: 'GET',
-      path,
-      use: 'read',
-      ...(more.large === undefined ? {} : { large: more.large }),
-      ...(more.repeats === undefined ? {} : { repeats: more.repeats }),
-      ...(more.signal === undefined ? {} : { signal: more.signal }),
-      ...(more.address === undefined ? {} : { address: more.address }),
-    });
+    more: Pick<Call, 'large' | 'repeats' | 'signal' | 'address'> = {},
+  ): Promise<Answer> => send(tenant, { method: 'GET', path, use: 'read', ...more });
   const serviceAt = (serviceId: string): string =>
     `/registry/microservices/${encodeURIComponent(serviceId)}`;
   const listPath = '/registry/microservices?noCache=1';
@@ -233,13 +220,7 @@ export function createApi(http: HttpClient): ServiceCenterApi {
         objectOf(objectOf(body, 'dump').cache, 'dump.cache'),
       ),
     raw: (tenant, method, path, body, signal) =>
-      send(tenant, {
-        method,
-        path,
-        use: 'write',
-        ...(body === undefined ? {} : { body }),
-        ...(signal === undefined ? {} : { signal }),
-      }),
+      send(tenant, { method, path, use: 'write', body, signal }),
   };
   return api;
 }

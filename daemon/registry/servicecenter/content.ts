@@ -58,7 +58,7 @@ export function normaliseInstance(
 ): Instance {
   const healthCheck = normaliseHealth(instance.healthCheck, floor);
   if (ttlSeconds === undefined || leaseSecondsOf({ healthCheck }) <= ttlSeconds) {
-    return { ...instance, healthCheck };
+    return healthCheck === instance.healthCheck ? instance : { ...instance, healthCheck };
   }
   const interval = Math.max(1, Math.floor(ttlSeconds / 3));
   return { ...instance, healthCheck: { ...defaultHealthCheck, interval, times: 2 } };

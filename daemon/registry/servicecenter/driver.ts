@@ -10,7 +10,7 @@ import {
 } from '../plugin/definition.ts';
 import { createApi } from './api.ts';
 import { findingsOf } from './capabilities.ts';
-import { fitKey, fitService, restoreService } from './fit.ts';
+import { fitService, restoreService } from './fit.ts';
 import { createHabits } from './habits.ts';
 import { createHttpClient } from './http-client.ts';
 import { createInstanceWriter, renewBatch } from './instance-writer.ts';
@@ -80,7 +80,6 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
       roundMs: reader.loop.roundMs,
       intervalMs: reader.loop.intervalMs,
     }),
-    // Only this file converts between the values of the registry and the original ones.
     start: (observer, memory) =>
       reader.start(
         {
@@ -120,8 +119,8 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
     },
     ...instances,
     async putInstance(key, copy, signal) {
-      await updating.get(serviceKeyText(key))?.catch(() => undefined);
-      return instances.putInstance(fitKey(key), copy, signal);
+      if (updating.size > 0) await updating.get(serviceKeyText(key))?.catch(() => undefined);
+      return instances.putInstance(key, copy, signal);
     },
   };
 }

@@ -77,7 +77,14 @@ export function restoreService(service: Service): Service {
  */
 export function fitInstance(copy: Instance): Instance {
   const { hostName, endpoints, dataCenterInfo: place } = copy;
-  const host = /\S/.test(hostName) ? cut(hostName, 64) : cut(hostOf(endpoints[0]) || 'unknown', 64);
+  const fits =
+    isFilled(hostName) &&
+    cut(hostName, 64) === hostName &&
+    endpoints.every(isFilled) &&
+    (place === undefined ||
+      [place.name, place.region, place.availableZone].every((part) => fitPlace(part) === part));
+  if (fits) return copy;
+  const host = isFilled(hostName) ? cut(hostName, 64) : cut(hostOf(endpoints[0]) || 'unknown', 64);
   const fittedPlace = place && {
     name: fitPlace(place.name),
     region: fitPlace(place.region),
@@ -92,10 +99,14 @@ export function fitInstance(copy: Instance): Instance {
   return {
     ...copy,
     hostName: host,
-    endpoints: endpoints.filter((endpoint) => /\S/.test(endpoint)),
+    endpoints: endpoints.filter(isFilled),
     dataCenterInfo: fittedPlace,
     properties: Object.keys(kept).length === 0 ? copy.properties : { ...copy.properties, ...kept },
   };
+}
+
+function isFilled(text: string): boolean {
+  return text.trim() !== '';
 }
 
 function fitName(name: string, length: number): string {

@@ -14,19 +14,19 @@ export interface Call {
   /** Path with query, already escaped. */
   readonly path: string;
   readonly domain: string;
-  readonly body?: string | Buffer;
+  readonly body?: string | Buffer | undefined;
   /** Which connections to use. Reads must not wait for queued writes. */
   readonly use: 'read' | 'write';
   /** Requests gzip, for large answers. */
-  readonly large?: boolean;
+  readonly large?: boolean | undefined;
   /**
    * For calls whose answer is usually the same as the last one. With `again`, an identical answer
    * is returned as `isSame`, without its body. With `anew`, the body is always returned.
    */
-  readonly repeats?: 'anew' | 'again';
-  readonly signal?: AbortSignal;
+  readonly repeats?: 'anew' | 'again' | undefined;
+  readonly signal?: AbortSignal | undefined;
   /** Uses only this address, without failover. */
-  readonly address?: string;
+  readonly address?: string | undefined;
 }
 
 /** The result of a call. */

@@ -11,6 +11,7 @@ import { listIn, objectOf } from '../common/answers.ts';
 import { inBatches } from '../common/batches.ts';
 import { createCopyWriter, type CopyWriter } from '../common/copy-writer.ts';
 import { untilTrouble } from '../common/each-limited.ts';
+import { fitKey } from './fit.ts';
 import type { Habits } from './habits.ts';
 import { isUnscoped, type Answer } from './http-client.ts';
 import { createKeyedLock } from '../common/keyed-lock.ts';
@@ -102,7 +103,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     let path = pathOf(copy.serviceId);
     if (Buffer.byteLength(body) > limits.instance) {
       const origin = readInstanceStamp(copy.properties)?.originCluster ?? '';
-      body = encodeLargeInstance(key, copy, stampService({}, origin));
+      body = encodeLargeInstance(fitKey(key), copy, stampService({}, origin));
       path = '/registry/microservices';
     }
     const answer = await api.raw(key, 'POST', path, body, signal);
