@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
+import { bracketed } from '../support/address.ts';
 import { backoff } from '../support/backoff.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -180,7 +181,7 @@ function argumentsOf(
 ): readonly string[] {
   const { name, directory, peerUrl, listenHost, token } = settings;
   const port = new URL(peerUrl).port;
-  const host = listenHost.includes(':') ? `[${listenHost}]` : listenHost;
+  const host = bracketed(listenHost);
   return [
     ...['--name', name, '--data-dir', path.join(directory, 'member')],
     ...['--listen-peer-urls', `http://${host}:${port}`],

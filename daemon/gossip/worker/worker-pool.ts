@@ -83,7 +83,7 @@ class WorkerPool implements GossipPool {
       this.#phase = 'new';
       if (!(error instanceof Error)) throw error;
       const { host, port } = this.#settings.bind;
-      throw listenError(error, `${host}:${port}`, '--bind-addr');
+      throw listenError(error, hostPort(host, port), '--bind-addr');
     }
   }
 

@@ -3,6 +3,7 @@
 // `hostName`, at the secure port if that is enabled.
 
 import type { Instance } from '../../model/service.ts';
+import { bracketed } from '../../support/address.ts';
 import { dialsOf, endpointAt, sameEndpoints, type Dial } from '../common/endpoint-texts.ts';
 import type { EurekaInstance, EurekaPort } from './wire.ts';
 
@@ -79,7 +80,7 @@ function placeAt(dials: readonly Dial[]): Place | undefined {
     const number = found?.port ?? (secure ? unused.secure : unused.plain);
     return { number, enabled: found !== undefined };
   };
-  const shown = host.includes(':') ? `[${host}]` : host;
+  const shown = bracketed(host);
   return { ipAddr: host, hostName: shown, port: portOf(false), securePort: portOf(true) };
 }
 

@@ -2,6 +2,7 @@
 // service account of the pod.
 
 import { existsSync, readFileSync } from 'node:fs';
+import { bracketed } from '../../support/address.ts';
 import type { RegistryAccess } from '../access.ts';
 import { environmentProxy } from './environment-proxy.ts';
 import {
@@ -104,7 +105,7 @@ const nothing: Omit<KubeContext, 'source' | 'server'> = {
 };
 
 function ownPod(host: string, port: string): KubeContext {
-  const address = host.includes(':') ? `[${host}]` : host;
+  const address = bracketed(host);
   return {
     ...nothing,
     source: podSource,

@@ -1,6 +1,7 @@
 // Converts addresses. In Nacos, an instance has one host and one port. In the common model, it has
 // a list of endpoints with schemes.
 
+import { bracketed } from '../../support/address.ts';
 import { hash52 } from '../../support/hash.ts';
 import type { StringMap } from '../../model/service.ts';
 import { dialOf as firstDial, endpointAt } from '../common/endpoint-texts.ts';
@@ -37,7 +38,7 @@ export function dialOf(
   const { host = '', port = 0, secure = false } = firstDial(endpoints) ?? {};
   if (!/^[\w.:-]+$/.test(host)) return undefined;
   // Spring Cloud Alibaba writes IPv6 addresses so, and expects them so in URLs.
-  return { ip: host.includes(':') ? `[${host}]` : host, port, secure };
+  return { ip: bracketed(host), port, secure };
 }
 
 /**

@@ -1,5 +1,7 @@
 // Parses the address of an ensemble, `host:port,host:port/folder`, like every client of ZooKeeper.
 
+import { hostPort } from '../../../support/address.ts';
+
 export interface Server {
   readonly host: string;
   readonly port: number;
@@ -35,5 +37,5 @@ export function parseConnectString(text: string): Ensemble {
 }
 
 export function serverText({ host, port }: Server): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+  return hostPort(host, port);
 }

@@ -5,6 +5,7 @@
 
 import type { Instance, StringMap } from '../../../model/service.ts';
 import { stampKeys, withoutStamp } from '../../../model/stamp.ts';
+import { bracketed } from '../../../support/address.ts';
 import { endpointPartsOf } from '../../common/endpoint-texts.ts';
 import { dubboServiceKey, interfaceIn } from '../../common/dubbo.ts';
 import { markForNacosSync } from '../../common/nacos-sync.ts';
@@ -57,7 +58,7 @@ export function readProvider(url: DubboUrl, interfaceName: string): Native | und
   const { enabled, disabled, ...rest } = parameters;
   const { application, version = '', group = '', category = 'providers' } = parameters;
   if (category !== 'providers') return undefined;
-  const where = host.includes(':') ? `[${host}]` : host;
+  const where = bracketed(host);
   const known = versionFrom(version);
   // For Dubbo, each group and each version is a service of its own, and a Nacos keeps them apart.
   const parts = [interfaceName, group, known === version ? '' : version];
@@ -122,7 +123,7 @@ export function urlOf(copy: Instance, nowMs: number): DubboUrl | undefined {
 
 /** Returns the URL as the name of a node. */
 export function urlText({ protocol, host, port, path, parameters }: DubboUrl): string {
-  const where = host.includes(':') ? `[${host}]` : host;
+  const where = bracketed(host);
   const query = Object.keys(parameters)
     .sort()
     .map((key) => `${key}=${parameters[key] ?? ''}`);
