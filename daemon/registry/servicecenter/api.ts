@@ -81,6 +81,7 @@ export interface ServiceCenterApi {
     serviceId: string,
     instanceId: string,
     signal?: AbortSignal,
+    use?: Call['use'],
   ): Promise<Outcome<Instance | undefined>>;
   tags(tenant: Tenant, serviceId: string, signal?: AbortSignal): Promise<Outcome<StringMap>>;
   schemas(
@@ -184,9 +185,9 @@ export function createApi(http: HttpClient): ServiceCenterApi {
       return outcome(answer, (body) => decodeFound(body, names.length));
     },
     instances,
-    async instance(tenant, serviceId, instanceId, signal) {
+    async instance(tenant, serviceId, instanceId, signal, use = 'read') {
       const path = `${serviceAt(serviceId)}/instances/${encodeURIComponent(instanceId)}?noCache=1`;
-      const answer = await get(tenant, path, { signal });
+      const answer = await send(tenant, { method: 'GET', path, use, signal });
       if (isRefusal(answer, codes.instanceGone) || isRefusal(answer, codes.serviceGone)) {
         return { ok: true, value: undefined };
       }

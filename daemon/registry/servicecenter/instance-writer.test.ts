@@ -4,7 +4,8 @@ import { expect, it } from 'vitest';
 import { sampleInstance, sampleService } from '../../driver-kit/conformance/native-application.ts';
 import type { Instance } from '../../model/service.ts';
 import { stampInstance } from '../../model/stamp.ts';
-import { codes } from './api.ts';
+import { codes, createApi } from './api.ts';
+import type { Call, HttpClient } from './http-client.ts';
 import { createInstanceWriter, type InstanceWriterParts } from './instance-writer.ts';
 import { decodeInstance } from './wire.ts';
 
@@ -74,4 +75,19 @@ it('also makes sure of a later registration, while the old lease may be cached',
     result: { ok: true },
     hosts: ['next-copy moved', 'copy moved'],
   });
+});
+
+it('leaves the connections for reads to the feed while it removes a copy', async () => {
+  const calls: string[] = [];
+  const call = async ({ method, use }: Call) => {
+    calls.push(`${method} ${use}`);
+    return { kind: 'ok', status: 200, body: { instance: copy }, summary: '' };
+  };
+  const writer = createInstanceWriter({
+    api: createApi({ call } as HttpClient),
+    ...{ nowMs: () => 0, takenOut: () => undefined },
+  } as unknown as InstanceWriterParts);
+  const ref = { domain: 'default', project: 'default', serviceId: 's', instanceId: 'copy' };
+  await writer.removeInstance(ref, 'south', new AbortController().signal);
+  expect(calls).toEqual(['GET write', 'DELETE write']);
 });

@@ -264,9 +264,9 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
         to === 'put' &&
         !justRegistered.has(instanceId) &&
         parts.isUnknown(ref, serviceId, instanceId);
-      return isNew
-        ? { ok: true, value: undefined }
-        : api.instance(ref, serviceId, instanceId, signal);
+      if (isNew) return { ok: true, value: undefined };
+      // The few connections for reads would limit the pace of writes, and the feed would have to wait for them.
+      return api.instance(ref, serviceId, instanceId, signal, 'write');
     },
 
     writeOf(copy, _, key) {
