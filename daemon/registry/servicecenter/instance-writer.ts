@@ -57,6 +57,14 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     `/registry/microservices/${encodeURIComponent(serviceId)}/instances` +
     (instanceId === undefined ? '' : `/${encodeURIComponent(instanceId)}`);
 
+  /** Reads as part of a write. The few connections for reads would limit its pace, and make the feed wait. */
+  const lookUp = (
+    tenant: Tenant,
+    { serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>,
+    signal: AbortSignal,
+  ): ReturnType<ServiceCenterApi['instance']> =>
+    api.instance(tenant, serviceId, instanceId, signal, 'write');
+
   /** The feed may lack these copies, although they exist. */
   const justRegistered = new RecentIds(feedLagMs);
   /** The cache of the registry may still have the leases of these copies. */
@@ -79,7 +87,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
       const path = pathOf(copy.serviceId, copy.instanceId);
       const put = await api.raw(tenant, 'PUT', `${path}/properties`, body, signal);
       await api.raw(tenant, 'PUT', `${path}/heartbeat`, undefined, signal);
-      const found = await api.instance(tenant, copy.serviceId, copy.instanceId, signal);
+      const found = await lookUp(tenant, copy, signal);
       if (put.kind !== 'ok' || !found.ok || found.value === undefined) {
         learning = undefined;
         return;
@@ -128,7 +136,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     for (let attempt = 0; attempt < registrations; attempt += 1) {
       const sent = await send(key, copy, signal, encoded);
       if (!sent.ok || !justRemoved.has(copy.instanceId)) return sent;
-      const found = await api.instance(key, copy.serviceId, copy.instanceId, signal);
+      const found = await lookUp(key, copy, signal);
       if (!found.ok) return failedBy(found.trouble, `read ${copy.instanceId}`);
       if (found.value !== undefined) return done;
     }
@@ -264,9 +272,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
         to === 'put' &&
         !justRegistered.has(instanceId) &&
         parts.isUnknown(ref, serviceId, instanceId);
-      if (isNew) return { ok: true, value: undefined };
-      // The few connections for reads would limit the pace of writes, and the feed would have to wait for them.
-      return api.instance(ref, serviceId, instanceId, signal, 'write');
+      return isNew ? { ok: true, value: undefined } : lookUp(ref, ref, signal);
     },
 
     writeOf(copy, _, key) {
