@@ -77,14 +77,11 @@ export function restoreService(service: Service): Service {
  */
 export function fitInstance(copy: Instance): Instance {
   const { hostName, endpoints, dataCenterInfo: place } = copy;
-  const fits =
-    isFilled(hostName) &&
-    cut(hostName, 64) === hostName &&
-    endpoints.every(isFilled) &&
-    (place === undefined ||
-      [place.name, place.region, place.availableZone].every((part) => fitPlace(part) === part));
-  if (fits) return copy;
-  const host = isFilled(hostName) ? cut(hostName, 64) : cut(hostOf(endpoints[0]) || 'unknown', 64);
+  const host = cut(isFilled(hostName) ? hostName : hostOf(endpoints[0]) || 'unknown', 64);
+  const placeFits =
+    place === undefined ||
+    [place.name, place.region, place.availableZone].every((part) => fitPlace(part) === part);
+  if (host === hostName && placeFits && endpoints.every(isFilled)) return copy;
   const fittedPlace = place && {
     name: fitPlace(place.name),
     region: fitPlace(place.region),
@@ -92,9 +89,7 @@ export function fitInstance(copy: Instance): Instance {
   };
   const kept: StringMap = {
     ...(host === hostName || hostName === '' ? {} : { [hostKey]: hostName }),
-    ...(JSON.stringify(place) === JSON.stringify(fittedPlace)
-      ? {}
-      : { [placeKey]: JSON.stringify(place) }),
+    ...(placeFits ? {} : { [placeKey]: JSON.stringify(place) }),
   };
   return {
     ...copy,
