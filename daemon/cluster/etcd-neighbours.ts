@@ -4,15 +4,13 @@
 import { SyncerError } from '../../proto/errors.ts';
 import type { PoolMember } from '../gossip/pool.ts';
 import { readTags } from '../membership/tags.ts';
-import { bracketed } from '../support/address.ts';
+import { hostPort } from '../support/address.ts';
 import { apartFrom, askVersion, goTogether, type ReplicaEtcd } from './etcd-version.ts';
 import type { FoundingPlan } from './founding.ts';
 
 /** Returns the address at which the other members reach a member's etcd. */
 export function peerUrlOf(member: PoolMember): string {
-  const { address } = member;
-  const host = bracketed(address);
-  return `http://${host}:${readTags(member)?.clusterPort ?? 0}`;
+  return `http://${hostPort(member.address, readTags(member)?.clusterPort ?? 0)}`;
 }
 
 /**

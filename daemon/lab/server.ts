@@ -3,7 +3,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { bracketed } from '../support/address.ts';
+import { hostPort } from '../support/address.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import { control, isControl } from './control.ts';
 import { ApiError } from './errors.ts';
@@ -38,8 +38,7 @@ export class LabServer {
   }
 
   get url(): string {
-    const host = bracketed(this.#host);
-    return `http://${host}:${this.#port}`;
+    return `http://${hostPort(this.#host, this.#port)}`;
   }
 
   /** Starts to listen. Port 0 picks a free port, which `startAgain` then reuses. */

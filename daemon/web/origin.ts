@@ -5,7 +5,7 @@ import { X509Certificate } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { hostname, networkInterfaces } from 'node:os';
 import { SyncerError } from '../../proto/errors.ts';
-import { bracketed, isLoopback, isWildcard } from '../support/address.ts';
+import { bracketed, hostPort, isLoopback, isWildcard } from '../support/address.ts';
 
 export interface Place {
   readonly host: string;
@@ -101,7 +101,7 @@ function ownHosts({ host, port, certificate, publicUrl }: Place): ReadonlySet<st
 export function linkBase({ host, port, certificate, publicUrl }: Place, scheme: Scheme): string {
   if (publicUrl !== undefined) return publicUrl.href;
   const name = isWildcard(host) ? (certifiedNames(certificate)[0] ?? hostname()) : host;
-  return `${scheme}://${bracketed(name)}:${port}/`;
+  return `${scheme}://${hostPort(name, port)}/`;
 }
 
 /** Returns the names and addresses of the certificate, without wildcard names. */

@@ -3,7 +3,7 @@
 
 import { isIP } from 'node:net';
 import type { DataCenterInfo, Instance } from '../../model/service.ts';
-import { bracketed } from '../../support/address.ts';
+import { hostPort } from '../../support/address.ts';
 import { endpointAt } from '../common/endpoint-texts.ts';
 import type {
   IngressObject,
@@ -260,7 +260,7 @@ function endpointOf({ host, port, name, appProtocol, own }: PortText, secured: b
   const word = (appProtocol ?? name.split('-')[0] ?? '')
     .replace(/^kubernetes\.io\//, '')
     .toLowerCase();
-  if (others.has(word)) return `${word}://${bracketed(host)}:${port}`;
+  if (others.has(word)) return `${word}://${hostPort(host, port)}`;
   const secure = secured || word === 'https' || own?.port === 443 || own?.port === 8_443;
   return endpointAt({ host, port, secure });
 }

@@ -3,7 +3,7 @@
 import type { HealthCheck, Instance, InstanceStatus } from '../../model/service.ts';
 import { leaseSecondsOf, type StringMap } from '../../model/service.ts';
 import { readInstanceStamp, stampKeys } from '../../model/stamp.ts';
-import { bracketed } from '../../support/address.ts';
+import { hostPort } from '../../support/address.ts';
 import {
   dataCenterFrom,
   dataCenterText,
@@ -95,9 +95,8 @@ export function decodeInstance(from: NacosInstance): Instance {
  * Returns the id of an instance in its service: the one that it was written with, or its address.
  */
 export function idOf({ ip, port, cluster, metadata }: NacosInstance): string {
-  const host = bracketed(ip);
   const said = metadata[contentKeys.id];
-  return said ?? `${host}:${port}${cluster === usualCluster ? '' : `@${cluster}`}`;
+  return said ?? `${hostPort(ip, port)}${cluster === usualCluster ? '' : `@${cluster}`}`;
 }
 
 /** Returns a text that identifies an instance in the whole registry. */
