@@ -79,8 +79,7 @@ export async function idleAmong(
   const startOne = async (cluster: string, url: string): Promise<MeasuredDaemon> => {
     const options = { cluster, registries: [url], join: [peers.gossip], env };
     const started = stack.use(await startMeasuredDaemon(context, options));
-    const hasAll = ({ figures }: State): true | undefined =>
-      figures?.foreignInstances === peers.instances || undefined;
+    const hasAll = ({ figures }: State): boolean => figures?.foreignInstances === peers.instances;
     await started.until(hasAll, readLimitMs);
     return started;
   };
@@ -111,11 +110,7 @@ export async function idleFollowing(sites: number, window: number, context: Benc
     flags: ['--config', config.path],
   };
   const { daemon, until } = stack.use(await startMeasuredDaemon(context, options));
-  await until(
-    ({ figures }) => figures?.foreignInstances === peers.instances || undefined,
-    readLimitMs,
-    1_000,
-  );
+  await until(({ figures }) => figures?.foreignInstances === peers.instances, readLimitMs, 1_000);
   const secondsUntilAllCopied = Math.round((performance.now() - startMs) / 1_000);
   say(`idle, following ${sites} sites`);
   await wait(calmMs, undefined, { signal });
@@ -143,7 +138,7 @@ export async function idleBeside(services: number, context: BenchContext) {
   const options = { cluster: 'beijing', registries: [registry.url] };
   const { daemon, until } = stack.use(await startMeasuredDaemon(context, options));
   const known = services * instancesPerService;
-  await until(({ figures }) => figures?.nativeInstances === known || undefined, readLimitMs);
+  await until(({ figures }) => figures?.nativeInstances === known, readLimitMs);
   await wait(settleMs, undefined, { signal });
   say(`idle beside ${services} services`);
   const windows: ProcessLoad[] = [];

@@ -140,7 +140,7 @@ async function importByDaemon(context: BenchContext, instancesPerService: number
       }
       // The registry has all copies. The plan shows that nothing is left a moment later.
       if (copies === instances && Number.isNaN(endMs)) endMs = atMs;
-      return copies === instances && found?.pending === 0 ? true : undefined;
+      return copies === instances && found?.pending === 0;
     },
     limitMs,
     lookMs,

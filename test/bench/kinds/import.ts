@@ -125,7 +125,7 @@ async function importByDaemon(
       }
       // The registry has all copies. The plan shows that nothing is left a moment later.
       if (copies === peer.instances && Number.isNaN(endMs)) endMs = performance.now();
-      return copies === peer.instances && found?.pending === 0 ? true : undefined;
+      return copies === peer.instances && found?.pending === 0;
     },
     limitMs,
     lookMs,

@@ -27,7 +27,7 @@ export async function measureStanding(context: BenchContext, kind: KindAtHand) {
   const options = { cluster: 'near', registries: [site.address], flags: site.flags };
   const daemon = stack.use(await startMeasuredDaemon(context, options));
   await daemon.until(
-    ({ figures }) => (figures?.nativeInstances === content.instances ? true : undefined),
+    ({ figures }) => figures?.nativeInstances === content.instances,
     readLimitMs,
     500,
   );

@@ -96,7 +96,7 @@ export async function measure({ services, goalMs, etcd }: Size, context: BenchCo
     ({ peers }) => {
       const peer = peers?.peers.find(({ cluster }) => cluster === 'beijing');
       say(`${services} services: ${peer?.copies ?? 0} of ${expected} copies`);
-      return peer?.copies === expected && peer.pending === 0 ? true : undefined;
+      return peer?.copies === expected && peer.pending === 0;
     },
     importLimitMs,
     1_000,

@@ -74,7 +74,7 @@ export async function imports(
     ({ peers, figures }) => {
       const found = peers?.peers.find(({ cluster }) => cluster === peer);
       say(`${what}: ${found?.copies ?? 0} of ${copies} copies, ETA ${eta(figures?.etaMs)}`);
-      return found?.copies === copies && found.pending === 0 ? true : undefined;
+      return found?.copies === copies && found.pending === 0;
     },
     importLimitMs,
     2_000,

@@ -107,10 +107,7 @@ async function atLongLease(context: BenchContext, gossip: string, copies: number
   say('lease 10 min: starting the daemon again');
   const startMs = performance.now();
   const daemon = stack.use(await importing(context, lab.url, gossip, [], dataDir));
-  await daemon.until(
-    ({ figures }) => (figures?.leasesKept === copies ? true : undefined),
-    importLimitMs,
-  );
+  await daemon.until(({ figures }) => figures?.leasesKept === copies, importLimitMs);
   const restartSeconds = round((performance.now() - startMs) / 1000);
   const before = await lab.count();
   say('lease 10 min: all renewed within half a minute');

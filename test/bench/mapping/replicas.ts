@@ -61,7 +61,7 @@ export async function measureReplicas(
       daemon.until(
         ({ peers }) => {
           const found = peers?.peers.find(({ cluster }) => cluster === peer);
-          return found?.copies === copies && found.pending === 0 ? true : undefined;
+          return found?.copies === copies && found.pending === 0;
         },
         importLimitMs,
         1_000,

@@ -74,9 +74,7 @@ export async function runMeasuringBench(context: BenchContext): Promise<object> 
     sites.map(({ until }) =>
       until(
         ({ peers }) =>
-          peers?.peers.some(({ copies, pending }) => copies === services && pending === 0) === true
-            ? true
-            : undefined,
+          peers?.peers.some(({ copies, pending }) => copies === services && pending === 0),
         importLimitMs,
         1_000,
       ),

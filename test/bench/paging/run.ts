@@ -53,10 +53,7 @@ export async function runPagingBench(context: BenchContext): Promise<object> {
   const daemon = stack.use(
     await startMeasuredDaemon(context, { cluster: 'beijing', registries: [registry.url] }),
   );
-  await daemon.until(
-    ({ figures }) => (figures?.nativeInstances === instances ? true : undefined),
-    readLimitMs,
-  );
+  await daemon.until(({ figures }) => figures?.nativeInstances === instances, readLimitMs);
   const page = async ({ offset, sortBy, descending, ...filter }: Wish, limit: number) => {
     const startMs = performance.now();
     const answer = await daemon.control.call('listInstances', {
