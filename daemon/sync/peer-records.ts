@@ -40,6 +40,8 @@ export interface PeerInstance {
   readonly payload: string;
   /** When it arrived as a change; 0 if it came in a snapshot, in which case its age says nothing about the delay. */
   readonly receivedAtMs: number;
+  /** Its copy was written. Another write has another cause, and says nothing about the delay either. */
+  wasWritten: boolean;
   /** A snapshot omitted it, and its absence is not proven yet. */
   unproven: boolean;
   /** The snapshot that last contained it. */
@@ -244,6 +246,7 @@ export class PeerRecords {
       originTimeMs,
       spreadMs,
       receivedAtMs,
+      wasWritten: false,
       payload: packBytes(payload),
       unproven: false,
       generation: this.#generation,

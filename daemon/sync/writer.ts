@@ -201,9 +201,10 @@ export class Writer {
     const dueMs = plans.of(keyText)?.since.get(planned.copyId);
     // The time that a change waited for the end of a pause is no delay.
     const pausedUntilMs = known.peers.pauses.endedMs(peer.cluster);
-    if (!isThere) {
+    if (!isThere && !current.wasWritten) {
       this.#options.readBack.written(peer, current, ref, hash, { dueMs, pausedUntilMs });
     }
+    current.wasWritten = true;
     plans.touchLater(keyText);
     return result;
   }
