@@ -30,7 +30,7 @@ export const healthTable = {
   'peer-too-large': 'error',
   'peer-paused': 'info',
   'paused-there': 'info',
-  'refused-there': 'info',
+  'refused-there': 'warning',
   'peer-foreign-version': 'warning',
   'clock-skew': 'warning',
 

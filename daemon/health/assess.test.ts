@@ -27,6 +27,13 @@ describe('conditions', () => {
     expect(said).toMatch(/^In sync with 1 site; .*shanghai has paused what comes from here since/);
   });
 
+  it('do not count a site as in sync that has no memory for what comes from here', () => {
+    const facts = input({}, { refusedThere: ['shanghai'] });
+    expect(renderSentence(sentence(facts.sync, assess(facts), nowMs), english, nowMs)).toBe(
+      'In sync with 0 of 1 site; shanghai has too little memory for what comes from here.',
+    );
+  });
+
   it('remember after a restart since when a site has been absent, and whether it was stopped on purpose', () => {
     const sinceMs = nowMs - 3 * 86_400_000;
     const after = (isMeant: boolean, link: 'connecting' | 'silent', linkReason = '') => {

@@ -80,16 +80,23 @@ export function sentence(
   ).length;
   const unsaid = Math.max(0, said.length - clauseLimit) + rest;
   return [
-    main(overall, sync, nowMs),
+    main(overall, sync, conditions, nowMs),
     ...(overall === 'in-sync' ? delay(sync) : []),
     ...said.slice(0, clauseLimit),
     ...(unsaid > 0 ? [textOf('health.sentence.more', { count: unsaid })] : []),
   ];
 }
 
-function main(overall: Overall, sync: SyncStatus, nowMs: number): Text {
+function main(
+  overall: Overall,
+  sync: SyncStatus,
+  conditions: readonly Condition[],
+  nowMs: number,
+): Text {
   const present = sync.peers.filter(isPresent);
-  const good = present.filter((peer) => isInSync(peer, nowMs)).length;
+  const refusesOurs = ({ cluster }: PeerStatus): boolean =>
+    conditions.some(({ code, subject }) => code === 'refused-there' && subject === cluster);
+  const good = present.filter((peer) => isInSync(peer, nowMs) && !refusesOurs(peer)).length;
   switch (overall) {
     case 'in-sync':
       return textOf('health.sentence.in-sync', { count: good });
