@@ -216,7 +216,7 @@ export class ImportEdge {
     const session = this.#session;
     this.#heardMs = Math.max(this.#heardMs, session?.heardMs ?? 0);
     this.#session = undefined;
-    this.#relayed?.close(`'${this.#options.sink.cluster}' relays no longer: ${end.reason}`);
+    this.#relayed?.close(`'${this.#options.sink.cluster}' has stopped relaying: ${end.reason}`);
     this.#relayed = undefined;
     this.#options.onEnded?.(end);
     if (end.code === 'left') this.#set('left', end.reason);
