@@ -43,7 +43,6 @@ function contribution(cluster: string): Contribution {
   const source = {
     serviceId: 'origin',
     record: { service, hash: 1 },
-    wasWritten: false,
     unproven: false,
     generation: 1,
     instances: new Map(),
