@@ -11,7 +11,7 @@ interface Fake {
   /** Operations in the order of their arrival, including `connect <session>`. */
   readonly heard: string[];
   /** How the server treats the first message of a connection. */
-  welcome: 'yes' | 'expired' | 'close';
+  welcome: 'yes' | 'expired' | 'close' | 'no data';
   /**
    * `silent`: accepts everything and answers nothing. `old`: it knows no watches of trees. `locked`:
    * it requires a login.
@@ -40,13 +40,13 @@ async function fake(): Promise<Fake> {
   });
   const begin = (socket: Socket, from: ByteReader): void => {
     from.int();
-    from.long();
+    const lastSeen = from.long();
     const timeout = from.int();
     const session = from.long();
     self.heard.push(`connect ${session}`);
-    if (self.welcome === 'close') socket.destroy();
+    if (self.welcome === 'close' || (self.welcome === 'no data' && lastSeen > 0n)) socket.destroy();
     else if (self.answers !== 'silent') {
-      const isExpired = self.welcome === 'expired' && session !== 0n;
+      const isExpired = self.welcome !== 'yes' && session !== 0n;
       const id = isExpired ? 0n : session === 0n ? (sessions += 1n) : session;
       const to = new ByteWriter()
         .int(0)
@@ -147,15 +147,24 @@ it('connects to the next server if one no longer answers', async () => {
   expect(events.at(-1)).toBe('same session');
 });
 
-it('begins a new session if all servers have lost what it has seen', async () => {
+it('keeps its session while all servers start, or elect a leader', async () => {
   const server = await fake();
   const { client, events } = connectTo([server]);
   await client.connected(soon());
   server.welcome = 'close';
   server.cut();
-  await expect.poll(() => server.heard.filter((each) => each === 'connect 0').length).toBe(2);
-  expect(events.at(-1)).toMatch(/may have no quorum.* or expect TLS/);
+  await expect.poll(() => events.at(-1)).toMatch(/may have no quorum.* or expect TLS/);
   server.welcome = 'yes';
+  await client.connected(soon());
+  expect(events.at(-1)).toBe('same session');
+});
+
+it('begins a new session if all servers have lost what it has seen', async () => {
+  const server = await fake();
+  const { client, events } = connectTo([server]);
+  await client.connected(soon());
+  server.welcome = 'no data';
+  server.cut();
   await expect.poll(() => events.filter((each) => each === 'new session').length).toBe(2);
 });
 

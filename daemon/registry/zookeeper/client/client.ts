@@ -286,10 +286,10 @@ export class ZooKeeperClient {
     if (this.#isClosed) return;
     if (error instanceof NotWelcome) this.#notWelcome += 1;
     // A server closes the connection of a client that has seen newer changes than the server has.
-    // If all of them do, the ensemble has lost its data, and the session with it.
-    const isLost = this.#notWelcome >= this.#servers.length;
-    if (error instanceof SessionEnded || isLost) {
-      this.#session = noSession;
+    // If all of them do, the ensemble may have lost its data. But they do the same while they start
+    // or elect a leader, so the session is kept until one of them says that it has ended.
+    if (error instanceof SessionEnded) this.#session = noSession;
+    if (error instanceof SessionEnded || this.#notWelcome >= this.#servers.length) {
       this.#lastSeen = 0n;
       this.#notWelcome = 0;
     }
