@@ -75,7 +75,7 @@ describe('WriteQueue', () => {
     await clock.advanceAsync(1);
     queue.put(job('copy', 'put 1'));
     queue.put(job('service', 'update service', 0, 'service'));
-    expect(queue.waiting).toBe(2);
+    expect(queue.waiting).toBe(1);
     await clock.advanceAsync(5000);
     expect(starts.map(({ key }) => key)).toEqual(['copy', 'service', 'service']);
     expect(queue.waiting + queue.inFlight).toBe(0);

@@ -99,6 +99,8 @@ export class WriteQueue {
   readonly #keys = new Map<string, KeyState>();
   /** Keys whose last job has ended or was cancelled. They may have another one by now. */
   readonly #ended = new Set<string>();
+  /** Keys whose job repeats the running one. It is dropped if that succeeds, so it does not count as waiting. */
+  readonly #duplicates = new Set<string>();
   /** Keys that may run now, one queue per priority. */
   readonly #lanes = Object.values(priorities).map(() => new WaitingLine<string>());
   /** Keys that may only run later. */
@@ -129,7 +131,7 @@ export class WriteQueue {
   }
 
   get waiting(): number {
-    return this.#waiting;
+    return this.#waiting - this.#duplicates.size;
   }
   get inFlight(): number {
     return this.#inFlight;
@@ -139,7 +141,7 @@ export class WriteQueue {
   }
   /** Estimated time until the queue is empty; `undefined` if it is empty, or the time is not known. */
   get etaMs(): number | undefined {
-    const open = this.#waiting + this.#inFlight;
+    const open = this.waiting + this.#inFlight;
     const nowMs = this.#options.clock.monotonicMs();
     const isDoubtful = nowMs < this.#failedAtMs + doubtfulMs;
     const eachMs = this.#eachMs.valueAt(nowMs);
@@ -164,6 +166,9 @@ export class WriteQueue {
     }
     if (state.job?.aim !== job.aim) state.backoff = undefined;
     state.job = job;
+    // A plan asks for a write again until the view shows it. The aim of a service does not include its content.
+    if (job.work !== 'service' && state.running?.aim === job.aim) this.#duplicates.add(job.key);
+    else this.#duplicates.delete(job.key);
     this.#list(job.key, state);
     this.#pump();
   }
@@ -176,6 +181,7 @@ export class WriteQueue {
     if (state.job === undefined) return;
     this.#unlist(key, state);
     state.job = undefined;
+    this.#duplicates.delete(key);
     this.#waiting--;
     if (state.running === undefined) this.#forgetLater(key);
     this.#settleIdle();
@@ -241,14 +247,6 @@ export class WriteQueue {
       this.#keys.set(key, state);
     }
     return state;
-  }
-
-  /**
-   * Returns the job that arrived for a key during its write. This is a method because TypeScript would otherwise assume
-   * that `state.job` is still unchanged.
-   */
-  #intentOf(key: string): WriteJob | undefined {
-    return this.#keys.get(key)?.job;
   }
 
   /** Puts a key into its lane, or into `#later` if its time has not come yet. */
@@ -334,6 +332,7 @@ export class WriteQueue {
     const full = underWay >= budget.limit;
     this.#inFlight--;
     state.running = undefined;
+    const hasDuplicate = this.#duplicates.delete(key);
     const endMs = clock.monotonicMs();
     const latencyMs = endMs - startMs;
     // Without a result there was no request to the registry, and so no write.
@@ -346,16 +345,14 @@ export class WriteQueue {
         this.#rate.count();
         // Single writes, and the first ones of a queue, are sent a few at a time. They would make the rest look slow.
         if (full && !budget.isLearning) this.#eachMs.add(latencyMs / underWay, endMs);
-        // The same write was requested again before the view showed it. The aim of a service does not include its
-        // content.
-        if (job.work !== 'service' && this.#intentOf(key)?.aim === job.aim) this.cancel(key);
+        if (hasDuplicate) this.cancel(key);
       } else {
         // With few writes in flight, their number cannot be the cause.
         if (full && isOfLoad(result.failure)) budget.failed(latencyMs, endMs);
         this.#afterFailure(state, job, result.failure);
       }
     }
-    if (this.#intentOf(key) === undefined) this.#forgetLater(key);
+    if (!this.isPending(key)) this.#forgetLater(key);
     this.#list(key, state);
     this.#options.progressed();
     this.#settleIdle();
