@@ -166,10 +166,10 @@ export class Writer {
     const hash = current === planned.source ? planned.hash : copyHash(copy);
     const { domain, project } = contribution.service;
     const ref = { domain, project, serviceId, instanceId: copy.instanceId };
-    const isThere =
-      current.receivedAtMs > 0 &&
-      current.receivedAtMs < known.ledSinceMs &&
-      (await this.#options.readBack.isThere(peer.cluster, ref, hash, signal));
+    const isInherited = current.receivedAtMs > 0 && current.receivedAtMs < known.ledSinceMs;
+    const isRepeat =
+      current.wasWritten ||
+      (isInherited && (await this.#options.readBack.isThere(peer.cluster, ref, hash, signal)));
     const result = await driver.putInstance(contribution.service, copy, signal);
     if (!result.ok) {
       this.#noteFailure(result.failure, serviceId, keyText);
@@ -201,7 +201,7 @@ export class Writer {
     const dueMs = plans.of(keyText)?.since.get(planned.copyId);
     // The time that a change waited for the end of a pause is no delay.
     const pausedUntilMs = known.peers.pauses.endedMs(peer.cluster);
-    if (!isThere && !current.wasWritten) {
+    if (!isRepeat) {
       this.#options.readBack.written(peer, current, ref, hash, { dueMs, pausedUntilMs });
     }
     current.wasWritten = true;
