@@ -30,9 +30,9 @@ export function hostPort(host: string, port: number): string {
   return `${bracketed(host)}:${port}`;
 }
 
-/** Returns a host as part of an address: IPv6 gets brackets. */
+/** Returns a host as part of an address: IPv6 gets brackets, unless it has them. */
 export function bracketed(host: string): string {
-  return host.includes(':') ? `[${host}]` : host;
+  return host.includes(':') && !host.startsWith('[') ? `[${host}]` : host;
 }
 
 /** Whether a server that binds to this host listens on all addresses of the machine. */

@@ -1,5 +1,7 @@
 // Converts endpoints of the common model for registries that hold only one host for an instance, and back.
 
+import { hostPort } from '../../support/address.ts';
+
 /** Where an endpoint leads. */
 export interface Dial {
   /** Without the brackets of an IPv6 address. */
@@ -40,8 +42,7 @@ export function dialOf(endpoints: readonly string[]): Dial | undefined {
 
 /** Returns the endpoint as ServiceComb writes it. */
 export function endpointAt({ host, port, secure }: Dial): string {
-  const bracketed = host.includes(':') && !host.startsWith('[') ? `[${host}]` : host;
-  return `rest://${bracketed}:${port}${secure ? '?sslEnabled=true' : ''}`;
+  return `rest://${hostPort(host, port)}${secure ? '?sslEnabled=true' : ''}`;
 }
 
 /** True for lists that say the same in the same order. */
