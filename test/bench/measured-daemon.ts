@@ -6,7 +6,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { Peer, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl, type ControlClient } from '../../proto/control/client.ts';
 import { startDaemon, type DaemonOptions, type TestDaemon } from '../support/daemon.ts';
@@ -104,6 +104,11 @@ export async function startMeasuredDaemon(
       await daemon.stop();
     },
   };
+}
+
+/** Whether the copies of a peer are all in the registry, and no write is due. */
+export function isImported(peer: Peer | undefined, copies: number): boolean {
+  return peer?.copies === copies && peer.pending === 0;
 }
 
 /** Writes a configuration file, for what has no flag. */

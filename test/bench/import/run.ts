@@ -13,7 +13,7 @@ import {
   startRegistryAt,
   type Places,
 } from '../cores.ts';
-import { startMeasuredDaemon } from '../measured-daemon.ts';
+import { isImported, startMeasuredDaemon } from '../measured-daemon.ts';
 import { memoryMb, perInstance, processorMs } from '../process-load.ts';
 import { distribution, round } from '../statistics.ts';
 import { loadBodies, readBodies, type Bodies } from './bare-loader.ts';
@@ -140,7 +140,7 @@ async function importByDaemon(context: BenchContext, instancesPerService: number
       }
       // The registry has all copies. The plan shows that nothing is left a moment later.
       if (copies === instances && Number.isNaN(endMs)) endMs = atMs;
-      return copies === instances && found?.pending === 0;
+      return isImported(found, instances);
     },
     limitMs,
     lookMs,

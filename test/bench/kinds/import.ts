@@ -11,7 +11,7 @@ import {
   startRegistryAt,
   type Places,
 } from '../cores.ts';
-import { startMeasuredDaemon } from '../measured-daemon.ts';
+import { isImported, startMeasuredDaemon } from '../measured-daemon.ts';
 import { memoryMb, perInstance, processorMs } from '../process-load.ts';
 import { childrenMs } from '../process-tree.ts';
 import { distribution, round } from '../statistics.ts';
@@ -125,7 +125,7 @@ async function importByDaemon(
       }
       // The registry has all copies. The plan shows that nothing is left a moment later.
       if (copies === peer.instances && Number.isNaN(endMs)) endMs = performance.now();
-      return copies === peer.instances && found?.pending === 0;
+      return isImported(found, peer.instances);
     },
     limitMs,
     lookMs,

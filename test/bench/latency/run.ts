@@ -8,7 +8,7 @@ import { startLoad } from '../../../daemon/lab/load.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { benchRegistryKind, goal, type BenchContext } from '../bench.ts';
-import { startMeasuredDaemon } from '../measured-daemon.ts';
+import { isImported, startMeasuredDaemon } from '../measured-daemon.ts';
 import { processLoad } from '../process-load.ts';
 import { distribution, round, thirds } from '../statistics.ts';
 import { startFollowed } from './followed-etcd.ts';
@@ -96,7 +96,7 @@ export async function measure({ services, goalMs, etcd }: Size, context: BenchCo
     ({ peers }) => {
       const peer = peers?.peers.find(({ cluster }) => cluster === 'beijing');
       say(`${services} services: ${peer?.copies ?? 0} of ${expected} copies`);
-      return peer?.copies === expected && peer.pending === 0;
+      return isImported(peer, expected);
     },
     importLimitMs,
     1_000,

@@ -4,7 +4,7 @@
 import type { BenchContext } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
 import { loadBodies, readBodies } from '../import/bare-loader.ts';
-import { startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
+import { isImported, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
 import { memoryMb, processorMs } from '../process-load.ts';
 import { round } from '../statistics.ts';
 import { startCountingLab } from './counting-lab.ts';
@@ -74,7 +74,7 @@ export async function imports(
     ({ peers, figures }) => {
       const found = peers?.peers.find(({ cluster }) => cluster === peer);
       say(`${what}: ${found?.copies ?? 0} of ${copies} copies, ETA ${eta(figures?.etaMs)}`);
-      return found?.copies === copies && found.pending === 0;
+      return isImported(found, copies);
     },
     importLimitMs,
     2_000,

@@ -12,7 +12,7 @@ import { poll } from '../../support/poll.ts';
 import { startRegistry } from '../../support/registry.ts';
 import type { BenchContext } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
-import { startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
+import { isImported, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
 import { memoryMb } from '../process-load.ts';
 import { round } from '../statistics.ts';
 
@@ -61,7 +61,7 @@ export async function measureReplicas(
       daemon.until(
         ({ peers }) => {
           const found = peers?.peers.find(({ cluster }) => cluster === peer);
-          return found?.copies === copies && found.pending === 0;
+          return isImported(found, copies);
         },
         importLimitMs,
         1_000,

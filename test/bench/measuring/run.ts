@@ -7,7 +7,7 @@ import { startLoad } from '../../../daemon/lab/load.ts';
 import { createNetwork, hostsUnavailable } from '../../support/netns.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { goal, type BenchContext } from '../bench.ts';
-import { startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
+import { isImported, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
 import { processLoad, type ProcessLoad } from '../process-load.ts';
 import { distribution, round } from '../statistics.ts';
 
@@ -73,8 +73,7 @@ export async function runMeasuringBench(context: BenchContext): Promise<object> 
   await Promise.all(
     sites.map(({ until }) =>
       until(
-        ({ peers }) =>
-          peers?.peers.some(({ copies, pending }) => copies === services && pending === 0),
+        ({ peers }) => peers?.peers.some((peer) => isImported(peer, services)),
         importLimitMs,
         1_000,
       ),

@@ -7,7 +7,7 @@ import { systemRandom } from '../../../daemon/support/random.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { benchRegistryKind, goal, type BenchContext } from '../bench.ts';
 import { FindPoll, type WatchedService } from '../latency/find-poll.ts';
-import { startMeasuredDaemon } from '../measured-daemon.ts';
+import { isImported, startMeasuredDaemon } from '../measured-daemon.ts';
 import { distribution, round } from '../statistics.ts';
 
 const applications = 100;
@@ -49,7 +49,7 @@ export async function runStormBench(context: BenchContext): Promise<object> {
   );
   const copies = applications * instances;
   await shanghai.until(
-    ({ peers }) => peers?.peers.some((peer) => peer.copies === copies && peer.pending === 0),
+    ({ peers }) => peers?.peers.some((peer) => isImported(peer, copies)),
     importLimitMs,
   );
   const find = new FindPoll(there.url, signal);
