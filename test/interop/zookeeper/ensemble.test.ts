@@ -2,6 +2,7 @@
 
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createDriver } from '../../../daemon/registry/drivers.ts';
+import { ZooKeeperClient } from '../../../daemon/registry/zookeeper/client/client.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';
@@ -38,6 +39,9 @@ describe.skipIf(skipped !== '')(`an ensemble${skipped}`, () => {
       const ref = await application.registerInstance(service, instance);
       await driver.until(() => driver.instance(ref));
       frozen.thaw();
+      // Until it has joined the others again, the next freeze would leave only one of three.
+      const client = new ZooKeeperClient({ servers: frozen.address });
+      await client.connected(AbortSignal.timeout(60_000)).finally(() => client.close());
     }
     expect(driver.removed).toEqual([]);
   });
