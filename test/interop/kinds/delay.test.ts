@@ -1,6 +1,6 @@
 // The delay that `syncer status` shows, against an outside observer, where the change comes from a registry of another
 // kind: the observer knows when consumers could read it there, and when elsewhere. It runs at night, alone, because the
-// observer is only as exact as its readings are quick. At ZooKeeper, they take longer than the delay.
+// observer is only as exact as its readings are quick.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -80,6 +80,8 @@ describe('the delay of a change', () => {
               port,
               properties: { zone: kind },
             });
+            // One ZooKeeper shows a write as soon as it answers it, and a reading there takes longer than the delay.
+            if (kind === 'zookeeper') return Date.now();
             for (;;) {
               const askedMs = Date.now();
               const { instances } = await site.read();
