@@ -57,6 +57,12 @@ describe.skipIf(missing !== '')(`a real Eureka's surprises${missing}`, () => {
     const one = await native.registerInstance(ref, sampleInstance());
     const observed = driverAt([url]);
     await observed.until(() => observed.instance(one), cacheLimitMs);
+    // The rest must begin right after a refresh of the cache. The first change may show without one, because the
+    // cache is only filled when somebody asks.
+    for (const instanceId of ['first', 'second']) {
+      const marker = await native.registerInstance(ref, sampleInstance({ instanceId }));
+      await observed.until(() => observed.instance(marker), cacheLimitMs);
+    }
 
     const copy = copyUnder(ref.serviceId);
     value(await observed.driver.putInstance(service, copy, never));
@@ -70,7 +76,7 @@ describe.skipIf(missing !== '')(`a real Eureka's surprises${missing}`, () => {
     await observed.until(() => observed.instance(at), cacheLimitMs);
     expect(observed.removed).toEqual([]);
     const delayMs = Number.parseInt(observed.driver.facts().findings['list-delay'] ?? '', 10);
-    expect(delayMs).toBeGreaterThan(1_000);
+    expect(delayMs).toBeGreaterThan(10_000);
     expect(observed.condition).toBe('answering');
 
     await native.removeInstance(one);
