@@ -161,6 +161,11 @@ it('are how many copies are missing still, and how long that takes', async () =>
   const service = await beijing.applications.service({ serviceName: 'crowd' });
   const ids = new Set<string>();
   while (ids.size < crowd) ids.add(await beijing.applications.instance(service));
+  // A site can only count the instances that it has heard of.
+  await poll(
+    async () => (await shown(shanghai)).peers?.peers[0]?.pending === crowd || undefined,
+    30_000,
+  );
   await shanghai.registry.faults({ latencyMs: writeMs, pathContains: '/instances' });
   await askSyncer(shanghai.dataDir, ['resume', 'beijing']);
   const states: (State & { readonly askedMs: number })[] = [];
@@ -190,9 +195,7 @@ it('are how many copies are missing still, and how long that takes', async () =>
     return left > 0 ? [{ left, queued, really, ...estimate }] : [];
   });
   const figures = JSON.stringify(said);
-  // In the first moment, not all are planned yet.
-  const planned = said.findIndex(({ left }) => left === Math.max(...said.map((one) => one.left)));
-  for (const { left, really } of said.slice(planned)) {
+  for (const { left, really } of said) {
     expect(left, figures).toBeLessThanOrEqual(really.most);
     expect(left, figures).toBeGreaterThanOrEqual(really.least);
   }
