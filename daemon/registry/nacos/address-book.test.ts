@@ -1,4 +1,4 @@
-// Tests that an application is never touched if it has the address of a copy.
+// Tests who gets an address. Above all, an application is never touched if it has the address of a copy.
 
 import { describe, expect, it } from 'vitest';
 import { serviceFrom } from '../common/service-content.ts';
@@ -118,5 +118,49 @@ describe('an application at the address of a copy', () => {
     await driver.removeInstance(refOf(copyOf(1)), 'sc', never);
     await expect.poll(() => told().map((each) => each.instanceId), limit).toContain('10.0.0.1:80');
     expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: { zone: 'a' } }]);
+  });
+});
+
+describe('a copy that the server has, but does not list', () => {
+  it.each([2, 3, 3.2] as const)(
+    'is listed by a Nacos %d once it is written again',
+    async (version) => {
+      const { cluster, driver, answering } = await site({ version, missesWrites: true });
+      await answering();
+      await putAll(driver, [copyOf(1)]);
+      expect(await driver.readInstance(refOf(copyOf(1)), never)).toEqual({ ok: true });
+      cluster.options = { version };
+      await putAll(driver, [copyOf(1)]);
+      expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: { sy: 'copy-1' } }]);
+    },
+  );
+});
+
+describe('two copies with one address', () => {
+  const first = copyOf(1);
+  const second = copyOf(2, { endpoints: first.endpoints });
+
+  it.each([
+    ['has the address', [first, second]],
+    ['stands aside', [second, first]],
+  ])('are both gone if they are removed at once, first the one that %s', async (_which, copies) => {
+    const { cluster, driver, answering } = await site({});
+    await answering();
+    await putAll(driver, [first, second]);
+    const removals = copies.map((copy) => driver.removeInstance(refOf(copy), 'sc', never));
+    expect(await Promise.all(removals)).toMatchObject([{ ok: true }, { ok: true }]);
+    expect(cluster.consumed(0, 'orders')).toEqual([]);
+    expect(await driver.readInstance(refOf(second), never)).toEqual({ ok: true });
+  });
+
+  it('keep an update of the second that arrives while the first is removed', async () => {
+    const { cluster, driver, answering } = await site({});
+    await answering();
+    await putAll(driver, [first, second]);
+    await Promise.all([
+      driver.removeInstance(refOf(first), 'sc', never),
+      putAll(driver, [{ ...second, hostName: 'changed' }]),
+    ]);
+    expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: { 'sy-h': 'changed' } }]);
   });
 });

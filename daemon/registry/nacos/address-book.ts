@@ -56,7 +56,7 @@ export interface AddressBook {
   settle(settlement: Settlement, signal: AbortSignal): Promise<WriteResult<void>>;
   /**
    * Removes a copy. If another copy stands aside for its address, that one takes the address
-   * without a gap.
+   * without a gap. Does nothing to a copy that stood aside and has moved since `list` was read.
    */
   leave(
     copy: NacosInstance,
@@ -129,14 +129,15 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     return done;
   };
 
+  // A copy that stands aside takes the lock of its own address, so that it is not moved there while it leaves.
   const leave: AddressBook['leave'] = (copy, all, signal) =>
-    alone(copy, copy, () =>
-      withdraw(
-        copy,
-        all.find((each) => isHeir(each, copy)),
-        signal,
-      ),
-    );
+    alone(copy, standsAside(copy) ? comeForward(copy) : copy, async () => {
+      // Other writes may have had the lock since the list was read.
+      const now = recent.over(copy, all);
+      if (isAside(copy) && !now.some((each) => sameAddress(each, copy))) return done;
+      const heir = now.find((each) => isHeir(each, copy));
+      return withdraw(copy, heir, signal);
+    });
 
   /**
    * Renews what is registered at the address of a copy, and returns whose it is. 3.2 and later do
@@ -218,11 +219,13 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
         ? isMarked(held.value, there.intervalMs)
         : held.value.intervalMs === wanted.intervalMs;
       if (!isOurs) return { ok: true, value: false };
-      if (claims) recent.registered(wanted);
+      // A claim that meets our earlier registration changes nothing, neither its content nor a list that lacks it.
+      const isNew = claims && !recent.isOurs(wanted);
+      if (isNew) recent.registered(wanted);
       // If the content is equal, only the lease had to be renewed. Our memory of a write does not show that,
       // because a starting server may have replaced it with older content.
       const isEqual = isThere && sameRegistration(there, wanted) && !recent.isAt(there);
-      if (claims || isEqual) return { ok: true, value: true };
+      if (isNew || isEqual) return { ok: true, value: true };
     }
     const registered = await register(wanted, signal);
     return registered.ok ? { ok: true, value: true } : registered;

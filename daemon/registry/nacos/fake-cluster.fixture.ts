@@ -36,6 +36,8 @@ export interface FakeClusterOptions {
   readonly version?: 2 | 3 | 3.2;
   /** Removals are accepted, but have no effect. */
   readonly keepsRemoved?: boolean;
+  /** Registrations take effect, but lists miss them until the next write without this option. */
+  readonly missesWrites?: boolean;
   readonly contextPath?: string;
   /** Ids by name. */
   readonly namespaces?: Readonly<Record<string, string>>;
@@ -93,6 +95,7 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
   const stores: Store[] = Array.from({ length: count }, (): Store => new Map());
   const calls: Asked[] = [];
   const heard = new Set<string>();
+  const unlisted = new Set<string>();
   const edited = new Map<string, Registered>();
   const servers: Server[] = [];
   let connections = 0;
@@ -110,11 +113,18 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
     else store.set(client, own);
   };
   const write = (at: number, client: string, service: string, instance?: Registered): void => {
+    if (cluster.options.missesWrites === true) unlisted.add(client);
+    else unlisted.clear();
     const tells = at === responsible(client);
     for (const [index, store] of stores.entries()) {
       if (index === at || tells) put(store, client, service, instance);
     }
   };
+
+  const listedAt = (server: number): readonly Registered[] =>
+    [...(stores[server] ?? [])].flatMap(([client, own]) =>
+      unlisted.has(client) ? [] : [...own.values()],
+    );
 
   const answer = (here: number, asked: Asked): unknown => {
     const { method, path, form } = asked;
@@ -137,12 +147,7 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
     }
     if (path === '/v3/admin/ns/service/list' || path === '/v1/ns/catalog/services') {
       if (api === 'v1' && version !== 2) return 410;
-      const items = listing(
-        stores[here] ?? new Map<string, Map<string, Registered>>(),
-        namespace,
-        form,
-        editedAt,
-      );
+      const items = listing(listedAt(here), namespace, form, editedAt);
       if (api === 'v3') {
         return data({ totalCount: items.length, pagesAvailable: 1, pageItems: items });
       }
@@ -202,12 +207,10 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
     calls,
     options: given,
     consumed: (server, name) =>
-      [...(stores[server] ?? new Map<string, Map<string, Registered>>()).values()]
-        .flatMap((own) => [...own.values()])
-        .filter((each) => {
-          const { enabled, weight } = editedAt(each) ?? each;
-          return each.name === name && enabled && weight > 0;
-        }),
+      listedAt(server).filter((each) => {
+        const { enabled, weight } = editedAt(each) ?? each;
+        return each.name === name && enabled && weight > 0;
+      }),
     connect(instance) {
       connections += 1;
       const client = `connection-${connections}`;
@@ -288,12 +291,11 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
 }
 
 function listing(
-  store: Store,
+  all: readonly Registered[],
   namespace: string,
   form: URLSearchParams,
   editedAt: (instance: Registered) => Registered | undefined,
 ): readonly object[] {
-  const all = [...store.values()].flatMap((own) => [...own.values()]);
   const services = Map.groupBy(
     all.filter((each) => each.namespace === namespace),
     ({ group, name }) => `${group}\n${name}`,

@@ -56,7 +56,8 @@ describe.skipIf(skipped !== '')(title + skipped, () => {
     pool = await startPool([
       serviceCenterSite,
       eurekaSite,
-      nacosSite,
+      // With `fastLists`, a busy server may never list an application, which does not register again.
+      () => nacosSite([]),
       ...(hasZooKeeper ? [zookeeperSite] : []),
       ...(hasConsul ? [consulSite] : []),
     ]);

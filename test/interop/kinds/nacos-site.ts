@@ -6,9 +6,9 @@ import { fastLists, startNacos } from '../nacos/nacos-server.ts';
 import type { Applications, KindOfSite, NativeWish } from './kind-of-site.ts';
 import { createNatives, type Native } from './natives.ts';
 
-/** Starts a Nacos and returns its site. */
-export async function nacosSite(): Promise<KindOfSite> {
-  const server = await startNacos({ properties: fastLists });
+/** Starts a Nacos with these properties, and returns its site. */
+export async function nacosSite(properties: readonly string[] = fastLists): Promise<KindOfSite> {
+  const server = await startNacos({ properties });
   const line = await layLine(server.port);
   const applications = nacosApplications(server.url);
   return {
