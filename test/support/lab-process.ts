@@ -4,4 +4,7 @@ import { startLabRegistry } from '../../daemon/lab/lab.ts';
 
 const lab = await startLabRegistry({ host: process.argv[2] ?? '127.0.0.1' });
 console.log(lab.url);
-process.once('SIGTERM', () => void lab.close().then(() => process.exit(0)));
+const end = (): void => void lab.close().then(() => process.exit(0));
+process.once('SIGTERM', end);
+// A parent that crashes sends no signal, but its pipe closes.
+process.stdin.once('end', end).resume();

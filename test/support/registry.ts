@@ -44,7 +44,7 @@ async function startLab(place: Parameters<typeof startRegistry>[1] = {}): Promis
   const entry = new URL('lab-process.ts', import.meta.url).pathname;
   const command = [process.execPath, entry, place.host ?? '127.0.0.1'];
   const [file = '', ...args] = place.wrap?.(command) ?? command;
-  const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface({ input: child.stdout });
   const first = await Promise.race([
     once(lines, 'line') as Promise<[string]>,
