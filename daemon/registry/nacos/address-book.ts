@@ -28,7 +28,7 @@ import {
 import { isAside, sameAddress } from './endpoints.ts';
 import type { Mirror } from './mirror.ts';
 import type { RecentWrites } from './recent-writes.ts';
-import type { Address, NacosInstance, ServicePlace } from './wire.ts';
+import type { NacosInstance, ServicePlace } from './wire.ts';
 import type { Held } from './writes.ts';
 
 /** A copy to be written. */
@@ -56,7 +56,7 @@ export interface AddressBook {
   settle(settlement: Settlement, signal: AbortSignal): Promise<WriteResult<void>>;
   /**
    * Removes a copy. If another copy stands aside for its address, that one takes the address
-   * without a gap. Does nothing to a copy that stood aside and has moved since `list` was read.
+   * without a gap.
    */
   leave(
     copy: NacosInstance,
@@ -97,8 +97,14 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
   const { api, mirror, recent, lock, clock } = parts;
   /** When we first noticed that a copy is listed although its own server does not know it. */
   const strangerSince = new Map<string, number>();
-  const alone = <T>(place: ServicePlace, { ip, port }: Address, work: () => Promise<T>) =>
-    lock.run(JSON.stringify([place.project, place.group, place.name, ip, port]), work);
+  /** Runs `work` with the locks of these copies. They are taken in order, because two copies may swap addresses. */
+  const alone = <T>(copies: readonly NacosInstance[], work: () => Promise<T>): Promise<T> => {
+    const keys = [...new Set(copies.map(addressLockOf))].sort();
+    return keys.reduce((inner, key) => () => lock.run(key, inner), work)();
+  };
+  /** Returns a copy as it is now. While it waited for the lock, it may have inherited its address. */
+  const present = (copy: NacosInstance): NacosInstance =>
+    isAside(copy) ? (recent.byId(copy, idOf(copy)) ?? copy) : copy;
 
   const list: AddressBook['list'] = async (place, signal) => {
     const listed = await api.service(place, { signal });
@@ -129,15 +135,10 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     return done;
   };
 
-  // A copy that stands aside takes the lock of its own address, so that it is not moved there while it leaves.
-  const leave: AddressBook['leave'] = (copy, all, signal) =>
-    alone(copy, standsAside(copy) ? comeForward(copy) : copy, async () => {
-      // Other writes may have had the lock since the list was read.
-      const now = recent.over(copy, all);
-      if (isAside(copy) && !now.some((each) => sameAddress(each, copy))) return done;
-      const heir = now.find((each) => isHeir(each, copy));
-      return withdraw(copy, heir, signal);
-    });
+  const vacate: AddressBook['leave'] = (copy, all, signal) => {
+    const heir = recent.over(copy, all).find((each) => isHeir(each, copy));
+    return withdraw(copy, heir, signal);
+  };
 
   /**
    * Renews what is registered at the address of a copy, and returns whose it is. 3.2 and later do
@@ -248,11 +249,31 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     return left.ok ? { ok: true, value: false } : left;
   };
 
+  const settle: AddressBook['settle'] = async ({ wanted, aside, there }, signal) => {
+    const occupied = await occupy(wanted, there, signal);
+    if (!occupied.ok) return occupied;
+    const written = occupied.value ? wanted : aside;
+    if (written === undefined) return done;
+    const registered = occupied.value ? done : await register(written, signal);
+    if (!registered.ok || there === undefined || sameAddress(there, written)) return registered;
+    const all = await list(there, signal);
+    if (!all.ok) return failedBy(all.trouble, `read ${there.name}`);
+    // `occupy` may have removed it already, because an application has the same address.
+    const stands = all.value.some((each) => sameAddress(each, there) && idOf(each) === idOf(there));
+    return stands ? vacate(there, all.value, signal) : done;
+  };
+
   return {
     list,
-    leave,
+    settle(settlement, signal) {
+      const { wanted, there } = settlement;
+      return alone([wanted, there ?? wanted], () =>
+        settle({ ...settlement, there: there && present(there) }, signal),
+      );
+    },
+    leave: (copy, all, signal) => alone([copy], () => vacate(present(copy), all, signal)),
     removeAgain: (copy) =>
-      alone(copy, copy, async () =>
+      alone([copy], async () =>
         recent.isAt(copy) || recent.isOurs(copy) ? done : withdraw(copy, undefined, never),
       ),
 
@@ -264,38 +285,29 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
       }
     },
 
-    async settle({ wanted, aside, there }, signal) {
-      const written = await alone(wanted, wanted, async (): Promise<WriteResult<NacosInstance>> => {
-        const stands = await occupy(wanted, there, signal);
-        if (!stands.ok) return stands;
-        if (stands.value || aside === undefined) return { ok: true, value: wanted };
-        const registered = await register(aside, signal);
-        return registered.ok ? { ok: true, value: aside } : registered;
-      });
-      if (!written.ok) return written;
-      if (there === undefined || sameAddress(there, written.value)) return done;
-      const all = await list(there, signal);
-      if (!all.ok) return failedBy(all.trouble, `read ${there.name}`);
-      // `occupy` may have removed it already, because an application has the same address.
-      const stands = all.value.some(
-        (each) => sameAddress(each, there) && idOf(each) === idOf(there),
-      );
-      return stands ? leave(there, all.value, signal) : done;
-    },
-
     async advance(place, id, signal) {
       const all = await list(place, signal);
       if (!all.ok) return failedBy(all.trouble, `read ${place.name}`);
       const there = all.value.find((each) => idOf(each) === id);
       if (there === undefined || !standsAside(there)) return done;
-      const wanted = comeForward(there);
-      return alone(wanted, wanted, async () => {
-        const stands = await occupy(wanted, undefined, signal);
+      return alone([there], async () => {
+        // It may have been written or removed while it waited for the lock.
+        if (!recent.over(place, [there]).includes(there)) return done;
+        const stands = await occupy(comeForward(there), undefined, signal);
         if (!stands.ok) return stands;
         return stands.value ? deregister(there, signal) : done;
       });
     },
   };
+}
+
+/**
+ * Returns the key of the lock for a copy's own address. A copy that stands aside needs it too,
+ * because whoever leaves that address moves the copy there.
+ */
+function addressLockOf(copy: NacosInstance): string {
+  const { ip, port } = standsAside(copy) ? comeForward(copy) : copy;
+  return JSON.stringify([copy.project, copy.group, copy.name, ip, port]);
 }
 
 /** The caller tries again. By then, the copy is no longer listed, or its server knows it. */

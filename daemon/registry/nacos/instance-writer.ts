@@ -82,12 +82,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
       };
     },
 
-    async remove({ instance, list }, { instanceId }, signal) {
-      const left = await book.leave(instance, list, signal);
-      // The removal of another copy may have moved this one to its own address meanwhile.
-      const hasMoved = isAside(instance) && recent.byId(instance, instanceId) !== undefined;
-      return left.ok && hasMoved ? 'overtaken' : left;
-    },
+    remove: ({ instance, list }, _ref, signal) => book.leave(instance, list, signal),
 
     async renew(refs, signal) {
       const missing: InstanceRef[] = [];
