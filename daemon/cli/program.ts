@@ -1,6 +1,6 @@
 // Builds commander's commands from the specs, in the reader's language, and runs one.
 
-import { Argument, Command, CommanderError, Option } from 'commander';
+import { Argument, Command, CommanderError, Help, Option } from 'commander';
 import { exitCodes, SyncerError, type ExitCodeName, wrongArgument } from '../../proto/errors.ts';
 import type { Locale, Translate } from '../../proto/translate.ts';
 import { shellWord } from '../../proto/typed-text.ts';
@@ -193,6 +193,8 @@ function dress(command: Command, { io, say }: ProgramParts): Command {
         optionDescription: ({ description, argChoices: choices }) =>
           choices === undefined ? description : `${description} (${choices.join(', ')})`,
         boxWrap: (text, width) => wrap(text, width).join('\n'),
+        // Commander would list `help` even for a command without subcommands.
+        visibleCommands: (of) => (of.commands.length === 0 ? [] : new Help().visibleCommands(of)),
         styleTitle: (title) => titleIn(title, say),
       })
       .helpOption('-h, --help', say('cli.option.help'))

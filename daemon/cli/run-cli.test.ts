@@ -307,6 +307,7 @@ describe('every command that reads', () => {
       expect(code).toBe(exitCodes.ok);
       expect(out).toContain(`syncer ${leaf.join(' ')}`);
       expect(out).toMatch(/Examples:\n {2}syncer/);
+      expect(out).not.toContain('Commands:');
       expect(out).toMatch(/Exit codes:\n {4}0 {2}done/);
     }
   });
