@@ -48,6 +48,25 @@ const zones = [
   },
 ];
 
+const restrictedSyntax = [
+  {
+    selector:
+      'ImportDeclaration[source.value="zod"][importKind="value"] > ImportSpecifier[imported.name="z"]',
+    message: 'This bundles all of zod, with every language. Use `import * as z`.',
+  },
+  {
+    // `new URL(…, import.meta.url).pathname` and `pathToFileURL(…).pathname`, also when destructured.
+    selector: [
+      'MemberExpression[property.name="pathname"] > .object',
+      'VariableDeclarator:has(ObjectPattern > Property[key.name="pathname"]) > .init',
+    ]
+      .map((url) => `${url}:matches(:has(MetaProperty), [callee.name="pathToFileURL"])`)
+      .join(', '),
+    message:
+      'The pathname of a file URL is percent-encoded, and starts with "/C:" on Windows. Use fileURLToPath.',
+  },
+];
+
 export default defineConfig(
   {
     ignores: [
@@ -77,14 +96,7 @@ export default defineConfig(
       'import-x/no-restricted-paths': ['error', { basePath: import.meta.dirname, zones }],
       'import-x/no-default-export': 'error',
       'import-x/no-cycle': ['error', { ignoreExternal: true }],
-      'no-restricted-syntax': [
-        'error',
-        {
-          selector:
-            'ImportDeclaration[source.value="zod"][importKind="value"] > ImportSpecifier[imported.name="z"]',
-          message: 'This bundles all of zod, with every language. Use `import * as z`.',
-        },
-      ],
+      'no-restricted-syntax': ['error', ...restrictedSyntax],
       '@typescript-eslint/consistent-type-definitions': ['error', 'interface'],
       '@typescript-eslint/switch-exhaustiveness-check': [
         'error',
@@ -127,6 +139,7 @@ export default defineConfig(
     rules: {
       'no-restricted-syntax': [
         'error',
+        ...restrictedSyntax,
         {
           selector:
             'Program > ExpressionStatement > CallExpression[callee.name=/^(before|after)(Each|All)$/]',

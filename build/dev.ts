@@ -7,11 +7,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { build, createServer } from 'vite';
 import { freePort } from '../test/support/free-port.ts';
 
-const root = new URL('..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('..', import.meta.url));
 const entry = path.join(root, 'daemon/index.ts');
 const data = await mkdtemp(path.join(tmpdir(), 'syncer-dev-'));
 const children = new Set<ChildProcess>();

@@ -1,15 +1,16 @@
 // Bundles the page into dist/renderer. Assets are relative, because the same files are served by
 // the desktop shell's own scheme and by the daemon's web server.
 
+import { fileURLToPath } from 'node:url';
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
 
-const root = new URL('../renderer', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../renderer', import.meta.url));
 
 export default defineConfig({
   root,
   base: './',
-  plugins: [svelte({ configFile: new URL('svelte.config.js', import.meta.url).pathname })],
+  plugins: [svelte({ configFile: fileURLToPath(new URL('svelte.config.js', import.meta.url)) })],
   build: {
     outDir: '../dist/renderer',
     emptyOutDir: true,

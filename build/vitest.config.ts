@@ -1,10 +1,11 @@
 // Six projects: `unit` beside the source, `across` in test/, `browser` with Chromium, `interop` with real peers,
 // `desktop` with a real Electron, and `alone`, whose nightly tests need the machine for themselves.
+import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './longest-first.ts';
 import { SkipReporter } from './skip-reporter.ts';
 
-const root = new URL('..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('..', import.meta.url));
 
 // Most processes of a test run are Nodes that load the same modules: compiled once, not by each.
 process.env.NODE_COMPILE_CACHE ??= `${root}node_modules/.cache/compiled`;

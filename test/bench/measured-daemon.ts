@@ -6,6 +6,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import type { Peer, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl, type ControlClient } from '../../proto/control/client.ts';
@@ -13,7 +14,7 @@ import { startDaemon, type DaemonOptions, type TestDaemon } from '../support/dae
 import type { BenchContext } from './bench.ts';
 import { distribution, type Distribution } from './statistics.ts';
 
-const program = new URL('../../dist/daemon/index.js', import.meta.url).pathname;
+const program = fileURLToPath(new URL('../../dist/daemon/index.js', import.meta.url));
 
 /**
  * Interval of the requests that check whether a daemon answers while something else is measured.

@@ -2,11 +2,12 @@
 // the page into a folder of the tests' own, so that no other build takes them away meanwhile.
 
 import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { build } from 'vite';
 import type { TestProject } from 'vitest/node';
 import { findRuntime, type Runtime } from './runtime.ts';
 
-const root = new URL('../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../..', import.meta.url));
 /** Below the checkout, because the daemon finds its packages from there. */
 const folder = `${root}dist/test-desktop`;
 

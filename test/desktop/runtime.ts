@@ -4,8 +4,9 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 
-const beside = new URL('../../../shared/tools/electron-runtime.sh', import.meta.url).pathname;
+const beside = fileURLToPath(new URL('../../../shared/tools/electron-runtime.sh', import.meta.url));
 /** Fetching a runtime for the first time, over a slow line. */
 const fetchTimeoutMs = 600_000;
 

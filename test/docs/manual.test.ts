@@ -4,6 +4,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { application } from '../../build/package/headless/image.ts';
@@ -13,7 +14,7 @@ import { configOptions } from '../../daemon/cli/config-options.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { thisMachine } from '../../daemon/config/machine.ts';
 
-const root = new URL('../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const pages = execFileSync('git', ['ls-files', '*.md'], { cwd: root, encoding: 'utf8' })
   .trim()
   .split('\n');

@@ -1,11 +1,12 @@
 // Bundles for tests of packages, in a folder of their own: no other build takes them away meanwhile.
 
 import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'vite';
 
 const run = promisify(execFile);
-export const root = new URL('../..', import.meta.url).pathname;
+export const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** Builds daemon and page, and with `shell` the desktop shell too, into `folder`. */
 export async function buildBundles(

@@ -1,5 +1,6 @@
 // Runs the official Java client of ServiceComb, so that tests see what real applications see.
 
+import { fileURLToPath } from 'node:url';
 import { javaMissing, startJavaProcess } from './java-process.ts';
 
 /** What is missing to run the client, or `undefined`. */
@@ -47,7 +48,7 @@ export interface JavaClient {
 }
 
 /** The Maven project of the client. */
-export const javaClientFolder = new URL('../interop/java-client/', import.meta.url).pathname;
+export const javaClientFolder = fileURLToPath(new URL('../interop/java-client/', import.meta.url));
 
 /** Starts the client for a registry. Rejects with its output if it does not start. */
 export async function startJavaClient(url: string): Promise<JavaClient> {

@@ -7,6 +7,7 @@ import { mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { poll } from './poll.ts';
 
@@ -148,7 +149,7 @@ async function build(folder: string, profile: string): Promise<string> {
   const jars = (await readFile(file, 'utf8')).trim();
   const compiler = ['--module', 'jdk.compiler/com.sun.tools.javac.Main', '-nowarn', '-parameters'];
   const main = join(folder, 'src/main/java/Main.java');
-  const orders = new URL('java/Orders.java', import.meta.url).pathname;
+  const orders = fileURLToPath(new URL('java/Orders.java', import.meta.url));
   await run(tools.java, [...compiler, '-d', directory, '-cp', jars, orders, main]);
   return [directory, jars].join(delimiter);
 }

@@ -4,6 +4,7 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { factsKey } from '../../daemon/store/etcd-mapping.ts';
 import { readMappingFile } from '../../daemon/store/mapping-file.ts';
@@ -48,7 +49,11 @@ export async function mappingsAgree(site: ReplicaSite, etcdUrl?: string): Promis
 
 /** Reads with a process on the host of the replica, because a member accepts clients only on loopback. */
 async function mappingIn(url: string, host: Host | undefined): Promise<readonly Mapping[]> {
-  const command = [process.execPath, new URL('mapping-dump.ts', import.meta.url).pathname, url];
+  const command = [
+    process.execPath,
+    fileURLToPath(new URL('mapping-dump.ts', import.meta.url)),
+    url,
+  ];
   const [file = '', ...args] = host?.wrap(command) ?? command;
   const { stdout } = await promisify(execFile)(file, args, { maxBuffer: 256 * 1024 * 1024 });
   return JSON.parse(stdout) as readonly Mapping[];

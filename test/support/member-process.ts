@@ -1,6 +1,7 @@
 // Starts and controls a process of `gossip-member.ts`.
 
 import { spawn, type ChildProcess } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import type { JoinResult, PoolEvent, PoolMember, PoolSettings } from '../../daemon/gossip/pool.ts';
 import type { MemberReply, MemberRequest } from './gossip-member.ts';
 
@@ -30,7 +31,7 @@ export class MemberProcess {
   /** `script` replaces `gossip-member.ts`; it may be followed by arguments. */
   constructor(
     wrap: (command: readonly string[]) => readonly string[] = (command) => command,
-    script: readonly string[] = [new URL('./gossip-member.ts', import.meta.url).pathname],
+    script: readonly string[] = [fileURLToPath(new URL('./gossip-member.ts', import.meta.url))],
   ) {
     const [file = '', ...args] = wrap([process.execPath, ...script]);
     const child = spawn(file, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { poll } from './poll.ts';
 import { serviceCenterBinary, startServiceCenter } from './servicecenter.ts';
 
@@ -41,7 +42,7 @@ export async function startRegistry(
 }
 
 async function startLab(place: Parameters<typeof startRegistry>[1] = {}): Promise<TestRegistry> {
-  const entry = new URL('lab-process.ts', import.meta.url).pathname;
+  const entry = fileURLToPath(new URL('lab-process.ts', import.meta.url));
   const command = [process.execPath, entry, place.host ?? '127.0.0.1'];
   const [file = '', ...args] = place.wrap?.(command) ?? command;
   const child = spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] });

@@ -2,6 +2,7 @@
 // that other letters of another machine do not count, and a part that moved or is missing does.
 
 import { readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright';
 import prettier from 'prettier';
 
@@ -12,7 +13,7 @@ const cellTolerance = 12;
 /** A picture has changed when so much of it has. A higher value sees less. */
 const shareTolerance = 0.002;
 
-const file = new URL('./baseline.json', import.meta.url).pathname;
+const file = fileURLToPath(new URL('./baseline.json', import.meta.url));
 
 /** Greys of a picture by rows, one byte a cell. */
 export type Grid = Uint8Array;

@@ -3,6 +3,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { Browser } from 'playwright';
 import type { MessageKey } from '../../proto/translate.ts';
 import { createTranslator } from '../../proto/translate.ts';
@@ -13,7 +14,7 @@ import { launchBrowser } from './support/browser.ts';
 import { buildPage } from './support/build-page.ts';
 import { giveDesktop } from './support/desktop-bridge.ts';
 
-const root = new URL('../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const folder = process.argv[2] ?? join(root, 'build/pictures');
 const frozenMs = Date.UTC(2026, 10, 24, 14, 2, 11);
 

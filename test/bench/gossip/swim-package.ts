@@ -5,6 +5,7 @@ import { rmSync } from 'node:fs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 const manifest = {
@@ -19,5 +20,5 @@ export async function installSwim(): Promise<readonly string[]> {
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   await writeFile(join(folder, 'package.json'), JSON.stringify(manifest));
   await promisify(execFile)('npm', ['install', '--ignore-scripts', '--no-audit'], { cwd: folder });
-  return [new URL('swim-member.ts', import.meta.url).pathname, folder];
+  return [fileURLToPath(new URL('swim-member.ts', import.meta.url)), folder];
 }

@@ -4,13 +4,14 @@
 import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { goal, type BenchContext } from '../bench.ts';
 import { bundleKb } from './bundle.ts';
 import { measureShell } from './shell.ts';
 import { measureTable } from './table.ts';
 import { measureTopology } from './topology.ts';
 
-const root = new URL('../../../', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../../../', import.meta.url));
 const sizes = { full: 300, quick: 60 };
 
 /**

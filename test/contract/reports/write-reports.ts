@@ -5,6 +5,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { openProject } from '../../../daemon/cli/driver/project.ts';
 import { countOutcomes, reportWords } from '../../../daemon/cli/driver/report-words.ts';
 import { tryDriver, writeReports, type Trial } from '../../../daemon/cli/driver/try-driver.ts';
@@ -15,7 +16,7 @@ import { createTranslator } from '../../../proto/translate.ts';
 import { writeIndex } from './report-index.ts';
 import { builtInKinds, type ReportedKind } from './kinds.ts';
 
-const root = new URL('../../../', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../../../', import.meta.url));
 const reports = join(root, 'dist/reports');
 /** A server of Java takes a core to start. */
 const registriesAtOnce = 4;

@@ -8,10 +8,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { poll } from '../../support/poll.ts';
 import { serverProcess } from '../../support/server-process.ts';
 
-const beside = new URL('../../../../shared/tools/consul/start.sh', import.meta.url).pathname;
+const beside = fileURLToPath(new URL('../../../../shared/tools/consul/start.sh', import.meta.url));
 const nightly = process.env.TEST_NIGHTLY === '1';
 
 /** The script, or why these tests are skipped. */

@@ -2,10 +2,11 @@
 // READY. The default script is in a folder beside the checkout.
 
 import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { freePort } from '../../support/free-port.ts';
 import { serverProcess } from '../../support/server-process.ts';
 
-const beside = new URL('../../../../shared/tools/eureka/start.sh', import.meta.url).pathname;
+const beside = fileURLToPath(new URL('../../../../shared/tools/eureka/start.sh', import.meta.url));
 
 /** The script, or why there is none. */
 export const eurekaTool: { readonly path: string } | { readonly missing: string } = findTool();

@@ -4,11 +4,12 @@
 import { execFile } from 'node:child_process';
 import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { cleanEnvironment } from '../../support/clean-environment.ts';
 
 const run = promisify(execFile);
-const root = new URL('../../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 export interface BareMachine {
   /** Runs a program from this PATH, or from an absolute path, and returns its output. */

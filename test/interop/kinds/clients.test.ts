@@ -3,6 +3,7 @@
 // They know nothing about syncers.
 
 import { Resolver } from 'node:dns/promises';
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startJavaClient, type JavaClient } from '../../support/java-client.ts';
 import { javaMissing, startJavaProcess } from '../../support/java-process.ts';
@@ -32,7 +33,7 @@ const skipped = missing.length === 0 ? '' : ` (skipped: ${missing.join('; ')})`;
 const withoutConsul = 'missing' in consulTool ? `without Consul: ${consulTool.missing}` : undefined;
 const ofConsul = withoutConsul === undefined ? '' : ` (skipped: ${withoutConsul})`;
 
-const nacosFolder = new URL('clients/nacos/', import.meta.url).pathname;
+const nacosFolder = fileURLToPath(new URL('clients/nacos/', import.meta.url));
 /** Only reached if something never happens, even on a busy machine. */
 const limitMs = 60_000;
 

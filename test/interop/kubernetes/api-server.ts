@@ -6,11 +6,14 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
 import { Agent, fetch } from 'undici';
 import { freePort } from '../../support/free-port.ts';
 import { poll } from '../../support/poll.ts';
 
-const beside = new URL('../../../../shared/tools/kubernetes/start.sh', import.meta.url).pathname;
+const beside = fileURLToPath(
+  new URL('../../../../shared/tools/kubernetes/start.sh', import.meta.url),
+);
 const nightly = process.env.TEST_NIGHTLY === '1';
 
 /** The script, or why these tests are skipped. */

@@ -3,10 +3,11 @@
 
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { fileURLToPath } from 'node:url';
 import { freePort } from '../../support/free-port.ts';
 import { EndedEarly, serverProcess } from '../../support/server-process.ts';
 
-const beside = new URL('../../../../shared/tools/nacos/start.sh', import.meta.url).pathname;
+const beside = fileURLToPath(new URL('../../../../shared/tools/nacos/start.sh', import.meta.url));
 
 /** The script, or why there is none. */
 export const nacosTool: { readonly path: string } | { readonly missing: string } = findTool();

@@ -1,6 +1,7 @@
 // Single Nacos servers as sites set them up: with the defaults of the distribution, with another context path, and
 // upgraded while the driver runs. Applications use the official client.
 
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { driver as nacos } from '../../../daemon/registry/nacos/driver.ts';
 import { sampleService, value } from '../../contract/native-application.ts';
@@ -13,7 +14,7 @@ import { nacosTool, startLimitMs, startNacos, type NacosServer } from './nacos-s
 
 const limitMs = 120_000;
 const credentials = { name: 'nacos', password: 'a-password-of-the-test' };
-const clientFolder = new URL('../kinds/clients/nacos/', import.meta.url).pathname;
+const clientFolder = fileURLToPath(new URL('../kinds/clients/nacos/', import.meta.url));
 const night = process.env.TEST_NIGHTLY === '1' ? '' : ' (skipped: runs at night)';
 const missing = 'missing' in nacosTool ? ` (skipped: ${nacosTool.missing})` : night;
 

@@ -2,6 +2,7 @@
 // between a Nacos and a ZooKeeper. An application of java-chassis 3 calls another one, and one of Spring Cloud finds
 // an application of ServiceComb. They know nothing about syncers.
 
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { freePort } from '../../support/free-port.ts';
@@ -21,8 +22,8 @@ if (nightly && process.env.CI !== undefined && missing !== undefined) throw new 
 const reason = nightly ? missing : 'Maven loads 100 MB: TEST_NIGHTLY=1';
 const skipped = reason === undefined ? '' : ` (skipped: ${reason})`;
 
-const dubboFolder = new URL('clients/dubbo/', import.meta.url).pathname;
-const chassisFolder = new URL('clients/java-chassis/', import.meta.url).pathname;
+const dubboFolder = fileURLToPath(new URL('clients/dubbo/', import.meta.url));
+const chassisFolder = fileURLToPath(new URL('clients/java-chassis/', import.meta.url));
 const limitMs = 120_000;
 const orderApi = 'com.example.shop.OrderApi';
 const stockApi = 'com.example.shop.StockApi';

@@ -8,6 +8,7 @@ import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { freePort } from '../../../support/free-port.ts';
 import { javaClientFolder, startJavaClient } from '../../../support/java-client.ts';
 import { startJavaProcess } from '../../../support/java-process.ts';
@@ -41,7 +42,7 @@ export const addressMissing =
   host === undefined ? 'this machine has no IPv4 address but loopback ones' : undefined;
 
 const renewMs = 10_000;
-const nacosFolder = new URL('nacos/', import.meta.url).pathname;
+const nacosFolder = fileURLToPath(new URL('nacos/', import.meta.url));
 
 export async function atServiceCenter(url: string, name: string): Promise<Application> {
   const server = await answerWith(name);

@@ -1,9 +1,10 @@
 // Starts Spring Cloud applications. They find others with the client of their registry, and balance their calls.
 
+import { fileURLToPath } from 'node:url';
 import { startJavaProcess, type JavaProcess } from '../../../support/java-process.ts';
 
 /** The Maven project. It has a profile for each kind of registry. */
-export const springCloudFolder = new URL('spring-cloud/', import.meta.url).pathname;
+export const springCloudFolder = fileURLToPath(new URL('spring-cloud/', import.meta.url));
 
 /** The options of Spring Boot for the registry at an address. */
 const registries = {
