@@ -1,11 +1,12 @@
 // Bundles the daemon into dist/daemon: the program, its workers beside it, the kit that drivers from
 // outside are written with, and the launcher.
-// etcd3 stays outside because it reads files of its own.
+// The `dependencies` of package.json stay outside: better-sqlite3 is native, and etcd3 reads files of its own.
 
 import { build } from 'esbuild';
-import { copyFile, cp, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, cp, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import manifest from '../package.json' with { type: 'json' };
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** `dist`, or the folder that the command line names (below this one, where packages are found). */
@@ -37,7 +38,7 @@ await build({
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 160,
-  external: ['etcd3'],
+  external: Object.keys(manifest.dependencies),
   // Bundled CommonJS packages need `require` and `__dirname`.
   banner: {
     js: [
@@ -56,10 +57,6 @@ for (const file of ['launch.mjs', 'bundled-node.mjs']) {
 await cp(`${root}daemon/driver-kit/template`, `${outdir}/driver-kit/template`, { recursive: true });
 
 /** The program reads its version from this package.json, wherever the folder is installed. */
-const { name, version, license } = JSON.parse(await readFile(`${root}package.json`, 'utf8')) as {
-  readonly name: string;
-  readonly version: string;
-  readonly license: string;
-};
+const { name, version, license } = manifest;
 const facts = { name: `${name}-daemon`, version, license, type: 'module', private: true };
 await writeFile(`${outdir}/package.json`, `${JSON.stringify(facts, undefined, 2)}\n`);

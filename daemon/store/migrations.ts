@@ -3,7 +3,7 @@
 // Every row has `sum`, a hash of its other columns. SQLite's own check finds broken pages, but not a flipped bit
 // inside a value.
 
-import { transaction, type Database } from '../support/sqlite.ts';
+import type { Database } from '../support/sqlite.ts';
 
 interface Migration {
   readonly version: number;
@@ -80,7 +80,7 @@ export function migrate(database: Database, file: string, nowMs: number): void {
       version INTEGER PRIMARY KEY, name TEXT NOT NULL, applied_ms REAL NOT NULL
     ) STRICT;
   `);
-  const { found } = database.prepare('SELECT max(version) AS found FROM migration').get() ?? {};
+  const found = database.prepare('SELECT max(version) FROM migration').pluck().get();
   const version = typeof found === 'number' ? found : 0;
   if (version > newestVersion) {
     throw new NewerVersionError({ file, found: version, known: newestVersion });
@@ -88,9 +88,9 @@ export function migrate(database: Database, file: string, nowMs: number): void {
   const note = database.prepare('INSERT INTO migration VALUES (?, ?, ?)');
   for (const migration of migrations) {
     if (migration.version <= version) continue;
-    transaction(database, () => {
+    database.transaction(() => {
       database.exec(migration.sql);
       note.run(migration.version, migration.name, nowMs);
-    });
+    })();
   }
 }

@@ -123,11 +123,7 @@ class Damage extends Error {}
 const damageCode = /^SQLITE_(CORRUPT|NOTADB|ERROR|CONSTRAINT|MISMATCH|FORMAT)/;
 
 function isDamage(thrown: unknown): thrown is Error {
-  if (thrown instanceof Damage) return true;
-  if (!(thrown instanceof Error)) return false;
-  // If a number is too large for JavaScript, the error comes from Node, not from SQLite.
-  const isNumberTooLarge = (thrown as { readonly code?: unknown }).code === 'ERR_OUT_OF_RANGE';
-  return isNumberTooLarge || damageCode.test(sqliteCode(thrown) ?? '');
+  return thrown instanceof Damage || damageCode.test(sqliteCode(thrown) ?? '');
 }
 
 function setAside(file: string, nowMs: number): string {

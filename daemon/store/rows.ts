@@ -227,9 +227,7 @@ export function* readAudit(database: Database, filter: AuditFilter): Generator<A
      ${where} ORDER BY id DESC LIMIT ?`,
   );
   const rows = statement.iterate(...cells, Math.max(0, limit));
-  for (const row of rows as Iterable<unknown> as Iterable<
-    Omit<AuditEntry, 'reason'> & { readonly reason: string }
-  >) {
+  for (const row of rows as Iterable<Omit<AuditEntry, 'reason'> & { readonly reason: string }>) {
     const { by, ...reason } = readReason(row.reason) as OrderedReason;
     yield { ...row, reason, ...(by === undefined ? {} : { by }) };
   }

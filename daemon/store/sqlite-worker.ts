@@ -2,7 +2,7 @@
 // the main thread, both would block everything else.
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { sqliteCode, transaction, type Database } from '../support/sqlite.ts';
+import { sqliteCode, type Database } from '../support/sqlite.ts';
 import { NewerVersionError } from './migrations.ts';
 import { openDatabase } from './open-database.ts';
 import { auditBound, operationWriter, readAudit, readExportHead } from './rows.ts';
@@ -77,14 +77,13 @@ function write(
 ): readonly string[] {
   const { puts, operations } = JSON.parse(batch) as Batch;
   const rejected: string[] = [];
-  const all = (take: (type: string, step: () => void) => void): void =>
-    transaction(database, () => {
-      for (const row of puts) take('put-mapping', () => writer.putMapping(row));
-      for (const operation of operations) take(operation.type, () => writer.apply(operation));
-      writer.finish();
-      const appended = operations.filter(({ type }) => type === 'append-audit').length;
-      if (appended > 0) bound(appended);
-    });
+  const all = database.transaction((take: (type: string, step: () => void) => void) => {
+    for (const row of puts) take('put-mapping', () => writer.putMapping(row));
+    for (const operation of operations) take(operation.type, () => writer.apply(operation));
+    writer.finish();
+    const appended = operations.filter(({ type }) => type === 'append-audit').length;
+    if (appended > 0) bound(appended);
+  });
   try {
     all((_type, step) => step());
   } catch (thrown) {
@@ -92,7 +91,7 @@ function write(
     // One operation cannot be written, for example because a value is not a number. Write the others.
     all((type, step) => {
       try {
-        transaction(database, step);
+        database.transaction(step)();
       } catch (inner) {
         if (isPassing(inner)) throw inner;
         rejected.push(`${type}: ${asFailure(inner).message}`);

@@ -119,7 +119,7 @@ export async function idleFollowing(sites: number, window: number, context: Benc
 
 /** The threads of a daemon: gossip and SQLite. */
 const workers = 2;
-const libraries = ['@grpc/grpc-js', 'undici', 'node:sqlite', 'zod', 'pino', 'commander', 'yaml'];
+const libraries = ['@grpc/grpc-js', 'undici', 'better-sqlite3', 'zod', 'pino', 'commander', 'yaml'];
 
 /** Measures a daemon with a registry of this many services, three times. */
 export async function idleBeside(services: number, context: BenchContext) {
