@@ -1,10 +1,19 @@
 // Sends the calls that transfer the mapping, over the connections of the npm package etcd3, which manages endpoints,
 // certificates and tokens. The messages are our own (`wire.ts`).
 
-import { ChannelCredentials, type ClientDuplexStream } from '@grpc/grpc-js';
+import { createRequire } from 'node:module';
+import type * as Grpc from '@grpc/grpc-js';
 import { Etcd3, EtcdInvalidAuthTokenError, type IOptions } from 'etcd3';
 import { certificateTrouble, renewed, type TlsTexts } from '../renewed-certificates.ts';
 import { watchMethod, type EtcdMethod, type WatchAnswer, type WatchQuestion } from './wire.ts';
+
+/**
+ * The grpc-js that etcd3 loads. The built program has a second copy in its bundle, and each copy refuses the
+ * credentials of the other.
+ */
+const grpcOfEtcd3 = createRequire(createRequire(import.meta.url).resolve('etcd3'))(
+  '@grpc/grpc-js',
+) as typeof Grpc;
 
 interface Deadline {
   readonly deadline: Date;
@@ -93,7 +102,7 @@ export class EtcdCalls extends Etcd3 {
   }
 
   /** Opens a stream of watches, which has no deadline. */
-  watchStream(): Promise<ClientDuplexStream<WatchQuestion, WatchAnswer>> {
+  watchStream(): Promise<Grpc.ClientDuplexStream<WatchQuestion, WatchAnswer>> {
     const { path, encode, decode } = watchMethod;
     return this.pool.withConnection('Watch', ({ resource, client, metadata }) => {
       const stream = client.makeBidiStreamRequest(path, encode, decode, metadata);
@@ -106,15 +115,15 @@ export class EtcdCalls extends Etcd3 {
 }
 
 /** The same credentials as long as the files are the same, so that connections are shared. */
-function credentialsOf(tls: TlsTexts): () => ChannelCredentials {
+function credentialsOf(tls: TlsTexts): () => Grpc.ChannelCredentials {
   let taken: TlsTexts | undefined;
-  let made: ChannelCredentials | undefined;
+  let made: Grpc.ChannelCredentials | undefined;
   const bytes = (text: string | undefined) => (text === undefined ? null : Buffer.from(text));
   return () => {
     const now = renewed(tls);
     const { ca, cert, key } = now;
     if (made === undefined || taken?.ca !== ca || taken?.cert !== cert || taken?.key !== key) {
-      made = ChannelCredentials.createSsl(bytes(ca), bytes(key), bytes(cert));
+      made = grpcOfEtcd3.ChannelCredentials.createSsl(bytes(ca), bytes(key), bytes(cert));
       taken = now;
     }
     return made;
