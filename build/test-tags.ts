@@ -1,0 +1,35 @@
+// Tags for tests that need more than Node. Where the need is not met, the test is skipped and listed with the reason.
+//
+//   it('is only open to its user', { tags: 'posix' }, …)       one test, or a `describe`
+//   // @module-tag etcd                                        a whole file
+
+import { spawnSync } from 'node:child_process';
+import type { TestTagDefinition } from 'vitest/config';
+
+const requirements = [
+  {
+    name: 'posix',
+    description: 'it needs POSIX (signals, sh, file modes, symbolic links or Unix sockets)',
+    isMet: process.platform !== 'win32',
+  },
+  {
+    name: 'linux',
+    description: 'it needs Linux (/proc, all of 127.0.0.0/8, or programs of Linux)',
+    isMet: process.platform === 'linux',
+  },
+  {
+    name: 'etcd',
+    description: 'etcd is not on the PATH',
+    isMet: spawnSync('etcd', ['--version']).status === 0,
+  },
+];
+
+// No `skip: false`: it would override the `skip` of a test's other tags.
+export const testTags: TestTagDefinition[] = requirements.map(({ isMet, ...tag }) =>
+  isMet ? tag : { ...tag, skip: true },
+);
+
+/** Returns why a test with these tags is skipped on this machine, or `undefined` if it runs. */
+export function skipReasonOf(tags: readonly string[]): string | undefined {
+  return requirements.find(({ name, isMet }) => !isMet && tags.includes(name))?.description;
+}
