@@ -204,6 +204,16 @@ export const errorTable = {
   'settings.locked': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
   'settings.unwritable': { grpc: 'UNAVAILABLE', exit: 'io' },
   'settings.unreadable': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'settings.policy-unreadable': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
+  'settings.policy-invalid': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'settings.policy-owner': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
+
+  'update.feed': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'update.check': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'update.download': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'update.damaged': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'update.install': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'update.not-installed': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
 
   'internal.bug': { grpc: 'INTERNAL', exit: 'internal' },
 } as const satisfies Record<string, ErrorEntry>;
