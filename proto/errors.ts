@@ -215,6 +215,12 @@ export const errorTable = {
   'update.install': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'update.not-installed': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
 
+  'service.not-installed': { grpc: 'NOT_FOUND', exit: 'notFound' },
+  'service.failed': { grpc: 'UNAVAILABLE', exit: 'system' },
+  'service.cancelled': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
+  'service.no-start': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'service.no-stop': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+
   'internal.bug': { grpc: 'INTERNAL', exit: 'internal' },
 } as const satisfies Record<string, ErrorEntry>;
 
