@@ -1,52 +1,64 @@
-// The npm packages that the daemon's bundle leaves outside, with all that they need, copied without
-// what a running program never opens.
+// The npm packages that stay outside the daemon's bundle: the `dependencies` of package.json and theirs.
+// They are copied without the files that a running program never opens.
 
-import { cp, mkdir, readFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
 import path from 'node:path';
+import { readManifest } from './manifest.ts';
+import { targetName, thisMachine, type PackageTarget } from './target.ts';
 
-/** Needed to compile, never to run. */
-const buildOnly = /^(?:undici-types|@types\/.*)$/;
+/** Packages that are only needed to compile. */
+const buildOnly = /^(?:node-addon-api|undici-types|@types\/.*)$/;
 
-/** What a running program never opens. Licences stay. */
-const unused = /\.(?:map|md|markdown|ts|mts|cts)$/i;
+/** Files that no package opens at run time. Licences stay; nested packages are copied on their own. */
+const unused = /^node_modules$|\.(?:map|md|markdown|ts|mts|cts)$/i;
+const licence = /^licen[cs]e/i;
 
-interface Manifest {
-  readonly name: string;
-  readonly dependencies?: Readonly<Record<string, string>>;
+/** The C and C++ sources of a package with prebuilt binaries. */
+const nativeSources = /^(?:deps|src|binding\.gyp)$/;
+
+/** Returns the path of SQLite's binary for `target`, below node_modules. */
+export function sqliteAddon(target: PackageTarget): string {
+  return `better-sqlite3/${prebuild(target)}`;
+}
+
+function prebuild(target: PackageTarget): string {
+  return `prebuilds/${targetName(target)}.node`;
+}
+
+/** Returns the folders of all production packages of the checkout `root`. Throws if one is not installed. */
+export async function productionPackages(root: string): Promise<readonly string[]> {
+  const folders = new Set<string>();
+  const visit = async (parent: string): Promise<void> => {
+    const { dependencies = {} } = await readManifest(parent);
+    for (const name of Object.keys(dependencies)) {
+      if (buildOnly.test(name)) continue;
+      const folder = findPackage(name, parent);
+      if (folders.has(folder)) continue;
+      folders.add(folder);
+      await visit(folder);
+    }
+  };
+  await visit(root);
+  return [...folders];
 }
 
 /**
- * Copies `names` and what they depend on from `root`/node_modules to `destination` (a node_modules
- * folder), nested as npm nested them. Throws when one is not installed.
+ * Copies the production packages of the checkout `root` to `destination` (a node_modules folder), nested as npm nested
+ * them, with the native binaries for `target` only. Throws if a package has no binary for it.
  */
 export async function copyProductionTree(
   root: string,
-  names: readonly string[],
   destination: string,
+  target: PackageTarget = thisMachine(),
 ): Promise<void> {
-  const folders = new Set<string>();
-  const visit = async (name: string, from: string): Promise<void> => {
-    if (buildOnly.test(name)) return;
-    const folder = findPackage(name, from);
-    if (folders.has(folder)) return;
-    folders.add(folder);
-    const manifest = JSON.parse(
-      await readFile(path.join(folder, 'package.json'), 'utf8'),
-    ) as Manifest;
-    for (const dependency of Object.keys(manifest.dependencies ?? {})) {
-      await visit(dependency, folder);
-    }
-  };
-  for (const name of names) await visit(name, root);
   const modules = path.join(root, 'node_modules');
-  for (const folder of folders) {
-    const place = path.join(destination, path.relative(modules, folder));
-    await copyPackage(folder, place);
+  for (const folder of await productionPackages(root)) {
+    await copyPackage(folder, path.join(destination, path.relative(modules, folder)), target);
   }
 }
 
-/** As Node looks for it: the nearest node_modules folder upwards that holds it. */
+/** Resolves a package as Node does: in the nearest node_modules folder that has it. */
 function findPackage(name: string, from: string): string {
   for (let folder = from; ; folder = path.dirname(folder)) {
     const candidate = path.join(folder, 'node_modules', name);
@@ -55,14 +67,16 @@ function findPackage(name: string, from: string): string {
   }
 }
 
-async function copyPackage(from: string, to: string): Promise<void> {
-  const wanted = (file: string): boolean => {
+async function copyPackage(from: string, to: string, target: PackageTarget): Promise<void> {
+  const isNative = existsSync(path.join(from, 'prebuilds'));
+  if (isNative && !existsSync(path.join(from, prebuild(target)))) {
+    throw new Error(`${from} has no ${prebuild(target)}, and packaging compiles nothing`);
+  }
+  const isWanted = (file: string): boolean => {
     const relative = path.relative(from, file).replaceAll(path.sep, '/');
-    if (relative === '') return true;
-    const [top] = relative.split('/');
-    // What npm nested is copied by a visit of its own, where it is needed.
-    return top !== 'node_modules' && !unused.test(relative);
+    if (isNative && relative.startsWith('prebuilds/')) return relative === prebuild(target);
+    if (isNative && nativeSources.test(relative)) return false;
+    return licence.test(relative) || !unused.test(relative);
   };
-  await mkdir(path.dirname(to), { recursive: true });
-  await cp(from, to, { recursive: true, filter: wanted });
+  await cp(from, to, { recursive: true, filter: isWanted });
 }

@@ -9,9 +9,6 @@ import { copyProductionTree } from './production-tree.ts';
 import { writeCommandLine } from './command-line.ts';
 import type { PackageTarget } from './target.ts';
 
-/** What the daemon's bundle leaves outside (build/daemon.ts). */
-const outsideOfBundle = ['etcd3'] as const;
-
 export interface StageInput {
   /** The repository. */
   readonly root: string;
@@ -43,7 +40,7 @@ export async function fillResources(input: StageInput, resources: string): Promi
   // The daemon serves the page to browsers from a copy of its own: it cannot read the archive.
   await copyBundle(path.join(bundles, 'renderer'), path.join(resources, 'renderer'));
   const modules = path.join(resources, 'daemon', 'node_modules');
-  await copyProductionTree(root, outsideOfBundle, modules);
+  await copyProductionTree(root, modules, target);
   await copyNodeRuntime(path.join(resources, 'node'), target, environment, root);
   // Cluster mode only runs on Linux (daemon/cluster/etcd-member.ts).
   if (target.platform === 'linux') {

@@ -1,5 +1,5 @@
 // Builds an OCI container image for both processors without a container daemon. It contains the program and the few
-// Debian packages that Node's binary needs, but no shell.
+// Debian packages that Node and SQLite need, but no shell.
 
 import { createHash } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
@@ -7,6 +7,7 @@ import { chmod, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { fillResources } from '../stage.ts';
+import { systemLibraries } from '../system-libraries.ts';
 import type { PackageTarget } from '../target.ts';
 import type { HeadlessInput } from './make.ts';
 import { unpackDebianPackages } from './debian-packages.ts';
@@ -16,7 +17,6 @@ const user = 10001;
 const dataDirectory = '/var/lib/syncer';
 export const application = '/usr/lib/servicecenter-syncer';
 const metricsPort = 30193;
-const libraries = ['libc6', 'libstdc++6', 'libgcc-s1'];
 
 interface Blob {
   readonly mediaType: string;
@@ -67,7 +67,7 @@ async function writeArchitecture(
 ): Promise<Blob> {
   const architecture = debianName(target);
   const system = path.join(stage, 'system');
-  await unpackDebianPackages(libraries, architecture, system);
+  await unpackDebianPackages(Object.keys(systemLibraries), architecture, system);
   await writeSystemFiles(system);
 
   const program = path.join(stage, 'program');

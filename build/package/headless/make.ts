@@ -10,6 +10,7 @@ import { writeLinuxRoot } from '../linux/root.ts';
 import { publisherFrom } from '../publisher.ts';
 import { writeShellFiles } from '../shell-files.ts';
 import { fillResources, type StageInput } from '../stage.ts';
+import { libraryDepends } from '../system-libraries.ts';
 import { targetName, type HeadlessForm } from '../target.ts';
 import { makeImage } from './image.ts';
 
@@ -64,8 +65,7 @@ async function makeDeb(input: HeadlessInput): Promise<string> {
     'deb-priority': 'optional',
     'deb-compression': quick ? 'gz' : 'xz',
     description: `${say('cli.about.syncer').replace(/\.$/, '')} (without a desktop)`,
-    // What Node's binary is linked with.
-    depends: 'libc6 (>= 2.28), libstdc++6, libgcc-s1, passwd',
+    depends: [...libraryDepends, 'passwd'].join(', '),
     'config-files': '/etc/syncer/syncer.yaml',
     'after-install': path.join(scripts, 'after-install.sh'),
     'before-remove': path.join(root, 'build/package/linux/before-remove.sh'),

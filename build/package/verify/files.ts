@@ -5,6 +5,7 @@ import { constants } from 'node:fs';
 import { access, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { nodeBinaryName } from '../node-runtime.ts';
+import { sqliteAddon } from '../production-tree.ts';
 import type { PackageTarget } from '../target.ts';
 
 const archived = [
@@ -29,7 +30,9 @@ export async function checkFiles(
     .map((file) => `${file} is missing`);
 
   for (const file of present) {
-    if (file.endsWith('.node')) problems.push(`${file} is native code, which nothing here needs`);
+    if (file.endsWith('.node') && file !== addon(target)) {
+      problems.push(`${file} is native code that this package does not need`);
+    }
     // The kit for drivers of one's own holds a template in TypeScript.
     const isSource = file.endsWith('.ts') && !file.startsWith('daemon/driver-kit/');
     if (isSource || file.endsWith('.map')) problems.push(`${file} is of no use in a package`);
@@ -41,6 +44,10 @@ export async function checkFiles(
     await access(file, mode).catch(() => problems.push(`${file} cannot be executed`));
   }
   if (problems.length > 0) throw new Error(problems.join('; '));
+}
+
+function addon(target: PackageTarget): string {
+  return `daemon/node_modules/${sqliteAddon(target)}`;
 }
 
 function wantedFiles(target: PackageTarget): readonly string[] {
@@ -63,6 +70,7 @@ function wantedFiles(target: PackageTarget): readonly string[] {
     'daemon/driver-kit/index.js',
     'daemon/gossip/worker/worker.js',
     'daemon/node_modules/etcd3/package.json',
+    addon(target),
     'renderer/index.html',
     `node/${nodeBinaryName(target)}`,
     ...(target.platform === 'win32' ? ['bin/syncer.cmd'] : unix),
