@@ -54,7 +54,7 @@ export async function startControlServer(
 
 function bind(server: Server, address: ControlAddress): Promise<void> {
   return new Promise((resolve, reject) => {
-    server.bindAsync(grpcTarget(address), ServerCredentials.createInsecure(), (cause) => {
+    server.bindAsync(grpcTarget(address.path), ServerCredentials.createInsecure(), (cause) => {
       if (cause === null) resolve();
       else {
         const parameters = { address: address.path, reason: cause.message };

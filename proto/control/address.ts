@@ -1,18 +1,36 @@
 // Derives the address of the control API from a data directory, the same way for the daemon and its clients.
 
 import { hash } from 'node:crypto';
+import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, posix, resolve, win32 } from 'node:path';
+import { canonicalPath, servicePaths, type Environment } from '../service/paths.ts';
 
 /** Where the control API listens. */
-export type ControlAddress =
-  | {
-      readonly kind: 'socket';
-      readonly path: string;
-      /** Made with mode 0700. */
-      readonly directory: string;
-    }
-  | { readonly kind: 'pipe'; readonly path: string };
+export type ControlAddress = (SocketAddress | PipeAddress) & {
+  /** Only the system service has it. */
+  readonly operators?: OperatorAccess;
+};
+
+export interface SocketAddress {
+  readonly kind: 'socket';
+  readonly path: string;
+  /** Made with mode 0700. */
+  readonly directory: string;
+}
+
+interface PipeAddress {
+  readonly kind: 'pipe';
+  readonly path: string;
+  /** The names that versions before 0.2.0 use, which depend on how the directory is spelled. */
+  readonly aliases: readonly string[];
+}
+
+/** A socket that a group may open, or a file with a loopback port and its TLS credentials. */
+export interface OperatorAccess {
+  readonly kind: 'group-socket' | 'credentials-file';
+  readonly path: string;
+}
 
 /**
  * Longest path of a Unix socket that every system takes: `sun_path` has 104 bytes on macOS and the
@@ -28,29 +46,65 @@ const longestSocketPath = 103;
 export function controlAddress(
   dataDirectory: string,
   platform: NodeJS.Platform = process.platform,
+  environment: Environment = process.env,
 ): ControlAddress {
-  const directory = resolve(dataDirectory);
-  const short = hash('sha1', directory, 'hex').slice(0, 16);
-  if (platform === 'win32') return { kind: 'pipe', path: `\\\\.\\pipe\\syncer-${short}` };
-  const own = socketIn(join(directory, 'control'));
-  if (Buffer.byteLength(own.path) <= longestSocketPath) return own;
-  return socketIn(join(shortTemporary(), `syncer-${String(process.getuid?.())}-${short}`));
+  const own = platform === 'win32' ? pipeOf(dataDirectory) : socketOf(dataDirectory);
+  const service = servicePaths(platform, environment);
+  if (service === undefined) return own;
+  if (canonicalPath(service.dataDirectory, platform) !== canonicalPath(dataDirectory, platform)) {
+    return own;
+  }
+  const operators: OperatorAccess =
+    platform === 'win32'
+      ? { kind: 'credentials-file', path: win32.join(service.operatorDirectory, 'control.json') }
+      : { kind: 'group-socket', path: posix.join(service.operatorDirectory, 'control.sock') };
+  return { ...own, operators };
 }
 
 /** Returns the address of a socket or pipe that a person named with `--socket`. */
 export function namedControlAddress(path: string): ControlAddress {
-  if (path.startsWith('\\\\.\\pipe\\')) return { kind: 'pipe', path };
+  if (path.startsWith('\\\\.\\pipe\\')) return { kind: 'pipe', path, aliases: [] };
   const absolute = resolve(path);
   return { kind: 'socket', path: absolute, directory: dirname(absolute) };
 }
 
-/** Returns the address in the way that grpc-js dials and binds it. */
-export function grpcTarget(address: ControlAddress): string {
-  return `unix:${address.path}`;
+/** Returns the path of a socket or pipe in the way that grpc-js dials and binds it. */
+export function grpcTarget(path: string): string {
+  return `unix:${path}`;
 }
 
-function socketIn(directory: string): ControlAddress {
+function pipeOf(dataDirectory: string): PipeAddress {
+  const nameOf = (directory: string): string => `\\\\.\\pipe\\syncer-${shortHash(directory)}`;
+  const typed = win32.resolve(dataDirectory);
+  const path = nameOf(canonicalPath(typed, 'win32'));
+  const aliases = new Set([typed, spelledOnDisk(typed)].map(nameOf));
+  aliases.delete(path);
+  return { kind: 'pipe', path, aliases: [...aliases] };
+}
+
+function spelledOnDisk(directory: string): string {
+  try {
+    return realpathSync.native(directory);
+  } catch {
+    // It does not exist yet, or belongs to another user.
+    return directory;
+  }
+}
+
+function socketOf(dataDirectory: string): SocketAddress {
+  const directory = resolve(dataDirectory);
+  const own = socketIn(join(directory, 'control'));
+  if (Buffer.byteLength(own.path) <= longestSocketPath) return own;
+  const name = `syncer-${String(process.getuid?.())}-${shortHash(directory)}`;
+  return socketIn(join(shortTemporary(), name));
+}
+
+function socketIn(directory: string): SocketAddress {
   return { kind: 'socket', path: join(directory, 'control.sock'), directory };
+}
+
+function shortHash(directory: string): string {
+  return hash('sha1', directory, 'hex').slice(0, 16);
 }
 
 /** TMPDIR may itself be a long path, but `/tmp` exists on every Unix. */

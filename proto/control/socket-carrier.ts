@@ -1,12 +1,13 @@
 // Sends requests to a daemon on this machine, with gRPC over its socket.
 
-import { access, constants } from 'node:fs/promises';
 import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import { SyncerError } from '../errors.ts';
 import { grpcTarget, type ControlAddress } from './address.ts';
 import { callerMetadata } from './caller.ts';
 import { usualTimeoutMs, type Carrier } from './carrier.ts';
 import { fromServiceError } from './error-transport.ts';
+import { operatorEndpoint, type Endpoint } from './operator-access.ts';
+import { probeControl } from './probe.ts';
 
 /** 10,000 rows with long endpoints. */
 const largestAnswerBytes = 64 * 1024 * 1024;
@@ -15,9 +16,10 @@ const asIs = (bytes: Buffer): Buffer => bytes;
 
 /** Rejects with `control.not-running` or `control.refused`. */
 export async function socketCarrier(target: ControlAddress): Promise<Carrier> {
-  if (target.kind === 'socket') await refuseEarly(target.path);
+  const endpoint = await endpointOf(target);
   const address = target.path;
-  const client = new Client(grpcTarget(target), credentials.createInsecure(), {
+  const client = new Client(endpoint.target, endpoint.credentials, {
+    ...endpoint.options,
     'grpc.max_receive_message_length': largestAnswerBytes,
     // A local socket answers at once or not at all: waiting for it to come back is the caller's.
     'grpc.enable_retries': 0,
@@ -59,17 +61,12 @@ export async function socketCarrier(target: ControlAddress): Promise<Carrier> {
   };
 }
 
-/** Tries the socket first, because the system's own error is clearer than that of a failed HTTP/2 session. */
-async function refuseEarly(path: string): Promise<void> {
-  try {
-    await access(path, constants.R_OK | constants.W_OK);
-  } catch (cause) {
-    const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
-    const refused = code === 'EACCES' || code === 'EPERM';
-    throw new SyncerError(
-      refused ? 'control.refused' : 'control.not-running',
-      { address: path },
-      cause,
-    );
-  }
+/** Probes first, because the system's own error is clearer than that of a failed HTTP/2 session. */
+async function endpointOf(address: ControlAddress): Promise<Endpoint> {
+  const forOperators = address.operators && (await operatorEndpoint(address.operators));
+  if (forOperators !== undefined) return forOperators;
+  const { outcome, path } = await probeControl(address);
+  if (outcome === 'denied') throw new SyncerError('control.refused', { address: path });
+  if (outcome === 'absent') throw new SyncerError('control.not-running', { address: path });
+  return { target: grpcTarget(path), credentials: credentials.createInsecure() };
 }
