@@ -1,8 +1,10 @@
 // Prints skipped tests with their reasons, unreliable tests, failures, and totals at the end of a run, where they are
-// easy to find. A test that is skipped without a reason fails the run.
+// easy to find. A test that is skipped without a reason fails the run. In CI, so does one that is skipped for a
+// missing program, unless TEST_MAY_LACK names that program.
 
 import type { SerializedError } from 'vitest';
 import type { Reporter, TestCase, TestModule } from 'vitest/node';
+import { missingPrograms } from '../test/support/missing.ts';
 
 export class SkipReporter implements Reporter {
   onTestRunEnd(
@@ -41,12 +43,27 @@ export class SkipReporter implements Reporter {
     }
     for (const [reason, names] of skipped) printList(`skipped, because ${reason}`, names);
     printList('skipped without a reason (this fails the run)', silent);
-    if (silent.length > 0) process.exitCode = 1;
+    const required = requiredButMissing([...skipped.keys()], process.env);
+    printList(
+      'missing in CI (this fails the run: install them, or name them in TEST_MAY_LACK)',
+      required,
+    );
+    if (silent.length > 0 || required.length > 0) process.exitCode = 1;
     printList('took over half of the time limit (a slower machine may fail them)', slow);
     printList('passed at the second try only (each of them is a bug to be found)', secondTry);
     printList('failed', failed);
     console.log(`\n${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
   }
+}
+
+/** Returns the programs that the reasons for skipping blame, and that this run must have. */
+export function requiredButMissing(
+  reasons: readonly string[],
+  environment: NodeJS.ProcessEnv,
+): readonly string[] {
+  if ((environment.CI ?? '') === '') return [];
+  const optional = (environment.TEST_MAY_LACK ?? '').split(/[\s,]+/);
+  return [...new Set(reasons.flatMap(missingPrograms))].filter((name) => !optional.includes(name));
 }
 
 function printList(title: string, names: readonly string[]): void {

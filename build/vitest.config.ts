@@ -9,8 +9,14 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 
 // Most processes of a test run are Nodes that load the same modules: compiled once, not by each.
 process.env.NODE_COMPILE_CACHE ??= `${root}node_modules/.cache/compiled`;
-// Number of random runs for each simulation. `test:nightly` uses thousands.
-process.env.TEST_SEEDS ??= '15';
+
+/** What the scripts of package.json set, unless the caller has. They cannot say it in a way that cmd.exe understands. */
+const defaultsOfScripts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'test:nightly': { TEST_NIGHTLY: '1', TEST_SEEDS: '2000', TEST_FUZZ_RUNS: '1000000' },
+  'test:soak': { TEST_NIGHTLY: '1', SOAK_MINUTES: '120' },
+};
+const defaults = { TEST_SEEDS: '15', ...defaultsOfScripts[process.env.npm_lifecycle_event ?? ''] };
+for (const [name, value] of Object.entries(defaults)) process.env[name] ??= value;
 
 /**
  * Returns the time limit of a test. It only ends tests that hang, so it leaves room for a busy machine. At night,
@@ -35,11 +41,6 @@ const common = {
   testTimeout: limitMs(60_000),
   hookTimeout: 60_000,
 };
-/**
- * In CI, tests with processes, networks and real peers are retried once, because shared machines are
- * sometimes slow. The report lists each retry.
- */
-const withProcesses = { ...common, retry: process.env.CI === undefined ? 0 : 1 } as const;
 
 export default defineConfig({
   root,
@@ -54,7 +55,7 @@ export default defineConfig({
       },
       {
         test: {
-          ...withProcesses,
+          ...common,
           name: 'across',
           globalSetup: 'test/support/build-program.ts',
           include: ['test/**/*.test.ts'],
@@ -64,7 +65,7 @@ export default defineConfig({
       },
       {
         test: {
-          ...withProcesses,
+          ...common,
           name: 'browser',
           globalSetup: ['test/support/build-program.ts', 'test/ui/support/build-page.ts'],
           include: ['test/ui/**/*.test.ts'],
@@ -75,7 +76,7 @@ export default defineConfig({
       },
       {
         test: {
-          ...withProcesses,
+          ...common,
           name: 'interop',
           globalSetup: 'test/support/build-program.ts',
           include: ['test/interop/**/*.test.ts'],
@@ -89,7 +90,7 @@ export default defineConfig({
       },
       {
         test: {
-          ...withProcesses,
+          ...common,
           name: 'desktop',
           include: ['test/desktop/**/*.test.ts'],
           globalSetup: 'test/desktop/global-setup.ts',
