@@ -1,10 +1,7 @@
 // Runs the official Java client of ServiceComb, so that tests see what real applications see.
 
 import { fileURLToPath } from 'node:url';
-import { javaMissing, startJavaProcess } from './java-process.ts';
-
-/** What is missing to run the client, or `undefined`. */
-export const javaClientMissing = javaMissing;
+import { startJavaProcess } from './java-process.ts';
 
 /** An instance as the client sees it, with the fields of the v4 API. */
 interface JavaInstance {

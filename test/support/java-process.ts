@@ -1,7 +1,7 @@
 // Runs Java programs for tests. They read commands and write answers and events, one JSON object per line; each
 // `Main.java` defines its own. A program is compiled once per test file. Maven provides its libraries.
 
-import { execFile, execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,12 +9,15 @@ import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { missingCommand } from './missing.ts';
 import { poll } from './poll.ts';
 
 const tools = { java: 'java', maven: 'mvn' } as const;
 
 /** What is missing to run Java programs, for the names of skipped tests. `undefined` if nothing is. */
-export const javaMissing: string | undefined = findMissing();
+export const javaMissing =
+  missingCommand(tools.java, 'install Java 17 or newer') ??
+  missingCommand(tools.maven, 'install Maven');
 
 export interface JavaProcess {
   /** Sends a command and returns the answer. Rejects if the program reports an error or has ended. */
@@ -152,15 +155,4 @@ async function build(folder: string, profile: string): Promise<string> {
   const orders = fileURLToPath(new URL('java/Orders.java', import.meta.url));
   await run(tools.java, [...compiler, '-d', directory, '-cp', jars, orders, main]);
   return [directory, jars].join(delimiter);
-}
-
-function findMissing(): string | undefined {
-  for (const tool of [tools.java, tools.maven]) {
-    try {
-      execFileSync(tool, ['-version'], { stdio: 'ignore' });
-    } catch {
-      return `no working ${tool} on the PATH (Java 17 and Maven are needed)`;
-    }
-  }
-  return undefined;
 }

@@ -1,8 +1,9 @@
 // Runs a real `serf` agent (Debian package serf), and controls it with the `serf` command.
 
-import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { promisify } from 'node:util';
 import { freePort } from './free-port.ts';
+import { missingCommand } from './missing.ts';
 import { poll } from './poll.ts';
 
 const run = promisify(execFile);
@@ -14,17 +15,9 @@ const launchAttempts = 5;
 /** More than ten minutes of debug lines, so that early failures are still visible at the end. */
 const maxLogChars = 16 * 1024 * 1024;
 
-/**
- * Returns why the tests with a real agent cannot run here, or `undefined`. Throws in CI, which must have
- * the agent.
- */
+/** Returns why the tests with a real agent cannot run here, or `undefined`. */
 export function serfUnavailable(): string | undefined {
-  const probe = spawnSync('serf', ['version']);
-  if (probe.error === undefined) return undefined;
-  if (process.env.CI !== undefined) {
-    throw new Error('CI has no `serf` on its PATH: install the Debian package serf');
-  }
-  return 'the `serf` agent is not installed (Debian: apt install serf)';
+  return missingCommand('serf', "install Debian's package serf");
 }
 
 export interface SerfAgentOptions {

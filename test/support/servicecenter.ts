@@ -2,7 +2,7 @@
 // own directory, a configuration that is written here (servicecenter.md §1), and free loopback ports.
 
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
-import { existsSync, openSync, closeSync, readFileSync } from 'node:fs';
+import { openSync, closeSync, readFileSync } from 'node:fs';
 import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import type { EtcdMember } from '../../daemon/cluster/etcd-member.ts';
 import type { CertificateFiles } from './certificates.ts';
 import { freePort } from './free-port.ts';
 import { startLoneEtcd } from './lone-etcd.ts';
+import { missingProgram, pathFrom } from './missing.ts';
 
 /** The binary, or why there is none, for the names of skipped tests. */
 export const serviceCenterBinary:
@@ -177,12 +178,11 @@ export async function startServiceCenter(
 }
 
 function binaryFromEnvironment(): typeof serviceCenterBinary {
-  const path = process.env.SERVICECENTER_BIN ?? '';
-  if (path === '') {
-    return { missing: 'SERVICECENTER_BIN is not set: the path of a ServiceCenter release binary' };
-  }
-  if (!existsSync(path)) {
-    return { missing: `SERVICECENTER_BIN is '${path}', and there is no such file` };
+  const path = pathFrom('SERVICECENTER_BIN');
+  if (path === undefined) {
+    return {
+      missing: missingProgram('servicecenter', 'set SERVICECENTER_BIN to a release binary'),
+    };
   }
   // Only 2.x contains this library, its etcd client.
   return { path, is2x: readFileSync(path).includes('little-cui/etcdadpt') };

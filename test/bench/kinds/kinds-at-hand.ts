@@ -1,24 +1,22 @@
 // The kinds of registry that are available on this machine.
 
-import { consulTool } from '../../interop/consul/consul-server.ts';
-import { eurekaTool } from '../../interop/eureka/eureka-server.ts';
 import { consulSite } from '../../interop/kinds/consul-site.ts';
 import { eurekaSite } from '../../interop/kinds/eureka-site.ts';
 import type { Kind, KindOfSite } from '../../interop/kinds/kind-of-site.ts';
 import { nacosSite } from '../../interop/kinds/nacos-site.ts';
 import { serviceCenterSite } from '../../interop/kinds/servicecenter-site.ts';
-import { nacosTool } from '../../interop/nacos/nacos-server.ts';
+import { consulMissing, eurekaMissing, nacosMissing } from '../../interop/servers/servers.ts';
 
 export interface KindAtHand {
   readonly kind: Kind;
   start(): Promise<KindOfSite>;
 }
 
-const all: readonly (KindAtHand & { readonly tool: object })[] = [
-  { kind: 'servicecenter', start: serviceCenterSite, tool: {} },
-  { kind: 'eureka', start: eurekaSite, tool: eurekaTool },
-  { kind: 'nacos', start: nacosSite, tool: nacosTool },
-  { kind: 'consul', start: consulSite, tool: consulTool },
+const all: readonly (KindAtHand & { readonly missing: string | undefined })[] = [
+  { kind: 'servicecenter', start: serviceCenterSite, missing: undefined },
+  { kind: 'eureka', start: eurekaSite, missing: eurekaMissing },
+  { kind: 'nacos', start: nacosSite, missing: nacosMissing },
+  { kind: 'consul', start: consulSite, missing: consulMissing },
 ];
 
 export const kindNames: readonly string[] = all.map(({ kind }) => kind);
@@ -29,10 +27,10 @@ export function kindsAtHand(wanted: readonly string[]): {
   readonly leftOut: Readonly<Record<string, string>>;
 } {
   const asked = all.filter(({ kind }) => wanted.length === 0 || wanted.includes(kind));
-  const leftOut = asked.flatMap(({ kind, tool }) =>
-    'missing' in tool ? [[kind, String(tool.missing)]] : [],
+  const leftOut = asked.flatMap(({ kind, missing }) =>
+    missing === undefined ? [] : [[kind, missing]],
   );
-  const kinds = asked.filter(({ tool }) => !('missing' in tool)).map(withoutLine);
+  const kinds = asked.filter(({ missing }) => missing === undefined).map(withoutLine);
   return { kinds, leftOut: Object.fromEntries(leftOut) as Record<string, string> };
 }
 

@@ -2,17 +2,20 @@
 
 import type { RegistryFixture } from '../registry-driver.ts';
 import { labFixture } from '../lab-fixture.ts';
-import { consulTool } from '../../interop/consul/consul-server.ts';
 import { consulFixture } from '../../interop/consul/fixture.ts';
-import { eurekaTool } from '../../interop/eureka/eureka-server.ts';
 import { eurekaFixture } from '../../interop/eureka/fixture.ts';
-import { kubernetesTool } from '../../interop/kubernetes/api-server.ts';
 import { closeServer, kubernetesFixture } from '../../interop/kubernetes/fixture.ts';
 import { nacosFixture } from '../../interop/nacos/fixture.ts';
-import { fastLists, nacosTool, startNacos } from '../../interop/nacos/nacos-server.ts';
+import { fastLists, startNacos } from '../../interop/nacos/nacos-server.ts';
+import {
+  consulMissing,
+  eurekaMissing,
+  kubernetesMissing,
+  nacosMissing,
+  zookeeperMissing,
+} from '../../interop/servers/servers.ts';
 import { realFixture } from '../../interop/servicecenter/fixture.ts';
 import { zookeeperFixture } from '../../interop/zookeeper/fixture.ts';
-import { missingServer } from '../../interop/zookeeper/zookeeper-server.ts';
 import { serviceCenterBinary } from '../../support/servicecenter.ts';
 
 /** Fixtures of one kind, until `close`. */
@@ -38,9 +41,6 @@ const each =
   (makeFixture: () => Promise<RegistryFixture>): (() => Promise<Registries>) =>
   async () => ({ makeFixture, close: async () => undefined });
 
-const missingOf = (tool: object): string | undefined =>
-  'missing' in tool ? String(tool.missing) : undefined;
-
 export const builtInKinds: readonly ReportedKind[] = [
   {
     folder: 'lab',
@@ -54,7 +54,7 @@ export const builtInKinds: readonly ReportedKind[] = [
     folder: 'servicecenter',
     kind: 'servicecenter',
     title: () => 'ServiceComb ServiceCenter',
-    missing: missingOf(serviceCenterBinary),
+    missing: 'missing' in serviceCenterBinary ? serviceCenterBinary.missing : undefined,
     open: each(() => realFixture()),
   },
   {
@@ -62,14 +62,14 @@ export const builtInKinds: readonly ReportedKind[] = [
     kind: 'eureka',
     // It does not say which one it is.
     title: () => 'Netflix Eureka',
-    missing: missingOf(eurekaTool),
+    missing: eurekaMissing,
     open: each(eurekaFixture),
   },
   {
     folder: 'nacos',
     kind: 'nacos',
     title: (version) => `Alibaba Nacos ${version}`,
-    missing: missingOf(nacosTool),
+    missing: nacosMissing,
     async open() {
       const server = await startNacos({ properties: fastLists });
       return { makeFixture: () => nacosFixture(server), close: () => server.close() };
@@ -79,21 +79,21 @@ export const builtInKinds: readonly ReportedKind[] = [
     folder: 'consul',
     kind: 'consul',
     title: (version) => `HashiCorp Consul ${version}`,
-    missing: missingOf(consulTool),
+    missing: consulMissing,
     open: each(consulFixture),
   },
   {
     folder: 'kubernetes',
     kind: 'kubernetes',
     title: (version) => `Kubernetes ${version}`,
-    missing: missingOf(kubernetesTool),
+    missing: kubernetesMissing,
     open: () => Promise.resolve({ makeFixture: kubernetesFixture, close: closeServer }),
   },
   {
     folder: 'zookeeper',
     kind: 'zookeeper',
     title: (version) => `Apache ZooKeeper ${version}`,
-    missing: missingServer,
+    missing: zookeeperMissing,
     open: each(zookeeperFixture),
   },
 ];

@@ -2,13 +2,11 @@
 
 import { describe, it } from 'vitest';
 import { describeRegistryDriver } from '../../contract/registry-driver.ts';
-import { consulTool, requireToolAtNight } from './consul-server.ts';
+import { consulMissing } from '../servers/servers.ts';
 import { consulFixture } from './fixture.ts';
 
-if ('missing' in consulTool) {
-  requireToolAtNight();
-  const { missing } = consulTool;
-  describe(`registry driver contract: Consul (skipped: ${missing})`, () => {
+if (consulMissing !== undefined) {
+  describe(`registry driver contract: Consul (skipped: ${consulMissing})`, () => {
     it.skip('the whole suite', () => undefined);
   });
 } else {

@@ -5,9 +5,11 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startApplications, type Applications } from '../../support/application.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
 import { startRegistry, type TestRegistry } from '../../support/registry.ts';
-import { consulTool, requireToolAtNight, startConsul, type ConsulServer } from './consul-server.ts';
+import { consulMissing } from '../servers/servers.ts';
+import { startConsul, type ConsulServer } from './consul-server.ts';
 
 /** Only reached if something never happens, even on a busy machine. */
 const limitMs = 60_000;
@@ -32,8 +34,7 @@ interface ScInstance {
   readonly properties: Readonly<Record<string, string>>;
 }
 
-if ('missing' in consulTool) requireToolAtNight();
-const missing = 'missing' in consulTool ? ` (skipped: ${consulTool.missing})` : '';
+const missing = skipNote(consulMissing);
 
 describe.skipIf(missing !== '')(`a Consul site and a ServiceCenter site${missing}`, () => {
   let consul: ConsulServer;

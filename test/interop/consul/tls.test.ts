@@ -10,12 +10,13 @@ import { sampleService } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { testAuthority } from '../../support/certificates.ts';
 import { freePort } from '../../support/free-port.ts';
+import { skipNote } from '../../support/missing.ts';
 import { runDriver } from '../driver-under-test.ts';
+import { consulMissing } from '../servers/servers.ts';
 import { consulNative } from './consul-native.ts';
-import { consulTool, requireToolAtNight, startConsul } from './consul-server.ts';
+import { startConsul } from './consul-server.ts';
 
-if ('missing' in consulTool) requireToolAtNight();
-const missing = 'missing' in consulTool ? ` (skipped: ${consulTool.missing})` : '';
+const missing = skipNote(consulMissing);
 const limitMs = 60_000;
 
 describe.skipIf(missing !== '')(`Consul over TLS${missing}`, () => {

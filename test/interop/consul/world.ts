@@ -6,23 +6,18 @@ import { driver as consulDriver } from '../../../daemon/registry/consul/driver.t
 import type { RegistryMemory, ServiceRef } from '../../../daemon/registry/driver.ts';
 import { sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
+import { skipNote } from '../../support/missing.ts';
 import { copyUnder, never, runDriver } from '../driver-under-test.ts';
+import { consulMissing } from '../servers/servers.ts';
 import { consulNative, type ConsulNative } from './consul-native.ts';
-import {
-  consulTool,
-  requireToolAtNight,
-  startConsul,
-  type ConsulOptions,
-  type ConsulServer,
-} from './consul-server.ts';
+import { startConsul, type ConsulOptions, type ConsulServer } from './consul-server.ts';
 
 export { copyUnder, never };
 
 /** Only reached if something never happens, even on a busy machine. */
 export const limitMs = 60_000;
 
-if ('missing' in consulTool) requireToolAtNight();
-export const missing = 'missing' in consulTool ? ` (skipped: ${consulTool.missing})` : '';
+export const missing = skipNote(consulMissing);
 
 export async function server(options?: ConsulOptions): Promise<ConsulServer> {
   const started = await startConsul(options);

@@ -3,15 +3,15 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { startSites, type Site } from '../../e2e/sites.ts';
-import { javaClientMissing, startJavaClient } from '../../support/java-client.ts';
+import { startJavaClient } from '../../support/java-client.ts';
+import { javaMissing } from '../../support/java-process.ts';
 import { poll } from '../../support/poll.ts';
 
 it(
   'the official Java client finds foreign instances and their changes',
   { timeout: 600_000 },
   async (context) => {
-    if (javaClientMissing !== undefined && process.env.CI === undefined)
-      context.skip(javaClientMissing);
+    context.skip(javaMissing !== undefined, javaMissing);
     const sites = await startSites('lab', 2);
     onTestFinished(() => sites.close());
     const [here, there] = sites.all as [Site, Site];

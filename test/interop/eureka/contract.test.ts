@@ -2,13 +2,11 @@
 
 import { describe, it } from 'vitest';
 import { describeRegistryDriver } from '../../contract/registry-driver.ts';
-import { eurekaTool, requireToolInCi } from './eureka-server.ts';
+import { eurekaMissing } from '../servers/servers.ts';
 import { eurekaFixture } from './fixture.ts';
 
-if ('missing' in eurekaTool) {
-  requireToolInCi();
-  const { missing } = eurekaTool;
-  describe(`registry driver contract: Eureka (skipped: ${missing})`, () => {
+if (eurekaMissing !== undefined) {
+  describe(`registry driver contract: Eureka (skipped: ${eurekaMissing})`, () => {
     it.skip('the whole suite', () => undefined);
   });
 } else {

@@ -5,9 +5,11 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startApplications, type Applications } from '../../support/application.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
 import { startRegistry, type TestRegistry } from '../../support/registry.ts';
-import { eurekaTool, requireToolInCi, startEureka, type EurekaServer } from './eureka-server.ts';
+import { eurekaMissing } from '../servers/servers.ts';
+import { startEureka, type EurekaServer } from './eureka-server.ts';
 
 /** Only reached if something never happens, even on a busy machine. */
 const limitMs = 60_000;
@@ -31,8 +33,7 @@ interface ScInstance {
   readonly properties: Readonly<Record<string, string>>;
 }
 
-if ('missing' in eurekaTool) requireToolInCi();
-const missing = 'missing' in eurekaTool ? ` (skipped: ${eurekaTool.missing})` : '';
+const missing = skipNote(eurekaMissing);
 
 describe.skipIf(missing !== '')(`a Eureka site and a ServiceCenter site${missing}`, () => {
   let eureka: EurekaServer;

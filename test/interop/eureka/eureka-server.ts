@@ -1,32 +1,8 @@
-// Runs a real Eureka server. EUREKA_PEER_TOOL names the script that starts one (arguments: port, properties). It prints
-// READY. The default script is in a folder beside the checkout.
+// Runs a real Eureka server with `../servers/eureka.sh`.
 
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { freePort } from '../../support/free-port.ts';
 import { serverProcess } from '../../support/server-process.ts';
-
-const beside = fileURLToPath(new URL('../../../../shared/tools/eureka/start.sh', import.meta.url));
-
-/** The script, or why there is none. */
-export const eurekaTool: { readonly path: string } | { readonly missing: string } = findTool();
-
-function findTool(): typeof eurekaTool {
-  const named = process.env.EUREKA_PEER_TOOL ?? '';
-  if (named !== '') {
-    return existsSync(named)
-      ? { path: named }
-      : { missing: `EUREKA_PEER_TOOL: no file '${named}'` };
-  }
-  return existsSync(beside)
-    ? { path: beside }
-    : { missing: 'EUREKA_PEER_TOOL names no script that starts a Eureka' };
-}
-
-/** Throws in CI if the tool is missing, because these tests must not be skipped there. */
-export function requireToolInCi(): void {
-  if ('missing' in eurekaTool && process.env.CI !== undefined) throw new Error(eurekaTool.missing);
-}
+import { serverCommand } from '../servers/servers.ts';
 
 /** Settings for a server that shows changes at once and removes expired instances within a second. */
 export const fastServer = [
@@ -66,11 +42,9 @@ export async function startEureka(
   properties: readonly string[] = fastServer,
   options: EurekaOptions = {},
 ): Promise<EurekaServer> {
-  if ('missing' in eurekaTool) throw new Error(eurekaTool.missing);
-  const tool = eurekaTool.path;
   const port = options.port ?? (await freePort());
   const env = options.peers === undefined ? {} : { EUREKA_PEERS: options.peers.join(',') };
-  return runEureka(port, () => ['bash', tool, String(port), ...properties], { ...options, env });
+  return runEureka(port, () => serverCommand('eureka', port, ...properties), { ...options, env });
 }
 
 /** Runs the server that `command` returns, at each start. The server prints READY. */

@@ -8,21 +8,16 @@ import { freePort } from '../../support/free-port.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { startGateway } from '../../support/gateway.ts';
+import { skipNote } from '../../support/missing.ts';
 import { copyUnder, never, runDriver } from '../driver-under-test.ts';
+import { eurekaMissing } from '../servers/servers.ts';
 import { eurekaNative } from './eureka-native.ts';
-import {
-  eurekaTool,
-  fastServer,
-  requireToolInCi,
-  startEureka,
-  type EurekaServer,
-} from './eureka-server.ts';
+import { fastServer, startEureka, type EurekaServer } from './eureka-server.ts';
 
 /** Enough for two refreshes of the cache of a server, every 30 s, on a busy machine. */
 const cacheLimitMs = 120_000;
 
-if ('missing' in eurekaTool) requireToolInCi();
-const missing = 'missing' in eurekaTool ? ` (skipped: ${eurekaTool.missing})` : '';
+const missing = skipNote(eurekaMissing);
 
 async function server(...args: Parameters<typeof startEureka>): Promise<EurekaServer> {
   const started = await startEureka(...args);

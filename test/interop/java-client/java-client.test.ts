@@ -3,14 +3,14 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startLabRegistry, type LabRegistry } from '../../../daemon/lab/lab.ts';
-import { javaClientMissing, startJavaClient, type JavaClient } from '../../support/java-client.ts';
+import { startJavaClient, type JavaClient } from '../../support/java-client.ts';
+import { javaMissing } from '../../support/java-process.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
 
-const title = 'the official Java client with the lab';
-const mayBeMissing = process.env.CI === undefined || process.env.CI === '';
-const skip = javaClientMissing !== undefined && mayBeMissing;
+const skipped = skipNote(javaMissing);
 
-describe.skipIf(skip)(skip ? `${title} (skipped: ${javaClientMissing})` : title, () => {
+describe.skipIf(skipped !== '')(`the official Java client with the lab${skipped}`, () => {
   let lab: LabRegistry;
   let client: JavaClient;
   let consumerId: string;

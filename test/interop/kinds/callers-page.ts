@@ -1,4 +1,4 @@
-// Writes docs/callers.md, which says which applications can call which, from the results of `callers.test.ts`.
+// Makes the text of docs/callers.md, which says which applications can call which, from the results of `callers.test.ts`.
 
 import { format, resolveConfig } from 'prettier';
 
@@ -23,9 +23,9 @@ export type Run = { readonly title: string } & (
 
 const head = `# Who calls whom
 
-Each night, a test starts a real server of every kind of registry, with an application beside it. Each application finds
-the others in its own registry, with the client library that is usual there, and calls them. The tables show the last
-run (\`test/interop/kinds/callers.test.ts\`). Dubbo has its own protocol: Dubbo consumers call Dubbo providers at any
+A test starts a real server of every kind of registry, with an application beside it. Each application finds the others in
+its own registry, with the client library that is usual there, and calls them. \`npm run test:nightly -- kinds/callers\`
+runs it, and writes this page to \`dist/callers.md\`. Dubbo has its own protocol: Dubbo consumers call Dubbo providers at any
 [ZooKeeper](zookeeper.md) or Nacos.
 `;
 

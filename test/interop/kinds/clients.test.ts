@@ -7,11 +7,14 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startJavaClient, type JavaClient } from '../../support/java-client.ts';
 import { javaMissing, startJavaProcess } from '../../support/java-process.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
-import { consulTool, requireToolAtNight } from '../consul/consul-server.ts';
-import { eurekaTool } from '../eureka/eureka-server.ts';
-import { nacosTool } from '../nacos/nacos-server.ts';
-import { missingServer } from '../zookeeper/zookeeper-server.ts';
+import {
+  consulMissing,
+  eurekaMissing,
+  nacosMissing,
+  zookeeperMissing,
+} from '../servers/servers.ts';
 import { consulClient } from './clients/consul.ts';
 import { startSpringCloud } from './clients/spring-cloud.ts';
 import { consulSite } from './consul-site.ts';
@@ -22,16 +25,8 @@ import { serviceCenterSite } from './servicecenter-site.ts';
 import { startPool, type KindSite, type Pool } from './sites.ts';
 import { zookeeperSite } from './zookeeper-site.ts';
 
-requireToolAtNight();
-const missing = [
-  ...[eurekaTool, nacosTool].flatMap((tool) => ('missing' in tool ? [tool.missing] : [])),
-  ...(javaMissing === undefined ? [] : [javaMissing]),
-];
-const inCi = process.env.CI !== undefined;
-if (inCi && missing.length > 0) throw new Error(missing.join('; '));
-const skipped = missing.length === 0 ? '' : ` (skipped: ${missing.join('; ')})`;
-const withoutConsul = 'missing' in consulTool ? `without Consul: ${consulTool.missing}` : undefined;
-const ofConsul = withoutConsul === undefined ? '' : ` (skipped: ${withoutConsul})`;
+const skipped = skipNote(eurekaMissing ?? nacosMissing ?? javaMissing);
+const ofConsul = skipNote(consulMissing);
 
 const nacosFolder = fileURLToPath(new URL('clients/nacos/', import.meta.url));
 /** Only reached if something never happens, even on a busy machine. */
@@ -61,8 +56,8 @@ describe.skipIf(skipped !== '')(`consumers of each kind${skipped}`, () => {
   const ids = new Map<Kind, string>();
 
   beforeAll(async () => {
-    const consul = withoutConsul === undefined ? [consulSite] : [];
-    const zookeeper = missingServer === undefined ? [zookeeperSite] : [];
+    const consul = consulMissing === undefined ? [consulSite] : [];
+    const zookeeper = zookeeperMissing === undefined ? [zookeeperSite] : [];
     pool = await startPool([serviceCenterSite, eurekaSite, nacosSite, ...zookeeper, ...consul]);
     site = (kind) => pool.sites.find((one) => one.kind === kind)!;
     for (const one of pool.sites) {
@@ -152,7 +147,7 @@ describe.skipIf(skipped !== '')(`consumers of each kind${skipped}`, () => {
     }
   });
 
-  it.skipIf(withoutConsul !== undefined)(
+  it.skipIf(consulMissing !== undefined)(
     `the npm client of Consul finds them, and is told about a change${ofConsul}`,
     async () => {
       const { hostname, port } = new URL(site('consul').url);
@@ -176,7 +171,7 @@ describe.skipIf(skipped !== '')(`consumers of each kind${skipped}`, () => {
     },
   );
 
-  it.skipIf(withoutConsul !== undefined)(
+  it.skipIf(consulMissing !== undefined)(
     `other consumers of Consul find them with HTTP and DNS${ofConsul}`,
     async () => {
       const { url } = site('consul');

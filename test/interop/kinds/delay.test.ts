@@ -11,10 +11,12 @@ import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { poll } from '../../support/poll.ts';
 import { startRegistry, type TestRegistry } from '../../support/registry.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
-import { consulTool } from '../consul/consul-server.ts';
-import { eurekaTool } from '../eureka/eureka-server.ts';
-import { nacosTool } from '../nacos/nacos-server.ts';
-import { missingServer } from '../zookeeper/zookeeper-server.ts';
+import {
+  consulMissing,
+  eurekaMissing,
+  nacosMissing,
+  zookeeperMissing,
+} from '../servers/servers.ts';
 import { consulSite } from './consul-site.ts';
 import { eurekaSite } from './eureka-site.ts';
 import type { KindOfSite } from './kind-of-site.ts';
@@ -22,10 +24,10 @@ import { nacosSite } from './nacos-site.ts';
 import { zookeeperSite } from './zookeeper-site.ts';
 
 const origins = [
-  ['Consul', consulSite, 'missing' in consulTool ? consulTool.missing : undefined],
-  ['Eureka', eurekaSite, 'missing' in eurekaTool ? eurekaTool.missing : undefined],
-  ['Nacos', nacosSite, 'missing' in nacosTool ? nacosTool.missing : undefined],
-  ['ZooKeeper', zookeeperSite, missingServer],
+  ['Consul', consulSite, consulMissing],
+  ['Eureka', eurekaSite, eurekaMissing],
+  ['Nacos', nacosSite, nacosMissing],
+  ['ZooKeeper', zookeeperSite, zookeeperMissing],
 ] as const;
 
 const changes = 32;

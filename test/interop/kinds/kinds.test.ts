@@ -3,29 +3,26 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { consulTool, requireToolAtNight } from '../consul/consul-server.ts';
-import { eurekaTool, requireToolInCi as requireEureka } from '../eureka/eureka-server.ts';
-import { nacosTool, requireToolInCi as requireNacos } from '../nacos/nacos-server.ts';
 import type { TestDaemon } from '../../support/daemon.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
+import {
+  consulMissing,
+  eurekaMissing,
+  nacosMissing,
+  zookeeperMissing,
+} from '../servers/servers.ts';
 import { consulSite } from './consul-site.ts';
 import { eurekaSite } from './eureka-site.ts';
 import { nacosSite } from './nacos-site.ts';
-import { missingServer } from '../zookeeper/zookeeper-server.ts';
 import { serviceCenterSite } from './servicecenter-site.ts';
 import { copiesAt, look, revisions, startPool, type KindSite, type Pool } from './sites.ts';
 import { zookeeperSite } from './zookeeper-site.ts';
 
-requireEureka();
-requireNacos();
-requireToolAtNight();
-const missing = [eurekaTool, nacosTool].flatMap((tool) =>
-  'missing' in tool ? [tool.missing] : [],
-);
-const skipped = missing.length === 0 ? '' : ` (skipped: ${missing.join('; ')})`;
-const hasConsul = !('missing' in consulTool);
+const skipped = skipNote(eurekaMissing ?? nacosMissing);
+const hasConsul = consulMissing === undefined;
 const nightly = process.env.TEST_NIGHTLY === '1';
-const withoutZooKeeper = missingServer ?? (nightly ? undefined : 'at night (TEST_NIGHTLY=1)');
+const withoutZooKeeper = zookeeperMissing ?? (nightly ? undefined : 'at night (TEST_NIGHTLY=1)');
 const hasZooKeeper = withoutZooKeeper === undefined;
 const kinds = [
   ...(['servicecenter', 'eureka', 'nacos'] as const),
@@ -34,7 +31,7 @@ const kinds = [
 ];
 const absent = [
   ...(hasZooKeeper ? [] : [`ZooKeeper: ${withoutZooKeeper}`]),
-  ...('missing' in consulTool ? [`Consul: ${consulTool.missing}`] : []),
+  ...(hasConsul ? [] : [`Consul: ${consulMissing}`]),
 ];
 const without = absent.length === 0 ? '' : ` (without ${absent.join('; ')})`;
 const title = `sites of ${kinds.length} kinds${without}`;

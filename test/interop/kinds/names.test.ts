@@ -6,14 +6,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runSyncer } from '../../driver-kit/run-syncer.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
-import { eurekaTool, requireToolInCi } from '../eureka/eureka-server.ts';
+import { eurekaMissing } from '../servers/servers.ts';
 import { eurekaSite } from './eureka-site.ts';
 import { serviceCenterSite } from './servicecenter-site.ts';
 import { startPool, type KindSite, type Pool } from './sites.ts';
 
-requireToolInCi();
-const skipped = 'missing' in eurekaTool ? ` (skipped: ${eurekaTool.missing})` : '';
+const skipped = skipNote(eurekaMissing);
 /** Only reached if something never happens, even on a busy machine. */
 const limitMs = 120_000;
 

@@ -2,16 +2,20 @@
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { usualAddress } from '../../../daemon/registry/kubernetes/find-context.ts';
 import { javaMissing } from '../../support/java-process.ts';
+import { pathFrom } from '../../support/missing.ts';
 import { serviceCenterBinary } from '../../support/servicecenter.ts';
-import { consulTool } from '../consul/consul-server.ts';
-import { eurekaTool } from '../eureka/eureka-server.ts';
-import { kubernetesTool, startApiServer } from '../kubernetes/api-server.ts';
+import { startApiServer } from '../kubernetes/api-server.ts';
 import { kubeconfigOf } from '../kubernetes/fixture.ts';
-import { nacosTool } from '../nacos/nacos-server.ts';
-import { missingServer } from '../zookeeper/zookeeper-server.ts';
+import {
+  consulMissing,
+  eurekaMissing,
+  kubernetesMissing,
+  nacosMissing,
+  zookeeperMissing,
+} from '../servers/servers.ts';
 import {
   addressMissing,
   atConsul,
@@ -56,28 +60,31 @@ interface KindOfPlace {
 /** All kinds, by their usual names. */
 export const places = {
   ServiceCenter: {
-    missing: missingOf(serviceCenterBinary),
+    missing: 'missing' in serviceCenterBinary ? serviceCenterBinary.missing : undefined,
     start: async () => ({
       ...(await placeAt(serviceCenterSite, atServiceCenter)),
       version: basename('path' in serviceCenterBinary ? serviceCenterBinary.path : ''),
     }),
   },
   Eureka: {
-    missing: missingOf(eurekaTool),
+    missing: eurekaMissing,
     start: async () => ({
       ...(await placeAt(eurekaSite, atEureka)),
-      // Its script builds it from the Maven project in the same folder.
-      version: await springCloudOf(dirname('path' in eurekaTool ? eurekaTool.path : '')),
+      version: await eurekaVersion(),
     }),
   },
-  Consul: { missing: missingOf(consulTool), start: () => placeAt(consulSite, atConsul) },
-  Nacos: { missing: missingOf(nacosTool), start: () => placeAt(nacosSite, atNacos) },
-  ZooKeeper: { missing: missingServer, start: () => placeAt(zookeeperSite, atZooKeeper) },
-  Kubernetes: { missing: missingOf(kubernetesTool), start: kubernetesPlace },
+  Consul: { missing: consulMissing, start: () => placeAt(consulSite, atConsul) },
+  Nacos: { missing: nacosMissing, start: () => placeAt(nacosSite, atNacos) },
+  ZooKeeper: { missing: zookeeperMissing, start: () => placeAt(zookeeperSite, atZooKeeper) },
+  Kubernetes: { missing: kubernetesMissing, start: kubernetesPlace },
 } as const satisfies Readonly<Record<string, KindOfPlace>>;
 
-function missingOf(tool: { readonly path: string } | { readonly missing: string }) {
-  return 'missing' in tool ? tool.missing : undefined;
+/** A Eureka server does not report its version. */
+async function eurekaVersion(): Promise<string> {
+  const jar = pathFrom('EUREKA_JAR');
+  return jar === undefined
+    ? springCloudOf(join(import.meta.dirname, '../servers/eureka'))
+    : basename(jar);
 }
 
 async function placeAt(

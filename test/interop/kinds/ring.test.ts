@@ -9,10 +9,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { nativesOf } from '../../support/checker/compare.ts';
 import { startDaemon, type DaemonOptions, type TestDaemon } from '../../support/daemon.ts';
 import { freePort } from '../../support/free-port.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
-import { consulTool, requireToolAtNight } from '../consul/consul-server.ts';
-import { eurekaTool, requireToolInCi as requireEureka } from '../eureka/eureka-server.ts';
-import { nacosTool, requireToolInCi as requireNacos } from '../nacos/nacos-server.ts';
+import { consulMissing, eurekaMissing, nacosMissing } from '../servers/servers.ts';
 import { consulSite } from './consul-site.ts';
 import { eurekaSite } from './eureka-site.ts';
 import type { Kind } from './kind-of-site.ts';
@@ -20,14 +19,8 @@ import { nacosSite } from './nacos-site.ts';
 import { serviceCenterSite } from './servicecenter-site.ts';
 import { revisions, startPool, type KindSite, type Pool } from './sites.ts';
 
-requireEureka();
-requireNacos();
-requireToolAtNight();
-const missing = [eurekaTool, nacosTool].flatMap((tool) =>
-  'missing' in tool ? [tool.missing] : [],
-);
-const skipped = missing.length === 0 ? '' : ` (skipped: ${missing.join('; ')})`;
-const hasConsul = !('missing' in consulTool);
+const skipped = skipNote(eurekaMissing ?? nacosMissing);
+const hasConsul = consulMissing === undefined;
 const kinds: readonly Kind[] = [
   'servicecenter',
   'eureka',

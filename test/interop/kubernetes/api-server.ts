@@ -1,47 +1,14 @@
-// Runs a real Kubernetes API server without nodes and controllers. KUBERNETES_PEER_TOOL names the script that starts
-// one (arguments: port, options). It prints READY. The token `syncer-admin` has all rights. The first start builds the
-// server, which takes minutes, so these tests run only at night (TEST_NIGHTLY=1) or if KUBERNETES_PEER_TOOL is set.
+// Runs a real Kubernetes API server with `../servers/kubernetes.sh`. The token `syncer-admin` has all rights.
 
 import { spawn, type ChildProcess } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { Agent, fetch } from 'undici';
-import { freePort } from '../../support/free-port.ts';
 import { poll } from '../../support/poll.ts';
+import { freePortRange, serverCommand } from '../servers/servers.ts';
 
-const beside = fileURLToPath(
-  new URL('../../../../shared/tools/kubernetes/start.sh', import.meta.url),
-);
-const nightly = process.env.TEST_NIGHTLY === '1';
-
-/** The script, or why these tests are skipped. */
-export const kubernetesTool: { readonly path: string } | { readonly missing: string } = findTool();
-
-function findTool(): typeof kubernetesTool {
-  const named = process.env.KUBERNETES_PEER_TOOL ?? '';
-  if (named !== '') {
-    return existsSync(named)
-      ? { path: named }
-      : { missing: `KUBERNETES_PEER_TOOL: no file '${named}'` };
-  }
-  if (!nightly) {
-    return { missing: 'Kubernetes is a nightly peer: TEST_NIGHTLY=1, or KUBERNETES_PEER_TOOL' };
-  }
-  return existsSync(beside)
-    ? { path: beside }
-    : { missing: 'KUBERNETES_PEER_TOOL names no script that starts an API server' };
-}
-
-/** Throws at night in CI if the tool is missing, because these tests must not be skipped there. */
-export function requireToolAtNight(): void {
-  const wanted = nightly && process.env.CI !== undefined;
-  if ('missing' in kubernetesTool && wanted) throw new Error(kubernetesTool.missing);
-}
-
-/** The very first start builds the program, which takes 17 minutes on two cores beside other tests. */
-export const startLimitMs = 1_800_000;
+/** The very first start downloads the program. */
+export const startLimitMs = 600_000;
 /** Needed because the certificate of the server is self-signed. */
 const trusting = new Agent({ connect: { rejectUnauthorized: false } });
 
@@ -56,16 +23,15 @@ export interface ApiServer {
 
 /** Starts a server. */
 export async function startApiServer(): Promise<ApiServer> {
-  if ('missing' in kubernetesTool) throw new Error(kubernetesTool.missing);
-  const tool = kubernetesTool.path;
-  const port = await freePort();
+  const port = await freePortRange(3);
+  const [program, ...words] = serverCommand('kubernetes', port);
   let child: ChildProcess | undefined;
   // The script stops everything that it has started.
   const end = (): void => void child?.kill('SIGTERM');
   process.on('exit', end);
 
   const start = async (): Promise<void> => {
-    const started = spawn('bash', [tool, String(port)], { stdio: ['ignore', 'pipe', 'pipe'] });
+    const started = spawn(program, words, { stdio: ['ignore', 'pipe', 'pipe'] });
     child = started;
     // Lets this process end even if nobody closes the server.
     started.unref();

@@ -2,13 +2,11 @@
 
 import { afterAll, describe, it } from 'vitest';
 import { describeRegistryDriver } from '../../contract/registry-driver.ts';
-import { kubernetesTool, requireToolAtNight } from './api-server.ts';
+import { kubernetesMissing } from '../servers/servers.ts';
 import { closeServer, kubernetesFixture } from './fixture.ts';
 
-if ('missing' in kubernetesTool) {
-  requireToolAtNight();
-  const { missing } = kubernetesTool;
-  describe(`registry driver contract: Kubernetes (skipped: ${missing})`, () => {
+if (kubernetesMissing !== undefined) {
+  describe(`registry driver contract: Kubernetes (skipped: ${kubernetesMissing})`, () => {
     it.skip('the whole suite', () => undefined);
   });
 } else {

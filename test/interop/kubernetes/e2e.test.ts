@@ -9,15 +9,11 @@ import { parseAllDocuments } from 'yaml';
 import { usualAddress } from '../../../daemon/registry/kubernetes/find-context.ts';
 import { startApplications, type Applications } from '../../support/application.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
 import { startRegistry, type TestRegistry } from '../../support/registry.ts';
-import {
-  kubernetesTool,
-  requireToolAtNight,
-  startApiServer,
-  startLimitMs,
-  type ApiServer,
-} from './api-server.ts';
+import { kubernetesMissing } from '../servers/servers.ts';
+import { startApiServer, startLimitMs, type ApiServer } from './api-server.ts';
 import { kubeconfigOf } from './fixture.ts';
 
 /** Only reached if something never happens, even on a busy machine. */
@@ -33,8 +29,7 @@ interface Slice extends KubeObject {
   readonly endpoints: readonly { readonly addresses: readonly string[] }[] | null;
 }
 
-if ('missing' in kubernetesTool) requireToolAtNight();
-const missing = 'missing' in kubernetesTool ? ` (skipped: ${kubernetesTool.missing})` : '';
+const missing = skipNote(kubernetesMissing);
 
 describe.skipIf(missing !== '')(`a Kubernetes site and a ServiceCenter site${missing}`, () => {
   let server: ApiServer;

@@ -20,13 +20,14 @@ import { createNetwork, hostsUnavailable, type Host, type Network } from '../../
 import { poll } from '../../support/poll.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { layLine } from '../eureka/cut-line.ts';
-import { kubernetesTool, startApiServer, startLimitMs, type ApiServer } from './api-server.ts';
+import { kubernetesMissing } from '../servers/servers.ts';
+import { startApiServer, startLimitMs, type ApiServer } from './api-server.ts';
 import { kubeconfigOf } from './fixture.ts';
 
 const coreDns = process.env.COREDNS_BIN ?? 'coredns';
 const kubeProxy = process.env.KUBE_PROXY_BIN ?? 'kube-proxy';
 const missing =
-  ('missing' in kubernetesTool ? kubernetesTool.missing : undefined) ??
+  kubernetesMissing ??
   hostsUnavailable() ??
   [coreDns, kubeProxy, 'iptables'].flatMap((program) =>
     spawnSync(program, ['--version']).error === undefined ? [] : [`no program ${program}`],

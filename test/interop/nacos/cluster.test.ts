@@ -10,25 +10,20 @@ import { driver as nacosDriver } from '../../../daemon/registry/nacos/driver.ts'
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { startGateway } from '../../support/gateway.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
 import { never, runDriver } from '../driver-under-test.ts';
-import {
-  nacosTool,
-  requireToolInCi,
-  startLimitMs,
-  startNacosCluster,
-  type NacosServer,
-} from './nacos-server.ts';
+import { nacosMissing } from '../servers/servers.ts';
+import { startLimitMs, startNacosCluster, type NacosServer } from './nacos-server.ts';
 
 const limitMs = 60_000;
 /** How long a client may be silent. The default is three minutes. */
 const silenceSeconds = 15;
 const password = 'a-password-of-the-test';
 
-if ('missing' in nacosTool) requireToolInCi();
-const night =
-  process.env.TEST_NIGHTLY === '1' ? '' : ' (skipped: two servers are started at night)';
-const missing = 'missing' in nacosTool ? ` (skipped: ${nacosTool.missing})` : night;
+const missing = skipNote(
+  process.env.TEST_NIGHTLY === '1' ? nacosMissing : 'two servers are started at night',
+);
 
 describe.skipIf(missing !== '')(`a cluster of two Nacos servers${missing}`, () => {
   let servers: readonly NacosServer[];
@@ -245,6 +240,7 @@ describe.skipIf(missing !== '')(`a cluster of two Nacos servers${missing}`, () =
       limitMs,
       1_000,
     );
-    expect(observed.driver.facts().address).toBe(other.url);
+    // A reading that began before the freeze asks the other server too, so the report can precede the failover.
+    await observed.until(() => observed.driver.facts().address === other.url || undefined, limitMs);
   });
 });

@@ -2,20 +2,12 @@
 
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { describeRegistryDriver } from '../../contract/registry-driver.ts';
+import { nacosMissing } from '../servers/servers.ts';
 import { nacosFixture } from './fixture.ts';
-import {
-  fastLists,
-  nacosTool,
-  requireToolInCi,
-  startLimitMs,
-  startNacos,
-  type NacosServer,
-} from './nacos-server.ts';
+import { fastLists, startLimitMs, startNacos, type NacosServer } from './nacos-server.ts';
 
-if ('missing' in nacosTool) {
-  requireToolInCi();
-  const { missing } = nacosTool;
-  describe(`registry driver contract: Nacos (skipped: ${missing})`, () => {
+if (nacosMissing !== undefined) {
+  describe(`registry driver contract: Nacos (skipped: ${nacosMissing})`, () => {
     it.skip('the whole suite', () => undefined);
   });
 } else {

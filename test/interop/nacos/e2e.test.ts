@@ -5,15 +5,11 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startApplications, type Applications } from '../../support/application.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
 import { startRegistry, type TestRegistry } from '../../support/registry.ts';
-import {
-  nacosTool,
-  requireToolInCi,
-  startLimitMs,
-  startNacos,
-  type NacosServer,
-} from './nacos-server.ts';
+import { nacosMissing } from '../servers/servers.ts';
+import { startLimitMs, startNacos, type NacosServer } from './nacos-server.ts';
 
 /** Only reached if something never happens, even on a busy machine. */
 const limitMs = 60_000;
@@ -35,8 +31,7 @@ interface ScInstance {
   readonly properties: Readonly<Record<string, string>>;
 }
 
-if ('missing' in nacosTool) requireToolInCi();
-const missing = 'missing' in nacosTool ? ` (skipped: ${nacosTool.missing})` : '';
+const missing = skipNote(nacosMissing);
 
 describe.skipIf(missing !== '')(`a Nacos site and a ServiceCenter site${missing}`, () => {
   let nacos: NacosServer;

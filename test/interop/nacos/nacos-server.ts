@@ -1,31 +1,9 @@
-// Runs a real Nacos server. NACOS_PEER_TOOL names the script that starts one (arguments: port, properties). It prints
-// READY. The default script is in a folder beside the checkout.
+// Runs a real Nacos server with `../servers/nacos.sh`.
 
-import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { fileURLToPath } from 'node:url';
 import { freePort } from '../../support/free-port.ts';
 import { EndedEarly, serverProcess } from '../../support/server-process.ts';
-
-const beside = fileURLToPath(new URL('../../../../shared/tools/nacos/start.sh', import.meta.url));
-
-/** The script, or why there is none. */
-export const nacosTool: { readonly path: string } | { readonly missing: string } = findTool();
-
-function findTool(): typeof nacosTool {
-  const named = process.env.NACOS_PEER_TOOL ?? '';
-  if (named !== '') {
-    return existsSync(named) ? { path: named } : { missing: `NACOS_PEER_TOOL: no file '${named}'` };
-  }
-  return existsSync(beside)
-    ? { path: beside }
-    : { missing: 'NACOS_PEER_TOOL names no script that starts a Nacos' };
-}
-
-/** Throws in CI if the tool is missing, because these tests must not be skipped there. */
-export function requireToolInCi(): void {
-  if ('missing' in nacosTool && process.env.CI !== undefined) throw new Error(nacosTool.missing);
-}
+import { serverCommand } from '../servers/servers.ts';
 
 /** Makes lists show writes after 20 ms. The default is 500 ms. */
 export const fastLists = ['--nacos.naming.push.pushTaskDelay=20'] as const;
@@ -84,8 +62,6 @@ export async function startNacosCluster(
 
 /** Starts a server. The first start builds it with packages from Maven Central, which takes half a minute. */
 export async function startNacos(options: NacosServerOptions = {}): Promise<NacosServer> {
-  if ('missing' in nacosTool) throw new Error(nacosTool.missing);
-  const tool = nacosTool.path;
   const { cluster, contextPath = '/nacos' } = options;
   let port = cluster?.[0] ?? (await freePorts());
   const { start: startOnce, stop, ...server } = serverProcess('Nacos', startLimitMs, cleanUpMs);
@@ -102,7 +78,7 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
   const start = async (again: boolean, left = starts): Promise<void> => {
     try {
       await startOnce({
-        ...{ command: ['bash', tool, String(port), ...properties], env, givesWay: again },
+        ...{ command: serverCommand('nacos', port, ...properties), env, givesWay: again },
         // The script only asks below the usual path.
         ...(contextPath === '/nacos' ? {} : { isReady: () => isReady(url()) }),
       });

@@ -8,15 +8,16 @@ import { sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { startJavaProcess } from '../../support/java-process.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
 import { copyUnder, never, runDriver } from '../driver-under-test.ts';
-import { nacosTool, startLimitMs, startNacos, type NacosServer } from './nacos-server.ts';
+import { nacosMissing } from '../servers/servers.ts';
+import { startLimitMs, startNacos, type NacosServer } from './nacos-server.ts';
 
 const limitMs = 120_000;
 const credentials = { name: 'nacos', password: 'a-password-of-the-test' };
 const clientFolder = fileURLToPath(new URL('../kinds/clients/nacos/', import.meta.url));
-const night = process.env.TEST_NIGHTLY === '1' ? '' : ' (skipped: runs at night)';
-const missing = 'missing' in nacosTool ? ` (skipped: ${nacosTool.missing})` : night;
+const missing = skipNote(process.env.TEST_NIGHTLY === '1' ? nacosMissing : 'runs at night');
 
 /** Writes a copy of the service `name` at `endpoint`, and waits until the driver has read it. */
 async function putCopy(observed: ObservedDriver, name: string, endpoint: string) {

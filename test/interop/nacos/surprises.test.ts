@@ -7,22 +7,17 @@ import type { Instance } from '../../../daemon/model/service.ts';
 import { driver as nacosDriver } from '../../../daemon/registry/nacos/driver.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
+import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
 import { copyUnder as anyCopyUnder, never, runDriver } from '../driver-under-test.ts';
+import { nacosMissing } from '../servers/servers.ts';
 import { createNamespaces, nacosNative, type NacosNative } from './nacos-native.ts';
-import {
-  nacosTool,
-  requireToolInCi,
-  startLimitMs,
-  startNacos,
-  type NacosServer,
-} from './nacos-server.ts';
+import { startLimitMs, startNacos, type NacosServer } from './nacos-server.ts';
 
 /** Only reached if something never happens, even on a busy machine. */
 const limitMs = 60_000;
 
-if ('missing' in nacosTool) requireToolInCi();
-const missing = 'missing' in nacosTool ? ` (skipped: ${nacosTool.missing})` : '';
+const missing = skipNote(nacosMissing);
 
 interface Host {
   readonly ip: string;

@@ -20,10 +20,12 @@ import { javaMissing } from '../../support/java-process.ts';
 import { releasedMissing, releasedProgram } from '../../support/released-program.ts';
 import { runSyncer } from '../../support/run-syncer.ts';
 import { syncerProgram } from '../../support/syncer-program.ts';
-import { consulTool, requireToolAtNight } from '../consul/consul-server.ts';
-import { kubernetesTool } from '../kubernetes/api-server.ts';
-import { nacosTool } from '../nacos/nacos-server.ts';
-import { missingServer } from '../zookeeper/zookeeper-server.ts';
+import {
+  consulMissing,
+  kubernetesMissing,
+  nacosMissing,
+  zookeeperMissing,
+} from '../servers/servers.ts';
 import { kubernetesServer } from './kubernetes.ts';
 import { beginLife } from './life.ts';
 import {
@@ -35,7 +37,6 @@ import {
   type SoakSite,
 } from './sites.ts';
 
-requireToolAtNight();
 const minutes = Number(process.env.SOAK_MINUTES ?? 10);
 const seed = Number(process.env.SOAK_SEED ?? Date.now() % 1_000_000);
 /** A factor for all times, because a dozen servers and six syncers are slow on few processors. */
@@ -46,11 +47,14 @@ const wanted = process.env.SOAK_TROUBLES;
 const pauseMs = Number(process.env.SOAK_PAUSE_SECONDS ?? 25 * patience) * 1_000;
 /** A folder for the logs and decisions of the syncers. A failure may not happen again, so they are always written. */
 const logs = process.env.SOAK_LOGS ?? join(tmpdir(), `soak-logs-${process.pid}`);
-const tools = [consulTool, nacosTool, kubernetesTool];
 const missing = [
-  ...tools.flatMap((tool) => ('missing' in tool ? [tool.missing] : [])),
-  ...[javaMissing, missingServer, releasedMissing()].filter((reason) => reason !== undefined),
-];
+  consulMissing,
+  nacosMissing,
+  kubernetesMissing,
+  javaMissing,
+  zookeeperMissing,
+  releasedMissing(),
+].filter((reason) => reason !== undefined);
 const title = `consumers find all running instances, for ${minutes} min${missing.length === 0 ? '' : ` (skipped: ${missing.join('; ')})`}`;
 
 const starts = {

@@ -18,10 +18,11 @@ import { failureCode, sampleInstance, sampleService } from '../../contract/nativ
 import { observe } from '../../contract/observed-driver.ts';
 import { testAuthority } from '../../support/certificates.ts';
 import { freePort } from '../../support/free-port.ts';
-import { missingServer, requireServerInCi, startZooKeeper } from './zookeeper-server.ts';
+import { skipNote } from '../../support/missing.ts';
+import { zookeeperMissing } from '../servers/servers.ts';
+import { startZooKeeper } from './zookeeper-server.ts';
 
-requireServerInCi();
-const skipped = missingServer === undefined ? '' : ` (skipped: ${missingServer})`;
+const skipped = skipNote(zookeeperMissing);
 const limitMs = 60_000;
 const soon = (): AbortSignal => AbortSignal.timeout(limitMs);
 

@@ -12,13 +12,11 @@ import { startSpringCloud } from '../kinds/clients/spring-cloud.ts';
 import { nacosSite } from '../kinds/nacos-site.ts';
 import { serviceCenterSite } from '../kinds/servicecenter-site.ts';
 import type { KindOfSite } from '../kinds/kind-of-site.ts';
-import { nacosTool } from '../nacos/nacos-server.ts';
-import { missingServer, startZooKeeper, type ZooKeeperServer } from './zookeeper-server.ts';
+import { nacosMissing, zookeeperMissing } from '../servers/servers.ts';
+import { startZooKeeper, type ZooKeeperServer } from './zookeeper-server.ts';
 
 const nightly = process.env.TEST_NIGHTLY === '1';
-const missing =
-  missingServer ?? javaMissing ?? ('missing' in nacosTool ? nacosTool.missing : undefined);
-if (nightly && process.env.CI !== undefined && missing !== undefined) throw new Error(missing);
+const missing = zookeeperMissing ?? javaMissing ?? nacosMissing;
 const reason = nightly ? missing : 'Maven loads 100 MB: TEST_NIGHTLY=1';
 const skipped = reason === undefined ? '' : ` (skipped: ${reason})`;
 

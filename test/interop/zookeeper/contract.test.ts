@@ -2,12 +2,11 @@
 
 import { describe, it } from 'vitest';
 import { describeRegistryDriver } from '../../contract/registry-driver.ts';
+import { zookeeperMissing } from '../servers/servers.ts';
 import { zookeeperFixture } from './fixture.ts';
-import { missingServer, requireServerInCi } from './zookeeper-server.ts';
 
-if (missingServer !== undefined) {
-  requireServerInCi();
-  describe(`registry driver contract: ZooKeeper (skipped: ${missingServer})`, () => {
+if (zookeeperMissing !== undefined) {
+  describe(`registry driver contract: ZooKeeper (skipped: ${zookeeperMissing})`, () => {
     it.skip('the whole suite', () => undefined);
   });
 } else {

@@ -8,11 +8,12 @@ import { silentLogger } from '../../../daemon/support/logger.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';
 import { sampleInstance, sampleService } from '../../contract/native-application.ts';
 import { observe } from '../../contract/observed-driver.ts';
+import { skipNote } from '../../support/missing.ts';
+import { zookeeperMissing } from '../servers/servers.ts';
 import { zookeeperNative } from './zookeeper-native.ts';
-import { missingServer, requireServerInCi, startEnsemble } from './zookeeper-server.ts';
+import { startEnsemble } from './zookeeper-server.ts';
 
-requireServerInCi();
-const skipped = missingServer === undefined ? '' : ` (skipped: ${missingServer})`;
+const skipped = skipNote(zookeeperMissing);
 
 describe.skipIf(skipped !== '')(`an ensemble${skipped}`, () => {
   it('still reports new instances while any one of its servers is frozen, and no removals', async () => {

@@ -1,0 +1,68 @@
+// The scripts that start real registries, and why one of them cannot run on this machine.
+
+import { existsSync } from 'node:fs';
+import { createServer, type Server } from 'node:net';
+import path from 'node:path';
+import { javaMissing } from '../../support/java-process.ts';
+import { missingCommand, missingProgram, pathFrom } from '../../support/missing.ts';
+
+type Kind = 'consul' | 'eureka' | 'kubernetes' | 'nacos' | 'zookeeper';
+
+/** Returns the command that runs a server until SIGTERM, and prints READY once it answers. */
+export function serverCommand(
+  kind: Kind,
+  port: number,
+  ...words: readonly string[]
+): [string, ...string[]] {
+  return ['bash', path.join(import.meta.dirname, `${kind}.sh`), String(port), ...words];
+}
+
+const java = missingCommand('java', 'install Java 17 or newer');
+
+/** Why each kind cannot be started, or `undefined`. */
+export const eurekaMissing = pathFrom('EUREKA_JAR') === undefined ? javaMissing : java;
+export const nacosMissing = pathFrom('NACOS_HOME') === undefined ? javaMissing : java;
+export const consulMissing = pathFrom('CONSUL_BIN') === undefined ? compilerMissing() : undefined;
+export const zookeeperMissing =
+  pathFrom('ZOOKEEPER_HOME') === undefined && !existsSync('/usr/share/java/zookeeper.jar')
+    ? missingProgram('zookeeper', "install Debian's package, or set ZOOKEEPER_HOME")
+    : java;
+export const kubernetesMissing =
+  (pathFrom('KUBE_APISERVER_BIN') === undefined
+    ? missingCommand('micromamba', 'install it, or set KUBE_APISERVER_BIN')
+    : undefined) ?? missingCommand('etcd', "install Debian's etcd-server");
+
+/** Compiling Consul takes minutes, so only nightly runs do it unasked. */
+function compilerMissing(): string | undefined {
+  return process.env.TEST_NIGHTLY === '1'
+    ? missingCommand('go', 'install it, or set CONSUL_BIN')
+    : missingProgram(
+        'consul',
+        'set CONSUL_BIN; test/interop/servers/consul.sh --install compiles one',
+      );
+}
+
+/** Returns the first of `count` free consecutive ports, below the range that the system assigns. */
+export async function freePortRange(count: number): Promise<number> {
+  for (let attempt = 0; attempt < 500; attempt += 1) {
+    const first = 10_000 + Math.floor(Math.random() * 22_000);
+    const servers: Server[] = [];
+    try {
+      for (let port = first; port < first + count; port += 1) servers.push(await listen(port));
+      return first;
+    } catch {
+      // One of them is taken.
+    } finally {
+      await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
+    }
+  }
+  throw new Error(`no ${count} free consecutive ports`);
+}
+
+function listen(port: number): Promise<Server> {
+  return new Promise((resolve, reject) => {
+    const server = createServer();
+    server.once('error', reject);
+    server.listen(port, '127.0.0.1', () => resolve(server));
+  });
+}
