@@ -5,6 +5,7 @@
 import type { SerializedError } from 'vitest';
 import type { Reporter, TestCase, TestModule } from 'vitest/node';
 import { missingPrograms } from '../test/support/missing.ts';
+import { skipReasonOf } from './test-tags.ts';
 
 export class SkipReporter implements Reporter {
   onTestRunEnd(
@@ -35,7 +36,9 @@ export class SkipReporter implements Reporter {
         } else {
           counts.skipped += 1;
           const reason =
-            (result.state === 'skipped' ? result.note : undefined) ?? reasonIn(test.fullName);
+            (result.state === 'skipped' ? result.note : undefined) ??
+            skipReasonOf(test.tags) ??
+            reasonIn(test.fullName);
           if (reason === undefined) silent.push(`${module.relativeModuleId}: ${test.fullName}`);
           else skipped.set(reason, [...(skipped.get(reason) ?? []), test.fullName]);
         }

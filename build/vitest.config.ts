@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './longest-first.ts';
 import { SkipReporter } from './skip-reporter.ts';
+import { testTags } from './test-tags.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -35,6 +36,7 @@ const alone = [
 const common = {
   root,
   environment: 'node',
+  tags: testTags,
   setupFiles: ['build/property-seed.ts'],
   // Shares loaded modules between the test files of a process, which saves a third to a half of the time.
   isolate: false,
