@@ -1,9 +1,10 @@
 // How a replica gets its etcd member: from its disk, by founding a cluster over gossip
 // (`founding.ts`), or by joining a running one. The result is on disk before etcd starts.
 
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { SyncerError } from '../../proto/errors.ts';
+import { renameWithRetry, replaceFile } from '../../proto/replace-file.ts';
 import type { GossipPool, PoolMember } from '../gossip/pool.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -112,9 +113,7 @@ export function createFormation(options: FormationOptions): Formation {
 
   const keep = (changed: Partial<Kept>): void => {
     kept = { ...kept, ...changed };
-    const draft = `${file}.draft`;
-    writeFileSync(draft, JSON.stringify(kept, undefined, 2), { mode: 0o600, flush: true });
-    renameSync(draft, file);
+    replaceFile(file, JSON.stringify(kept, undefined, 2));
   };
 
   const answer = async (question: Question): Promise<Answer> => {
@@ -296,7 +295,7 @@ export function createFormation(options: FormationOptions): Formation {
       if (how === 'removed') {
         const member = path.join(options.directory, 'member');
         rmSync(`${member}.removed`, { recursive: true, force: true });
-        renameSync(member, `${member}.removed`);
+        renameWithRetry(member, `${member}.removed`);
       }
       const incarnation = how === 'removed' ? newIncarnation(options.random) : kept.incarnation;
       const version = how === 'removed' ? undefined : kept.version;

@@ -1,4 +1,12 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -70,7 +78,7 @@ describe('the log', () => {
     for (const hidden of ['w0rd', 'hunter2', 'abcdef']) expect(all).not.toContain(hidden);
     expect(all).toContain('<redacted>');
     expect(ring.recent()).toHaveLength(2);
-    expect(statSync(file).mode & 0o777).toBe(0o600);
+    if (process.platform !== 'win32') expect(statSync(file).mode & 0o777).toBe(0o600);
   });
 });
 
@@ -123,6 +131,19 @@ describe('a log file', () => {
     }
     expect(readFileSync(file, 'utf8')).toContain('line 99');
     expect(log.dropped).toBe(0);
+  });
+
+  it('that cannot be rotated grows to twice its limit, and is rotated later', () => {
+    const file = path.join(directory, 'a.log');
+    const log = new RotatingFile({ file, maxBytes: 10, kept: 2 });
+    // Makes the rename fail on every system, as a viewer does on Windows.
+    mkdirSync(`${file}.1`);
+    for (const line of ['one', 'two', 'six', 'ten', 'end', 'out']) log.write(`${line}\n`);
+    expect(log.dropped).toBe(1);
+    rmSync(`${file}.1`, { recursive: true });
+    log.write('new\n');
+    expect(readFileSync(`${file}.1`, 'utf8')).toBe('one\ntwo\nsix\nten\nend\n');
+    expect(readFileSync(file, 'utf8')).toBe('new\n');
   });
 
   it('continues if somebody has deleted its directory', () => {

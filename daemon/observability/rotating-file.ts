@@ -1,6 +1,6 @@
 // A log file of limited size: when it is full it becomes `.1`, and the oldest file is deleted.
 
-import { appendFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { appendFileSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { makeDirectory } from '../support/make-directory.ts';
 
@@ -30,7 +30,7 @@ export class RotatingFile {
   write(line: string): void {
     const size = Buffer.byteLength(line);
     try {
-      if (this.#bytes > 0 && this.#bytes + size > this.#settings.maxBytes) this.#rotate();
+      if (this.#bytes > 0 && this.#bytes + size > this.#settings.maxBytes) this.#makeRoom(size);
       this.#append(line);
       this.#bytes += size;
     } catch {
@@ -51,16 +51,30 @@ export class RotatingFile {
     }
   }
 
+  /** Windows cannot rename a file that a viewer has open. The current file then grows, up to twice its limit. */
+  #makeRoom(size: number): void {
+    try {
+      this.#rotate();
+      this.#bytes = 0;
+    } catch (thrown) {
+      if (!existsSync(this.#settings.file)) this.#bytes = 0;
+      else if (this.#bytes + size > 2 * this.#settings.maxBytes) throw thrown;
+    }
+  }
+
+  /** Each line repeats a rotation that has failed, so a failure must not cost an older file. */
   #rotate(): void {
     const { file, kept } = this.#settings;
-    rmSync(`${file}.${kept - 1}`, { force: true });
-    for (let number = kept - 2; number >= 1; number -= 1) {
-      if (statSync(`${file}.${number}`, { throwIfNoEntry: false }) !== undefined) {
-        renameSync(`${file}.${number}`, `${file}.${number + 1}`);
-      }
+    if (kept <= 1) {
+      rmSync(file, { force: true });
+      return;
     }
-    if (kept > 1) renameSync(file, `${file}.1`);
-    else rmSync(file, { force: true });
-    this.#bytes = 0;
+    const numbered = (number: number): string => `${file}.${number}`;
+    let free = 1;
+    while (free < kept - 1 && existsSync(numbered(free))) free += 1;
+    for (let number = free; number > 1; number -= 1) {
+      renameSync(numbered(number - 1), numbered(number));
+    }
+    renameSync(file, numbered(1));
   }
 }

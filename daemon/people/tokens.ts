@@ -2,10 +2,11 @@
 // the file lets nobody in.
 
 import { createHash, randomBytes } from 'node:crypto';
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { isRole, roles, type Role } from '../../proto/control/roles.ts';
 import { SyncerError, wrongArgument } from '../../proto/errors.ts';
+import { renameWithRetry, replaceFile } from '../../proto/replace-file.ts';
 import type { Person } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -190,14 +191,7 @@ export class Tokens {
     const kept = { format: formatVersion, ...rows };
     const text = `${JSON.stringify(keptTokens.parse(kept), undefined, 2)}\n`;
     try {
-      const unfinished = openSync(`${this.#file}.new`, 'w', 0o600);
-      try {
-        writeFileSync(unfinished, text);
-        fsyncSync(unfinished);
-      } finally {
-        closeSync(unfinished);
-      }
-      renameSync(`${this.#file}.new`, this.#file);
+      replaceFile(this.#file, text);
     } catch (thrown) {
       const reason = thrown instanceof Error ? thrown.message : String(thrown);
       throw new SyncerError('store.unwritable', { file: this.#file, reason }, thrown);
@@ -231,7 +225,7 @@ function readTokens(file: string, clock: Clock, logger: Logger): Kept {
   const kept = keptTokens.safeParse(parsed(text));
   if (!kept.success) {
     const aside = `${file}.broken-${clock.nowMs()}`;
-    renameSync(file, aside);
+    renameWithRetry(file, aside);
     logger.error({ aside }, 'the tokens were damaged, and none counts any more: make new ones');
     return none;
   }

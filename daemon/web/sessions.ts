@@ -3,8 +3,9 @@
 // the sessions file is of no use to an attacker. Sessions survive a restart, so open pages keep working.
 
 import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import * as z from 'zod';
+import { replaceFile } from '../../proto/replace-file.ts';
 import type { Access } from '../people/people.ts';
 import type { Clock } from '../support/clock.ts';
 
@@ -130,8 +131,7 @@ function readSessions(file: string): readonly (readonly [string, Kept])[] {
 
 function writeSessions(file: string, sessions: ReadonlyMap<string, Kept>): void {
   try {
-    writeFileSync(`${file}.new`, JSON.stringify(Object.fromEntries(sessions)), { mode: 0o600 });
-    renameSync(`${file}.new`, file);
+    replaceFile(file, JSON.stringify(Object.fromEntries(sessions)));
   } catch {
     // For example a full disk. The sessions still work, but end when the daemon stops.
   }

@@ -21,7 +21,7 @@ describe('the keyring file', () => {
     await writeKeyringFile(file, keys);
     expect((await readKeyringFile(file))?.map(encodeKey)).toEqual(keys.map(encodeKey));
     expect(JSON.parse(await readFile(file, 'utf8'))).toEqual(keys.map(encodeKey));
-    expect((await stat(file)).mode & 0o777).toBe(0o600);
+    if (process.platform !== 'win32') expect((await stat(file)).mode & 0o777).toBe(0o600);
     expect(await readdir(directory)).toEqual(['keyring.json']);
   });
 

@@ -1,7 +1,8 @@
 // The keyring on disk, in serf's format: a JSON list of base64 keys, the primary first. Only the
 // owner can read it. After a crash there is either the old or the new file, but never half of one.
 
-import { open, readFile, rename, rm } from 'node:fs/promises';
+import { open, readFile, rm } from 'node:fs/promises';
+import { renameWithRetry } from '../../../proto/replace-file.ts';
 
 /** The keyring file cannot be used. The message contains the file, the reason and the remedy. */
 class KeyringFileError extends Error {
@@ -49,7 +50,7 @@ export async function readKeyringFile(
   return parsed.map((key, index) => decodeKey(String(key), `${file}, entry ${index + 1}`));
 }
 
-/** Replaces the file. */
+/** Replaces the file. Writes asynchronously, because a slow disk must not delay the answers to probes. */
 export async function writeKeyringFile(file: string, keys: readonly Uint8Array[]): Promise<void> {
   const next = `${file}.new`;
   await rm(next, { force: true });
@@ -60,7 +61,7 @@ export async function writeKeyringFile(file: string, keys: readonly Uint8Array[]
   } finally {
     await handle.close();
   }
-  await rename(next, file);
+  renameWithRetry(next, file);
 }
 
 export function encodeKey(key: Uint8Array): string {

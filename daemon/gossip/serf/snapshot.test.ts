@@ -40,7 +40,7 @@ describe('Snapshot', () => {
       ['c', '[::1]:7946'],
     ]);
     expect(found).toMatchObject({ clock: 5, eventClock: 7, queryClock: 9 });
-    expect((await stat(file)).mode & 0o777).toBe(0o600);
+    if (process.platform !== 'win32') expect((await stat(file)).mode & 0o777).toBe(0o600);
     await second.close();
   });
 

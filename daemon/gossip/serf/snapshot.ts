@@ -1,7 +1,7 @@
 // The snapshot, with the live members and the clocks in serf's line format. With it a member finds
 // its pool again after a crash (serf.md §8 "Snapshot file").
 
-import { open, readFile, rename, rm, type FileHandle } from 'node:fs/promises';
+import { open, readFile, rename, rm, writeFile, type FileHandle } from 'node:fs/promises';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { isPlainName } from './node-name.ts';
@@ -236,18 +236,15 @@ export class Snapshot {
     lines.push(`clock: ${clock}`, `event-clock: ${eventClock}`, `query-clock: ${queryClock}`);
     if (left) lines.push('leave');
     const text = lines.map((line) => `${line}\n`).join('');
-    await rm(`${file}.compact`, { force: true });
-    const handle = await open(`${file}.compact`, 'ax', 0o600);
-    try {
-      await handle.appendFile(text);
-      await handle.sync();
-      await rename(`${file}.compact`, file);
-    } catch (error) {
-      await handle.close();
-      throw error;
-    }
-    await this.#handle?.close();
-    this.#handle = handle;
+    const draft = `${file}.compact`;
+    await rm(draft, { force: true });
+    await writeFile(draft, text, { flag: 'wx', mode: 0o600, flush: true });
+    // Windows does not replace a file that is open. After a failure, the next flush compacts again.
+    const replaced = this.#handle;
+    this.#handle = undefined;
+    await replaced?.close();
+    await rename(draft, file);
+    this.#handle = await open(file, 'a', 0o600);
     this.#size = Buffer.byteLength(text);
   }
 }

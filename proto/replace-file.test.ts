@@ -1,0 +1,48 @@
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { replaceFile } from './replace-file.ts';
+
+let directory: string;
+let file: string;
+beforeEach(() => {
+  directory = mkdtempSync(path.join(tmpdir(), 'replace-file-'));
+  file = path.join(directory, 'state.json');
+  writeFileSync(file, 'old');
+});
+afterEach(() => rmSync(directory, { recursive: true }));
+
+it('replaces the content, and leaves no other file', () => {
+  replaceFile(file, 'new');
+  expect(readFileSync(file, 'utf8')).toBe('new');
+  expect(readdirSync(directory)).toEqual(['state.json']);
+});
+
+it('makes the file private, even if a crash left a public draft', { tags: 'posix' }, () => {
+  writeFileSync(`${file}.new`, 'half', { mode: 0o644 });
+  replaceFile(file, 'new');
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+});
+
+it('replaces a file that somebody else has open for a moment', async () => {
+  const reader = new Worker(
+    `const { openSync, closeSync } = require('node:fs');
+     const { parentPort, workerData } = require('node:worker_threads');
+     const descriptor = openSync(workerData);
+     parentPort.once('message', () => setTimeout(() => closeSync(descriptor), 20));
+     parentPort.postMessage('open');`,
+    { eval: true, workerData: file },
+  );
+  await once(reader, 'message');
+  reader.postMessage('close soon');
+  replaceFile(file, 'new');
+  await once(reader, 'exit');
+  expect(readFileSync(file, 'utf8')).toBe('new');
+});
+
+it('throws the error of the system', () => {
+  expect(() => replaceFile(path.join(directory, 'missing', 'state.json'), 'new')).toThrow('ENOENT');
+});
