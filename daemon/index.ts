@@ -11,13 +11,14 @@ if (isNodeEnough(process.versions.node)) {
 } else {
   const { describeError, SyncerError } = await import('../proto/errors.ts');
   const { createTranslator, pickLocale } = await import('../proto/translate.ts');
+  const { systemLocale } = await import('./cli/system-locale.ts');
   const error = new SyncerError('runtime.too-old', {
     found: process.version,
     needed: neededNode,
   });
   const { text, remedy } = describeError(
     error,
-    createTranslator(pickLocale(undefined, process.env)),
+    createTranslator(pickLocale(undefined, process.env, systemLocale)),
   );
   process.stderr.write(`${text}\n${remedy}\n`);
   process.exitCode = error.exitCode;

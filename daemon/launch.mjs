@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Starts the program on a Node that can run it. Plain JavaScript that any Node since 14 understands:
-// older ones cannot read TypeScript, and have no SQLite.
+// older ones cannot read TypeScript.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -56,10 +56,13 @@ if (program === undefined) {
     process.exit(71);
   }
   const child = spawn(node, [program, ...process.argv.slice(2)], { stdio: 'inherit' });
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2']) {
-    if (process.platform === 'win32' && signal.startsWith('SIGUSR')) continue;
-    // A terminal sends SIGINT to both of us; the second one is the child's to ignore.
-    process.on(signal, () => child.kill(signal));
+  if (process.platform === 'win32') {
+    // The console sends these to the child too. Forwarding one would kill it, and so would our own exit.
+    for (const signal of ['SIGINT', 'SIGHUP', 'SIGBREAK']) process.on(signal, () => undefined);
+  } else {
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2']) {
+      process.on(signal, () => child.kill(signal));
+    }
   }
   child.on('error', (error) => {
     process.stderr.write(`${node}: ${error.message}\n`);

@@ -54,20 +54,22 @@ export function createTranslator(locale: Locale, errors?: 'verbatim'): Translate
 }
 
 /**
- * Picks the language: the flag, then SYNCER_LANG, LC_ALL, LC_MESSAGES, LANG, as POSIX orders them.
- * Any Chinese gets `zh-CN`, everything else `en`.
+ * Picks the language: the flag, then SYNCER_LANG, LC_ALL, LC_MESSAGES, LANG, as POSIX orders them, and
+ * last the system's settings. Any Chinese gets `zh-CN`, everything else `en`.
  */
 export function pickLocale(
   flag: string | undefined,
   environment: Readonly<Record<string, string | undefined>>,
+  systemLocale?: () => string | undefined,
 ): Locale {
-  const wish = [
+  const named = [
     flag,
     environment.SYNCER_LANG,
     environment.LC_ALL,
     environment.LC_MESSAGES,
     environment.LANG,
   ].find((text) => text !== undefined && text !== '');
+  const wish = named ?? systemLocale?.();
   return wish !== undefined && /^zh\b|^zh_/i.test(wish) ? 'zh-CN' : 'en';
 }
 

@@ -1,12 +1,15 @@
 // All that a command needs from its process: output, environment, interrupts.
 
 import { systemClock, type Clock } from '../support/clock.ts';
+import { systemLocale } from './system-locale.ts';
 
 export interface CliIo {
   /** Writes text as it is. */
   readonly out: (text: string) => void;
   readonly error: (text: string) => void;
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Returns the language in the system's settings. */
+  readonly systemLocale?: () => string | undefined;
   /** Whether standard output is a terminal. */
   readonly isTerminal: boolean;
   /** Size of the terminal, now. */
@@ -26,18 +29,31 @@ export const outputClosed = 'output-closed';
 const usualColumns = 80;
 const usualRows = 24;
 
+/** On Windows, closing the console window is SIGHUP and Ctrl-Break is SIGBREAK. */
+const stopSignals: readonly NodeJS.Signals[] =
+  process.platform === 'win32'
+    ? ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK']
+    : ['SIGINT', 'SIGTERM'];
+/** One Ctrl-C arrives several times within this time: from the terminal, and forwarded by npm and the launcher. */
+const duplicateSignalMs = 500;
+
 /** Returns the process' own output, environment and signals. */
 export function processIo(): CliIo {
   const interrupt = new AbortController();
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    // A second one ends the process at once.
-    process.once(signal, () => interrupt.abort());
+  for (const signal of stopSignals) {
+    const stop = (): void => {
+      interrupt.abort();
+      // Without a listener, the next one ends the process at once.
+      setTimeout(() => process.off(signal, stop), duplicateSignalMs).unref();
+    };
+    process.on(signal, stop);
   }
   let isLog = false;
   // `syncer instances | head` closes the pipe early, which is not an error.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') interrupt.abort(outputClosed);
-    else if (!isLog) throw error;
+    // A console window that was closed fails every write, and the clean-up must still finish.
+    else if (!isLog && !interrupt.signal.aborted) throw error;
   });
   // Nobody is left to read why.
   process.stderr.on('error', () => undefined);
@@ -45,6 +61,7 @@ export function processIo(): CliIo {
     out: (text) => process.stdout.write(text),
     error: (text) => process.stderr.write(text),
     environment: process.env,
+    systemLocale,
     isTerminal: process.stdout.isTTY,
     // Some terminals (a serial line, an editor's) report 0.
     get columns() {

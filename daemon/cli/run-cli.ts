@@ -11,7 +11,7 @@ import { harmless } from './width.ts';
 /** Runs a command line (without node and script) and returns the exit code. Never throws. */
 export async function runCli(typed: readonly string[], io: CliIo = processIo()): Promise<number> {
   const argv = typed.map(withPlainDashes);
-  const locale = pickLocale(languageIn(argv), io.environment);
+  const locale = pickLocale(languageIn(argv), io.environment, io.systemLocale);
   const json = argv.includes('--json');
   const translate = createTranslator(locale);
   const say: Translate = json

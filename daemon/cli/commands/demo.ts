@@ -53,13 +53,13 @@ export const demoCommand: CommandSpec = {
       if (options.once === true) return await once(session, applications);
       await endless(session, applications, [first, second]);
       return exitCodes.ok;
+    } catch (error) {
+      // An interrupted `--once` has not shown that every change arrives.
+      if (session.io.interrupt.aborted) return exitCodes.failure;
+      throw error;
     } finally {
-      if (session.io.interrupt.aborted) {
-        // Leaving the pool properly would take seconds, and nobody else is in it.
-        for (const site of sites) site.abandon();
-        process.exit(options.once === true ? exitCodes.failure : exitCodes.ok);
-      }
-      await Promise.all(sites.map((site) => site.close()));
+      // One after the other: a site waits for seconds if nobody is left to hear that it leaves.
+      for (const site of sites.reverse()) await site.close();
     }
   },
 };

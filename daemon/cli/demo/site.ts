@@ -1,6 +1,5 @@
 // One site of the demo: a lab registry and a syncer, both in this process.
 
-import { rmSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,9 +15,8 @@ export interface DemoSite {
   readonly cluster: string;
   readonly url: string;
   readonly gossip: string;
+  /** Stops it, and then deletes its files: Windows cannot delete them while they are open. */
   close(): Promise<void>;
-  /** Deletes its files. The process must end right afterwards. */
-  abandon(): void;
 }
 
 /**
@@ -35,7 +33,6 @@ export async function startDemoSite(cluster: string, join_: string | undefined):
       cluster,
       url: lab.url,
       gossip,
-      abandon: () => rmSync(dataDir, { recursive: true, force: true }),
       async close() {
         await syncer.stop();
         await clear(lab, dataDir);
@@ -49,7 +46,7 @@ export async function startDemoSite(cluster: string, join_: string | undefined):
 
 async function clear(lab: LabRegistry, dataDir: string): Promise<void> {
   await lab.close();
-  await rm(dataDir, { recursive: true, force: true });
+  await rm(dataDir, { recursive: true, force: true, maxRetries: 5 });
 }
 
 function demoSyncer(
