@@ -2,8 +2,8 @@
 
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { delimiter, join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { ClusterOperations, ReplicaRow } from '../../cluster/operations.ts';
@@ -13,6 +13,7 @@ import { startControlServer, type ControlServer } from '../../control/server.ts'
 import { systemClock } from '../../support/clock.ts';
 import { runCli } from '../run-cli.ts';
 
+let searchPath = process.env.PATH ?? '';
 let folder: string;
 let backend: FixtureBackend;
 let server: ControlServer;
@@ -80,7 +81,7 @@ async function upgrade(...argv: string[]): Promise<{ code: number; out: string; 
     out: (text) => (out += text),
     error: (text) => (error += text),
     environment: {
-      PATH: `${join(folder, 'bin')}:${process.env.PATH ?? ''}`,
+      PATH: `${join(folder, 'bin')}${delimiter}${searchPath}`,
       ...{ LOG: join(folder, 'log'), SYNCER_DATA_DIR: folder },
     },
     ...{ isTerminal: false, columns: 80, rows: 24 },
@@ -91,38 +92,54 @@ async function upgrade(...argv: string[]): Promise<{ code: number; out: string; 
   return { code, out, error };
 }
 
-it('passes the package to one machine after the other: the leader hands over first, this one is last', async () => {
-  const { code, out, error } = await upgrade(join(folder, 'new.deb'), '--json');
-  expect(error).toBe('');
-  expect(code).toBe(exitCodes.ok);
-  expect(await log()).toBe(
-    '2001:db8::3 gets the package\ntwo hands over to one\n2001:db8::2 gets the package\n' +
-      'one hands over to two\napt installs the package\n',
-  );
-  const { replicas: done } = JSON.parse(out) as { replicas: object[] };
-  expect(done).toMatchObject([
-    { node: 'three' },
-    { node: 'two' },
-    { node: 'one', version: '0.2.0' },
-  ]);
-});
+it(
+  'passes the package to one machine after the other: the leader hands over first, this one is last',
+  { tags: 'posix' },
+  async () => {
+    const { code, out, error } = await upgrade(join(folder, 'new.deb'), '--json');
+    expect(error).toBe('');
+    expect(code).toBe(exitCodes.ok);
+    expect(await log()).toBe(
+      '2001:db8::3 gets the package\ntwo hands over to one\n2001:db8::2 gets the package\n' +
+        'one hands over to two\napt installs the package\n',
+    );
+    const { replicas: done } = JSON.parse(out) as { replicas: object[] };
+    expect(done).toMatchObject([
+      { node: 'three' },
+      { node: 'two' },
+      { node: 'one', version: '0.2.0' },
+    ]);
+  },
+);
 
-it('stops at the first machine that fails, and says why', async () => {
+it('stops at the first machine that fails, and says why', { tags: 'posix' }, async () => {
   const { code, error } = await upgrade('--run', 'echo $NODE >>$LOG; echo disk full >&2; exit 3');
   expect(code).toBe(exitCodes.failure);
   expect(error).toContain('The upgrade stopped at three: disk full');
   expect(await log()).toBe('three\n');
 });
 
-it('waits for a replica that is away, and stops if it does not come back', async () => {
-  const away = { type: 'members', answering: 2, members: 3 } as const;
-  const running = upgrade('--run', 'echo $NODE >>$LOG');
-  await expect.poll(log).toBe('three\n');
-  spare = away;
-  const { code, error } = await running;
+it(
+  'waits for a replica that is away, and stops if it does not come back',
+  { tags: 'posix' },
+  async () => {
+    const away = { type: 'members', answering: 2, members: 3 } as const;
+    const running = upgrade('--run', 'echo $NODE >>$LOG');
+    await expect.poll(log).toBe('three\n');
+    spare = away;
+    const { code, error } = await running;
+    expect(code).toBe(exitCodes.failure);
+    expect(error).toContain('2 of 3 etcd members answer');
+    expect(await log()).toBe('three\n');
+  },
+);
+
+it('says what to do on a system without sh', async () => {
+  onTestFinished(() => void (searchPath = process.env.PATH ?? ''));
+  searchPath = folder;
+  const { code, error } = await upgrade('--run', 'echo $NODE >>$LOG');
   expect(code).toBe(exitCodes.failure);
-  expect(error).toContain('2 of 3 etcd members answer');
-  expect(await log()).toBe('three\n');
+  expect(error).toContain('there is no sh on the PATH');
 });
 
 it('begins nothing while a machine is missing, and without a package', async () => {

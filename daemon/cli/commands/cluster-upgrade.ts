@@ -130,7 +130,12 @@ async function installer(
     for (const stream of [child.stdout, child.stderr]) {
       stream?.setEncoding('utf8').on('data', (text: string) => said.push(text));
     }
-    const [code] = (await once(child, 'close').finally(() => opened?.close())) as [number | null];
+    const [code] = (await once(child, 'close')
+      .catch((cause: unknown) => {
+        if ((cause as NodeJS.ErrnoException).code !== 'ENOENT') throw cause;
+        throw new SyncerError('cluster.upgrade-needs-shell', {}, cause);
+      })
+      .finally(() => opened?.close())) as [number | null];
     if (code === 0) return;
     const reason = said.join('').trim().split('\n').slice(-shownLines).join('\n');
     throw new SyncerError('cluster.upgrade-stopped', { node, reason: reason || `exit ${code}` });
