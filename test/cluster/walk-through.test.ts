@@ -1,10 +1,11 @@
 // A site of three replicas beside another one: real daemons, real etcd, lab registries. The content of their
 // registries shows whether they are in sync. In nightly runs the other site also has three, as in the original's
 // guide, and gets the same faults; otherwise it is one syncer.
+// @module-tag etcd
 
 import { rm } from 'node:fs/promises';
 import { setTimeout as wait } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFailed } from 'vitest';
 import { readRegistry } from '../support/checker/read-registry.ts';
 import { poll } from '../support/poll.ts';
 import {
@@ -103,30 +104,43 @@ describe('clusters of three', () => {
     await isWhole(site);
   }, 240_000);
 
-  it('continue when a leader is paused, and it writes nothing when it wakes up', async () => {
-    const site = sites[0]!;
-    const paused = await hasLeader(site);
-    const daemon = site.replicas.get(paused)!;
-    const proof = await watchNothingGoes();
-    daemon.signal('SIGSTOP');
-    site.replicas.delete(paused);
-    const next = await hasLeader(site);
-    expect(next).not.toBe(paused);
-    await sites[1]!.applications.instance(
-      await sites[1]!.applications.service({ serviceName: 'during-the-pause' }),
-    );
-    await inSync();
-    const epochs = await epochsIn(site);
-    await wait(pausedMs);
-    daemon.signal('SIGCONT');
-    site.replicas.set(paused, daemon);
-    await poll(() => (leaderOf(site) === next ? true : undefined), 60_000);
-    await wait(2_000);
-    // The old leader has written nothing: every copy is as the new one left it.
-    expect(await epochsIn(site)).toEqual(epochs);
-    await inSync();
-    await proof();
-  }, 240_000);
+  it(
+    'continue when a leader is paused, and it writes nothing when it wakes up',
+    { tags: 'posix' },
+    async () => {
+      const site = sites[0]!;
+      const paused = await hasLeader(site);
+      const daemon = site.replicas.get(paused)!;
+      const proof = await watchNothingGoes();
+      const resume = (): void => {
+        daemon.signal('SIGCONT');
+        site.replicas.set(paused, daemon);
+      };
+      onTestFailed(resume);
+      daemon.signal('SIGSTOP');
+      site.replicas.delete(paused);
+      expect(await hasLeader(site)).not.toBe(paused);
+      await sites[1]!.applications.instance(
+        await sites[1]!.applications.service({ serviceName: 'during-the-pause' }),
+      );
+      await inSync();
+      const epochs = await epochsIn(site);
+      await wait(pausedMs);
+      const linesBefore = daemon.log.length;
+      resume();
+      await poll(
+        () => daemon.log.slice(linesBefore).find(({ msg }) => msg.includes('leads no more')),
+        60_000,
+      );
+      // Not always its first successor: a leader that gets no processor for a second is replaced, too.
+      await hasLeader(site);
+      await wait(2_000);
+      // The old leader has written nothing: every copy is as the new one left it.
+      expect(await epochsIn(site)).toEqual(epochs);
+      await inSync();
+      await proof();
+    },
+  );
 
   it('recover when all three are killed at once and one of them loses its data', async ({
     skip,
