@@ -26,7 +26,7 @@ unpack_debian_wine() {
   # As libwine's postinst does: Wine loads a library of its own only with this signature.
   local zlib=$apt/root/usr/lib/x86_64-linux-gnu/wine/x86_64-windows/zlib1.dll
   cp "$apt/root/usr/x86_64-w64-mingw32/lib/zlib1.dll" "$zlib"
-  printf 'Wine builtin DLL%16s' '' | tr ' ' '\0' | dd of="$zlib" bs=1 seek=64 conv=notrunc status=none
+  printf 'Wine builtin DLL' | dd of="$zlib" bs=32 seek=2 conv=notrunc,sync status=none
   mv "$apt/root" "$root"
   rm -rf "$apt"
 }
@@ -53,7 +53,9 @@ flock 9
 launcher=$cache/wine${WINE_BIN:+-installed}
 cat >"$launcher.new" <<LAUNCHER
 #!/usr/bin/env bash
-export WINEPREFIX=\${WINEPREFIX:-$(printf '%q' "$launcher-prefix")} WINEDEBUG=\${WINEDEBUG:--all} WINEDLLOVERRIDES='mscoree,mshtml='
+export WINEPREFIX=\${WINEPREFIX:-$(printf '%q' "$launcher-prefix")} WINEDEBUG=\${WINEDEBUG:--all}
+# No Mono and Gecko, which Wine would offer to download. Paths in UTF-8.
+export WINEDLLOVERRIDES='mscoree,mshtml=' LC_CTYPE=C.UTF-8
 exec $(wine_command) "\$@"
 LAUNCHER
 chmod +x "$launcher.new"
@@ -64,5 +66,9 @@ if ! [[ $version =~ ^wine-[1-9][0-9]\. ]]; then
   echo "Node for Windows needs Wine 10 or newer, but this is $version. Unset WINE_BIN to use Debian 13's." >&2
   exit 1
 fi
-[ -f "$launcher-prefix/system.reg" ] || "$launcher" wineboot --init >&2 9>&-
+# The first program makes Wine create its drive C:, which takes a while.
+"$launcher" cmd /c exit </dev/null >"$cache/first-start.log" 2>&1 9>&- || {
+  cat "$cache/first-start.log" >&2
+  exit 1
+}
 echo "$launcher"
