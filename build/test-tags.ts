@@ -3,8 +3,8 @@
 //   it('is only open to its user', { tags: 'posix' }, …)       one test, or a `describe`
 //   // @module-tag etcd                                        a whole file
 
-import { spawnSync } from 'node:child_process';
 import type { TestTagDefinition } from 'vitest/config';
+import { isOnPath, missingProgram } from '../test/support/missing.ts';
 
 const requirements = [
   {
@@ -19,8 +19,18 @@ const requirements = [
   },
   {
     name: 'etcd',
-    description: 'etcd is not on the PATH',
-    isMet: spawnSync('etcd', ['--version']).status === 0,
+    description: missingProgram('etcd', 'put it on the PATH (Debian package etcd-server)'),
+    isMet: isOnPath('etcd'),
+  },
+  {
+    name: 'openssl',
+    description: missingProgram('openssl', 'put it on the PATH'),
+    isMet: isOnPath('openssl'),
+  },
+  {
+    name: 'faketime',
+    description: missingProgram('faketime', 'install the Debian package faketime'),
+    isMet: isOnPath('faketime'),
   },
 ];
 

@@ -57,7 +57,7 @@ function refusal(run: () => unknown): SyncerError {
 describe('a data directory', () => {
   it('is made for its owner alone, and given back', () => {
     const held = holdDataDir(directory, 5);
-    expect(statSync(directory).mode & 0o777).toBe(0o700);
+    if (process.platform !== 'win32') expect(statSync(directory).mode & 0o777).toBe(0o700);
     expect(isHeld(directory)).toBe(true);
     expect(findHolders(root)).toEqual([{ directory, pid: process.pid, startedAtMs: 5 }]);
     held.release();

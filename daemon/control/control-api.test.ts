@@ -41,10 +41,8 @@ async function codeOf(promise: Promise<unknown>): Promise<string> {
   );
 }
 
-const posix = process.platform !== 'win32';
-
 describe('the socket', () => {
-  it.runIf(posix)('is only open to its user, as is its directory', async () => {
+  it('is only open to its user, as is its directory', { tags: 'posix' }, async () => {
     const socket = await lstat(server.address.path);
     expect(socket.isSocket()).toBe(true);
     expect(socket.mode & 0o777).toBe(0o600);
@@ -56,7 +54,7 @@ describe('the socket', () => {
     expect((await client.call('getState', {})).identity?.cluster).toBe('beijing');
   });
 
-  it.runIf(posix)('replaces the socket of a dead daemon', async () => {
+  it('replaces the socket of a dead daemon', { tags: 'posix' }, async () => {
     const other = await mkdtemp(join(tmpdir(), 'syncer-control-'));
     const address = controlAddress(other);
     await mkdir(join(other, 'control'));
@@ -79,7 +77,7 @@ describe('the socket', () => {
     expect(controlAddress(deep, 'win32').path).toMatch(/^\\\\\.\\pipe\\syncer-[0-9a-f]{16}$/);
   });
 
-  it.runIf(posix)('is given up after the deadline if it does not answer', async () => {
+  it('is given up after the deadline if it does not answer', { tags: 'posix' }, async () => {
     const opened: Socket[] = [];
     const mute = createServer((socket) => opened.push(socket));
     const path = join(directory, 'mute.sock');

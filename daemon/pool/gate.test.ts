@@ -186,8 +186,9 @@ it('closes connections without TLS', async () => {
 });
 
 // Other systems have one address on loopback.
-it.runIf(process.platform === 'linux')(
+it(
   'admits a site while another host occupies all places for strangers',
+  { tags: 'linux' },
   async () => {
     const [host, port] = address.split(':');
     const held = await Promise.all(

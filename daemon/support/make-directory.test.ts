@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -9,7 +9,7 @@ it('makes a directory with its parents, only for its owner', () => {
   try {
     makeDirectory(join(root, 'a', 'b'));
     makeDirectory(join(root, 'a', 'b'));
-    expect(statSync(join(root, 'a')).mode & 0o777).toBe(0o700);
+    if (process.platform !== 'win32') expect(statSync(join(root, 'a')).mode & 0o777).toBe(0o700);
     writeFileSync(join(root, 'file'), '');
     expect(() => makeDirectory(join(root, 'file', 'b'))).toThrow('ENOTDIR');
   } finally {
@@ -17,6 +17,6 @@ it('makes a directory with its parents, only for its owner', () => {
   }
 });
 
-it.runIf(existsSync('/proc/self'))('fails at once where no directory can be made', () => {
+it('fails at once where no directory can be made', { tags: 'linux' }, () => {
   expect(() => makeDirectory('/proc/nothing/here')).toThrow('ENOENT');
 });

@@ -123,7 +123,7 @@ describe('the configuration file', () => {
     expect(outcome.version).toBe(config.view().version);
   });
 
-  it('is readable only for its owner if it is new', async () => {
+  it('is readable only for its owner if it is new', { tags: 'posix' }, async () => {
     const config = reopened();
     await config.apply(config.view().version, [{ key: 'mode', value: 'cluster' }]);
     expect(statSync(file).mode & 0o777).toBe(0o600);

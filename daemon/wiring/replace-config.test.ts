@@ -21,7 +21,7 @@ it('names the settings and the reason if they cannot be written, and leaves noth
   expect(readFileSync(file, 'utf8')).toBe('clusterName: c\n');
 });
 
-it('writes the file that a link leads to, and keeps the link', () => {
+it('writes the file that a link leads to, and keeps the link', { tags: 'posix' }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'syncer-replace-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const kept = join(folder, 'beijing.yaml');

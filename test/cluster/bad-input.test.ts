@@ -1,6 +1,7 @@
 // Wrong input for a cluster: something else instead of an etcd, one that rejects us, or one with foreign
 // values; another registry, a port in use, one replica too few. Each is reported, and nothing is lost.
 // Real daemons, a real etcd.
+// @module-tag etcd
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';

@@ -1,5 +1,6 @@
 // Access to an existing etcd: over TLS with a certificate, with a user and a password, through several
 // endpoints of which one is dead. A real etcd.
+// @module-tag etcd
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // An etcd as companies run it: JWT tokens, a user with few rights, a quota, and a proxy in the environment.
+// @module-tag etcd
 
 import { generateKeyPairSync } from 'node:crypto';
 import { spawn, type ChildProcess } from 'node:child_process';

@@ -1,6 +1,7 @@
 // The etcd of a cluster with real etcd processes: two of three replicas found it at once, the
 // third one joins, members are killed, and one returns without its data. The gossip between the
 // replicas is simulated.
+// @module-tag etcd
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -153,19 +154,23 @@ describe('the etcd of a cluster', () => {
     alive.delete('four');
   });
 
-  it('restarts a killed member with its data, while the others continue', async () => {
-    const { directory, client } = running.get('two')!;
-    const pid = Number(readFileSync(path.join(directory, 'etcd.pid'), 'utf8'));
-    expect(
-      execFileSync('ps', ['-o', 'comm=', '-p', String(pid)])
-        .toString()
-        .trim(),
-    ).toBe('etcd');
-    process.kill(pid, 'SIGKILL');
-    await takesWrites(running.get('one')!.client, 'meanwhile');
-    await reads(client, 'meanwhile');
-    expect(await names(client)).toEqual(['one', 'three', 'two']);
-  });
+  it(
+    'restarts a killed member with its data, while the others continue',
+    { tags: 'posix' },
+    async () => {
+      const { directory, client } = running.get('two')!;
+      const pid = Number(readFileSync(path.join(directory, 'etcd.pid'), 'utf8'));
+      expect(
+        execFileSync('ps', ['-o', 'comm=', '-p', String(pid)])
+          .toString()
+          .trim(),
+      ).toBe('etcd');
+      process.kill(pid, 'SIGKILL');
+      await takesWrites(running.get('one')!.client, 'meanwhile');
+      await reads(client, 'meanwhile');
+      expect(await names(client)).toEqual(['one', 'three', 'two']);
+    },
+  );
 
   it('restarts as the same member, never as a new cluster', async () => {
     await running.get('three')!.stop();

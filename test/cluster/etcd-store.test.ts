@@ -1,4 +1,5 @@
 // The store on etcd and SQLite keeps the contract of every store, against a real etcd process.
+// @module-tag etcd
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

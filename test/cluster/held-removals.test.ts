@@ -1,4 +1,5 @@
 // The held removals of a cluster, as three replicas see them: one list, against a real etcd.
+// @module-tag etcd
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,6 @@
 // `syncer cluster migrate` as people run it, between a state file and a real etcd: in both directions,
 // killed halfway and run again, beside a running daemon, and refused where necessary.
+// @module-tag etcd
 
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

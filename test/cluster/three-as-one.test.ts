@@ -1,5 +1,6 @@
 // Three replicas act as one, both for another site and for people who decide about held removals at any of them, no
 // matter which one leads next. Real daemons, real etcd, lab registries.
+// @module-tag etcd
 
 import { rm } from 'node:fs/promises';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -84,31 +85,38 @@ describe('a site of three', () => {
     await guide.stop();
   }, 120_000);
 
-  it('looks like one cluster to another site, which continues with another replica without a snapshot', async () => {
-    const { out } = await runSyncer(far.dataDir, ['clusters', '--json']);
-    const { clusters } = JSON.parse(out) as { clusters: { name: string; replicas: object[] }[] };
-    const sizes = Object.fromEntries(clusters.map(({ name, replicas }) => [name, replicas.length]));
-    expect(sizes).toEqual({ beijing: 3, shanghai: 1 });
+  it(
+    'looks like one cluster to another site, which continues with another replica without a snapshot',
+    { tags: 'posix' },
+    async () => {
+      const { out } = await runSyncer(far.dataDir, ['clusters', '--json']);
+      const { clusters } = JSON.parse(out) as { clusters: { name: string; replicas: object[] }[] };
+      const sizes = Object.fromEntries(
+        clusters.map(({ name, replicas }) => [name, replicas.length]),
+      );
+      expect(sizes).toEqual({ beijing: 3, shanghai: 1 });
 
-    const came = (words: string): readonly LogLine[] => far.log.filter(({ msg }) => msg === words);
-    const connected = 'import from beijing: connected';
-    const before = came(connected).length;
-    const snapshots = (): number =>
-      far.log.filter(({ msg }) => msg.startsWith('snapshot of beijing')).length;
-    const first = snapshots();
-    expect(first).toBeGreaterThan(0);
-    const address = came(connected).at(-1)?.address;
-    const served = [...site.replicas.values()].find(({ rpc }) => rpc === address)!;
-    served.signal('SIGSTOP');
-    try {
-      await poll(() => came(connected).length > before || undefined, 60_000);
-    } finally {
-      served.signal('SIGCONT');
-    }
-    expect(came(connected).at(-1)?.address).not.toBe(address);
-    await goesOn(guide, 'after-the-move');
-    expect(snapshots()).toBe(first);
-  }, 240_000);
+      const came = (words: string): readonly LogLine[] =>
+        far.log.filter(({ msg }) => msg === words);
+      const connected = 'import from beijing: connected';
+      const before = came(connected).length;
+      const snapshots = (): number =>
+        far.log.filter(({ msg }) => msg.startsWith('snapshot of beijing')).length;
+      const first = snapshots();
+      expect(first).toBeGreaterThan(0);
+      const address = came(connected).at(-1)?.address;
+      const served = [...site.replicas.values()].find(({ rpc }) => rpc === address)!;
+      served.signal('SIGSTOP');
+      try {
+        await poll(() => came(connected).length > before || undefined, 60_000);
+      } finally {
+        served.signal('SIGCONT');
+      }
+      expect(came(connected).at(-1)?.address).not.toBe(address);
+      await goesOn(guide, 'after-the-move');
+      expect(snapshots()).toBe(first);
+    },
+  );
 
   it('announces a change once', async () => {
     const listener = createInProcessPool(memberSettings('listener', { profile: 'local' }), {
@@ -139,76 +147,84 @@ describe('a site of three', () => {
     }
   }, 120_000);
 
-  it('holds a mass removal, which a follower approves and the next leader carries out', async () => {
-    const all = await copies();
-    // They disappear while their syncer is down, and it loses its data, so nobody saw them leave.
-    await far.stop('SIGKILL');
-    await rm(farSite.places.get('syncer021')!.dataDir, { recursive: true });
-    for (const id of farSite.applications.ids().slice(0, lost)) {
-      const [serviceId = '', instanceId = ''] = id.split('/');
-      await farSite.applications.remove(serviceId, instanceId);
-    }
-    far = await startFar();
-    const nodes = [...site.places.keys()];
-    const first = await poll(async () => {
-      const lists = await Promise.all(nodes.map(listed));
-      for (const list of lists) expect(list).toEqual(lists[0]);
-      return lists[0]?.length === lost ? lists[0] : undefined;
-    }, 90_000);
-    expect(first.map(({ decision }) => decision)).toEqual(Array(lost).fill('waiting'));
-    const [gone, kept, shortly, waiting] = first.map(({ id }) => id) as [
-      string,
-      string,
-      string,
-      string,
-    ];
+  it(
+    'holds a mass removal, which a follower approves and the next leader carries out',
+    { tags: 'posix' },
+    async () => {
+      const all = await copies();
+      // They disappear while their syncer is down, and it loses its data, so nobody saw them leave.
+      await far.stop('SIGKILL');
+      await rm(farSite.places.get('syncer021')!.dataDir, { recursive: true });
+      for (const id of farSite.applications.ids().slice(0, lost)) {
+        const [serviceId = '', instanceId = ''] = id.split('/');
+        await farSite.applications.remove(serviceId, instanceId);
+      }
+      far = await startFar();
+      const nodes = [...site.places.keys()];
+      const first = await poll(async () => {
+        const lists = await Promise.all(nodes.map(listed));
+        for (const list of lists) expect(list).toEqual(lists[0]);
+        return lists[0]?.length === lost ? lists[0] : undefined;
+      }, 90_000);
+      expect(first.map(({ decision }) => decision)).toEqual(Array(lost).fill('waiting'));
+      const [gone, kept, shortly, waiting] = first.map(({ id }) => id) as [
+        string,
+        string,
+        string,
+        string,
+      ];
 
-    const leader = await hasLeader(site);
-    const followers = nodes.filter((node) => node !== leader);
-    const [one, other] = followers as [string, string];
-    expect(await held(one, 'keep', kept)).toMatchObject(decided);
-    expect(await held(one, 'keep', shortly, '--for', '1h')).toMatchObject(decided);
-    // The leader dies before it can carry out the decision.
-    const paused = site.replicas.get(leader)!;
-    paused.signal('SIGSTOP');
-    site.replicas.delete(leader);
-    expect(await held(other, 'approve', gone)).toMatchObject(decided);
-    await paused.stop('SIGKILL');
-    expect(await hasLeader(site)).not.toBe(leader);
-    await poll(async () => ((await copies()).includes(gone) ? undefined : true), 30_000);
-    for (const node of followers) {
-      await poll(async () => {
-        expect(await listed(node)).toMatchObject([
-          { id: kept, decision: 'keep' },
-          { id: shortly, decision: 'keep' },
-          { id: waiting, decision: 'waiting' },
-        ]);
-        return true;
-      }, 30_000);
-    }
-    expect(await copies()).toEqual(all.filter((id) => id !== gone));
-  }, 240_000);
+      const leader = await hasLeader(site);
+      const followers = nodes.filter((node) => node !== leader);
+      const [one, other] = followers as [string, string];
+      expect(await held(one, 'keep', kept)).toMatchObject(decided);
+      expect(await held(one, 'keep', shortly, '--for', '1h')).toMatchObject(decided);
+      // The leader dies before it can carry out the decision.
+      const paused = site.replicas.get(leader)!;
+      paused.signal('SIGSTOP');
+      site.replicas.delete(leader);
+      expect(await held(other, 'approve', gone)).toMatchObject(decided);
+      await paused.stop('SIGKILL');
+      expect(await hasLeader(site)).not.toBe(leader);
+      await poll(async () => ((await copies()).includes(gone) ? undefined : true), 30_000);
+      for (const node of followers) {
+        await poll(async () => {
+          expect(await listed(node)).toMatchObject([
+            { id: kept, decision: 'keep' },
+            { id: shortly, decision: 'keep' },
+            { id: waiting, decision: 'waiting' },
+          ]);
+          return true;
+        }, 30_000);
+      }
+      expect(await copies()).toEqual(all.filter((id) => id !== gone));
+    },
+  );
 
-  it('accepts no decision about it while etcd has no quorum, and reports that', async () => {
-    const [one, other] = [...site.replicas.keys()] as [string, string];
-    const [before, all] = [await listed(one), await copies()];
-    const pid = await etcdPid(site, other);
-    process.kill(pid, 'SIGSTOP');
-    try {
-      const refused = await held(one, 'approve', '--all');
-      expect(refused).toMatchObject({ code: 69, out: '' });
-      expect(refused.error).toContain('has not confirmed');
-      expect((await listed(one)).map(({ id }) => id)).toEqual(before.map(({ id }) => id));
-      await wait(1_000);
-      expect(await copies()).toEqual(all);
-    } finally {
-      process.kill(pid, 'SIGCONT');
-    }
-    // etcd applies writes in order. Once a later decision is stored, the refused one can no longer take effect.
-    const kept = before.find(({ decision }) => decision === 'keep')!;
-    await poll(async () => (await held(one, 'keep', kept.id)).code === 0 || undefined, 60_000);
-    expect((await listed(one)).map(({ decision }) => decision)).toEqual(
-      before.map(({ decision }) => decision),
-    );
-  }, 120_000);
+  it(
+    'accepts no decision about it while etcd has no quorum, and reports that',
+    { tags: 'posix', timeout: 120_000 },
+    async () => {
+      const [one, other] = [...site.replicas.keys()] as [string, string];
+      const [before, all] = [await listed(one), await copies()];
+      const pid = await etcdPid(site, other);
+      process.kill(pid, 'SIGSTOP');
+      try {
+        const refused = await held(one, 'approve', '--all');
+        expect(refused).toMatchObject({ code: 69, out: '' });
+        expect(refused.error).toContain('has not confirmed');
+        expect((await listed(one)).map(({ id }) => id)).toEqual(before.map(({ id }) => id));
+        await wait(1_000);
+        expect(await copies()).toEqual(all);
+      } finally {
+        process.kill(pid, 'SIGCONT');
+      }
+      // etcd applies writes in order. Once a later decision is stored, the refused one can no longer take effect.
+      const kept = before.find(({ decision }) => decision === 'keep')!;
+      await poll(async () => (await held(one, 'keep', kept.id)).code === 0 || undefined, 60_000);
+      expect((await listed(one)).map(({ decision }) => decision)).toEqual(
+        before.map(({ decision }) => decision),
+      );
+    },
+  );
 });

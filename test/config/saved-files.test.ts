@@ -2,6 +2,7 @@
 // configuration reads them as the clean file, or says what they are.
 
 import { execFileSync } from 'node:child_process';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -69,10 +70,9 @@ describe('certificates and keys', () => {
 
   it('are read in every format that programs save', () => {
     const pem = readFileSync(files.certFile, 'utf8');
-    const der = join(folder, 'own.cer');
-    const keyDer = join(folder, 'own.der');
-    execFileSync('openssl', ['x509', '-in', files.certFile, '-outform', 'der', '-out', der]);
-    execFileSync('openssl', ['pkey', '-in', files.keyFile, '-outform', 'der', '-out', keyDer]);
+    const key = createPrivateKey(readFileSync(files.keyFile));
+    const der = saved('own.cer', new X509Certificate(pem).raw);
+    const keyDer = saved('own.der', key.export({ type: 'sec1', format: 'der' }));
     const forms = [
       saved('utf16.pem', utf16(pem)),
       saved('indented.pem', pem.replaceAll(/^/gm, '    ')),
@@ -106,9 +106,11 @@ describe('certificates and keys', () => {
   });
 
   it('with a password say how to remove it', () => {
-    const locked = join(folder, 'locked.key');
-    const how = ['-aes256', '-passout', 'pass:x', '-out', locked];
-    execFileSync('openssl', ['pkey', '-in', files.keyFile, ...how]);
+    const key = createPrivateKey(readFileSync(files.keyFile));
+    const locked = saved(
+      'locked.key',
+      key.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'x' }),
+    );
     expect(load(tls(files.certFile, locked)).said[0]).toContain(
       'it is protected by a password; remove that',
     );
@@ -130,6 +132,9 @@ describe('certificates and keys', () => {
     expect(load(tls(files.keyFile, files.certFile)).said[0]).toContain(
       'it contains a private key instead of a certificate',
     );
+  });
+
+  it('in a .pfx are rejected with the command that converts it', { tags: 'openssl' }, () => {
     const archive = join(folder, 'own.pfx');
     const pair = ['-inkey', files.keyFile, '-in', files.certFile];
     execFileSync('openssl', ['pkcs12', '-export', ...pair, '-passout', 'pass:', '-out', archive]);

@@ -1,8 +1,7 @@
 // The manual as a reader uses it: links that lead somewhere, commands that the program takes, and
 // settings that it accepts.
 
-import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -15,9 +14,10 @@ import { loadConfig } from '../../daemon/config/load.ts';
 import { thisMachine } from '../../daemon/config/machine.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const pages = execFileSync('git', ['ls-files', '*.md'], { cwd: root, encoding: 'utf8' })
-  .trim()
-  .split('\n');
+const pages = globSync('**/*.md', {
+  cwd: root,
+  exclude: ['**/node_modules', '**/dist', '**/target', 'coverage', 'release'],
+}).map((page) => page.replaceAll(path.sep, '/'));
 const manual = pages.filter((page) => /^(?:docs\/|README)/.test(page));
 const read = (page: string): string => readFileSync(path.join(root, page), 'utf8');
 const withoutCode = (text: string): string =>

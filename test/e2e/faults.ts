@@ -5,7 +5,15 @@
 import { readdir, writeFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { afterAll, describe, expect, it, onTestFailed, onTestFinished } from 'vitest';
+import {
+  afterAll,
+  describe,
+  expect,
+  it,
+  onTestFailed,
+  onTestFinished,
+  type TestOptions,
+} from 'vitest';
 import { readRegistry } from '../support/checker/read-registry.ts';
 import { registryUnavailable, type RegistryKind } from '../support/registry.ts';
 import { serviceCenterBinary } from '../support/servicecenter.ts';
@@ -86,12 +94,8 @@ async function populate(applications: Site['applications'], index: number): Prom
 
 /** Declares the tests for registries of one kind. */
 export function describeFaults(kind: RegistryKind): void {
-  const fault = (
-    name: string,
-    run: () => Promise<void>,
-    limitMs = 180_000 + 2 * absenceMs,
-  ): void => {
-    it(name, { timeout: limitMs }, async (context) => {
+  const fault = (name: string, run: () => Promise<void>, options: TestOptions = {}): void => {
+    it(name, { timeout: 180_000 + 2 * absenceMs, ...options }, async (context) => {
       const reason = registryUnavailable(kind);
       if (reason !== undefined) context.skip(reason);
       await run();
@@ -167,27 +171,35 @@ export function describeFaults(kind: RegistryKind): void {
       },
     );
 
-    fault('a daemon is frozen and goes on', async () => {
-      const sites = await takeSites();
-      const watched = await sites.watchNothingGoes();
-      for (const { daemon } of struckIn(sites)) {
-        daemon.signal('SIGSTOP');
-        await wait(frozenMs);
-        daemon.signal('SIGCONT');
-        await sites.inSync(60_000);
-      }
-      await watched.end();
-    });
+    fault(
+      'a daemon is frozen and goes on',
+      async () => {
+        const sites = await takeSites();
+        const watched = await sites.watchNothingGoes();
+        for (const { daemon } of struckIn(sites)) {
+          daemon.signal('SIGSTOP');
+          await wait(frozenMs);
+          daemon.signal('SIGCONT');
+          await sites.inSync(60_000);
+        }
+        await watched.end();
+      },
+      { tags: 'posix' },
+    );
 
-    fault('a registry is frozen and goes on', async () => {
-      const sites = await takeSites();
-      const watched = await sites.watchNothingGoes();
-      for (const { registry } of struckIn(sites)) {
-        await registry.freeze(frozenMs);
-        await sites.inSync(60_000);
-      }
-      await watched.end();
-    });
+    fault(
+      'a registry is frozen and goes on',
+      async () => {
+        const sites = await takeSites();
+        const watched = await sites.watchNothingGoes();
+        for (const { registry } of struckIn(sites)) {
+          await registry.freeze(frozenMs);
+          await sites.inSync(60_000);
+        }
+        await watched.end();
+      },
+      { tags: 'posix' },
+    );
 
     fault(
       'the database is deleted, then garbled: no duplicate, no orphan, nothing vanishes',

@@ -1,6 +1,5 @@
 // The figures that `syncer status` and the page show, against an outside observer who reads both registries.
 
-import { spawnSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -209,7 +208,7 @@ it('are how many copies are missing still, and how long that takes', async () =>
   expect(median, figures).toBeGreaterThan(1 / 3);
 }, 240_000);
 
-it('are since when another site is silent, and when its copies go', async () => {
+it('are since when another site is silent, and when its copies go', { tags: 'posix' }, async () => {
   const [beijing, shanghai] = sites.all;
   if (beijing === undefined || shanghai === undefined) throw new Error('two sites were started');
   beijing.daemon.signal('SIGSTOP');
@@ -228,41 +227,41 @@ it('are since when another site is silent, and when its copies go', async () => 
   }, 90_000);
   expect(Math.abs((silent.expiresAtMs ?? 0) - gone.atMs)).toBeLessThan(2_500);
   beijing.daemon.signal('SIGCONT');
-}, 240_000);
+});
 
 /** What the network between two sites takes, there and back. Much more than a busy machine adds. */
 const roundTripMs = 800;
 const clockOffMs = -40_000;
 
-it('are how far off another site and its clock are', async ({ onTestFinished, skip }) => {
-  if (spawnSync('faketime', ['--version']).error !== undefined) {
-    if (process.env.CI !== undefined) throw new Error('faketime is missing; .ci/run installs it');
-    skip('faketime is not installed (Debian package faketime)');
-  }
-  const [beijing] = sites.all;
-  if (beijing === undefined) throw new Error('two sites were started');
-  const cable = await startLongCable(beijing.daemon.rpc, roundTripMs / 2);
-  onTestFinished(() => cable.close());
-  const file = join(beijing.dataDir, 'far.yaml');
-  await writeFile(file, `peers: { static: [{ cluster: beijing, address: '${cable.address}' }] }`);
-  const registry = await startRegistry('lab');
-  onTestFinished(() => registry.close());
-  const far = await startDaemon({
-    ...{ cluster: 'far', registries: [registry.url], flags: ['--config', file] },
-    wrap: (command) => ['faketime', '-f', `${clockOffMs / 1_000}s`, ...command],
-    env: { FAKETIME_DONT_FAKE_MONOTONIC: '1' },
-  });
-  onTestFinished(() => far.stop().then(() => undefined));
-  const peer = await poll(async () => {
-    const { out } = await askSyncer(far.dataDir, ['status', '--json']);
-    const [found] = (JSON.parse(out) as State).peers?.peers ?? [];
-    // A busy machine takes longer at first, and the best of the last seconds counts.
-    return (found?.roundTripMs ?? Infinity) < 1.5 * roundTripMs ? found : undefined;
-  }, 60_000);
-  expect(peer.roundTripMs).toBeGreaterThanOrEqual(roundTripMs - 2);
-  const errorMs = Math.abs((peer.clockOffsetMs ?? 0) + clockOffMs);
-  expect(errorMs).toBeLessThanOrEqual((peer.roundTripMs ?? 0) / 2);
-}, 120_000);
+it(
+  'are how far off another site and its clock are',
+  { tags: ['linux', 'faketime'], timeout: 120_000 },
+  async ({ onTestFinished }) => {
+    const [beijing] = sites.all;
+    if (beijing === undefined) throw new Error('two sites were started');
+    const cable = await startLongCable(beijing.daemon.rpc, roundTripMs / 2);
+    onTestFinished(() => cable.close());
+    const file = join(beijing.dataDir, 'far.yaml');
+    await writeFile(file, `peers: { static: [{ cluster: beijing, address: '${cable.address}' }] }`);
+    const registry = await startRegistry('lab');
+    onTestFinished(() => registry.close());
+    const far = await startDaemon({
+      ...{ cluster: 'far', registries: [registry.url], flags: ['--config', file] },
+      wrap: (command) => ['faketime', '-f', `${clockOffMs / 1_000}s`, ...command],
+      env: { FAKETIME_DONT_FAKE_MONOTONIC: '1' },
+    });
+    onTestFinished(() => far.stop().then(() => undefined));
+    const peer = await poll(async () => {
+      const { out } = await askSyncer(far.dataDir, ['status', '--json']);
+      const [found] = (JSON.parse(out) as State).peers?.peers ?? [];
+      // A busy machine takes longer at first, and the best of the last seconds counts.
+      return (found?.roundTripMs ?? Infinity) < 1.5 * roundTripMs ? found : undefined;
+    }, 60_000);
+    expect(peer.roundTripMs).toBeGreaterThanOrEqual(roundTripMs - 2);
+    const errorMs = Math.abs((peer.clockOffsetMs ?? 0) + clockOffMs);
+    expect(errorMs).toBeLessThanOrEqual((peer.roundTripMs ?? 0) / 2);
+  },
+);
 
 /** Makes the way to `to` so long in each direction. */
 async function startLongCable(

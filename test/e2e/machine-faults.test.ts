@@ -12,7 +12,7 @@ import { syncerProgram } from '../support/syncer-program.ts';
 describe('a machine in trouble', () => {
   it(
     'with a full disk: sync continues, the log says so, and everything is saved once there is room',
-    { timeout: 240_000 },
+    { tags: 'linux', timeout: 240_000 },
     async (context) => {
       if (process.getuid?.() !== 0) context.skip('a small file system needs root');
       const disk = `/tmp/syncer-disk-${process.pid}`;
@@ -54,14 +54,8 @@ describe('a machine in trouble', () => {
 
   it(
     'with one clock ten minutes off: in sync, and the delay shown excludes the offset',
-    { timeout: 120_000 },
+    { tags: ['linux', 'faketime'], timeout: 120_000 },
     async (context) => {
-      const found = spawnSync('faketime', ['--version'], { encoding: 'utf8' });
-      if (found.error !== undefined) {
-        if (process.env.CI !== undefined)
-          throw new Error('faketime is missing; .ci/run installs it');
-        context.skip('faketime is not installed (Debian package faketime)');
-      }
       const late = (command: readonly string[]): readonly string[] => [
         'faketime',
         '-f',

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startSites, type Site } from './sites.ts';
 
-it('a backup works on a new machine', { timeout: 240_000 }, async () => {
+it('a backup works on a new machine', { tags: 'linux', timeout: 240_000 }, async () => {
   const sites = await startSites('lab', 2);
   onTestFinished(() => sites.close());
   const [other, moved] = sites.all as [Site, Site];

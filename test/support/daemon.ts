@@ -5,6 +5,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { controlAddress } from '../../proto/control/address.ts';
+import { connectControl } from '../../proto/control/client.ts';
 import { cleanEnvironment } from './clean-environment.ts';
 import { poll } from './poll.ts';
 import { syncerProgram } from './syncer-program.ts';
@@ -100,9 +102,14 @@ export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
     log,
     signal: (name) => void child.kill(name),
     async stop(signal = 'SIGTERM') {
-      child.kill(signal);
-      // A process that was paused with SIGSTOP must continue before it can end.
-      if (signal !== 'SIGKILL') child.kill('SIGCONT');
+      if (signal === 'SIGKILL') child.kill(signal);
+      else if (process.platform === 'win32')
+        await requestShutdown(dataDir).catch(() => child.kill());
+      else {
+        child.kill(signal);
+        // A process that was paused with SIGSTOP must continue before it can end.
+        child.kill('SIGCONT');
+      }
       const patience = setTimeout(() => child.kill('SIGKILL'), 20_000);
       const code = await exited;
       clearTimeout(patience);
@@ -110,6 +117,16 @@ export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
       return code;
     },
   };
+}
+
+/** Windows has no signal that asks a process to stop, so the tray does the same. */
+async function requestShutdown(dataDir: string): Promise<void> {
+  const client = await connectControl(controlAddress(dataDir), { version: 'test' });
+  try {
+    await client.call('shutdown', { reason: 'test' });
+  } finally {
+    client.close();
+  }
 }
 
 function collect(child: ChildProcess, log: LogLine[], noise: string[]): void {

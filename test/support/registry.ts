@@ -77,7 +77,7 @@ async function startLab(place: Parameters<typeof startRegistry>[1] = {}): Promis
     async close() {
       const exited = once(child, 'exit');
       child.kill('SIGTERM');
-      child.kill('SIGCONT');
+      if (process.platform !== 'win32') child.kill('SIGCONT');
       const patience = setTimeout(() => child.kill('SIGKILL'), 5_000);
       await exited;
       clearTimeout(patience);

@@ -52,8 +52,9 @@ async function http2Answers(port: number): Promise<boolean> {
 }
 
 // Other systems have one address on loopback.
-it.runIf(process.platform === 'linux')(
+it(
   'a flood from one host neither locks others out nor fills the memory',
+  { tags: 'linux' },
   async () => {
     const worker = new Worker(new URL('flooded-ports.ts', import.meta.url), {
       resourceLimits: { maxOldGenerationSizeMb: memoryMb },

@@ -85,37 +85,49 @@ describe('two addresses of one registry', () => {
     };
   };
 
-  it('leaves one that is frozen: reads at once, and writes that it may still carry out by their next try', async () => {
-    const [dead, alive] = [await frozen(), await serve((_request, response) => response.end())];
-    const call = callsTo([dead, alive]);
-    const [read, write] = await Promise.all([call('read'), call('write')]);
-    expect(read.answer).toEqual({ kind: 'ok', from: alive });
-    expect(read.tookMs).toBeLessThan(4000);
-    expect(write.answer).toMatchObject({ failure: { code: 'unreachable', sent: true } });
-    expect((await call('write')).answer).toEqual({ kind: 'ok', from: alive });
-    expect(events.filter((event) => event === `from ${dead} to ${alive}`)).toHaveLength(1);
-  });
+  it(
+    'leaves one that is frozen: reads at once, and writes that it may still carry out by their next try',
+    { tags: 'posix' },
+    async () => {
+      const [dead, alive] = [await frozen(), await serve((_request, response) => response.end())];
+      const call = callsTo([dead, alive]);
+      const [read, write] = await Promise.all([call('read'), call('write')]);
+      expect(read.answer).toEqual({ kind: 'ok', from: alive });
+      expect(read.tookMs).toBeLessThan(4000);
+      expect(write.answer).toMatchObject({ failure: { code: 'unreachable', sent: true } });
+      expect((await call('write')).answer).toEqual({ kind: 'ok', from: alive });
+      expect(events.filter((event) => event === `from ${dead} to ${alive}`)).toHaveLength(1);
+    },
+  );
 
-  it('writes elsewhere at once where the silent one does not even take a connection', async () => {
-    const [dead, alive] = [await frozen(), await serve((_request, response) => response.end())];
-    await fill(dead);
-    const { answer, tookMs } = await callsTo([dead, alive])('write');
-    expect(answer).toEqual({ kind: 'ok', from: alive });
-    expect(tookMs).toBeLessThan(4000);
-  });
+  it(
+    'writes elsewhere at once where the silent one does not even take a connection',
+    { tags: 'posix' },
+    async () => {
+      const [dead, alive] = [await frozen(), await serve((_request, response) => response.end())];
+      await fill(dead);
+      const { answer, tookMs } = await callsTo([dead, alive])('write');
+      expect(answer).toEqual({ kind: 'ok', from: alive });
+      expect(tookMs).toBeLessThan(4000);
+    },
+  );
 
-  it('does not wait for a frozen one that is asked beside the one in use, and soon not at all', async () => {
-    const [alive, dead] = [await serve((_request, response) => response.end()), await frozen()];
-    const call = callsTo([alive, dead]);
-    const first = await call('read', dead);
-    expect(first.answer).toMatchObject({ kind: 'failed', failure: { code: 'unreachable' } });
-    expect(first.tookMs).toBeLessThan(4000);
-    const next = await call('read', dead);
-    expect(next.answer).toEqual(first.answer);
-    expect(next.tookMs).toBeLessThan(400);
-    expect(await call('read', alive)).toMatchObject({ answer: { kind: 'ok', from: alive } });
-    expect(events).toEqual([]);
-  });
+  it(
+    'does not wait for a frozen one that is asked beside the one in use, and soon not at all',
+    { tags: 'posix' },
+    async () => {
+      const [alive, dead] = [await serve((_request, response) => response.end()), await frozen()];
+      const call = callsTo([alive, dead]);
+      const first = await call('read', dead);
+      expect(first.answer).toMatchObject({ kind: 'failed', failure: { code: 'unreachable' } });
+      expect(first.tookMs).toBeLessThan(4000);
+      const next = await call('read', dead);
+      expect(next.answer).toEqual(first.answer);
+      expect(next.tookMs).toBeLessThan(400);
+      expect(await call('read', alive)).toMatchObject({ answer: { kind: 'ok', from: alive } });
+      expect(events).toEqual([]);
+    },
+  );
 
   it('goes past a proxy that has no server behind it, and stays where both have none', async () => {
     let status = 502;
@@ -130,16 +142,20 @@ describe('two addresses of one registry', () => {
     expect((await call('write')).answer).toEqual({ kind: 'ok', from: other });
   });
 
-  it('waits for a slow answer, and for a silent one where no other is to be had', async () => {
-    const slow = await serve((request, response) => {
-      setTimeout(() => response.end(), request.method === 'OPTIONS' ? 0 : 1800);
-    });
-    const other = await serve((_request, response) => response.end());
-    expect((await callsTo([slow, other])('read')).answer).toEqual({ kind: 'ok', from: slow });
-    const dead = await frozen();
-    setTimeout(() => children[0]?.kill('SIGCONT'), 2500);
-    const gone = 'http://127.0.0.1:1';
-    expect((await callsTo([dead, gone])('read')).answer).toEqual({ kind: 'ok', from: dead });
-    expect(events).toEqual([]);
-  });
+  it(
+    'waits for a slow answer, and for a silent one where no other is to be had',
+    { tags: 'posix' },
+    async () => {
+      const slow = await serve((request, response) => {
+        setTimeout(() => response.end(), request.method === 'OPTIONS' ? 0 : 1800);
+      });
+      const other = await serve((_request, response) => response.end());
+      expect((await callsTo([slow, other])('read')).answer).toEqual({ kind: 'ok', from: slow });
+      const dead = await frozen();
+      setTimeout(() => children[0]?.kill('SIGCONT'), 2500);
+      const gone = 'http://127.0.0.1:1';
+      expect((await callsTo([dead, gone])('read')).answer).toEqual({ kind: 'ok', from: dead });
+      expect(events).toEqual([]);
+    },
+  );
 });

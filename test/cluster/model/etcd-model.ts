@@ -9,11 +9,11 @@ import type { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
 import { call, type Link } from './network.ts';
 import type { ModelProcess } from './process.ts';
 
-/** Deadline of a call, as `etcd-client.ts` has it. */
+/** Deadline of a call, as in `daemon/support/etcd/client.ts`. */
 const callMs = 2_000;
 const lookMs = 100;
 const watchLagMs = 40;
-/** How long a dead connection may go unnoticed (`etcd-client.ts`). */
+/** How long a dead connection may go unnoticed (`daemon/support/etcd/client.ts`). */
 const deadMs = 13_000;
 
 /** The connection of one replica to etcd, with its faults. */
