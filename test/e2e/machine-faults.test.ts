@@ -55,7 +55,7 @@ describe('a machine in trouble', () => {
   it(
     'with one clock ten minutes off: in sync, and the delay shown excludes the offset',
     { tags: ['linux', 'faketime'], timeout: 120_000 },
-    async (context) => {
+    async () => {
       const late = (command: readonly string[]): readonly string[] => [
         'faketime',
         '-f',
