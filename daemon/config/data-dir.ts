@@ -8,6 +8,7 @@ import { accessSync, chmodSync, constants, existsSync, readdirSync, readFileSync
 import { renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { SyncerError } from '../../proto/errors.ts';
+import { makePrivate } from '../../proto/service/windows-acl.ts';
 import { makeDirectory } from '../support/make-directory.ts';
 import { openSqlite, sqliteCode, type Database } from '../support/sqlite.ts';
 
@@ -28,14 +29,15 @@ export interface HeldDataDir {
 const locks = new Set<Database>();
 
 /**
- * Creates the directory (0700) and holds it until `release` or the end of the process. Throws
+ * Creates the directory, closes it to other users, and holds it until `release` or the end of the process. Throws
  * `data-dir.held` with the holder, or `data-dir.unusable` with the reason.
  */
 export function holdDataDir(directory: string, nowMs: number): HeldDataDir {
   let lock: Database | undefined;
   try {
     makeDirectory(directory);
-    if (process.platform !== 'win32') closeToOthers(directory);
+    if (process.platform === 'win32') makePrivate(directory);
+    else closeToOthers(directory);
     lock = takeLock(path.join(directory, 'lock'));
     if (lock !== undefined) writeHolder(directory, nowMs);
   } catch (thrown) {

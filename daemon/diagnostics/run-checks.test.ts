@@ -12,6 +12,7 @@ import { createTranslator } from '../../proto/translate.ts';
 import { peerStatus, syncStatus } from '../control/samples.fixture.ts';
 import type { PoolMember } from '../gossip/pool.ts';
 import { systemClock } from '../support/clock.ts';
+import { openSqlite } from '../support/sqlite.ts';
 import type { CheckContext, CheckResult } from './check.ts';
 import { checks, runChecks } from './run-checks.ts';
 
@@ -183,6 +184,15 @@ describe('the self-checks', () => {
     expect((await check('store')).status).toBe('skipped');
   });
 
+  it('do not call a store damaged that they could not open', async () => {
+    const storeFile = join(directory, 'locked.db');
+    const holder = openSqlite(storeFile, { timeoutMs: 0 });
+    onTestFinished(() => void holder.close());
+    holder.exec('create table t (x); begin exclusive');
+    const { status, text } = await check('store', { storeFile });
+    expect([status, text.key]).toEqual(['skipped', 'doctor.text.store-unreadable']);
+  });
+
   it('see the etcd of a replica: none needed, missing, silent, there, and as the daemon sees it', async () => {
     expect((await check('etcd')).status).toBe('skipped');
     const of = (probe: () => Promise<string>): CheckContext['etcd'] => {
@@ -230,13 +240,3 @@ it('reads the limit of open files without looking up the hosts of all connection
   onTestFinished(() => read.mockRestore());
   expect(await check('open-files')).toMatchObject({ status: 'warn' });
 });
-
-it.runIf(process.platform !== 'win32')(
-  'does not ask anybody to close a directory of root, as volumes of Kubernetes are',
-  async () => {
-    const user = vi.spyOn(process, 'getuid').mockReturnValue(10_001);
-    onTestFinished(() => user.mockRestore());
-    const { status, text } = await check('data-directory', { dataDirectory: '/tmp' });
-    expect([status, text.key]).toEqual(['ok', 'doctor.text.data-directory-of-root']);
-  },
-);

@@ -7,6 +7,7 @@ import { bindAddress } from './checks/bind-address.ts';
 import { dataDirectory } from './checks/data-directory.ts';
 import { diskSpace } from './checks/disk-space.ts';
 import { etcd } from './checks/etcd.ts';
+import { firewall } from './checks/firewall.ts';
 import { joinNames } from './checks/join-names.ts';
 import { joinPorts } from './checks/join-ports.ts';
 import { openFiles } from './checks/open-files.ts';
@@ -22,12 +23,13 @@ import type { Check, CheckContext, CheckResult } from './check.ts';
 
 /** All checks, in the order in which a person would look. */
 export const checks: readonly Check[] = [
-  dataDirectory,
+  dataDirectory(),
   diskSpace,
   store,
   openFiles,
   bindAddress,
   ports,
+  firewall(),
   openPorts,
   advertiseAddress,
   registry,

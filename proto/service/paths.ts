@@ -36,3 +36,12 @@ export function servicePaths(
 export function canonicalPath(file: string, platform: NodeJS.Platform = process.platform): string {
   return platform === 'win32' ? path.win32.resolve(file).toLowerCase() : path.resolve(file);
 }
+
+export function isServiceDirectory(
+  dataDirectory: string,
+  platform: NodeJS.Platform = process.platform,
+  environment: Environment = process.env,
+): boolean {
+  const own = servicePaths(platform, environment)?.dataDirectory;
+  return own !== undefined && canonicalPath(own, platform) === canonicalPath(dataDirectory, platform);
+}

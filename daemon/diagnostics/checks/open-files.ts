@@ -1,5 +1,6 @@
 // Checks the limit of open files. Each peer, registry connection and gossip stream needs one.
 
+import { isServiceDirectory } from '../../../proto/service/paths.ts';
 import { ok, skipped, warn, type Check } from '../check.ts';
 
 const wanted = 1_024;
@@ -11,7 +12,11 @@ interface Report {
 
 export const openFiles: Check = {
   id: 'open-files',
-  async run() {
+  async run({ running, dataDirectory }) {
+    // The service gets its limit from systemd, and not from this shell.
+    if (running === undefined && isServiceDirectory(dataDirectory)) {
+ return skipped('doctor.text.needs-daemon');
+}
     // Otherwise Node looks up the name of each connection's host, and the whole daemon stands still meanwhile.
     Object.assign(process.report, { excludeNetwork: true });
     const report = process.report.getReport() as Report;

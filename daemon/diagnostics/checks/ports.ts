@@ -35,7 +35,7 @@ export const ports: Check = {
  * Returns the ports that are in use. If port 0 is configured, the system has chosen one, which the
  * pool knows.
  */
-function heldPlaces({ bind, rpc, running }: CheckContext): {
+export function heldPlaces({ bind, rpc, running }: CheckContext): {
   readonly bind: HostPort;
   readonly rpc: HostPort;
 } {

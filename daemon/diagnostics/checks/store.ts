@@ -1,8 +1,8 @@
 // Checks that the store accepts writes and that its file is intact.
 
 import { stat } from 'node:fs/promises';
-import { openSqlite, pragma, type Database } from '../../support/sqlite.ts';
-import { fail, ok, skipped, type Check } from '../check.ts';
+import { openSqlite, pragma, sqliteCode, type Database } from '../../support/sqlite.ts';
+import { fail, ok, skipped, type Check, type CheckFinding } from '../check.ts';
 
 /**
  * The largest file that is checked while a daemon runs, because the check blocks the thread for
@@ -20,29 +20,38 @@ export const store: Check = {
         detail: trouble,
       });
     }
-    const size = await stat(file).then(
-      (found) => found.size,
-      () => undefined,
-    );
-    if (size === undefined) return skipped('doctor.text.store-absent', { file });
+    let size: number;
+    try {
+      ({ size } = await stat(file));
+    } catch (error) {
+      const { code, message: detail } = error as NodeJS.ErrnoException;
+      return code === 'ENOENT'
+        ? skipped('doctor.text.store-absent', { file })
+        : skipped('doctor.text.store-unreadable', { file, detail });
+    }
     if (running !== undefined && size > largestLiveBytes) {
       return skipped('doctor.text.store-large', { file });
     }
-    const detail = quickCheck(file);
-    return detail === 'ok'
-      ? ok('doctor.text.store', { file })
-      : fail('doctor.text.store-broken', 'doctor.remedy.store-broken', { file, detail });
+    return quickCheck(file);
   },
 };
 
-/** Returns the result of SQLite's check, or the error that prevented it. */
-function quickCheck(file: string): string {
+/** Errors that say nothing about the content of the file. */
+const obstacles = /^SQLITE_(BUSY|LOCKED|CANTOPEN|PERM|READONLY)/;
+
+function quickCheck(file: string): CheckFinding {
+  const broken = (detail: string): CheckFinding =>
+    fail('doctor.text.store-broken', 'doctor.remedy.store-broken', { file, detail });
   let database: Database | undefined;
   try {
     database = openSqlite(file, { readOnly: true, timeoutMs: 1_000 });
-    return String(pragma(database, 'quick_check(1)'));
+    const result = String(pragma(database, 'quick_check(1)'));
+    return result === 'ok' ? ok('doctor.text.store', { file }) : broken(result);
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    const detail = error instanceof Error ? error.message : String(error);
+    return obstacles.test(sqliteCode(error) ?? '')
+      ? skipped('doctor.text.store-unreadable', { file, detail })
+      : broken(detail);
   } finally {
     database?.close();
   }
