@@ -31,6 +31,8 @@ export interface CommandSpec {
   readonly local?: boolean;
   /** It defines `--data-dir` and the like itself. */
   readonly ownDataDir?: boolean;
+  /** It changes one daemon and not its site, so of several replicas on this machine one must be named. */
+  readonly oneDaemon?: boolean;
   /** Exit codes in addition to those of every command. */
   readonly exits?: readonly ExitCodeName[];
   readonly subcommands?: readonly CommandSpec[];

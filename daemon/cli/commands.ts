@@ -25,6 +25,7 @@ import { planCommand } from './commands/plan.ts';
 import { expelCommand, inviteCommand, joinCommand, secureCommand } from './commands/pool.ts';
 import { queryCommand } from './commands/query.ts';
 import { retireCommand, withdrawCommand } from './commands/retire.ts';
+import { serviceCommand } from './commands/service.ts';
 import { servicesCommand } from './commands/services.ts';
 import { statusCommand } from './commands/status.ts';
 import { tokenCommand } from './commands/token.ts';
@@ -34,6 +35,7 @@ import { whyCommand } from './commands/why.ts';
 
 export const commands: readonly CommandSpec[] = [
   daemonCommand,
+  serviceCommand(),
   statusCommand,
   clustersCommand,
   clusterCommand,

@@ -9,10 +9,11 @@ it('takes the settings of the packaged service where nothing else is said', () =
   const home = mkdtempSync(join(tmpdir(), 'syncer-options-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   const service = { config: join(home, 'syncer.yaml'), dataDir: join(home, 'service') };
+  const paths = { configFile: service.config, dataDirectory: service.dataDir };
   const environment = { XDG_STATE_HOME: join(home, 'state') };
   const given = { json: true };
   const read = (options: object, more = {}) =>
-    orOfService({ ...given, ...options }, { environment: { ...environment, ...more } }, service);
+    orOfService({ ...given, ...options }, { environment: { ...environment, ...more } }, paths);
   expect(read({})).toEqual(given);
   writeFileSync(service.config, '');
   expect(read({})).toEqual({ ...given, ...service });

@@ -1,11 +1,12 @@
 // Flags for the keys of the configuration, generated from its schema.
 
-import { existsSync } from 'node:fs';
+import { closeSync, existsSync, openSync } from 'node:fs';
 import { aboutKey, configKeys } from '../config/keys.ts';
 import { configFileOf, type ConfigInput, type LoadedConfig } from '../config/load.ts';
 import { loadChecked } from '../wiring/load-checked.ts';
 import { createSealing } from '../config/sealing.ts';
 import { sealingKey } from '../../proto/sealing-key.ts';
+import { servicePaths, type ServicePaths } from '../../proto/service/paths.ts';
 import { readConfigText, thisMachine } from '../config/machine.ts';
 import type { OptionSpec, OptionValues } from './command.ts';
 import type { CliIo } from './io.ts';
@@ -37,9 +38,6 @@ export function configInput(options: OptionValues, io: Pick<CliIo, 'environment'
   };
 }
 
-/** Where the packaged service has its settings and its state (build/package/linux/syncer.service). */
-const packagedService = { config: '/etc/syncer/syncer.yaml', dataDir: '/var/lib/syncer' };
-
 /**
  * Adds the paths of the packaged service if no option or variable is set and this user has no settings of their own. In
  * that case, people want to check or repair the configuration of the service.
@@ -47,15 +45,27 @@ const packagedService = { config: '/etc/syncer/syncer.yaml', dataDir: '/var/lib/
 export function orOfService(
   options: OptionValues,
   io: Pick<CliIo, 'environment'>,
-  service = packagedService,
+  service: Omit<ServicePaths, 'operatorDirectory'> | undefined = servicePaths(process.platform, io.environment),
 ): OptionValues {
+  if (service === undefined) return options;
   const isSaid =
     [...flagNames].some((name) => options[name] !== undefined) ||
     ['SYNCER_CONFIG', ...configKeys.map(({ variable = '' }) => variable)].some(
       (name) => (io.environment[name] ?? '') !== '',
     );
   const isOther = isSaid || existsSync(configFileOf(configInput(options, io)) ?? '');
-  return isOther || !existsSync(service.config) ? options : { ...options, ...service };
+  if (isOther || !isReadable(service.configFile)) return options;
+  return { ...options, config: service.configFile, dataDir: service.dataDirectory };
+}
+
+/** Opens the file, because `access` ignores ACLs on Windows. */
+function isReadable(file: string): boolean {
+  try {
+    closeSync(openSync(file, 'r'));
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Loads the configuration that the options and the environment give. Never throws. */

@@ -1,37 +1,43 @@
-// Finds the daemon for a command: the one at the given socket or data directory, or the only one
-// running on this machine.
+// Finds the daemon for a command: the one at the given socket or data directory, or the one on this machine.
 
-import { readFileSync } from 'node:fs';
 import {
   controlAddress,
   namedControlAddress,
   type ControlAddress,
 } from '../../proto/control/address.ts';
+import { connectControl } from '../../proto/control/client.ts';
+import { probeControl } from '../../proto/control/probe.ts';
+import { SyncerError } from '../../proto/errors.ts';
+import type { ClusterState } from '../../proto/gen/syncer/control/v1/control.ts';
+import { servicePaths, type Environment } from '../../proto/service/paths.ts';
 import { findHolders, isHeld } from '../config/data-dir.ts';
 import { pathMeant } from '../config/load.ts';
 import { thisMachine } from '../config/machine.ts';
-import { SyncerError } from '../../proto/errors.ts';
+import { knownName } from '../config/site-name.ts';
 
 export interface DaemonWish {
   readonly socket: string | undefined;
   readonly dataDir: string | undefined;
   /** The address of the page of a daemon on another machine. */
   readonly url?: string | undefined;
+  /** The command changes one daemon, so no replica can stand in for its site. */
+  readonly oneDaemon?: boolean;
 }
 
-/** Where the packaged service keeps its state (build/package/linux/syncer.service). */
-const serviceDirectory = '/var/lib/syncer';
+/** A frozen replica must not hold up the answer of the others for long. */
+const replicaTimeoutMs = 3_000;
 
 /**
- * Returns the address to connect to: `--socket`, `--data-dir`, SYNCER_SOCKET or SYNCER_DATA_DIR, in
- * this order. If none is set, returns the only daemon that runs for this user or as the packaged
- * service. Throws `control.not-running` if there is none, or `control.several` if there are several.
+ * Returns the address to connect to: `--socket`, `--data-dir`, SYNCER_SOCKET or SYNCER_DATA_DIR, in this order. If none
+ * is set, returns this user's daemon, the leader among several replicas of one site, or the system service. Rejects
+ * with `control.not-running` or `control.several`.
  */
-export function locateDaemon(
+export async function locateDaemon(
   wish: DaemonWish,
-  environment: Readonly<Record<string, string | undefined>>,
-  service = serviceDirectory,
-): ControlAddress {
+  environment: Environment,
+  version: string,
+  service = servicePaths(process.platform, environment)?.dataDirectory,
+): Promise<ControlAddress> {
   const { stateRoot, home } = thisMachine(environment);
   // Read like the daemon reads them, so that both mean the same directory.
   const path = (typed = ''): string => pathMeant(typed, { HOME: home, ...environment });
@@ -40,31 +46,56 @@ export function locateDaemon(
   const { SYNCER_SOCKET, SYNCER_DATA_DIR } = environment;
   if (path(SYNCER_SOCKET) !== '') return namedControlAddress(path(SYNCER_SOCKET));
   if (path(SYNCER_DATA_DIR) !== '') return controlAddress(path(SYNCER_DATA_DIR));
-  const found = [...findHolders(stateRoot).map(({ directory }) => directory)];
-  if (isHeld(service)) found.push(service);
-  const [only] = found;
-  if (found.length === 1 && only !== undefined) return controlAddress(only);
-  if (only !== undefined) {
-    const directories = found.join(', ');
-    throw new SyncerError('control.several', { count: found.length, directories, first: only });
+
+  const found = findHolders(stateRoot).map(({ directory }) => directory);
+  // On Windows, a user's own daemon has always come before the service, even in an elevated terminal.
+  if (service !== undefined && process.platform !== 'win32' && isHeld(service)) found.push(service);
+  const [first] = found;
+  if (first === undefined) {
+    const address = service === undefined ? undefined : controlAddress(service);
+    if (address !== undefined && (await probeControl(address)).outcome !== 'absent') return address;
+    throw new SyncerError('control.not-running', { address: stateRoot });
   }
-  // The daemon belongs to another user. Connecting reports that.
-  const address = controlAddress(service);
-  if (isListening(address.path)) return address;
-  throw new SyncerError('control.not-running', { address: stateRoot });
+  if (found.length === 1) return controlAddress(first);
+  const replica = wish.oneDaemon === true ? undefined : await replicaForSite(found, version);
+  if (replica !== undefined) return controlAddress(replica);
+  const directories = found.join(', ');
+  throw new SyncerError('control.several', { count: found.length, directories, first });
 }
 
-/**
- * Whether a process listens on this socket. Linux lists the sockets for every user, even those in
- * unreadable directories.
- */
-function isListening(socket: string): boolean {
+/** Returns the directory of the leader, or else of a replica that answers; `undefined` unless all are one site's. */
+async function replicaForSite(
+  directories: readonly string[],
+  version: string,
+): Promise<string | undefined> {
+  const daemons = await Promise.all(
+    directories.map(async (directory) => ({
+      directory,
+      state: await clusterStateOf(directory, version),
+    })),
+  );
+  const sites = new Set(daemons.map(({ directory, state }) => state?.cluster ?? siteOf(directory)));
+  // Two single syncers are two sites even under one name. One is left while a site changes to cluster mode.
+  const singles = daemons.filter(({ state }) => state?.mode === 'single');
+  if (sites.size > 1 || singles.length > 1) return undefined;
+  const answering = daemons.filter(({ state }) => state !== undefined);
+  return (answering.find(({ state }) => state?.role === 'leader') ?? answering[0])?.directory;
+}
+
+async function clusterStateOf(
+  directory: string,
+  version: string,
+): Promise<ClusterState | undefined> {
   try {
-    return readFileSync('/proc/net/unix', 'utf8')
-      .split('\n')
-      .some((line) => line.endsWith(` ${socket}`));
+    const client = await connectControl(controlAddress(directory), { version }, replicaTimeoutMs);
+    return await client.call('getCluster', {}, replicaTimeoutMs).finally(() => client.close());
   } catch {
-    // Not Linux.
-    return false;
+    // It is starting, stopping or frozen.
+    return undefined;
   }
+}
+
+function siteOf(directory: string): string | undefined {
+  const known = knownName(directory);
+  return known?.kind === 'named' ? known.name : undefined;
 }

@@ -140,6 +140,7 @@ function build(spec: CommandSpec, parts: ProgramParts, done: (code: number) => v
         socket: text(options.socket),
         dataDir: text(options.dataDir),
         url: text(options.url),
+        oneDaemon: spec.oneDaemon === true,
       },
       parts.version,
     );

@@ -140,7 +140,9 @@ async function connect(
   const token = withoutQuotes(environment.SYNCER_TOKEN ?? '');
   const url = pageOf(wish, environment);
   const caller = token === '' ? thisAccount(environment) : { token };
-  if (url === '') return connectControl(locateDaemon(wish, environment), { version, caller });
+  if (url === '') {
+ return connectControl(await locateDaemon(wish, environment, version), { version, caller });
+}
   if (token === '') throw new SyncerError('access.no-token', { address: url });
   // Loaded here, so that the other commands start without it.
   const { pageCarrier } = await import('./page-carrier.ts');

@@ -1,11 +1,13 @@
 // The control API on its socket. Only the user that runs the daemon can open it, and counts as an
-// administrator, because this user can read its store and stop it anyway.
+// administrator, because this user can read its store and stop it anyway. The system service also admits its operators.
 
+import { rm } from 'node:fs/promises';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { ControlServiceService } from '../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { grpcTarget, type ControlAddress } from '../../proto/control/address.ts';
 import { createHandlers } from './handlers.ts';
+import { openToOperators, type Bind } from './operator-server.ts';
 import type { ControlBackend } from './ports.ts';
 import { createServe } from './serve.ts';
 import { closeToOthers, prepareSocket, removeSocket } from './socket.ts';
@@ -37,8 +39,17 @@ export async function startControlServer(
     ControlServiceService,
     createHandlers(backend, createServe(backend, closing.signal)),
   );
-  await bind(server, address);
+  const bind = binder(server);
+  await bind(grpcTarget(address.path));
   if (address.kind === 'socket') await closeToOthers(address);
+  else for (const alias of address.aliases) await bind(grpcTarget(alias));
+  const { operators } = address;
+  if (operators !== undefined) {
+    // Syncing matters more, and administrators can still connect.
+    await openToOperators(operators, bind).catch((error: unknown) => {
+      backend.logger.warn({ error: String(error) }, 'operators cannot reach the control API');
+    });
+  }
 
   let stopped: Promise<void> | undefined;
   return {
@@ -46,22 +57,24 @@ export async function startControlServer(
     stop() {
       stopped ??= shutDown(server, backend, closing).then(async () => {
         if (address.kind === 'socket') await removeSocket(address);
+        if (operators !== undefined) await rm(operators.path).catch(() => undefined);
       });
       return stopped;
     },
   };
 }
 
-function bind(server: Server, address: ControlAddress): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.bindAsync(grpcTarget(address.path), ServerCredentials.createInsecure(), (cause) => {
-      if (cause === null) resolve();
-      else {
-        const parameters = { address: address.path, reason: cause.message };
-        reject(new SyncerError('control.not-listening', parameters, cause));
-      }
+function binder(server: Server): Bind {
+  return (target, credentials = ServerCredentials.createInsecure()) =>
+    new Promise((resolve, reject) => {
+      server.bindAsync(target, credentials, (cause, port) => {
+        if (cause === null) resolve(port);
+        else {
+          const parameters = { address: target.replace(/^unix:/, ''), reason: cause.message };
+          reject(new SyncerError('control.not-listening', parameters, cause));
+        }
+      });
     });
-  });
 }
 
 /** Ends streams, waits a moment for other calls, and then closes them. */

@@ -5,9 +5,7 @@ import { chmod, lstat, unlink } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { SyncerError } from '../../proto/errors.ts';
 import { makeDirectory } from '../support/make-directory.ts';
-import type { ControlAddress } from '../../proto/control/address.ts';
-
-type SocketAddress = Extract<ControlAddress, { kind: 'socket' }>;
+import type { SocketAddress } from '../../proto/control/address.ts';
 
 /**
  * Prepares the directory for the socket. Rejects with `data-dir.unusable` if the directory is not

@@ -13,9 +13,6 @@ export interface OperatorCredentials {
   readonly key: string;
 }
 
-/** The name in that certificate. */
-export const operatorServerName = 'syncer-control';
-
 /** The arguments of a gRPC client. */
 export interface Endpoint {
   readonly target: string;
@@ -36,13 +33,17 @@ export async function operatorEndpoint(access: OperatorAccess): Promise<Endpoint
     const pem = Buffer.from(certificate);
     return {
       target: `ipv4:127.0.0.1:${port}`,
-      credentials: credentials.createSsl(pem, Buffer.from(key), pem),
+      credentials: credentials.createSsl(pem, Buffer.from(key), pem, {
+ checkServerIdentity: () => undefined,
+}),
       options: {
-        'grpc.ssl_target_name_override': operatorServerName,
+        // TLS allows no IP address as a server name.
+'grpc.ssl_target_name_override': 'localhost',
         'grpc.enable_http_proxy': 0,
       },
     };
   } catch {
+    // The caller falls back to the daemon's own address, which tells a stopped daemon from a closed one.
     return undefined;
   }
 }

@@ -30,6 +30,6 @@ export interface ServiceManager {
 /** Throws `service.failed` unless the command succeeded. */
 export function expectSuccess(command: string, { code, stderr }: CommandResult): void {
   if (code === 0) return;
-  const reason = stderr.trim().replace(/\.$/, '') || (code === undefined ? 'ETIMEDOUT' : code);
+  const reason = stderr.trim().replace(/\.$/, '') || `exit code ${code ?? 'unknown'}`;
   throw new SyncerError('service.failed', { command, reason });
 }

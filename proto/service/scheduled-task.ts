@@ -8,14 +8,14 @@ import { expectSuccess, type ServiceManager, type ServiceState } from './manager
 import type { ServicePaths } from './paths.ts';
 
 export const taskName = 'ServiceCenter Syncer';
-/** In the data directory. It holds what the daemon prints before it has a log, such as configuration errors. */
-export const startupLogName = 'service.log';
+/** In the data directory. It says why the daemon last failed, also if that was before it had a log. */
+export const failureLogName = 'service.log';
 
 /** The daemon of the task, as its control API shows it. */
 export interface TaskDaemon {
   state(): Promise<ServiceState>;
-  /** Asks it to stop. Rejects if this user may not, or if it does not answer. */
-  leave(): Promise<void>;
+  /** Asks it to stop, and returns a test for its exit. Rejects if this user may not, or if it does not answer. */
+  shutDown(): Promise<() => boolean>;
   /** Waits between two checks of the state. */
   pause(): Promise<void>;
 }
@@ -31,15 +31,17 @@ export function scheduledTask(
   daemon: TaskDaemon,
 ): ServiceManager | undefined {
   if (!host.exists(system32(host, 'Tasks', taskName))) return undefined;
-  const log = path.win32.join(paths.dataDirectory, startupLogName);
+  const log = path.win32.join(paths.dataDirectory, failureLogName);
 
-  const reaches = async (wanted: ServiceState): Promise<boolean> => {
+  const until = async (isDone: () => boolean | Promise<boolean>): Promise<boolean> => {
     for (let check = 0; check < stateChecks; check++) {
-      if ((await daemon.state()) === wanted) return true;
+      if (await isDone()) return true;
       await daemon.pause();
     }
     return false;
   };
+  const reaches = (wanted: ServiceState): Promise<boolean> =>
+    until(async () => (await daemon.state()) === wanted);
 
   return {
     manager: 'task-scheduler',
@@ -53,11 +55,7 @@ export function scheduledTask(
     },
     async stop() {
       // Ending the task kills the daemon, which other sites see as a failure. So it is the last resort.
-      const hasLeft = await daemon.leave().then(
-        () => reaches('stopped'),
-        () => false,
-      );
-      if (hasLeft) return;
+      if (await daemon.shutDown().then(until, () => false)) return;
       await asAdministrator(host, 'schtasks', ['/End', '/TN', taskName]);
       if (!(await reaches('stopped'))) throw new SyncerError('service.no-stop', { log });
     },

@@ -38,9 +38,6 @@ export async function registeredService(
   return (await service?.status())?.registered === true ? service : undefined;
 }
 
-/** The news has to spread through the pool. */
-const leaveTimeoutMs = 60_000;
-
 function daemonAt(address: ControlAddress, version: string): TaskDaemon {
   const states = {
     open: 'running',
@@ -50,10 +47,21 @@ function daemonAt(address: ControlAddress, version: string): TaskDaemon {
   } as const;
   return {
     state: async () => states[(await probeControl(address)).outcome],
-    async leave() {
+    async shutDown() {
       const client = await connectControl(address, { version });
-      await client.call('leave', {}, leaveTimeoutMs).finally(() => client.close());
+      await client.call('shutdown', { reason: 'service stop' }).finally(() => client.close());
+      // The control API closes first, while the daemon still says goodbye to its peers.
+      return () => hasExited(client.daemon.pid);
     },
     pause: () => setTimeout(250),
   };
+}
+
+function hasExited(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ESRCH';
+  }
 }

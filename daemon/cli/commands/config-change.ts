@@ -25,6 +25,7 @@ const yesOption: OptionSpec = { flags: '--yes', about: 'cli.option.yes' };
 
 export const setCommand: CommandSpec = {
   name: 'set',
+  oneDaemon: true,
   arguments: '[assignments...]',
   about: 'cli.about.config-set',
   examples: [
@@ -96,6 +97,7 @@ export const setCommand: CommandSpec = {
 
 export const backCommand: CommandSpec = {
   name: 'back',
+  oneDaemon: true,
   about: 'cli.about.config-back',
   examples: ['syncer config back --config syncer.yaml'],
   options: [...configOptions, expectOption],
@@ -120,6 +122,7 @@ export const backCommand: CommandSpec = {
 /** Puts into force the rules that the running daemon has read from the file but holds back. */
 export const applyCommand: CommandSpec = {
   name: 'apply',
+  oneDaemon: true,
   about: 'cli.about.config-apply',
   examples: ['syncer config apply'],
   exits: ['config', 'temporary'],

@@ -5,6 +5,7 @@ import type { CommandSpec } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { outputClosed } from '../io.ts';
 import { problemsJson, tellNotices, tellProblems } from '../problem-list.ts';
+import { serviceNotices } from '../service-notice.ts';
 
 export const daemonCommand: CommandSpec = {
   name: 'daemon',
@@ -25,7 +26,7 @@ export const daemonCommand: CommandSpec = {
       else tellProblems(session, problems);
       return exitCodes.config;
     }
-    tellNotices(session, notices);
+    tellNotices(session, [...notices, ...(await serviceNotices(config, session.version))]);
     // Loaded here, so that the other commands start without the daemon's parts.
     const { runDaemon } = await import('../../run-daemon.ts');
     const { interrupt, outliveOutput } = session.io;

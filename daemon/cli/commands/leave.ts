@@ -11,6 +11,7 @@ const awayTimeoutMs = 30 * 60_000;
 
 export const leaveCommand: CommandSpec = {
   name: 'leave',
+  oneDaemon: true,
   about: 'cli.about.leave',
   examples: ['syncer leave', 'syncer leave --for 2h'],
   options: [{ flags: '--for <duration>', about: 'cli.option.leave-for' }],

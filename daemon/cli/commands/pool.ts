@@ -56,6 +56,7 @@ export const inviteCommand: CommandSpec = {
 
 export const joinCommand: CommandSpec = {
   name: 'join',
+  oneDaemon: true,
   arguments: '<code...>',
   about: 'cli.about.join',
   examples: ['syncer join 4G51A-0A00A-7ZQY1-…'],

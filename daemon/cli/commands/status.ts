@@ -24,7 +24,7 @@ export const statusCommand: CommandSpec = {
     'syncer status',
     'syncer status --watch',
     'syncer status --json | jq .summary.overall',
-    'syncer status --check || systemctl status syncer',
+    'syncer status --check || syncer service status',
   ],
   options: [
     { flags: '-w, --watch', about: 'cli.option.watch' },

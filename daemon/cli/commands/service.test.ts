@@ -1,0 +1,71 @@
+import { describe, expect, it } from 'vitest';
+import { fakeHost, systemdHost } from '../../../proto/service/host.fixture.ts';
+import type { Host } from '../../../proto/service/host.ts';
+import { createTranslator, type Locale } from '../../../proto/translate.ts';
+import { systemClock } from '../../support/clock.ts';
+import { runProgram } from '../program.ts';
+import { serviceNotices } from '../service-notice.ts';
+import { serviceCommand } from './service.ts';
+
+async function run(host: Host, line: string, locale: Locale = 'en') {
+  let out = '';
+  const io = {
+    out: (text: string) => void (out += text),
+    error: () => undefined,
+    environment: { SUDO_USER: 'alice' },
+    ...{ isTerminal: false, columns: 120, rows: 24, clock: systemClock },
+    interrupt: new AbortController().signal,
+  };
+  const parts = { io, say: createTranslator(locale), locale, version: '1' };
+  const code = await runProgram([serviceCommand(() => host)], line.split(' '), parts);
+  return { code, out };
+}
+
+describe('syncer service', () => {
+  it('shows, starts and stops the service, with the state as exit code', async () => {
+    const host = systemdHost('inactive', 'enabled');
+    const stopped = await run(host, 'service');
+    expect(stopped.code).toBe(69);
+    expect(stopped.out).toMatch(/is stopped\.\nConfiguration: \/etc\/syncer\/syncer.yaml/);
+    const started = await run(host, 'service start --json');
+    expect(JSON.parse(started.out)).toMatchObject({ registered: true, state: 'running' });
+    expect((await run(host, 'service status')).code).toBe(0);
+    const { code, out } = await run(host, 'service stop', 'zh-CN');
+    expect([code, out]).toEqual([0, expect.stringContaining('已停止')]);
+  });
+
+  it('says how to enable a unit that does not start with the system', async () => {
+    const { out } = await run(systemdHost('inactive', 'disabled'), 'service status');
+    expect(out).toContain('systemctl enable syncer');
+  });
+
+  it('allows the account that used sudo', async () => {
+    const { out } = await run(systemdHost('active', 'enabled'), 'service allow');
+    expect(out).toBe('alice may manage the daemon after the next login.\n');
+  });
+
+  it('says that there is none', async () => {
+    await expect(run(fakeHost('darwin'), 'service start')).rejects.toMatchObject({
+      code: 'service.not-installed',
+      exitCode: 66,
+    });
+  });
+});
+
+describe('a daemon that is started by hand', () => {
+  const noticesFor = (host: Host, dataDir: string, port: number) =>
+    serviceNotices({ dataDir, gossip: { bind: { port } }, rpc: { bind: { port: port + 1 } } }, '1', host);
+
+  it('is told about a registered service, also a stopped one', async () => {
+    expect(await noticesFor(systemdHost('inactive', 'enabled'), '/srv/own', 30_190)).toEqual([
+      { key: 'cli.say.service-collides', parameters: { state: 'stopped' } },
+    ]);
+  });
+
+  it('is not if it has other ports, is the service, or the unit is unused', async () => {
+    const running = systemdHost('active', 'enabled');
+    expect(await noticesFor(running, '/srv/own', 40_190)).toEqual([]);
+    expect(await noticesFor(running, '/var/lib/syncer', 30_190)).toEqual([]);
+    expect(await noticesFor(systemdHost('inactive', 'disabled'), '/srv/own', 30_190)).toEqual([]);
+  });
+});
