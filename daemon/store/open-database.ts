@@ -1,8 +1,9 @@
 // Opens the state file. A broken one is set aside, and a new one started.
 
-import { readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { readdirSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { renameWithRetry } from '../../proto/replace-file.ts';
 import { openSqlite, pragma, sqliteCode, type Database } from '../support/sqlite.ts';
 import { migrate } from './migrations.ts';
 import type { Store } from './ports.ts';
@@ -129,10 +130,10 @@ function isDamage(thrown: unknown): thrown is Error {
 function setAside(file: string, nowMs: number): string {
   const stamp = new Date(nowMs).toISOString().replaceAll(/[:.]/g, '-');
   const aside = `${file}.broken-${stamp}`;
-  renameSync(file, aside);
+  renameWithRetry(file, aside);
   for (const journal of ['-wal', '-shm']) {
     if (statSync(file + journal, { throwIfNoEntry: false }) !== undefined) {
-      renameSync(file + journal, aside + journal);
+      renameWithRetry(file + journal, aside + journal);
     }
   }
   const directory = path.dirname(file);
