@@ -2,13 +2,14 @@
 // for `/`. The rights of packed files.
 
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { packFolder } from '../../build/package/headless/image.ts';
 import { writeDebScripts } from '../../build/package/linux/deb-scripts.ts';
+import { servicePaths } from '../../proto/service/paths.ts';
 import { root } from './bundles.ts';
 
 let folder = '';
@@ -26,7 +27,7 @@ async function write(name: string, text: string, mode: number): Promise<void> {
   await chmod(file, mode);
 }
 
-describe('the scripts', () => {
+describe('the scripts', { tags: 'posix' }, () => {
   /** Remembers in files whether the service is enabled and runs, as systemd does. */
   const systemctl = `#!/bin/sh
 cd "$(dirname "$0")/.."
@@ -42,9 +43,13 @@ esac
 
   beforeEach(async () => {
     await write('bin/systemctl', systemctl, 0o755);
-    for (const name of ['systemd-sysusers', 'getent', 'chown']) {
+    for (const name of ['systemd-sysusers', 'getent']) {
       await write(`bin/${name}`, '#!/bin/sh\n', 0o755);
     }
+    for (const name of ['chown', 'usermod']) {
+      await write(`bin/${name}`, `#!/bin/sh\necho "$@" >> "$0.log"\n`, 0o755);
+    }
+    await write('bin/id', '#!/bin/sh\necho "user-$2"\n', 0o755);
     for (const name of ['run/systemd/system', 'etc/syncer', 'var/lib/syncer']) {
       await mkdir(path.join(folder, name), { recursive: true });
     }
@@ -57,7 +62,7 @@ esac
     const text = await readFile(path.join(folder, 'scripts', `${script}.sh`), 'utf8');
     const here = text.replace(/\/(?=run\/|etc\/syncer|var\/lib\/syncer)/g, `${folder}/`);
     const PATH = `${folder}/bin:${process.env.PATH ?? ''}`;
-    execFileSync('sh', ['-c', here, script, ...words], { env: { PATH }, stdio: 'pipe' });
+    execFileSync('sh', ['-c', here, script, ...words], { env: { PATH, SUDO_UID: '1000' }, stdio: 'pipe' });
   }
 
   const is = (state: 'enabled' | 'active'): boolean => existsSync(path.join(folder, state));
@@ -85,6 +90,35 @@ esac
     expect([is('enabled'), is('active')]).toEqual([false, false]);
   });
 
+  const logOf = (name: string): Promise<string> =>
+    readFile(path.join(folder, `bin/${name}.log`), 'utf8');
+  const modeOf = (name: string): number => statSync(path.join(folder, name)).mode & 0o777;
+
+  async function installDesktop(...words: string[]): Promise<void> {
+    const part = await readFile(path.join(root, 'build/package/linux/desktop-access.sh'), 'utf8');
+    await write('scripts/desktop-access.sh', `set -e\n${part}`, 0o755);
+    for (const script of ['after-install', 'desktop-access']) await run(script, ...words);
+  }
+
+  it('close the settings to other users, but not the policy of the desktop program', async () => {
+    await write('etc/syncer/sign-in.secret', '', 0o644);
+    await write('etc/syncer/desktop.yaml', '', 0o640);
+    await run('after-install', 'configure');
+    expect(modeOf('etc/syncer') & 0o007).toBe(0);
+    await installDesktop('configure');
+    expect(modeOf('etc/syncer') & 0o007).toBe(0o001);
+    expect(modeOf('etc/syncer/sign-in.secret')).toBe(0o640);
+    expect(modeOf('etc/syncer/desktop.yaml')).toBe(0o644);
+    expect(await logOf('chown')).toContain('sign-in.secret');
+    expect(await logOf('chown')).not.toContain('desktop.yaml');
+  });
+
+  it('make the user who installs the desktop program an operator, but nobody in an upgrade', async () => {
+    await installDesktop('configure');
+    await installDesktop('configure', '0.1.0');
+    expect(await logOf('usermod')).toBe('--append --groups syncer -- user-1000\n');
+  });
+
   it('succeed if somebody deleted the settings, and if the state is on a disk of its own', async () => {
     await run('after-install', 'configure', '0.1.0');
     // As rm ends where a folder is a mount point.
@@ -93,7 +127,27 @@ esac
   });
 });
 
-describe('what was built with a umask of 077', () => {
+describe('the unit', async () => {
+  const text = await readFile(path.join(root, 'build/package/linux/syncer.service'), 'utf8');
+  const setting = (key: string): string | undefined => new RegExp(`^${key}=(.*)$`, 'm').exec(text)?.[1];
+
+  it('lets the daemon stop its etcd, after it has handed over', () => {
+    expect(setting('KillMode')).toBe('mixed');
+  });
+
+  it('uses the paths where commands and the desktop program look', () => {
+    const { configFile, dataDirectory, operatorDirectory } = servicePaths('linux')!;
+    expect(setting('ExecStart')).toContain(`--config ${configFile} --data-dir ${dataDirectory}`);
+    expect(`/run/${setting('RuntimeDirectory')}`).toBe(operatorDirectory);
+  });
+
+  it('opens the operator directory to its group, and the data to nobody', () => {
+    const keys = ['Group', 'RuntimeDirectoryMode', 'StateDirectoryMode'];
+    expect(keys.map(setting)).toEqual(['syncer', '0750', '0700']);
+  });
+});
+
+describe('what was built with a umask of 077', { tags: 'posix' }, () => {
   beforeEach(async () => {
     await write('from/index.js', '', 0o600);
     await write('from/node', '', 0o700);

@@ -5,9 +5,8 @@ elif ! getent passwd syncer >/dev/null; then
   useradd --system --user-group --home-dir /var/lib/syncer --shell /usr/sbin/nologin syncer
 fi
 if getent passwd syncer >/dev/null; then
-  chown -R syncer:syncer /etc/syncer
-  # All that is there: a file of the package that somebody deleted stays away.
-  chmod -R o= /etc/syncer
+  # The desktop program's policy keeps its owner, because only root's is trusted.
+  find /etc/syncer/ ! -type l ! -name desktop.yaml -exec chown -h syncer:syncer {} + -exec chmod o= {} +
 fi
 
 # The first installation starts nothing: the service is there to be enabled. One that runs, or ran until its

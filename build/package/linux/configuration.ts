@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { Configuration } from 'electron-builder';
 import { createTranslator } from '../../../proto/translate.ts';
 import type { ConfigurationInput } from '../configuration.ts';
+import { libraryDepends } from '../system-libraries.ts';
 
 export const desktopPackage = 'servicecenter-syncer';
 export const headlessPackage = 'servicecenter-syncer-headless';
@@ -62,7 +63,7 @@ export function linuxConfiguration({
     deb: {
       packageName: desktopPackage,
       packageCategory: 'net',
-      depends: libraries,
+      depends: [...libraryDepends, ...libraries],
       compression: quick ? 'gz' : 'xz',
       afterInstall: path.join(stage, 'deb-scripts/after-install.sh'),
       afterRemove: path.join(stage, 'deb-scripts/after-remove.sh'),

@@ -1,12 +1,20 @@
-// The maintainer scripts of the Debian packages: what only the desktop's does, then what both do.
+// The maintainer scripts of the Debian packages, put together from what both do and what only the desktop's does.
 
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 
-const beginnings = {
-  'after-install.sh': '#!/bin/sh\nset -e\n\n[ "$1" = configure ] || exit 0\n',
-  'after-remove.sh': '#!/bin/sh\nset -e\n',
-} as const;
+const scripts = [
+  {
+    name: 'after-install.sh',
+    beginning: '#!/bin/sh\nset -e\n\n[ "$1" = configure ] || exit 0\n',
+    desktopParts: ['desktop-after-install.sh', 'after-install.sh', 'desktop-access.sh'],
+  },
+  {
+    name: 'after-remove.sh',
+    beginning: '#!/bin/sh\nset -e\n',
+    desktopParts: ['desktop-after-remove.sh', 'after-remove.sh'],
+  },
+];
 
 /** Writes after-install.sh and after-remove.sh into `folder`. `root`: the repository. */
 export async function writeDebScripts(
@@ -15,8 +23,8 @@ export async function writeDebScripts(
   kind: 'desktop' | 'headless',
 ): Promise<void> {
   await mkdir(folder, { recursive: true });
-  for (const [name, beginning] of Object.entries(beginnings)) {
-    const parts = kind === 'desktop' ? [`desktop-${name}`, name] : [name];
+  for (const { name, beginning, desktopParts } of scripts) {
+    const parts = kind === 'desktop' ? desktopParts : [name];
     const texts = await Promise.all(
       parts.map((part) => readFile(path.join(root, 'build/package/linux', part), 'utf8')),
     );
