@@ -31,10 +31,10 @@ export function windowsConfiguration({
       license: path.join(root, 'LICENSE'),
       installerSidebar: sidebar,
       uninstallerSidebar: sidebar,
-      // Asked for by windows/installer.nsh, which also knows where the daemon keeps its own.
+      // Asked for by installer.nsh, which also knows where the daemon keeps its own.
       deleteAppDataOnUninstall: false,
       include: path.join(stage, 'installer.nsh'),
-      // Updates are whole installers, which a person starts.
+      // Updates are whole installers, which ask for elevation themselves.
       differentialPackage: false,
       packElevateHelper: false,
       buildUniversalInstaller: false,

@@ -2,38 +2,29 @@
 // the protocol of the service manager. It is defined in XML, because tasks that `schtasks` creates from
 // options end after three days and do not start on battery power.
 
-/** The uninstaller finds it by this name. */
-export const taskName = 'ServiceCenter Syncer';
-
-/** Returns the lines. `application` is where it is installed, as text of XML; `state` holds data and settings. */
+/** Returns the lines. `application` is where it is installed, `state` holds data and settings; both as XML text. */
 export function taskLines(application: string, state: string): readonly string[] {
   const resources = `${application}\\resources`;
   return [
     '<?xml version="1.0" encoding="UTF-16"?>',
     '<Task version="1.2" xmlns="http://schemas.microsoft.com/windows/2004/02/mit/task">',
-    // Triggers every minute, because the scheduler does not restart a program that has ended. Has no effect
-    // while it runs.
-    '<Triggers>',
-    ...['RegistrationTrigger', 'BootTrigger'].map(repeated),
-    '</Triggers>',
+    // No repetition, which would undo a requested stop. `syncer service run` restarts a daemon that fails.
+    '<Triggers><RegistrationTrigger/><BootTrigger/></Triggers>',
     // LocalService: few rights on this machine, none on others.
     '<Principals><Principal id="daemon"><UserId>S-1-5-19</UserId></Principal></Principals>',
     '<Settings>',
     '<ExecutionTimeLimit>PT0S</ExecutionTimeLimit>',
     '<DisallowStartIfOnBatteries>false</DisallowStartIfOnBatteries>',
     '<StopIfGoingOnBatteries>false</StopIfGoingOnBatteries>',
-    '<MultipleInstancesPolicy>IgnoreNew</MultipleInstancesPolicy>',
+    // A start is only requested while no daemon answers. It must not be lost to one that is still exiting.
+    '<MultipleInstancesPolicy>StopExisting</MultipleInstancesPolicy>',
     // Normal; a task has less by default, and a daemon that is late counts as failed in the pool.
     '<Priority>5</Priority>',
     '</Settings>',
     '<Actions Context="daemon"><Exec>',
     `<Command>${resources}\\node\\node.exe</Command>`,
-    `<Arguments>"${resources}\\daemon\\index.js" daemon --config "${state}\\syncer.yaml" --data-dir "${state}"</Arguments>`,
+    `<Arguments>"${resources}\\daemon\\index.js" service run --config "${state}\\syncer.yaml" --data-dir "${state}"</Arguments>`,
     '</Exec></Actions>',
     '</Task>',
   ];
-}
-
-function repeated(trigger: string): string {
-  return `<${trigger}><Repetition><Interval>PT1M</Interval></Repetition></${trigger}>`;
 }
