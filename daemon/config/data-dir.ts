@@ -5,9 +5,10 @@
 // only names the holder.
 
 import { accessSync, chmodSync, constants, existsSync, readdirSync, readFileSync } from 'node:fs';
-import { renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { SyncerError } from '../../proto/errors.ts';
+import { replaceFile } from '../../proto/replace-file.ts';
 import { makePrivate } from '../../proto/service/windows-acl.ts';
 import { makeDirectory } from '../support/make-directory.ts';
 import { openSqlite, sqliteCode, type Database } from '../support/sqlite.ts';
@@ -128,8 +129,7 @@ function takeLock(file: string): Database | undefined {
 function writeHolder(directory: string, nowMs: number): void {
   const file = path.join(directory, 'holder.json');
   const startedAtMs = Math.round(nowMs);
-  writeFileSync(`${file}.new`, JSON.stringify({ pid: process.pid, startedAtMs }), { mode: 0o600 });
-  renameSync(`${file}.new`, file);
+  replaceFile(file, JSON.stringify({ pid: process.pid, startedAtMs }));
 }
 
 function readHolder(directory: string): DataDirHolder | undefined {

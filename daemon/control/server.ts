@@ -10,7 +10,7 @@ import { createHandlers } from './handlers.ts';
 import { openToOperators, type Bind } from './operator-server.ts';
 import type { ControlBackend } from './ports.ts';
 import { createServe } from './serve.ts';
-import { closeToOthers, prepareSocket, removeSocket } from './socket.ts';
+import { closeToOthers, preparePipe, prepareSocket, removeSocket } from './socket.ts';
 
 /**
  * The largest request. A higher value lets a client use more of our memory. Rules are the largest.
@@ -33,6 +33,7 @@ export async function startControlServer(
   backend: ControlBackend,
 ): Promise<ControlServer> {
   if (address.kind === 'socket') await prepareSocket(address);
+  else await preparePipe(address);
   const closing = new AbortController();
   const server = new Server({ 'grpc.max_receive_message_length': largestRequestBytes });
   server.addService(

@@ -5,7 +5,8 @@ import { chmod, lstat, unlink } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { SyncerError } from '../../proto/errors.ts';
 import { makeDirectory } from '../support/make-directory.ts';
-import type { SocketAddress } from '../../proto/control/address.ts';
+import type { ControlAddress, SocketAddress } from '../../proto/control/address.ts';
+import { probeControl } from '../../proto/control/probe.ts';
 
 /**
  * Prepares the directory for the socket. Rejects with `data-dir.unusable` if the directory is not
@@ -19,10 +20,14 @@ export async function prepareSocket(address: SocketAddress): Promise<void> {
   }
   await ownDirectory(address.directory);
   if (!(await exists(address.path))) return;
-  if (await answers(address.path)) {
-    throw new SyncerError('listen.in-use', { address: address.path, key: '--data-dir' });
-  }
+  if (await answers(address.path)) throw inUse(address.path);
   await unlink(address.path);
+}
+
+/** A pipe ends with its process, so there is nothing to clean up. Rejects with `listen.in-use` if one exists. */
+export async function preparePipe(address: ControlAddress): Promise<void> {
+  const { outcome, path } = await probeControl(address);
+  if (outcome === 'open' || outcome === 'denied') throw inUse(path);
 }
 
 /** Closes the bound socket to other users. */
@@ -70,6 +75,10 @@ async function exists(path: string): Promise<boolean> {
 
 function isNotFound(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'ENOENT';
+}
+
+function inUse(address: string): SyncerError {
+  return new SyncerError('listen.in-use', { address, key: '--data-dir' });
 }
 
 function unusable(directory: string, reason: string): SyncerError {

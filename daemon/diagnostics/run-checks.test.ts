@@ -232,7 +232,7 @@ describe('the self-checks', () => {
   });
 });
 
-it('reads the limit of open files without looking up the hosts of all connections', async () => {
+it('reads the limit of open files without looking up the hosts of all connections', { tags: 'posix' }, async () => {
   const read = vi.spyOn(process.report, 'getReport').mockImplementation(() => {
     expect(process.report).toHaveProperty('excludeNetwork', true);
     return { userLimits: { open_files: { soft: 1_000 } } };

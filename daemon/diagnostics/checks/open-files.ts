@@ -13,6 +13,7 @@ interface Report {
 export const openFiles: Check = {
   id: 'open-files',
   async run({ running, dataDirectory }) {
+    if (process.platform === 'win32') return skipped('doctor.text.open-files-unknown');
     // The service gets its limit from systemd, and not from this shell.
     if (running === undefined && isServiceDirectory(dataDirectory)) {
  return skipped('doctor.text.needs-daemon');
