@@ -1,17 +1,7 @@
 // The etcd member of a replica: a process with its data under the data directory. It is restarted
 // when it ends, and always ends with the daemon.
 
-import { spawn, type ChildProcess } from 'node:child_process';
-import {
-  closeSync,
-  existsSync,
-  fstatSync,
-  openSync,
-  readFileSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import { bracketed } from '../support/address.ts';
@@ -19,6 +9,7 @@ import { backoff } from '../support/backoff.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
+import { spawnEtcd, type EtcdProcess } from './etcd-process.ts';
 import type { FoundingPlan } from './founding.ts';
 
 export interface EtcdMemberSettings {
@@ -56,22 +47,6 @@ export interface EtcdMember {
 export const clientUrlFile = 'client-url';
 /** A larger log file is emptied at the next start. */
 const maxLogBytes = 16 * 1024 * 1024;
-const stopMs = 5_000;
-
-const shell = '/bin/sh';
-/**
- * Runs etcd, and ends it when our end of the pipe closes, so that a killed daemon leaves none
- * behind. Without a shell, as in some containers, etcd ends with the container's first process.
- */
-const guardian = `
-exec 3<&0
-"$@" </dev/null 3<&- & etcd=$!
-echo $etcd > "$SYNCER_ETCD_PID_FILE"
-( read _ <&3; kill -TERM $etcd; sleep 4; kill -KILL $etcd ) 2>/dev/null & watch=$!
-wait $etcd; code=$?
-kill $watch 2>/dev/null
-exit $code
-`;
 
 /** What etcd logs when the member itself was removed, and not another one. */
 const removedWords = /has been permanently removed from the cluster|ID removed/i;
@@ -85,8 +60,7 @@ export async function startEtcdMember(
   const clientUrl = `http://127.0.0.1:${await freePort()}`;
   const logFile = path.join(settings.directory, 'etcd.log');
   const waits = backoff({ initialMs: 200, maxMs: 10_000, factor: 2 }, parts.random);
-  const isGuarded = existsSync(shell);
-  let child: ChildProcess | undefined;
+  let running: EtcdProcess | undefined;
   let stopped = false;
   let trouble: string | undefined;
   let timer: Timer | undefined;
@@ -99,33 +73,17 @@ export async function startEtcdMember(
   const start = (): void => {
     if (stopped) return;
     startedMs = clock.monotonicMs();
-    boundLog(logFile);
-    const log = openSync(logFile, 'a', 0o600);
-    logStart = fstatSync(log).size;
-    const program = settings.program();
-    const args = argumentsOf(settings, formed, clientUrl);
-    const [file, words] = isGuarded
-      ? [shell, ['-c', guardian, 'etcd', program, ...args]]
-      : [program, args];
-    const process_ = spawn(file, words, {
-      stdio: ['pipe', log, log],
-      env: {
-        PATH: process.env.PATH,
-        SYNCER_ETCD_PID_FILE: path.join(settings.directory, 'etcd.pid'),
-        // On ARM, 3.4 only starts with this variable. On other processors it has no effect.
-        ETCD_UNSUPPORTED_ARCH: process.arch,
-      },
+    logStart = boundLog(logFile);
+    running = spawnEtcd(settings.program(), argumentsOf(settings, formed, clientUrl), {
+      log: logFile,
+      pid: path.join(settings.directory, 'etcd.pid'),
     });
-    closeSync(log);
-    process_.stdin?.on('error', () => undefined);
-    process_.once('error', (error) => ended(error.message));
-    process_.once('exit', (code, signal) => ended(`it ended with ${signal ?? code ?? 'no code'}`));
-    child = process_;
+    void running.ended.then(ended);
     trouble = undefined;
   };
 
   const ended = (how: string): void => {
-    child = undefined;
+    running = undefined;
     if (stopped) return;
     if (clock.monotonicMs() - startedMs > 30_000) waits.reset();
     const said = readLog(logFile, logStart);
@@ -156,20 +114,7 @@ export async function startEtcdMember(
     async stop() {
       stopped = true;
       timer?.cancel();
-      const running = child;
-      if (running === undefined) return;
-      await new Promise<void>((resolve) => {
-        const patience = setTimeout(() => {
-          running.kill('SIGKILL');
-          resolve();
-        }, stopMs);
-        running.once('exit', () => {
-          clearTimeout(patience);
-          resolve();
-        });
-        if (isGuarded) running.stdin?.end();
-        else running.kill();
-      });
+      await running?.stop();
     },
   };
 }
@@ -198,11 +143,14 @@ function argumentsOf(
   ];
 }
 
-function boundLog(file: string): void {
+/** Empties a log that is too large, and returns its size. */
+function boundLog(file: string): number {
   try {
     if (statSync(file).size > maxLogBytes) truncateSync(file);
+    return statSync(file).size;
   } catch {
     // There is no log yet.
+    return 0;
   }
 }
 

@@ -2,7 +2,7 @@
 // in the package.
 
 import { execFile } from 'node:child_process';
-import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
+import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -16,21 +16,22 @@ export interface EtcdProgram {
 
 /** The default of `cluster.etcdBinary`. */
 const anyEtcd = 'etcd';
+const programEnding = process.platform === 'win32' ? '.exe' : '';
 
 /** Returns the error if there is no etcd, without starting one. */
 export function missingEtcd(binary: string): SyncerError | undefined {
   const folders = /[/\\]/.test(binary) ? [''] : (process.env.PATH ?? '').split(path.delimiter);
-  const ends = process.platform === 'win32' ? ['', '.exe'] : [''];
+  const ends = ['', programEnding];
   const places = folders.flatMap((folder) => ends.map((end) => path.join(folder, binary + end)));
   if (places.some(isProgram)) return undefined;
-  if (binary === anyEtcd && broughtEtcd() !== undefined) return undefined;
+  if (binary === anyEtcd && packagedEtcd() !== undefined) return undefined;
   return missing(binary, 'there is no such program');
 }
 
 function isProgram(file: string): boolean {
   try {
     accessSync(file, constants.X_OK);
-    return true;
+    return statSync(file).isFile();
   } catch {
     return false;
   }
@@ -45,16 +46,18 @@ export async function findEtcd(binary: string): Promise<EtcdProgram> {
   try {
     return await ask(binary);
   } catch (error) {
-    const brought = binary === anyEtcd ? broughtEtcd() : undefined;
-    if (brought === undefined) throw error;
-    return ask(brought);
+    const packaged = binary === anyEtcd ? packagedEtcd() : undefined;
+    if (packaged === undefined) throw error;
+    return ask(packaged);
   }
 }
 
 async function ask(binary: string): Promise<EtcdProgram> {
   let text: string;
   try {
-    text = (await promisify(execFile)(binary, ['--version'], { timeout: 10_000 })).stdout;
+    // A virus scanner may read the whole program before its first start.
+    const options = { timeout: 30_000, windowsHide: true };
+    text = (await promisify(execFile)(binary, ['--version'], options)).stdout;
   } catch (error) {
     const reason = (error instanceof Error ? error.message : String(error)).split('\n')[0] ?? '';
     throw missing(binary, reason, error);
@@ -68,10 +71,10 @@ async function ask(binary: string): Promise<EtcdProgram> {
 }
 
 /** Returns the etcd of the package, beside `daemon` or, in a checkout, in `dist`. */
-function broughtEtcd(): string | undefined {
+function packagedEtcd(): string | undefined {
   return ['../etcd/etcd', '../../etcd/etcd', '../../dist/etcd/etcd']
-    .map((place) => fileURLToPath(new URL(place, import.meta.url)))
-    .find((file) => existsSync(file));
+    .map((place) => fileURLToPath(new URL(place + programEnding, import.meta.url)))
+    .find(isProgram);
 }
 
 /** By the family of a system (`ID` and `ID_LIKE` of os-release). */
