@@ -2,56 +2,57 @@
 // `node build/etcd/build.ts` puts the one for this machine into dist/etcd, where a checkout finds it.
 
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readFile, rename } from 'node:fs/promises';
-import { homedir } from 'node:os';
+import { chmod, copyFile, mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { cachedFile } from '../package/cache.ts';
+import { variable, type Environment } from '../package/environment.ts';
 import { isBuiltFor } from '../package/program-file.ts';
-import { targetName, thisMachine, type PackageTarget } from '../package/target.ts';
+import { programName, targetName, thisMachine, type PackageTarget } from '../package/target.ts';
 
 const folder = fileURLToPath(new URL('.', import.meta.url));
 const main = 'go.etcd.io/etcd/server/v3';
 const systems = { linux: 'linux', darwin: 'darwin', win32: 'windows' } as const;
 
-/** The version that packages bring. */
-async function etcdVersion(): Promise<string> {
-  const facts = await readFile(path.join(folder, 'go.mod'), 'utf8');
-  const version = facts
-    .split('\n')
-    .map((line) => line.trim().split(' '))
-    .find(([name]) => name === main)?.[1];
+/** Returns the version of each Go module that etcd is built from, its own included. */
+export async function etcdModules(): Promise<ReadonlyMap<string, string>> {
+  const text = await readFile(path.join(folder, 'go.mod'), 'utf8');
+  const lines = [...text.matchAll(/^\t(\S+) (v\S+)/gm)];
+  return new Map(lines.map(([, name = '', version = '']) => [name, version]));
+}
+
+/** The version that packages include. */
+export async function etcdVersion(): Promise<string> {
+  const version = (await etcdModules()).get(main);
   if (version === undefined) throw new Error(`build/etcd/go.mod names no version of ${main}`);
-  return version.replace('v', '');
+  return version.slice(1);
 }
 
 /**
- * Copies the etcd for `target` to `file`: the binary in SYNCER_ETCD_RUNTIME if it was built for that target, otherwise
- * our own build. Throws if it has to be built and Go is missing.
+ * Copies the etcd for `target` into `destination`: the binary in SYNCER_ETCD_RUNTIME if it was built for that target,
+ * otherwise our own build. Returns the copy. Throws if it has to be built and Go is missing.
  */
 export async function copyEtcd(
-  file: string,
+  destination: string,
   target: PackageTarget,
-  environment: Readonly<Record<string, string | undefined>>,
-): Promise<void> {
-  await mkdir(path.dirname(file), { recursive: true });
-  const named = environment.SYNCER_ETCD_RUNTIME ?? '';
-  const isFit = named !== '' && (await isBuiltFor(named, target));
-  await copyFile(isFit ? named : await builtEtcd(target), file);
+  environment: Environment,
+): Promise<string> {
+  const named = variable(environment, 'SYNCER_ETCD_RUNTIME');
+  const fits = named !== undefined && (await isBuiltFor(named, target));
+  const copy = path.join(destination, programName('etcd', target));
+  await mkdir(destination, { recursive: true });
+  await copyFile(fits ? named : await builtEtcd(target), copy);
+  await chmod(copy, 0o755);
+  return copy;
 }
 
 async function builtEtcd(target: PackageTarget): Promise<string> {
-  const cache = process.env.XDG_CACHE_HOME ?? path.join(homedir(), '.cache');
   const name = `etcd-${await etcdVersion()}-${targetName(target)}`;
-  const built = path.join(cache, 'servicecenter-syncer', name);
-  if (!existsSync(built)) {
-    console.log(`building ${name}: some minutes, once`);
-    await mkdir(path.dirname(built), { recursive: true });
-    const draft = `${built}.${process.pid}`;
-    build(draft, target);
-    await rename(draft, built);
-  }
-  return built;
+  return cachedFile(name, (work) => {
+    console.log(`building ${name}; this takes some minutes, once`);
+    build(path.join(work, name), target);
+    return path.join(work, name);
+  });
 }
 
 function build(file: string, { platform, processor }: PackageTarget): void {
@@ -72,15 +73,13 @@ function build(file: string, { platform, processor }: PackageTarget): void {
   );
   if (error !== undefined) {
     throw new Error(
-      'etcd is built with Go, as new as build/etcd/go.mod says, which is not on the PATH (https://go.dev/dl); ' +
-        'SYNCER_ETCD_RUNTIME names an etcd that is built already',
+      'building etcd needs Go on the PATH (https://go.dev/dl), in the version that build/etcd/go.mod names. ' +
+        'Install it, or set SYNCER_ETCD_RUNTIME to an etcd binary',
     );
   }
   if (status !== 0) throw new Error('etcd could not be built; Go says why above');
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const file = path.resolve(folder, '../../dist/etcd/etcd');
-  await copyEtcd(file, thisMachine(), process.env);
-  console.log(file);
+  console.log(await copyEtcd(path.resolve(folder, '../../dist/etcd'), thisMachine(), process.env));
 }

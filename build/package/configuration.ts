@@ -4,10 +4,12 @@ import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import type { Configuration } from 'electron-builder';
 import { applicationId } from '../../main/application-id.ts';
+import { variable, type Environment } from './environment.ts';
 import { fuses } from './fuses.ts';
 import { linuxConfiguration } from './linux/configuration.ts';
 import { macConfiguration } from './mac/configuration.ts';
 import type { Publisher } from './publisher.ts';
+import { windowsSignOptions } from './signing.ts';
 import { windowsConfiguration } from './windows/configuration.ts';
 
 export interface ConfigurationInput {
@@ -24,11 +26,12 @@ export interface ConfigurationInput {
   readonly publisher: Publisher;
   /** Hardly compresses, which takes a tenth of the time. For tests. */
   readonly quick: boolean;
-  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly environment: Environment;
 }
 
 export function packageConfiguration(input: ConfigurationInput): Configuration {
-  const { root, stage, output, electron, publisher, quick } = input;
+  const { root, stage, output, electron, publisher, quick, environment } = input;
+  const { win, ...installer } = windowsConfiguration(input);
   return {
     appId: applicationId,
     productName: 'ServiceCenter Syncer',
@@ -49,17 +52,17 @@ export function packageConfiguration(input: ConfigurationInput): Configuration {
     electronFuses: fuses,
     // Chromium's own texts; ours are in the catalogues.
     electronLanguages: ['en-US', 'zh-CN'],
-    // Everything native lies in the stage, built for its target already.
-    npmRebuild: false,
+    // The stage has all npm packages already, so electron-builder need neither collect nor rebuild any.
+    beforeBuild: () => false,
     compression: quick ? 'store' : 'normal',
     asar: true,
     disableDefaultIgnoredFiles: true,
-    // The archive needs no package from npm: its bundles hold what they use.
-    files: ['**/*', '!node_modules', '!node_modules/**'],
+    files: ['**/*'],
     extraResources: [{ from: path.join(stage, 'resources'), to: '.', filter: ['**/*'] }],
     afterExtract: removeDefaultApplication,
-    // Nothing is uploaded from here, and nothing asks for updates.
-    publish: null,
+    publish: updateFeed(environment),
+    // Otherwise a version such as 0.3.0-rc.1 would look for rc.yml, and never see a later release.
+    detectUpdateChannel: false,
     toolsets: {
       // Its runtime is static: the older one asks for a libfuse2 that current distributions lack, and
       // its desktop entry switches Chromium's sandbox off.
@@ -70,8 +73,20 @@ export function packageConfiguration(input: ConfigurationInput): Configuration {
     artifactName: 'servicecenter-syncer-${version}-${os}-${arch}.${ext}',
     ...linuxConfiguration(input),
     ...macConfiguration(input),
-    ...windowsConfiguration(input),
+    ...installer,
+    win: { ...win, ...windowsSignOptions(environment) },
   };
+}
+
+/** With a feed, electron-builder writes resources/app-update.yml. Without that file, the program contacts nobody. */
+function updateFeed(environment: Environment): Exclude<Configuration['publish'], undefined> {
+  const url = variable(environment, 'SYNCER_UPDATE_FEED');
+  if (url === undefined) return null;
+  if (URL.parse(url)?.protocol !== 'https:') {
+    throw new Error(`SYNCER_UPDATE_FEED is '${url}', but the updater only accepts an https URL`);
+  }
+  // update-info.ts writes the latest*.yml files.
+  return { provider: 'generic', url, publishAutoUpdate: false };
 }
 
 /** Removes Electron's default application. electron-builder only removes it from downloads. */

@@ -2,19 +2,21 @@
 
 import { chmod, cp, mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import path from 'node:path';
 import { path7za } from '7zip-bin';
 import { Arch, build, Platform } from 'electron-builder';
 import { packageConfiguration } from './configuration.ts';
+import type { Environment } from './environment.ts';
 import { desktopPackage } from './linux/configuration.ts';
 import { writeDebScripts } from './linux/deb-scripts.ts';
 import { writeLinuxRoot } from './linux/root.ts';
+import { writeInfoPlistStrings } from './mac/info-plist.ts';
+import { readManifest } from './manifest.ts';
 import { publisherFrom } from './publisher.ts';
 import { writeShellFiles } from './shell-files.ts';
 import { fillStage } from './stage.ts';
 import { targetName, type PackageTarget } from './target.ts';
-import { checkElectron, checkMachine, explainedFailure } from './tools.ts';
+import { checkElectron, explainedFailure } from './tools.ts';
 import { writeInstallerPart } from './windows/installer.ts';
 
 export interface MakeInput {
@@ -27,7 +29,7 @@ export interface MakeInput {
   readonly electronFolder: string | undefined;
   /** Hardly compressed. */
   readonly quick: boolean;
-  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly environment: Environment;
 }
 
 const platforms = { linux: Platform.LINUX, darwin: Platform.MAC, win32: Platform.WINDOWS } as const;
@@ -36,7 +38,6 @@ const processors = { x64: Arch.x64, arm64: Arch.arm64 } as const;
 /** Returns the files that were made; the folder behind them lies beside (unpacked.ts). */
 export async function makePackages(input: MakeInput): Promise<readonly string[]> {
   const { root, bundles, output, target, forms, electronFolder, quick, environment } = input;
-  checkMachine(target, forms, environment);
   if (electronFolder !== undefined) checkElectron(electronFolder, target);
   const stage = path.join(output, 'stage', targetName(target));
   await fillStage({ root, bundles, stage, target, environment });
@@ -50,7 +51,7 @@ export async function makePackages(input: MakeInput): Promise<readonly string[]>
       root,
       stage,
       output,
-      electron: { version: await electronVersion(electronFolder), folder: electronFolder },
+      electron: { version: await electronVersion(root, electronFolder), folder: electronFolder },
       publisher: publisherFrom(environment),
       quick,
       environment,
@@ -62,15 +63,13 @@ export async function makePackages(input: MakeInput): Promise<readonly string[]>
 
 /** What only one system's packages have. */
 async function fillSystemParts(root: string, stage: string, target: PackageTarget): Promise<void> {
-  const { version } = JSON.parse(await readFile(path.join(root, 'package.json'), 'utf8')) as {
-    readonly version: string;
-  };
+  const { version } = await readManifest(root);
   await writeInstallerPart(path.join(stage, 'installer.nsh'));
   await copyIcons(path.join(root, 'build/icons'), path.join(stage, 'icons'));
   if (target.platform === 'win32') return;
   const share = path.join(stage, 'resources/share');
   await writeShellFiles(share, version);
-  if (target.platform !== 'linux') return;
+  if (target.platform === 'darwin') return writeInfoPlistStrings(path.join(stage, 'resources'));
   await writeDebScripts(root, path.join(stage, 'deb-scripts'), 'desktop');
   await writeLinuxRoot({
     name: desktopPackage,
@@ -95,6 +94,12 @@ async function copyIcons(icons: string, destination: string): Promise<void> {
 
 /** Sets the environment variables for electron-builder's tools, unless they are set already. */
 async function nameTools(root: string, stage: string): Promise<void> {
+  // CI passes a missing secret as an empty variable, which electron-builder takes for a path.
+  for (const [name, value] of Object.entries(process.env)) {
+    if (value === '' && /^(?:(?:WIN_)?CSC|APPLE|AZURE)_/.test(name)) {
+      Reflect.deleteProperty(process.env, name);
+    }
+  }
   if (process.env.ELECTRON_BUILDER_7ZIP_PATH === undefined) {
     await chmod(path7za, 0o755);
     process.env.ELECTRON_BUILDER_7ZIP_PATH = path7za;
@@ -102,17 +107,17 @@ async function nameTools(root: string, stage: string): Promise<void> {
   if (process.env.CUSTOM_FPM_PATH === undefined && existsSync('/usr/bin/dpkg-deb')) {
     const program = path.join(root, 'build/package/linux/fpm.ts');
     const starter = path.join(stage, 'fpm');
-    await writeFile(starter, `#!/bin/sh\nexec '${process.execPath}' '${program}' "$@"\n`);
+    const words = [process.execPath, program].map((word) => `'${word.replaceAll("'", "'\\''")}'`);
+    await writeFile(starter, `#!/bin/sh\nexec ${words.join(' ')} "$@"\n`);
     await chmod(starter, 0o755);
     process.env.CUSTOM_FPM_PATH = starter;
   }
 }
 
 /** Returns the version of the Electron in `folder`, or of the installed npm package. */
-async function electronVersion(folder: string | undefined): Promise<string> {
-  if (folder !== undefined && folder !== '') {
+async function electronVersion(root: string, folder: string | undefined): Promise<string> {
+  if (folder !== undefined) {
     return (await readFile(path.join(folder, 'version'), 'utf8')).trim().replace(/^v/, '');
   }
-  const manifest = createRequire(import.meta.url).resolve('electron/package.json');
-  return (JSON.parse(await readFile(manifest, 'utf8')) as { readonly version: string }).version;
+  return (await readManifest(path.join(root, 'node_modules/electron'))).version;
 }

@@ -1,12 +1,23 @@
 // Makes packages out of the bundles, and checks each: npm run package -- --help
 
 import { spawnSync } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { formsOf, headlessForms, targets, thisMachine, type PackageTarget } from './target.ts';
+import { variable } from './environment.ts';
+import { readManifest } from './manifest.ts';
+import {
+  formsOf,
+  headlessForms,
+  targetName,
+  targets,
+  thisMachine,
+  type PackageTarget,
+} from './target.ts';
+import { checkMachine } from './tools.ts';
 import { unpackedFolder } from './unpacked.ts';
+import { writeUpdateInfo } from './update-info.ts';
+import { report } from './verify/findings.ts';
 
 const usage = `Makes packages of this checkout, and checks each after it was made.
 
@@ -56,8 +67,15 @@ const headless = target.platform === 'linux' ? headlessForms : [];
 const known: readonly string[] = [...formsOf[target.platform], ...headless];
 for (const form of forms) {
   if (!known.includes(form)) {
-    fail(`--form ${form} is none of ${target.platform}; there are ${known.join(', ')}`);
+    fail(`--form ${form} does not exist for ${target.platform}; choose from ${known.join(', ')}`);
   }
+}
+// The image downloads Debian packages for two processors, so it is only built on request.
+const wanted = forms.length > 0 ? forms : known.filter((form) => form !== 'image');
+try {
+  checkMachine(target, wanted, process.env);
+} catch (error) {
+  fail(messageOf(error));
 }
 if (values.bundles === undefined) {
   const { status } = spawnSync('npm run build', { cwd: root, shell: true, stdio: 'inherit' });
@@ -66,11 +84,7 @@ if (values.bundles === undefined) {
 const { makeHeadless } = await import('./headless/make.ts');
 const { verifyForms, verifyPackage } = await import('./verify/verify.ts');
 const output = path.resolve(root, values.output);
-const { version } = JSON.parse(await readFile(path.join(root, 'package.json'), 'utf8')) as {
-  readonly version: string;
-};
-// An image takes packages of Debian for two processors: only where it is asked for.
-const wanted = forms.length > 0 ? forms : known.filter((form) => form !== 'image');
+const { version } = await readManifest(root);
 const common = {
   root,
   bundles: path.resolve(root, values.bundles ?? 'dist'),
@@ -79,9 +93,7 @@ const common = {
   quick: values.quick,
   environment: process.env,
 };
-const made = await makeAll().catch((error: unknown) =>
-  fail(error instanceof Error ? error.message : String(error), 1),
-);
+const made = await makeAll().catch((error: unknown) => fail(messageOf(error), 1));
 for (const file of made) console.log(path.relative(root, file));
 
 if (values.verify) {
@@ -91,16 +103,10 @@ if (values.verify) {
     version,
     environment: process.env,
   };
-  const results = [
+  report([
     ...(desktopForms().length > 0 ? await verifyPackage(input) : []),
     ...(await verifyForms(made, input)),
-  ];
-  for (const { name, problem, skipped } of results) {
-    if (problem !== undefined) console.log(`FAIL ${name}: ${problem}`);
-    else if (skipped !== undefined) console.log(`skip ${name}: ${skipped}`);
-    else console.log(`ok   ${name}`);
-  }
-  if (results.some(({ problem }) => problem !== undefined)) process.exitCode = 1;
+  ]);
 }
 
 function desktopForms(): readonly string[] {
@@ -113,16 +119,16 @@ async function makeAll(): Promise<readonly string[]> {
   if (desktopForms().length === 0) return files;
   // Loaded now and not before: electron-builder takes seconds.
   const { makePackages } = await import('./make.ts');
-  const electronFolder =
-    values.electron ?? process.env.ELECTRON_RUNTIME ?? process.env.ELECTRON_OVERRIDE_DIST_PATH;
-  return [...files, ...(await makePackages({ ...common, forms: desktopForms(), electronFolder }))];
+  const electronFolder = values.electron ?? variable(process.env, 'ELECTRON_OVERRIDE_DIST_PATH');
+  const desktop = await makePackages({ ...common, forms: desktopForms(), electronFolder });
+  return [...files, ...desktop, ...(await writeUpdateInfo(output, version))];
 }
 
 function readOptions(): ReturnType<typeof parseArgs<{ options: typeof options }>>['values'] {
   try {
     return parseArgs({ options, allowNegative: true }).values;
   } catch (error) {
-    return fail(`${error instanceof Error ? error.message : String(error)}\n\n${usage}`);
+    return fail(`${messageOf(error)}\n\n${usage}`);
   }
 }
 
@@ -132,10 +138,16 @@ function targetNamed(platform: string | undefined, processor: string | undefined
   const found = targets.find(
     (one) => one.platform === wish.platform && one.processor === wish.processor,
   );
-  return (
-    found ??
-    fail(`no packages are made for ${wish.platform} ${wish.processor}; see build/package/target.ts`)
+  if (found !== undefined) return found;
+  const hint =
+    wish.platform === 'win32' ? '. Windows on ARM runs the package of --processor x64' : '';
+  return fail(
+    `no packages are made for ${wish.platform}-${wish.processor}, only for ${targets.map(targetName).join(', ')}${hint}`,
   );
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }
 
 function fail(message: string, code = 64): never {

@@ -1,9 +1,11 @@
 // Collects everything for a package in one folder, where it can be inspected. `app` becomes the
 // archive of the desktop shell, and `resources` is copied beside it.
 
-import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { copyEtcd } from '../etcd/build.ts';
+import type { Environment } from './environment.ts';
+import { readManifest } from './manifest.ts';
 import { copyNodeRuntime } from './node-runtime.ts';
 import { copyProductionTree } from './production-tree.ts';
 import { writeCommandLine } from './command-line.ts';
@@ -17,7 +19,7 @@ export interface StageInput {
   /** Emptied first. */
   readonly stage: string;
   readonly target: PackageTarget;
-  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly environment: Environment;
 }
 
 /** Fills the stage. Throws when the bundles are not built. */
@@ -41,11 +43,8 @@ export async function fillResources(input: StageInput, resources: string): Promi
   await copyBundle(path.join(bundles, 'renderer'), path.join(resources, 'renderer'));
   const modules = path.join(resources, 'daemon', 'node_modules');
   await copyProductionTree(root, modules, target);
-  await copyNodeRuntime(path.join(resources, 'node'), target, environment, root);
-  // Cluster mode only runs on Linux (daemon/cluster/etcd-member.ts).
-  if (target.platform === 'linux') {
-    await copyEtcd(path.join(resources, 'etcd/etcd'), target, environment);
-  }
+  await copyNodeRuntime(path.join(resources, 'node'), target, environment);
+  await copyEtcd(path.join(resources, 'etcd'), target, environment);
   await writeCommandLine(resources, target);
   await cp(path.join(root, 'LICENSE'), path.join(resources, 'LICENSE'));
 }
@@ -57,12 +56,8 @@ async function copyBundle(from: string, to: string): Promise<void> {
 
 /** Electron takes name, version and the script to run from the archive's package.json. */
 async function writeApplicationFacts(root: string, app: string): Promise<void> {
-  const bundled = JSON.parse(
-    await readFile(path.join(app, 'main', 'package.json'), 'utf8'),
-  ) as Readonly<Record<string, unknown>>;
-  const { description } = JSON.parse(await readFile(path.join(root, 'package.json'), 'utf8')) as {
-    readonly description: string;
-  };
+  const bundled = await readManifest(path.join(app, 'main'));
+  const { description } = await readManifest(root);
   const facts = { ...bundled, description, main: 'main/index.cjs' };
   await writeFile(path.join(app, 'package.json'), `${JSON.stringify(facts, undefined, 2)}\n`);
 }

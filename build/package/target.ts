@@ -21,22 +21,29 @@ export const formsOf: Readonly<Record<Platform, readonly string[]>> = {
 export const headlessForms = ['deb-headless', 'image'] as const;
 export type HeadlessForm = (typeof headlessForms)[number];
 
-/** Every target that packages are made for. */
-export const targets: readonly PackageTarget[] = (['linux', 'darwin', 'win32'] as const).flatMap(
+const machines: readonly PackageTarget[] = (['linux', 'darwin', 'win32'] as const).flatMap(
   (platform) => (['x64', 'arm64'] as const).map((processor) => ({ platform, processor })),
 );
 
-/** The target of this machine. Throws `request.wrong-argument` where no packages are made for it. */
+/** Every target that packages are made for. Windows on ARM has no pinned Node, and runs the x64 package. */
+export const targets = machines.filter((target) => targetName(target) !== 'win32-arm64');
+
+/** The system and processor of this machine. Throws `request.wrong-argument` for unknown ones. */
 export function thisMachine(): PackageTarget {
-  const found = targets.find(
+  const found = machines.find(
     ({ platform, processor }) => platform === process.platform && processor === process.arch,
   );
   if (found !== undefined) return found;
   throw wrongArgument(
     'platform',
     `${process.platform}-${process.arch}`,
-    targets.map(targetName).join(', '),
+    machines.map(targetName).join(', '),
   );
+}
+
+/** Returns the file name of a program: `node`, or `node.exe` on Windows. */
+export function programName(name: string, { platform }: PackageTarget): string {
+  return platform === 'win32' ? `${name}.exe` : name;
 }
 
 /** `linux-x64`: names of folders. */

@@ -3,9 +3,8 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import type { Environment } from './environment.ts';
 import { targetName, type PackageTarget, type Platform } from './target.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Folders that stand in for downloads, by form. Their contents are those of the release named. */
 const downloads: Readonly<Record<string, readonly string[]>> = {
@@ -27,10 +26,16 @@ export function checkMachine(
   forms: readonly string[],
   environment: Environment,
 ): void {
-  if (forms.includes('dmg') && process.platform !== 'darwin') {
+  // Setting the fuses breaks Electron's signature, and electron-builder can only sign it again on a Mac.
+  if (platform === 'darwin' && process.platform !== 'darwin') {
     throw new Error(
-      'a dmg is made on macOS alone; --form zip and --form dir are made on Linux, too',
+      'packages for macOS must be built on a Mac: elsewhere they cannot be signed, not even ad hoc, ' +
+        'and Apple silicon refuses to run them',
     );
+  }
+  // They need dpkg-deb, GNU tar and file modes.
+  if (platform === 'linux' && process.platform !== 'linux') {
+    throw new Error('packages for Linux must be built on Linux');
   }
   // The uninstaller is written by the installer itself, which is a 32-bit program of Windows.
   if (platform === 'win32' && forms.includes('nsis') && process.platform === 'linux') {
@@ -50,7 +55,7 @@ export function checkElectron(folder: string, target: PackageTarget): void {
   if (existsSync(path.join(folder, wanted)) || folder.endsWith(zip)) return;
   throw new Error(
     `${folder} holds no Electron for ${targetName(target)} (${wanted}); name one with --electron, or ` +
-      'unset ELECTRON_RUNTIME and ELECTRON_OVERRIDE_DIST_PATH to have it downloaded',
+      'unset ELECTRON_OVERRIDE_DIST_PATH to have it downloaded',
   );
 }
 

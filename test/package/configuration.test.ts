@@ -14,9 +14,10 @@ import { loadConfig } from '../../daemon/config/load.ts';
 import { thisMachine } from '../../daemon/config/machine.ts';
 import { packageConfiguration } from '../../build/package/configuration.ts';
 import { writeDebScripts } from '../../build/package/linux/deb-scripts.ts';
+import { writeInfoPlistStrings } from '../../build/package/mac/info-plist.ts';
 import { publisherFrom } from '../../build/package/publisher.ts';
 import { writeShellFiles } from '../../build/package/shell-files.ts';
-import { formsOf, targets } from '../../build/package/target.ts';
+import { formsOf, targets, type Platform } from '../../build/package/target.ts';
 import { checkElectron, checkMachine, explainedFailure } from '../../build/package/tools.ts';
 import { writeInstallerPart } from '../../build/package/windows/installer.ts';
 import { root } from './bundles.ts';
@@ -74,7 +75,7 @@ describe('the configuration of electron-builder', () => {
     },
   );
 
-  it('names every form of every system, for both processors', () => {
+  it('names every form of every target', () => {
     const { linux, mac, win } = configuration();
     const named = { linux, darwin: mac, win32: win };
     for (const { platform, processor } of targets) {
@@ -115,18 +116,101 @@ describe('the configuration of electron-builder', () => {
   });
 });
 
+describe('signing for Windows', () => {
+  const publisher = { SYNCER_WINDOWS_PUBLISHER: 'Example Ltd' };
+  const azure = {
+    SYNCER_AZURE_SIGNING_ENDPOINT: 'https://signing.example',
+    SYNCER_AZURE_SIGNING_ACCOUNT: 'account',
+    SYNCER_AZURE_SIGNING_PROFILE: 'profile',
+  };
+
+  it.each([
+    [
+      'Azure Trusted Signing',
+      { ...azure, ...publisher },
+      { azureSignOptions: { codeSigningAccountName: 'account', publisherName: 'Example Ltd' } },
+    ],
+    [
+      'a hook',
+      { SYNCER_WINDOWS_SIGN_HOOK: './sign.cjs', ...publisher },
+      { signtoolOptions: { sign: './sign.cjs', publisherName: 'Example Ltd' } },
+    ],
+    [
+      'a hardware token',
+      { SYNCER_WINDOWS_CERTIFICATE_SHA1: 'ab12' },
+      { signtoolOptions: { certificateSha1: 'ab12' } },
+    ],
+  ])('works with %s', async (_, environment, options) => {
+    const config = configuration(environment);
+    expect(config.win).toMatchObject({ forceCodeSigning: true, ...options });
+    await validate(config);
+  });
+
+  it('names the variable that is missing', () => {
+    expect(() => configuration(azure)).toThrow('also needs SYNCER_WINDOWS_PUBLISHER');
+    expect(() =>
+      configuration({ ...azure, ...publisher, SYNCER_AZURE_SIGNING_PROFILE: '' }),
+    ).toThrow('also needs SYNCER_AZURE_SIGNING_PROFILE');
+  });
+
+  it('is off with the empty variables of a CI without secrets', () => {
+    const empty = { WIN_CSC_LINK: '', SYNCER_AZURE_SIGNING_ENDPOINT: '' };
+    expect(configuration(empty).win?.forceCodeSigning).toBe(false);
+  });
+});
+
+describe('the application for macOS', () => {
+  it('says in both languages why it needs the local network', async () => {
+    expect(configuration().mac?.extendInfo).toMatchObject({
+      NSLocalNetworkUsageDescription: expect.stringContaining('local network') as string,
+    });
+    await writeInfoPlistStrings(stage);
+    expect(await readFile(path.join(stage, 'zh_CN.lproj/InfoPlist.strings'), 'utf8')).toMatch(
+      /^"NSLocalNetworkUsageDescription" = "[^"]*本地网络[^"]*";\n$/,
+    );
+  });
+
+  it('lets the packaged Node run on Intel', async () => {
+    expect(await readFile(String(configuration().mac?.entitlementsInherit), 'utf8')).toMatch(
+      /allow-unsigned-executable-memory<\/key>\s*<true\/>/,
+    );
+  });
+});
+
+describe('the update feed', () => {
+  it('is absent unless the publisher names one', () => {
+    // Not undefined: electron-builder would then guess one from the git remote.
+    expect(configuration().publish).toBeNull();
+    expect(configuration({ SYNCER_UPDATE_FEED: '' }).publish).toBeNull();
+  });
+
+  it('is a generic one', async () => {
+    const config = configuration({ SYNCER_UPDATE_FEED: 'https://updates.example/syncer' });
+    expect(config.publish).toMatchObject({
+      provider: 'generic',
+      url: 'https://updates.example/syncer',
+    });
+    await validate(config);
+  });
+
+  it.each(['http://updates.example', 'updates.example'])('cannot be %s', (url) => {
+    expect(() => configuration({ SYNCER_UPDATE_FEED: url })).toThrow(
+      `SYNCER_UPDATE_FEED is '${url}'`,
+    );
+  });
+});
+
 describe('what this machine cannot make', () => {
   it('is reported before the work begins', () => {
-    const windows = { platform: 'win32', processor: 'x64' } as const;
-    const nothing = { PATH: stage };
-    // Each system has something that it cannot.
-    const wine = () => checkMachine(windows, ['nsis'], nothing);
-    if (process.platform === 'linux') expect(wine).toThrow(/takes wine/);
-    else expect(wine).not.toThrow();
-    const image = () => checkMachine({ ...windows, platform: 'darwin' }, ['dmg'], nothing);
-    if (process.platform === 'darwin') expect(image).not.toThrow();
-    else expect(image).toThrow(/on macOS alone/);
-    expect(() => checkMachine(windows, ['dir', 'zip'], nothing)).not.toThrow();
+    const check = (platform: Platform, form: string) => () =>
+      checkMachine({ platform, processor: 'x64' }, [form], { PATH: stage });
+    if (process.platform === 'linux') expect(check('win32', 'nsis')).toThrow(/takes wine/);
+    else expect(check('linux', 'deb-headless')).toThrow(/built on Linux/);
+    for (const form of formsOf.darwin) {
+      if (process.platform === 'darwin') expect(check('darwin', form)).not.toThrow();
+      else expect(check('darwin', form)).toThrow(/built on a Mac/);
+    }
+    expect(check('win32', 'zip')).not.toThrow();
   });
 
   it('is an Electron of another system', async () => {
@@ -197,16 +281,20 @@ describe('what is made for single systems', () => {
     expect(chinese.toString()).toContain('运行');
   });
 
-  it('shells take the completions and the scripts of the Debian package', async () => {
-    const bash = path.join(stage, 'bash-completion/completions/syncer');
-    await writeShellFiles(stage, '0.1.0');
-    execFileSync('bash', ['-n', bash]);
-    const scripts = ['after-install.sh', 'after-remove.sh'];
-    for (const file of [
-      path.join(root, 'build/package/linux/before-remove.sh'),
-      ...scripts.map((name) => path.join(stage, 'deb-scripts', name)),
-    ]) {
-      execFileSync('sh', ['-n', file]);
-    }
-  });
+  it(
+    'shells take the completions and the scripts of the Debian package',
+    { tags: 'posix' },
+    async () => {
+      const bash = path.join(stage, 'bash-completion/completions/syncer');
+      await writeShellFiles(stage, '0.1.0');
+      execFileSync('bash', ['-n', bash]);
+      const scripts = ['after-install.sh', 'after-remove.sh'];
+      for (const file of [
+        path.join(root, 'build/package/linux/before-remove.sh'),
+        ...scripts.map((name) => path.join(stage, 'deb-scripts', name)),
+      ]) {
+        execFileSync('sh', ['-n', file]);
+      }
+    },
+  );
 });

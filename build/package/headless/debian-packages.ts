@@ -9,6 +9,9 @@ import path from 'node:path';
 const unused =
   /^usr\/share\/(?!doc$|doc\/[^/]+$|doc\/[^/]+\/copyright$)|^etc\/(?:init\.d|default)|^usr\/lib\/systemd|^lib\/systemd/;
 
+/** Where an image without dpkg describes its packages. Vulnerability scanners and the SBOM read it. */
+export const controlFiles = 'var/lib/dpkg/status.d';
+
 /** Unpacks `names`, in the versions of this machine's Debian, into `folder`. */
 export async function unpackDebianPackages(
   names: readonly string[],
@@ -33,8 +36,12 @@ export async function unpackDebianPackages(
   const inPackages = { cwd: path.join(apt, 'packages'), stdio: 'inherit' } as const;
   execFileSync('apt-get', [...options, '-qq', 'update'], inPackages);
   execFileSync('apt-get', [...options, '-qq', 'download', ...names], inPackages);
+  await mkdir(path.join(unpacked, controlFiles), { recursive: true });
   for (const file of await readdir(inPackages.cwd)) {
-    execFileSync('dpkg-deb', ['-x', path.join(inPackages.cwd, file), unpacked]);
+    const deb = path.join(inPackages.cwd, file);
+    execFileSync('dpkg-deb', ['-x', deb, unpacked]);
+    const [name = ''] = file.split('_');
+    await writeFile(path.join(unpacked, controlFiles, name), execFileSync('dpkg-deb', ['-f', deb]));
   }
   const isWanted = (file: string): boolean => !unused.test(path.relative(unpacked, file));
   await cp(unpacked, folder, { recursive: true, verbatimSymlinks: true, filter: isWanted });

@@ -10,7 +10,7 @@ import { fillResources } from '../stage.ts';
 import { systemLibraries } from '../system-libraries.ts';
 import type { PackageTarget } from '../target.ts';
 import type { HeadlessInput } from './make.ts';
-import { unpackDebianPackages } from './debian-packages.ts';
+import { controlFiles, unpackDebianPackages } from './debian-packages.ts';
 
 /** The user id. Kubernetes needs a number to check that it is not root. */
 const user = 10001;
@@ -22,6 +22,11 @@ interface Blob {
   readonly mediaType: string;
   readonly digest: string;
   readonly size: number;
+}
+
+/** Returns the folder with the control files of the image's Debian packages, after a build into `output`. */
+export function imagePackagesIn(output: string): string {
+  return path.join(output, 'stage/image/x64/system', controlFiles);
 }
 
 /** Returns the archive (`podman load -i FILE`, `skopeo copy oci-archive:FILE …`). */

@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { Configuration } from 'electron-builder';
 import type { ConfigurationInput } from '../configuration.ts';
 import { macSigning } from '../signing.ts';
+import { infoPlistTexts } from './info-plist.ts';
 
 export function macConfiguration({
   root,
@@ -17,8 +18,11 @@ export function macConfiguration({
         .map(({ target, arch }) => ({ target, arch: [...arch] })),
       category: 'public.app-category.developer-tools',
       icon: path.join(root, 'build/icons/generated/icon.icns'),
-      // No icon in the Dock: the tray is where it lives.
-      extendInfo: { LSUIElement: true },
+      // LSUIElement: an icon in the menu bar, and none in the Dock.
+      extendInfo: { LSUIElement: true, ...infoPlistTexts('en') },
+      // What the packaged Node needs; Electron alone would run on older versions.
+      minimumSystemVersion: '13.5',
+      // Signing covers every binary in the bundle: Node, etcd and the SQLite addon, too.
       hardenedRuntime: true,
       entitlements: path.join(root, 'build/package/mac/entitlements.plist'),
       entitlementsInherit: path.join(root, 'build/package/mac/entitlements.plist'),

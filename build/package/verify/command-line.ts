@@ -1,32 +1,42 @@
-// Whether the packaged command line and daemon run.
+// Checks that the packaged command line and daemon run.
 
-import { execFile } from 'node:child_process';
 import path from 'node:path';
-import { promisify } from 'node:util';
+import { withoutSettings } from '../environment.ts';
+import { runProgram } from '../programs.ts';
 import type { PackageTarget } from '../target.ts';
 
-const run = promisify(execFile);
+/** The demo takes about 12 s on an idle machine. */
+const timeoutMs = 180_000;
 
-/** The demonstration takes about 12 s on an idle machine. */
-const demoTimeoutMs = 180_000;
-const answerTimeoutMs = 60_000;
+/** Runs `syncer` with these arguments, and returns its output. */
+export type Syncer = (args: readonly string[]) => Promise<string>;
+
+/** Returns a `Syncer` that runs `file`, with `before` in front of the arguments. */
+export function syncerAt(file: string, ...before: string[]): Syncer {
+  return (args) =>
+    runProgram(file, [...before, ...args], {
+      timeout: timeoutMs,
+      killSignal: 'SIGKILL',
+      env: withoutSettings(process.env),
+    });
+}
+
+/** Returns the command in the resources of a package. */
+export function packagedSyncer(resources: string, { platform }: PackageTarget): Syncer {
+  return syncerAt(path.join(resources, 'bin', platform === 'win32' ? 'syncer.cmd' : 'syncer'));
+}
 
 /** `syncer --version`, and the daemon's help. Throws what is wrong. */
-export async function checkCommandLine(
-  resources: string,
-  target: PackageTarget,
-  version: string,
-): Promise<void> {
-  const said = await syncer(resources, target, ['--version'], answerTimeoutMs);
-  if (said.trim() !== version) throw new Error(`it calls itself '${said.trim()}'`);
-  const help = await syncer(resources, target, ['daemon', '--help'], answerTimeoutMs);
+export async function checkVersion(syncer: Syncer, version: string): Promise<void> {
+  const said = (await syncer(['--version'])).trim();
+  if (said !== version) throw new Error(`its version is '${said}', not ${version}`);
+  const help = await syncer(['daemon', '--help']);
   if (!help.includes('--sc-addr')) throw new Error('the help of the daemon names no --sc-addr');
 }
 
 /** `syncer demo --once`: two daemons with SQLite and gossip, two registries, 20 changes. */
-export async function checkDemo(resources: string, target: PackageTarget): Promise<void> {
-  const said = await syncer(resources, target, ['demo', '--once', '--json'], demoTimeoutMs);
-  const { crossed, steps } = JSON.parse(said) as {
+export async function checkSync(syncer: Syncer): Promise<void> {
+  const { crossed, steps } = JSON.parse(await syncer(['demo', '--once', '--json'])) as {
     readonly crossed: number;
     readonly steps: readonly unknown[];
   };
@@ -35,19 +45,14 @@ export async function checkDemo(resources: string, target: PackageTarget): Promi
   }
 }
 
-async function syncer(
+export function checkCommandLine(
   resources: string,
   target: PackageTarget,
-  args: readonly string[],
-  timeoutMs: number,
-): Promise<string> {
-  const isWindows = target.platform === 'win32';
-  const file = path.join(resources, 'bin', isWindows ? 'syncer.cmd' : 'syncer');
-  const { stdout } = await run(isWindows ? `"${file}"` : file, [...args], {
-    timeout: timeoutMs,
-    killSignal: 'SIGKILL',
-    shell: isWindows,
-    env: { ...process.env, SYNCER_LANG: 'en' },
-  });
-  return stdout;
+  version: string,
+): Promise<void> {
+  return checkVersion(packagedSyncer(resources, target), version);
+}
+
+export function checkDemo(resources: string, target: PackageTarget): Promise<void> {
+  return checkSync(packagedSyncer(resources, target));
 }

@@ -4,9 +4,9 @@ import { listPackage } from '@electron/asar';
 import { constants } from 'node:fs';
 import { access, readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { nodeBinaryName } from '../node-runtime.ts';
+import { isBuiltFor } from '../program-file.ts';
 import { sqliteAddon } from '../production-tree.ts';
-import type { PackageTarget } from '../target.ts';
+import { programName, targetName, type PackageTarget } from '../target.ts';
 
 const archived = [
   '/package.json',
@@ -16,6 +16,8 @@ const archived = [
   '/main/tray/in-sync-template.png',
   '/renderer/index.html',
 ];
+
+const infoPlistStrings = ['en.lproj/InfoPlist.strings', 'zh_CN.lproj/InfoPlist.strings'];
 
 /** Throws with every file that is missing or too many. */
 export async function checkFiles(
@@ -37,6 +39,10 @@ export async function checkFiles(
     const isSource = file.endsWith('.ts') && !file.startsWith('daemon/driver-kit/');
     if (isSource || file.endsWith('.map')) problems.push(`${file} is of no use in a package`);
   }
+  for (const file of [...programs(target), addon(target)].filter((one) => present.has(one))) {
+    if (await isBuiltFor(path.join(resources, file), target)) continue;
+    problems.push(`${file} is not built for ${targetName(target)}`);
+  }
   problems.push(...archiveProblems(path.join(resources, 'app.asar')));
   // Windows knows a program by its name, and this may be another system.
   const mode = target.platform === 'win32' ? constants.F_OK : constants.X_OK;
@@ -44,6 +50,10 @@ export async function checkFiles(
     await access(file, mode).catch(() => problems.push(`${file} cannot be executed`));
   }
   if (problems.length > 0) throw new Error(problems.join('; '));
+}
+
+function programs(target: PackageTarget): readonly string[] {
+  return ['node', 'etcd'].map((name) => `${name}/${programName(name, target)}`);
 }
 
 function addon(target: PackageTarget): string {
@@ -72,9 +82,9 @@ function wantedFiles(target: PackageTarget): readonly string[] {
     'daemon/node_modules/etcd3/package.json',
     addon(target),
     'renderer/index.html',
-    `node/${nodeBinaryName(target)}`,
+    ...programs(target),
     ...(target.platform === 'win32' ? ['bin/syncer.cmd'] : unix),
-    ...(target.platform === 'linux' ? ['etcd/etcd'] : []),
+    ...(target.platform === 'darwin' ? infoPlistStrings : []),
   ];
 }
 
@@ -90,5 +100,5 @@ function archiveProblems(archive: string): readonly string[] {
 
 function startedFiles(resources: string, target: PackageTarget): readonly string[] {
   if (target.platform === 'win32') return [];
-  return [path.join(resources, 'bin/syncer'), path.join(resources, 'node', nodeBinaryName(target))];
+  return ['bin/syncer', ...programs(target)].map((file) => path.join(resources, file));
 }

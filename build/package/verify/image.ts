@@ -4,14 +4,14 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { application } from '../headless/image.ts';
+import { sqliteAddon } from '../production-tree.ts';
 import { isBuiltFor } from '../program-file.ts';
+import { freePorts } from './waiting.ts';
 
 const run = promisify(execFile);
 const startTimeoutMs = 120_000;
@@ -158,21 +158,18 @@ async function unpackImage(archive: string, layout: string, root: string): Promi
     const folder = isOwn ? root : `${layout}-${processor}`;
     await mkdir(folder, { recursive: true });
     for (const { digest } of layers) await run('tar', ['-xzf', blob(digest), '-C', folder]);
-    for (const program of ['node/node', 'etcd/etcd']) {
+    const target = { platform: 'linux', processor } as const;
+    for (const program of [
+      'node/node',
+      'etcd/etcd',
+      `daemon/node_modules/${sqliteAddon(target)}`,
+    ]) {
       const file = path.join(folder, application, program);
-      if (await isBuiltFor(file, { platform: 'linux', processor })) continue;
+      if (await isBuiltFor(file, target)) continue;
       throw new Error(`its ${program} for ${architecture} is built for another processor`);
     }
     if (isOwn) own = await read<ImageConfig>(config.digest);
   }
   if (own === undefined) throw new Error(`it has nothing for ${process.arch}`);
   return own;
-}
-
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
 }

@@ -1,26 +1,21 @@
 // Checks that the packaged application opens its window and connects to a daemon. Uses Chromium's protocol,
 // because the fuses disable Node's debugger.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { chromium } from 'playwright';
 import type { Answer, HostBridge } from '../../../proto/ipc/bridge.ts';
-
-/** A busy machine may take this long for each of: start, window, answer of the daemon, end. */
-const patienceMs = 90_000;
+import { withoutSettings, type Environment } from '../environment.ts';
+import { patienceMs, until } from './waiting.ts';
 
 /** Left by the preload script on the page's `window`. */
 declare const syncerHost: HostBridge;
 
 /** Returns why no window can be shown on this machine, or `undefined` where one can. */
-export function whyNoWindow(
-  environment: Readonly<Record<string, string | undefined>>,
-): string | undefined {
+export function whyNoWindow(environment: Environment): string | undefined {
   const folders = (environment.PATH ?? '').split(path.delimiter);
   const missing = commandFor('', environment)
     .filter((word) => ['dbus-run-session', 'xvfb-run'].includes(word))
@@ -32,7 +27,7 @@ export function whyNoWindow(
 export async function checkWindow(
   executable: string,
   version: string,
-  environment: Readonly<Record<string, string | undefined>>,
+  environment: Environment,
 ): Promise<void> {
   const profile = await mkdtemp(path.join(tmpdir(), 'syncer-packaged-'));
   await writeFile(
@@ -40,18 +35,20 @@ export async function checkWindow(
     "gossip: { bind: '127.0.0.1:0' }\nrpc: { bind: '127.0.0.1:0' }\n",
   );
   // At a first run no daemon is started before the wizard has been answered.
-  await writeFile(path.join(profile, 'settings.yaml'), 'version: 1\nwizardDone: true\n');
+  const settings = 'version: 1\nwizardDone: true\nkeepDaemonOnQuit: false\n';
+  await writeFile(path.join(profile, 'settings.yaml'), settings);
   const [command, ...args] = commandFor(executable, environment);
   const child = spawn(
     command ?? executable,
-    [...args, `--profile-dir=${profile}`, '--remote-debugging-port=0', ...rootFlags()],
+    [...args, `--profile-dir=${profile}`, '--remote-debugging-port=0', ...systemFlags()],
     {
       // A group of its own, so that a screen that was started for it can be ended with it.
-      detached: true,
+      detached: process.platform !== 'win32',
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {
-        ...environment,
+        ...withoutSettings(environment),
         HOME: profile,
+        LOCALAPPDATA: profile,
         XDG_STATE_HOME: path.join(profile, 'state'),
         XDG_CONFIG_HOME: path.join(profile, 'config'),
         LANG: 'en_US.UTF-8',
@@ -62,27 +59,31 @@ export async function checkWindow(
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8').on('data', (text: string) => output.push(text));
   }
-  const exited = once(child, 'exit');
+  // Not `exit`: the child may only be the wrapper that starts a screen, which ends before the application does.
+  const closed = new Promise((resolve) => child.once('close', resolve));
+  child.once('error', (error) => output.push(error.message));
   try {
-    await lookAt(profile, version);
+    await lookAt(child, profile, version);
   } catch (error) {
     const last = output.join('').split('\n').slice(-20).join('\n');
     throw new Error(`${error instanceof Error ? error.message : String(error)}\n${last}`, {
       cause: error,
     });
   } finally {
-    endGroup(child.pid, 'SIGTERM');
-    const patience = setTimeout(() => endGroup(child.pid, 'SIGKILL'), patienceMs);
-    await exited;
+    killTree(child, 'SIGTERM');
+    const patience = setTimeout(() => killTree(child, 'SIGKILL'), patienceMs);
+    await closed;
     clearTimeout(patience);
     await rm(profile, { recursive: true, force: true, maxRetries: 10, retryDelay: 500 });
   }
 }
 
-async function lookAt(profile: string, version: string): Promise<void> {
+async function lookAt(child: ChildProcess, profile: string, version: string): Promise<void> {
   const port = await until('it opens no window', async () => {
-    const file = path.join(profile, 'DevToolsActivePort');
-    return existsSync(file) ? (await readFile(file, 'utf8')).split('\n')[0] : undefined;
+    if (child.exitCode !== null) throw new Error(`it ended with ${child.exitCode}`);
+    // Chromium creates the file before it writes to it.
+    const text = await readFile(path.join(profile, 'DevToolsActivePort'), 'utf8').catch(() => '');
+    return /^(\d+)\r?\n/.exec(text)?.[1];
   });
   const browser = await chromium.connectOverCDP(`http://127.0.0.1:${port}`, {
     timeout: patienceMs,
@@ -110,36 +111,29 @@ async function lookAt(profile: string, version: string): Promise<void> {
 }
 
 /** Returns the command, with a virtual screen if the system has none. */
-function commandFor(
-  executable: string,
-  environment: Readonly<Record<string, string | undefined>>,
-): readonly string[] {
+function commandFor(executable: string, environment: Environment): readonly string[] {
   if (process.platform !== 'linux' || (environment.DISPLAY ?? '') !== '') return [executable];
   const screen = ['xvfb-run', '-a', '-s', '-screen 0 1280x800x24'];
   return ['dbus-run-session', '--', ...screen, executable];
 }
 
-/** Chromium has no sandbox for root. */
-function rootFlags(): readonly string[] {
+function systemFlags(): readonly string[] {
+  // macOS finds no keychain below another HOME, and would ask for one in a dialog.
+  if (process.platform === 'darwin') return ['--use-mock-keychain'];
+  // Chromium has no sandbox for root.
   return process.getuid?.() === 0 ? ['--no-sandbox'] : [];
 }
 
-function endGroup(pid: number | undefined, signal: NodeJS.Signals): void {
+/** Ends the application with everything that it started, and the screen that was started for it. */
+function killTree({ pid }: ChildProcess, signal: NodeJS.Signals): void {
   if (pid === undefined) return;
+  if (process.platform === 'win32') {
+    spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
+    return;
+  }
   try {
-    process.kill(process.platform === 'win32' ? pid : -pid, signal);
+    process.kill(-pid, signal);
   } catch {
     // It has ended by itself.
-  }
-}
-
-/** Asks again until there is an answer. Throws `otherwise` when there is none in time. */
-async function until<T>(otherwise: string, ask: () => Promise<T | undefined>): Promise<T> {
-  const end = performance.now() + patienceMs;
-  for (;;) {
-    const answer = await ask();
-    if (answer !== undefined) return answer;
-    if (performance.now() > end) throw new Error(otherwise);
-    await sleep(200);
   }
 }
