@@ -1,87 +1,96 @@
-// The packaged application: made from bundles, checked file by file, started, and
-// unpacked again from the Debian package that is made of it.
+// The packaged application: built from the bundles, checked file by file, started, and used.
 
 import { existsSync } from 'node:fs';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, beforeAll, expect, inject, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
+import { variable } from '../../build/package/environment.ts';
 import { makePackages } from '../../build/package/make.ts';
+import { readManifest } from '../../build/package/manifest.ts';
 import { thisMachine } from '../../build/package/target.ts';
 import { placesIn, unpackedFolder } from '../../build/package/unpacked.ts';
 import { checkDeb, debApplication, unpackDeb } from '../../build/package/verify/deb.ts';
 import { checkFuses } from '../../build/package/verify/fuses.ts';
 import { verifyPackage } from '../../build/package/verify/verify.ts';
-import { buildBundles, root } from '../package/bundles.ts';
+import { root } from '../package/bundles.ts';
+import { missingCommand, skipNote } from '../support/missing.ts';
 import { killOnce, setUpByKeyboard, stopAndStart } from './flows.ts';
 import { startKeyring } from './keyring.ts';
-import { isInstalled } from './runtime.ts';
-import { isAlive } from './shell.ts';
+import { waitUntilGone } from './shell.ts';
 import { spawnShell } from './spawned-shell.ts';
-import { describeShell, setStage, startSite } from './stage.ts';
+import { setStage, startSite } from './stage.ts';
 
-/** Copies of Electron and Node, 500 MB, on a busy disk. */
-const makeTimeoutMs = 600_000;
-const hasDpkg = existsSync('/usr/bin/dpkg-deb');
+/** Copies 500 MB on a busy disk, and may have to build etcd. */
+const timeout = 900_000;
+const target = thisMachine();
+const runtime = inject('runtime');
+/** An installed etcd saves the minutes that ours takes to build. */
+const installedEtcd = variable(process.env, 'SYNCER_ETCD_RUNTIME') ?? '/usr/bin/etcd';
+const hasEtcd = existsSync(installedEtcd);
+const missingGo = hasEtcd
+  ? undefined
+  : missingCommand('go', 'install Go, or set SYNCER_ETCD_RUNTIME');
+const missing = 'missing' in runtime ? runtime.missing : missingGo;
+const missingDpkg = missingCommand('dpkg-deb', 'install dpkg');
+const makesDeb = target.platform === 'linux' && missingDpkg === undefined;
 
-describeShell('the packaged application', () => {
-  let folder = '';
+describe.skipIf(missing)(`the packaged application${skipNote(missing)}`, { timeout }, () => {
+  let output = '';
   let version = '';
-  let made: readonly string[] = [];
+  /** What users get: the content of the Debian package, where one is built. */
+  let application = '';
 
   beforeAll(async () => {
-    const runtime = inject('runtime');
-    if ('missing' in runtime) return;
-    folder = await mkdtemp(path.join(tmpdir(), 'syncer-packages-'));
-    version = (
-      JSON.parse(await readFile(path.join(root, 'package.json'), 'utf8')) as { version: string }
-    ).version;
-    // Of its own, below nothing that another test builds into.
-    const bundles = path.join(folder, 'bundles');
-    await buildBundles(bundles, { shell: true });
-    made = await makePackages({
+    output = await mkdtemp(path.join(tmpdir(), 'syncer packages-'));
+    ({ version } = await readManifest(root));
+    const made = await makePackages({
       root,
-      bundles,
-      output: folder,
-      target: thisMachine(),
-      forms: hasDpkg ? ['dir', 'deb'] : ['dir'],
-      electronFolder: path.dirname(runtime.executable),
+      bundles: inject('built'),
+      output,
+      target,
+      forms: makesDeb ? ['deb'] : ['dir'],
+      electronFolder: variable(process.env, 'ELECTRON_OVERRIDE_DIST_PATH'),
       quick: true,
-      // Debian's, which is here already: our own takes minutes to build.
-      environment: { ...process.env, SYNCER_ETCD_RUNTIME: '/usr/bin/etcd' },
+      environment: hasEtcd ? { SYNCER_ETCD_RUNTIME: installedEtcd } : {},
     });
-  }, makeTimeoutMs);
+    const deb = made.find((name) => name.endsWith('.deb'));
+    if (deb !== undefined) await unpackDeb(deb, path.join(output, 'root'));
+    application = makesDeb
+      ? path.join(output, 'root', debApplication)
+      : unpackedFolder(output, target);
+  }, timeout);
 
-  afterAll(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }), makeTimeoutMs);
+  afterAll(() => rm(output, { recursive: true, force: true, maxRetries: 5 }), timeout);
 
-  it(
-    'has every file and fuse, and its command line, its daemons and its window start',
-    { timeout: makeTimeoutMs },
-    async (context) => {
-      const findings = await verifyPackage({
-        folder: unpackedFolder(folder, thisMachine()),
-        target: thisMachine(),
-        version,
-        environment: process.env,
-      });
-      expect(findings.filter(({ problem }) => problem !== undefined)).toEqual([]);
-      const skipped = findings.flatMap((finding) => finding.skipped ?? []);
-      context.skip(skipped.length > 0, skipped.join('; '));
-      expect(findings).toHaveLength(5);
-    },
-  );
+  it('has every file and fuse, and its command line, cluster mode and window start', async (context) => {
+    const environment = process.env;
+    const findings = await verifyPackage({ folder: application, target, version, environment });
+    expect(findings.filter(({ problem }) => problem !== undefined)).toEqual([]);
+    const skipped = findings.flatMap((finding) => finding.skipped ?? []);
+    context.skip(skipped.length > 0, skipped.join('; '));
+    expect(findings).toHaveLength(6);
+  });
+
+  it('has no update feed unless the publisher names one', () => {
+    const { resources } = placesIn(application, target);
+    const present = ['app.asar', 'app-update.yml'].filter((name) =>
+      existsSync(path.join(resources, name)),
+    );
+    expect(present).toEqual(['app.asar']);
+  });
 
   it(
     'can be set up, stopped, started, and recovers from a crash, as from a checkout',
-    { timeout: makeTimeoutMs },
+    { tags: 'linux' },
     async (context) => {
-      const needed = 'gnome-keyring-daemon';
-      context.skip(!isInstalled(needed), `${needed} is not installed`);
+      const missingKeyring = missingCommand('gnome-keyring-daemon', 'install gnome-keyring');
+      context.skip(missingKeyring !== undefined, missingKeyring);
       const stage = await setStage();
       const keyring = await startKeyring(stage.screen);
       const elsewhere = await startSite('shanghai');
       const shell = await spawnShell(stage.screen, {
-        command: [placesIn(unpackedFolder(folder, thisMachine()), thisMachine()).executable],
+        command: [placesIn(application, target).executable],
         settings: 'version: 1\nkeepDaemonOnQuit: false\n',
         flags: ['--password-store=gnome-libsecret'],
       });
@@ -93,7 +102,8 @@ describeShell('the packaged application', () => {
         await killOnce(shell, stage, /^In sync with 1 site/);
         const daemon = await shell.daemonPid();
         await shell.close();
-        expect(isAlive(daemon)).toBe(false);
+        // Electron reports the exit of a utility process while it is still running, so the shell can be gone first.
+        await waitUntilGone(daemon);
       } finally {
         await shell.close();
         await elsewhere.close();
@@ -104,29 +114,17 @@ describeShell('the packaged application', () => {
   );
 
   it('would be rejected with the wrong fuses', async () => {
-    const runtime = inject('runtime');
     if ('missing' in runtime) throw new Error(runtime.missing);
     await expect(checkFuses(runtime.executable)).rejects.toThrow(/runAsNode/);
   });
 
   it(
     'is in the Debian package, with service, command, completions, manual and desktop entry',
-    { timeout: makeTimeoutMs },
+    { tags: 'linux' },
     async (context) => {
-      context.skip(!hasDpkg, 'dpkg-deb is not installed');
-      const file = made.find((name) => name.endsWith('.deb')) ?? 'no .deb was made';
-      const system = path.join(folder, 'root');
-      await unpackDeb(file, system);
-      const skipped = await checkDeb(system, version);
-      const findings = await verifyPackage({
-        folder: path.join(system, debApplication),
-        target: thisMachine(),
-        version,
-        environment: process.env,
-      });
-      expect(findings.filter(({ problem }) => problem !== undefined)).toEqual([]);
+      context.skip(!makesDeb, missingDpkg);
+      const skipped = await checkDeb(path.join(output, 'root'), version);
       context.skip(skipped.length > 0, skipped.join('; '));
-      expect(findings).toHaveLength(5);
     },
   );
 });
