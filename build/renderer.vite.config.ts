@@ -15,6 +15,8 @@ export default defineConfig({
     outDir: '../dist/renderer',
     emptyOutDir: true,
     target: 'es2024',
+    // The SBOM reads from them which npm packages the page includes. They are not shipped.
+    sourcemap: 'hidden',
     // Inlined assets would need `data:` in more places of the content security policy.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
