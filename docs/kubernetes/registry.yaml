@@ -103,7 +103,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: syncer
-          image: servicecenter-syncer:0.1.0
+          image: servicecenter-syncer:0.2.0
           env:
             - { name: SYNCER_SC_PLUGIN, value: kubernetes }
             - { name: SYNCER_CLUSTER_NAME, value: beijing } # HERE: another name at every site
