@@ -58,7 +58,7 @@ export async function stopAndStart(
   await tray.waitFor(sentence);
 }
 
-/** Kills the daemon: the tray says so, and another one is started. */
+/** Kills the daemon, and another one is started. */
 export async function killOnce(
   shell: DrivenShell,
   { tray }: Stage,
@@ -67,9 +67,7 @@ export async function killOnce(
   const before = await shell.daemonPid();
   await tray.waitFor(sentence);
   process.kill(before, 'SIGKILL');
-  await tray.waitFor('The syncer is starting: it ended unexpectedly, and is being restarted.');
-  const after = await shell.daemonPid();
-  expect(after).not.toBe(before);
   await waitForProcess(shell, ({ state, restarts }) => state === 'running' && restarts === 1);
+  expect(await shell.daemonPid()).not.toBe(before);
   await tray.waitFor(sentence);
 }

@@ -2,24 +2,29 @@
 // and when the shell ends no process is left.
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { startRegistry, type TestRegistry } from '../support/registry.ts';
 import { isAlive, startShell, waitForProcess, waitUntilGone, type Shell } from './shell.ts';
-import { daemonConfig, describeShell, setStage, usedSettings, type Stage } from './stage.ts';
+import { startScreen, type Screen } from './screen.ts';
+import { daemonConfig, describeWindow, usedSettings } from './stage.ts';
 
-describeShell('the life of the shell', () => {
-  let stage: Stage;
+describeWindow('the life of the shell', () => {
+  let screen: Screen;
+  let registry: TestRegistry;
   let shell: Shell;
 
   beforeAll(async () => {
-    stage = await setStage();
-    shell = await startShell(stage.screen, {
-      config: daemonConfig(stage.registry),
+    screen = await startScreen();
+    registry = await startRegistry('lab');
+    shell = await startShell(screen, {
+      config: daemonConfig(registry),
       settings: usedSettings,
     });
   }, 300_000);
 
   afterAll(async () => {
     await shell.close();
-    await stage.close();
+    await screen.close();
+    await registry.close();
   }, 120_000);
 
   it('opens its page under its own URL scheme', async () => {
@@ -44,7 +49,7 @@ describeShell('the life of the shell', () => {
   });
 
   it('restarts its daemon if the settings are unreadable, and keeps a copy of them', async () => {
-    shell = await startShell(stage.screen, { folder: shell.folder, settings: 'theme: [\n' });
+    shell = await startShell(screen, { folder: shell.folder, settings: 'theme: [\n' });
     await waitForProcess(shell, ({ state }) => state === 'running');
     expect(await shell.call('desktop', 'settings')).toMatchObject({
       value: { setAside: expect.stringContaining('.unreadable-') as string },

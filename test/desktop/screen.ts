@@ -13,8 +13,11 @@ export interface Screen {
   close(): Promise<void>;
 }
 
-/** Starts Xvfb on a free display number, and a bus. */
+/** Starts Xvfb on a free display number, and a bus. Other systems use their own desktop. */
 export async function startScreen(): Promise<Screen> {
+  if (process.platform !== 'linux') {
+    return { environment: {}, busAddress: '', close: () => Promise.resolve() };
+  }
   const display = spawn(
     'Xvfb',
     ['-displayfd', '3', '-nolisten', 'tcp', '-screen', '0', '1280x800x24'],

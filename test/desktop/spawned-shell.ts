@@ -52,7 +52,8 @@ export async function spawnShell(screen: Screen, options: SpawnOptions): Promise
   let browser: Promise<Browser> | undefined;
   const connect = async (): Promise<Browser> => {
     const port = await poll(
-      async () => (await readFile(portFile, 'utf8')).split('\n')[0],
+      // The file is empty at first.
+      async () => /^(\d+)\r?\n/.exec(await readFile(portFile, 'utf8'))?.[1],
       patienceMs,
     );
     return chromium.connectOverCDP(`http://127.0.0.1:${port}`, { timeout: patienceMs });

@@ -4,18 +4,40 @@
 import { describe, inject } from 'vitest';
 import { startApplications } from '../support/application.ts';
 import { startDaemon } from '../support/daemon.ts';
+import { missingCommand, skipNote } from '../support/missing.ts';
 import { startRegistry, type TestRegistry } from '../support/registry.ts';
-import { isInstalled } from './runtime.ts';
 import { startScreen, type Screen } from './screen.ts';
 import { startTrayWatcher, type TrayWatcher } from './tray-watcher.ts';
 
-/** `describe` for tests that need the shell, and perhaps further commands of the machine. */
+/**
+ * `describe` for tests that need the shell, and perhaps further commands of the machine. They are for Linux,
+ * where the test can play the panel over D-Bus.
+ */
 export function describeShell(title: string, tests: () => void, ...commands: string[]): void {
+  const absent = commands.map((command) => missingCommand(command, 'install it'));
+  describeWithElectron(
+    title,
+    tests,
+    ['linux'],
+    process.platform === 'linux' ? absent.find(Boolean) : undefined,
+  );
+}
+
+/** `describe` for tests of the shell that use no tray, and so run on every system. */
+export function describeWindow(title: string, tests: () => void): void {
+  describeWithElectron(title, tests, [], undefined);
+}
+
+function describeWithElectron(
+  title: string,
+  tests: () => void,
+  tags: 'linux'[],
+  absent: string | undefined,
+): void {
   const runtime = inject('runtime');
-  const absent = commands.find((command) => !isInstalled(command));
-  const missing = 'missing' in runtime ? runtime.missing : absent && `${absent} is not installed`;
-  if (missing !== undefined) describe.skip(`${title} (skipped: ${missing})`, tests);
-  else describe(title, { timeout: 300_000 }, tests);
+  const missing = 'missing' in runtime ? runtime.missing : absent;
+  if (missing === undefined) describe(title, { timeout: 300_000, tags }, tests);
+  else describe.skip(title + skipNote(missing), tests);
 }
 
 /** A screen with a tray on it, and a registry. */
@@ -46,6 +68,8 @@ export async function setStage(): Promise<Stage> {
 export interface Site {
   /** Its address in the pool. */
   readonly gossip: string;
+  /** Whether a member of its pool has said goodbye. One that was killed has failed instead. */
+  hasHeardGoodbye(): boolean;
   close(): Promise<void>;
 }
 
@@ -57,6 +81,7 @@ export async function startSite(cluster: string): Promise<Site> {
   await applications.instance(serviceId, { endpoints: ['rest://10.1.1.1:8080'] });
   return {
     gossip: daemon.gossip,
+    hasHeardGoodbye: () => daemon.log.some(({ msg }) => /member.* left/.test(msg)),
     async close() {
       applications.stop();
       await daemon.stop();

@@ -86,17 +86,21 @@ describe.skipIf(missing !== undefined)(
       expect(await seriousFindings(page)).toEqual([]);
     });
 
-    it('says that the registry is down, and continues when it is back', async () => {
-      const pid = registries[0]?.pid ?? 0;
-      await goTo(page, 'overview', 'Overview');
-      process.kill(pid, 'SIGSTOP');
-      try {
-        await page.getByText('The registry does not answer').first().waitFor();
-      } finally {
-        process.kill(pid, 'SIGCONT');
-      }
-      await page.getByText(/In sync with 1 site/).waitFor();
-    });
+    it(
+      'says that the registry is down, and continues when it is back',
+      { tags: 'posix' },
+      async () => {
+        const pid = registries[0]?.pid ?? 0;
+        await goTo(page, 'overview', 'Overview');
+        process.kill(pid, 'SIGSTOP');
+        try {
+          await page.getByText('The registry does not answer').first().waitFor();
+        } finally {
+          process.kill(pid, 'SIGCONT');
+        }
+        await page.getByText(/In sync with 1 site/).waitFor();
+      },
+    );
 
     it('holds unproven removals until a person approves them', async () => {
       const url = registries[0]?.url ?? '';

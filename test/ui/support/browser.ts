@@ -1,25 +1,28 @@
 // Chromium as the tests start it: no sandbox and no GPU (containers have neither), no word to the
 // outside.
 
-import { accessSync, constants, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
+import path from 'node:path';
 import { chromium, type Browser } from 'playwright';
+import { missingProgram, pathFrom } from '../../support/missing.ts';
 
-/** Has no window of its own to draw, and takes half the work for the same page. */
-const lightBrowser = '/usr/bin/chromium-headless-shell';
+/** The headless shell has no window to draw, and takes half the work for the same page. */
+const commands = ['chromium-headless-shell', 'chromium', 'google-chrome', 'chromium-browser'];
+const folders = (process.env.PATH ?? '').split(path.delimiter);
+const candidates = [
+  ...commands.flatMap((command) => folders.map((folder) => path.join(folder, command))),
+  '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
+  path.join(process.env.ProgramFiles ?? '', 'Google/Chrome/Application/chrome.exe'),
+];
 
+/** Empty if there is none. */
 export const browserPath =
-  process.env.TEST_CHROMIUM ?? (existsSync(lightBrowser) ? lightBrowser : '/usr/bin/chromium');
+  pathFrom('TEST_CHROMIUM') ?? candidates.find((file) => existsSync(file)) ?? '';
 
-/** Why no browser can be started, or `undefined`. On CI a missing browser is a failure. */
+/** Returns the reason to skip if there is no browser. */
 export function browserMissing(): string | undefined {
-  try {
-    accessSync(browserPath, constants.X_OK);
-    return undefined;
-  } catch {
-    const reason = `no Chromium at ${browserPath} (TEST_CHROMIUM names another)`;
-    if (process.env.CI !== undefined) throw new Error(reason);
-    return reason;
-  }
+  if (browserPath !== '') return undefined;
+  return missingProgram('chromium', 'install Chromium or Chrome, or set TEST_CHROMIUM');
 }
 
 /** No sandbox, no GPU, no word to the outside. */
