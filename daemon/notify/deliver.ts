@@ -1,6 +1,7 @@
 // Sends one message to one receiver, and reports why it did not arrive.
 
-import { EnvHttpProxyAgent, request } from 'undici';
+import { request, type Dispatcher } from 'undici';
+import { internetAgent } from '../support/internet-agent.ts';
 import { trustSystemAuthorities } from '../support/system-authorities.ts';
 import { refusalOf, type Form, type Message } from './forms.ts';
 
@@ -12,7 +13,7 @@ export type Delivery =
 const timeoutMs = 10_000;
 
 /** Unlike registries and peers, chat tools are mostly reached through a company's proxy. */
-let agent: EnvHttpProxyAgent | undefined;
+let agent: Dispatcher | undefined;
 
 /** Sends it. Never rejects. */
 export async function deliver(
@@ -21,7 +22,7 @@ export async function deliver(
   signal?: AbortSignal,
 ): Promise<Delivery> {
   if (url.startsWith('https:')) trustSystemAuthorities();
-  agent ??= new EnvHttpProxyAgent({ connect: { timeout: timeoutMs } });
+  agent ??= internetAgent({ connect: { timeout: timeoutMs } });
   const limit = AbortSignal.timeout(timeoutMs);
   try {
     const response = await request(url, {

@@ -2,12 +2,13 @@
 // this file decides who is let in, and words the errors.
 
 import * as oidc from 'openid-client';
-import { EnvHttpProxyAgent, fetch as ask, type RequestInit } from 'undici';
+import { fetch as ask, type RequestInit } from 'undici';
 import * as z from 'zod';
 import { roles, type Role } from '../../proto/control/roles.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { Clock } from '../support/clock.ts';
 import { readConfigText } from '../config/machine.ts';
+import { internetAgent } from '../support/internet-agent.ts';
 import { readPem } from '../support/pem-file.ts';
 import { trustSystemAuthorities } from '../support/system-authorities.ts';
 
@@ -254,12 +255,12 @@ function readPending(pending: string): z.infer<typeof pendingShape> {
   }
 }
 
-/** Returns a `fetch` that trusts these authorities, and goes by the proxy of the environment. */
+/** Returns a `fetch` that trusts these authorities, and uses the company's proxy. */
 function requester(ca: string | undefined): oidc.CustomFetch {
   if (ca === undefined) trustSystemAuthorities();
   const connect = ca === undefined ? {} : { connect: { ca: readPem(ca) } };
   // Without pipelining a connection ends with its answer, and nothing is left open.
-  const dispatcher = new EnvHttpProxyAgent({ ...connect, pipelining: 0 });
+  const dispatcher = internetAgent({ ...connect, pipelining: 0 });
   return async (url, options) => {
     return ask(url, { ...(options as RequestInit), dispatcher });
   };

@@ -1,0 +1,69 @@
+// Connections to services outside the company's network: webhooks and sign-in. Registries and peers never use this.
+
+import type { Socket } from 'node:net';
+import { Agent, buildConnector, Client, EnvHttpProxyAgent, type Dispatcher } from 'undici';
+import { systemProxyResolver, type ProxyResolver } from '../../proto/system-proxy.ts';
+
+export interface InternetOptions {
+  readonly connect?: { readonly timeout?: number; readonly ca?: string };
+  readonly pipelining?: number;
+}
+
+/** A firewall that drops direct connections must leave enough of a request's time for the proxy. */
+const directTimeoutMs = 3_000;
+
+const proxyVariables = ['http_proxy', 'HTTP_PROXY', 'https_proxy', 'HTTPS_PROXY'];
+
+/** Uses the proxy of the environment. Without one, a desktop's daemon falls back on the system's. */
+export function internetAgent(options: InternetOptions): Dispatcher {
+  const resolver = systemProxyResolver();
+  const hasVariable = proxyVariables.some((name) => (process.env[name] ?? '') !== '');
+  if (resolver === undefined || hasVariable) return new EnvHttpProxyAgent(options);
+  return new Agent({ ...options, connect: fallbackConnector(options, resolver) });
+}
+
+/** Connects directly first, because a company's proxy often cannot reach a receiver in its own network. */
+function fallbackConnector(
+  { connect: options }: InternetOptions,
+  resolver: ProxyResolver,
+): buildConnector.connector {
+  const usual = promised(buildConnector({ ...options }));
+  const brief = promised(buildConnector({ ...options, timeout: directTimeoutMs }));
+  const open = async (target: buildConnector.Options): Promise<Socket> => {
+    const { protocol, hostname, port } = target;
+    const isTls = protocol === 'https:';
+    const host = hostname.includes(':') ? `[${hostname}]` : hostname;
+    const authority = `${host}:${port || (isTls ? '443' : '80')}`;
+    const proxy = await resolver(`${protocol}//${authority}/`);
+    if (proxy === undefined) return usual(target);
+    return brief(target).catch(async () => {
+      const httpSocket = await tunnel(proxy, authority);
+      return isTls ? usual({ ...target, httpSocket }) : httpSocket;
+    });
+  };
+  return (target, done) =>
+    void open(target).then(
+      (socket) => done(null, socket),
+      (error: unknown) => done(error as Error, null),
+    );
+}
+
+async function tunnel(proxy: string, authority: string): Promise<Socket> {
+  const client = new Client(proxy);
+  try {
+    const request = { path: authority, headers: { host: authority } };
+    const { statusCode, socket } = await client.connect(request);
+    if (statusCode === 200) return socket as Socket;
+    socket.on('error', () => undefined).destroy();
+    throw new Error(`HTTP ${statusCode} from the system's proxy ${proxy}`);
+  } finally {
+    void client.close();
+  }
+}
+
+function promised(connector: buildConnector.connector) {
+  return (target: buildConnector.Options): Promise<Socket> =>
+    new Promise((resolve, reject) => {
+      connector(target, (error, socket) => (error === null ? resolve(socket) : reject(error)));
+    });
+}

@@ -1,0 +1,17 @@
+// Lets a daemon ask the desktop program which proxy the system uses for an address. Only Chromium can
+// evaluate the system's settings, with their exceptions and PAC scripts, and they change with the network.
+
+/** Returns the URL of an HTTP proxy; `undefined` for a direct connection. */
+export type ProxyResolver = (url: string) => Promise<string | undefined>;
+
+const place = Symbol.for('syncer.system-proxy');
+
+/** Called in the daemon's process, before its program is loaded. */
+export function offerSystemProxy(resolver: ProxyResolver): void {
+  Reflect.set(globalThis, place, resolver);
+}
+
+/** Returns `undefined` unless the desktop program has started this process. */
+export function systemProxyResolver(): ProxyResolver | undefined {
+  return Reflect.get(globalThis, place) as ProxyResolver | undefined;
+}
