@@ -3,33 +3,40 @@
 
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { app, clipboard, dialog, nativeTheme, powerMonitor, session, shell } from 'electron';
-import { stateRoot } from '../proto/control/state-root.ts';
-import { asSyncerError, describeError } from '../proto/errors.ts';
-import { pathToFileURL } from 'node:url';
 import path from 'node:path';
+import { app, autoUpdater, clipboard, dialog, nativeTheme, session, shell } from 'electron';
+import { stateRoot } from '../proto/control/state-root.ts';
+import { asSyncerError, describeError, SyncerError } from '../proto/errors.ts';
+import { updateSentence } from '../proto/ipc/update.ts';
+import { registeredService } from '../proto/service/service.ts';
 import { summaryOf, type BundleSources } from './bundle/support-bundle.ts';
-import type { CommandLine } from './command-line.ts';
-import { configFileHandlers, configWithOrWithoutDaemon } from './daemon/config-file.ts';
-import { createDaemonLink } from './daemon/daemon-link.ts';
-import { nodeLauncher, utilityLauncher } from './daemon/launcher.ts';
+import { restartArguments, type CommandLine } from './command-line.ts';
+import { openLocalDaemon } from './daemon/local-daemon.ts';
+import { ownLauncher } from './daemon/own-program.ts';
 import { daemonPlaces, ensureConfigFile } from './daemon/places.ts';
-import { createSupervisor } from './daemon/supervisor.ts';
 import { showAbout } from './desktop/about.ts';
 import { setApplicationMenu } from './desktop/application-menu.ts';
 import { desktopHandlers } from './desktop/desktop-handlers.ts';
-import { translatorFor } from './desktop/language.ts';
+import { localeFor, translatorFor } from './desktop/language.ts';
+import { listenToSystem } from './desktop/system-events.ts';
 import { serveContract } from './ipc/serve-contract.ts';
 import { layoutOf } from './layout.ts';
 import { createLoginItem } from './login/start-at-login.ts';
 import { createNotifier } from './notifications/notifier.ts';
-import { systemKeychain } from './secrets/keychain.ts';
-import { openSealingKey } from './secrets/sealing-key.ts';
-import { policyFile } from './settings/policy-file.ts';
+import { policyFile, readPolicy } from './settings/policy-file.ts';
 import { openSettings } from './settings/settings-store.ts';
 import { createTray } from './tray/tray.ts';
 import { hasTrayHost } from './tray/tray-host.ts';
-import { trayView, wholeSentence, type TrayAction } from './tray/tray-view.ts';
+import {
+  desktopPage,
+  trayView,
+  updateEntries,
+  wholeSentence,
+  type TrayAction,
+} from './tray/tray-view.ts';
+import { appImageOf } from './update/installation.ts';
+import { startUpdates } from './update/start-updates.ts';
+import { closeManual, showManual } from './window/manual-window.ts';
 import { servePage } from './window/page-scheme.ts';
 import { isOwnFrame, restrictSession } from './window/restrictions.ts';
 import { createWindow } from './window/window.ts';
@@ -38,79 +45,50 @@ import { createWindow } from './window/window.ts';
 const refreshMs = 5_000;
 
 /** Starts everything; runs once Electron is ready. */
-export function startApp(commandLine: CommandLine): void {
+export async function startApp(commandLine: CommandLine): Promise<void> {
   const devTools = !app.isPackaged;
   const version = app.getVersion();
   const profile = app.getPath('userData');
   const layout = layoutOf(__dirname, app.isPackaged, process.resourcesPath);
+  const { platform, env: environment } = process;
+  const installation = { platform, environment, executable: process.execPath };
+  const programFile = appImageOf(installation) ?? process.execPath;
 
+  const trialPolicy = app.isPackaged ? undefined : commandLine.policyFile;
+  const policy =
+    trialPolicy === undefined
+      ? await readPolicy(policyFile(platform, environment))
+      : await readPolicy(trialPolicy, async () => true);
   const settings = openSettings({
     file: path.join(profile, 'settings.yaml'),
-    policyFile: policyFile(process.platform, process.env),
+    policy,
     nowMs: Date.now(),
   });
   const wish = () => settings.state.settings;
   let say = translatorFor(wish().language, app.getLocale());
 
-  const places = daemonPlaces(
-    stateRoot(process.platform, homedir(), process.env),
-    profile,
-    process.env,
-  );
+  const places = daemonPlaces(stateRoot(platform, homedir(), environment), profile, environment);
   // If settings are lost but a daemon has run before, this is not a first run: its copies need renewal.
   const lost = settings.state.setAside !== '' && existsSync(places.dataDirectory);
   const isFirstRun = !wish().wizardDone && !lost;
   ensureConfigFile(places.configFile);
-  /** Requested again until there is one, because the keychain may be unlocked later. */
-  let sealingKey: string | undefined;
-  const program = {
-    entry: layout.daemonEntry,
-    args: ['daemon', '--config', places.configFile, '--data-dir', places.dataDirectory],
-    environment: process.env,
-    sealingKey: () =>
-      (sealingKey ??= openSealingKey(
-        path.join(profile, 'secrets.key'),
-        systemKeychain,
-        Date.now(),
-      )),
-  };
-  const launcher = app.isPackaged
-    ? utilityLauncher(program, layout.utilityHost)
-    : nodeLauncher(program, pathToFileURL(layout.followParent).href);
-  const supervisor = createSupervisor({
-    launcher,
-    nowMs: () => Date.now(),
-    awakeMs: () => performance.now(),
-    after(delayMs, run) {
-      const timer = setTimeout(run, delayMs);
-      return { cancel: () => clearTimeout(timer) };
-    },
-    look: async () => link.look(),
-    watch: () => link.watch(),
-    async askToEnd() {
-      await (await link.control.client()).call('shutdown', { reason: 'desktop' });
-    },
-    endForeign: (pid) => void process.kill(pid, 'SIGTERM'),
-  });
-  const link = createDaemonLink({
-    own: places.address,
-    candidates: () => places.candidates(),
+  const daemon = await openLocalDaemon({
     version,
-    answered: (pid) => supervisor.answered(pid),
-    silent: () => supervisor.silent(),
+    places,
+    launcher: ownLauncher(layout, places, profile),
+    findService: async () => (places.isNamed ? undefined : registeredService(version)),
   });
-  const daemon = configWithOrWithoutDaemon(
-    link.handlers,
-    configFileHandlers({
-      file: places.configFile,
-      dataDirectory: places.dataDirectory,
-      run: (args) => launcher.run(args),
-    }),
-    () => supervisor.process,
-  );
+  const { link, supervisor } = daemon;
+  const updater = startUpdates({
+    profile,
+    installation,
+    policyFeed: policy.updateFeed,
+    publisherFile: layout.updateConfig,
+    supervisor,
+  });
 
   restrictSession(session.defaultSession, devTools);
-  servePage(session.defaultSession, layout.page);
+  servePage(session.defaultSession, layout.page, layout.manual);
   const window = createWindow({
     preload: layout.preload,
     icon: layout.windowIcon,
@@ -119,21 +97,62 @@ export function startApp(commandLine: CommandLine): void {
     hasTray: hasTrayHost,
     quit: () => void leave(),
   });
+  const tray = createTray(layout.trayIcons, (action) => act(action));
+  const notifier = createNotifier({
+    process: () => daemon.process,
+    state: () => link.state,
+    wanted: () => wish().notifications,
+    isLookedAt: () => window.isLookedAt(),
+    say: () => say,
+    open: (page) => window.show(page),
+  });
+  const reportFailure = (error: unknown): void => {
+    const { text, remedy } = describeError(asSyncerError(error), say);
+    notifier.alert(text, remedy);
+  };
+
+  // Only the installed program may start at login, not a checkout.
+  const login = app.isPackaged
+    ? createLoginItem({ app, platform, environment, command: [programFile, '--hidden'] })
+    : undefined;
+  const setLogin = (wanted: boolean): void => {
+    try {
+      login?.set(wanted);
+    } catch (error) {
+      // The program works without it.
+      const reason = error instanceof Error ? error.message : String(error);
+      notifier.say(say('desktop.login.failed'), say('desktop.login.detail', { reason }));
+    }
+  };
+
+  const openLogs = async (): Promise<void> => {
+    // The folder of a service is closed to users.
+    if (daemon.process.service !== undefined) return window.show('logs');
+    const reason = await shell.openPath(places.dataDirectory);
+    if (reason === '') return;
+    throw new SyncerError('request.file-unreadable', { file: places.dataDirectory, reason });
+  };
 
   const bundle: BundleSources = {
     version,
-    process: () => supervisor.process,
+    process: () => daemon.process,
     settingsText: () => settings.exportText(),
-    daemon,
+    daemon: daemon.handlers,
     control: link.control,
   };
   serveContract(
-    daemon,
+    daemon.handlers,
     desktopHandlers({
-      supervisor,
+      daemon,
       settings,
+      updater,
+      systemSupport: () => ({
+        startsAtLogin: login?.isOn(),
+        refusesNotifications: notifier.isRefused,
+      }),
+      setLogin,
       bundle,
-      logFolder: places.dataDirectory,
+      openLogs,
       configFile: places.configFile,
       window: () => window.window,
       say: () => say,
@@ -141,24 +160,34 @@ export function startApp(commandLine: CommandLine): void {
     (event) => isOwnFrame(window.window?.webContents, event.senderFrame),
   );
 
+  /** True if only the daemon and its supervisor run, without window and tray. */
+  let inBackground = false;
+  let ending = false;
+  /** Somebody has started the program again before it had ended. */
+  let again = false;
+
+  const runs = (): boolean => !['stopped', 'failed'].includes(daemon.process.state);
+  const isForeign = (): boolean =>
+    daemon.process.service !== undefined || daemon.process.state === 'attached';
   const known = () => ({
-    process: supervisor.process,
+    process: daemon.process,
     state: link.state,
-    goesOn: supervisor.process.state === 'attached' || (runs() && wish().keepDaemonOnQuit),
-  });
-  const tray = createTray(layout.trayIcons, (action) => act(action));
-  const notifier = createNotifier({
-    process: () => supervisor.process,
-    state: () => link.state,
-    wanted: () => wish().notifications,
-    isLookedAt: () => window.isLookedAt(),
-    say: () => say,
-    open: (page) => window.show(page),
+    goesOn: runs() && (isForeign() || wish().keepDaemonOnQuit),
+    update: updater.state,
+    hasPolicyProblem: policy.problems.length > 0,
   });
   const show = (): void => {
+    if (inBackground || ending) return;
     tray.show(trayView(known(), say, Date.now()));
     notifier.update();
   };
+  const showMenu = (): void =>
+    setApplicationMenu(say, {
+      devTools,
+      update: updateEntries(updater.state, say),
+      act,
+      openLogs: () => void openLogs().catch(reportFailure),
+    });
 
   const act = (action: TrayAction): void => {
     switch (action.do) {
@@ -167,18 +196,23 @@ export function startApp(commandLine: CommandLine): void {
         return;
       case 'pause':
       case 'resume':
-        link.handlers[action.do]({ cluster: '' }).catch((error: unknown) => {
-          const { text, remedy } = describeError(asSyncerError(error), say);
-          notifier.say(text, remedy);
-        });
+        link.handlers[action.do]({ cluster: '' }).catch(reportFailure);
         return;
       case 'start':
       case 'stop':
       case 'restart':
-        supervisor[action.do]();
+        daemon.command(action.do).catch(reportFailure);
+        return;
+      case 'update':
+        // The menu closes, so the result has to appear somewhere else.
+        if (action.step !== 'install') window.show(desktopPage);
+        void updater.take(action.step);
         return;
       case 'copy':
         clipboard.writeText(summaryOf(bundle, wholeSentence(known(), say, Date.now())));
+        return;
+      case 'help':
+        showManual(localeFor(wish().language, app.getLocale()), layout.windowIcon);
         return;
       case 'about': {
         const daemonVersion = link.state?.identity?.version;
@@ -191,52 +225,33 @@ export function startApp(commandLine: CommandLine): void {
     }
   };
 
-  const login = createLoginItem({
-    app,
-    platform: process.platform,
-    environment: process.env,
-    command: [process.env.APPIMAGE ?? process.execPath, '--hidden'],
-  });
-  let isLoginWanted: boolean | undefined;
-  const setLogin = (wanted: boolean): void => {
-    if (wanted === isLoginWanted) return;
-    isLoginWanted = wanted;
-    try {
-      login.set(wanted);
-    } catch (error) {
-      // The program works without it.
-      const reason = error instanceof Error ? error.message : String(error);
-      notifier.say(say('desktop.login.failed'), say('desktop.login.detail', { reason }));
-    }
-  };
-  const apply = (): void => {
+  const applySettings = (): void => {
     say = translatorFor(wish().language, app.getLocale());
     nativeTheme.themeSource = wish().theme;
-    setApplicationMenu(say, devTools, {
-      settings: () => window.show('settings'),
-      quit: () => void leave(),
-      diagnostics: () => window.show('diagnostics'),
-      logs: () => void shell.openPath(places.dataDirectory),
-      about: () => act({ do: 'about' }),
-    });
-    // Only the installed program may start at login, not a checkout.
-    if (app.isPackaged) setLogin(wish().startAtLogin);
+    showMenu();
     show();
   };
 
-  /** True if only the daemon and its supervisor run, without window and tray. */
-  let inBackground = false;
-  let ending = false;
-  /** Somebody has started the program again before it had ended. */
-  let again = false;
+  const announced = new Set<string>();
+  const showUpdate = (): void => {
+    showMenu();
+    show();
+    const { state } = updater.state;
+    const sentence = updateSentence(updater.state, say, Date.now());
+    if (!['available', 'ready', 'failed'].includes(state) || announced.has(sentence)) return;
+    // The daily check finds the same version again.
+    if (state === 'available') announced.add(sentence);
+    if (!inBackground) notifier.say(sentence, '', desktopPage);
+  };
 
   const leave = async (): Promise<void> => {
     // Say so before the icon disappears, because afterwards nothing shows that the daemon continues.
     if (known().goesOn) notifier.say(say('desktop.quit.goes-on'), say('desktop.quit.come-back'));
-    if (supervisor.process.state === 'attached' || !runs()) return quit();
+    if (isForeign() || !runs()) return quit();
     if (wish().keepDaemonOnQuit) {
       inBackground = true;
       window.window?.hide();
+      closeManual();
       tray.destroy();
       return;
     }
@@ -251,65 +266,54 @@ export function startApp(commandLine: CommandLine): void {
     if (response === 0) await quit();
   };
 
-  const runs = (): boolean => !['stopped', 'failed'].includes(supervisor.process.state);
-
   /** Lets our daemon stop gracefully, then quits. */
   const quit = async (): Promise<void> => {
     if (ending) return;
     ending = true;
-    clearInterval(refresh);
-    if (supervisor.process.state !== 'attached') await supervisor.end();
-    link.close();
+    await daemon.close();
     notifier.close();
     tray.destroy();
     window.release();
-    if (again) {
-      const args = process.argv.slice(1).filter((word) => word !== '--hidden');
-      app.relaunch({ execPath: process.env.APPIMAGE ?? process.execPath, args });
-    }
+    if (again) app.relaunch({ execPath: programFile, args: restartArguments(process.argv) });
     app.exit(0);
   };
 
-  app.on('second-instance', () => {
-    again = ending;
-    if (ending) return;
-    inBackground = false;
-    show();
-    window.show('');
+  listenToSystem({
+    supervisor,
+    quit: () => void quit(),
+    reopen() {
+      again = ending;
+      if (ending) return;
+      inBackground = false;
+      show();
+      window.show('');
+    },
   });
-  app.on('activate', () => window.show(''));
-  // The tray stays when the window is gone.
-  app.on('window-all-closed', () => undefined);
-  app.on('before-quit', (event) => {
-    event.preventDefault();
-    void quit();
-  });
-  // A service manager, a session's end, or Ctrl-C where it was started.
-  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) {
-    process.on(signal, () => void quit());
-  }
-  powerMonitor.on('suspend', () => supervisor.suspended());
-  powerMonitor.on('resume', () => supervisor.resumed());
-  powerMonitor.on('shutdown', () => void quit());
+  // On macOS an update closes the windows before it quits.
+  autoUpdater.on('before-quit-for-update', () => window.release());
   nativeTheme.on('updated', () => tray.redraw());
-  settings.onChange(apply);
-  supervisor.onChange(() => {
+  settings.onChange(applySettings);
+  updater.onChange(showUpdate);
+  daemon.onChange(() => {
     // In the background, the supervisor has nothing left to do once the daemon has ended.
-    if (inBackground && !runs()) void quit();
-    else if (!inBackground && !ending) show();
+    if (inBackground && !runs() && updater.state.state !== 'installing') void quit();
+    else show();
   });
-  link.onState(() => {
-    if (!inBackground && !ending) show();
-  });
-  const refresh = setInterval(() => {
-    if (!inBackground && !ending) show();
-  }, refreshMs);
+  link.onState(show);
+  setInterval(show, refreshMs);
 
-  apply();
+  applySettings();
+  showUpdate();
+  setLogin(wish().startAtLogin);
+  for (const problem of policy.problems) {
+    const { text, remedy } = describeError(problem, say);
+    notifier.say(text, remedy, desktopPage);
+  }
   // macOS passes no arguments at login, but reports that the program was started by it.
-  const atLogin = process.platform === 'darwin' && app.getLoginItemSettings().wasOpenedAtLogin;
+  const atLogin = platform === 'darwin' && app.getLoginItemSettings().wasOpenedAtLogin;
+  const hasWizard = isFirstRun && daemon.process.service === undefined;
   if (!commandLine.hidden && !atLogin && !wish().startHidden)
-    window.show(isFirstRun ? 'wizard' : '');
+    window.show(hasWizard ? 'wizard' : '');
   // Start no daemon before the wizard has been answered.
   if (isFirstRun) supervisor.lookOut();
   else if (wish().startDaemon) supervisor.start();

@@ -5,6 +5,7 @@ import path from 'node:path';
 
 export interface Layout {
   readonly page: string;
+  readonly manual: string;
   readonly preload: string;
   readonly trayIcons: string;
   readonly windowIcon: string;
@@ -13,6 +14,8 @@ export interface Layout {
   readonly followParent: string;
   /** Loads the daemon in a utility process (daemon/utility-host.ts). */
   readonly utilityHost: string;
+  /** Names the publisher's update feed, if it exists. */
+  readonly updateConfig: string;
   /** Of this product. */
   readonly license: string;
 }
@@ -21,6 +24,7 @@ export interface Layout {
 export function layoutOf(folder: string, packaged: boolean, resources: string): Layout {
   return {
     page: path.join(folder, '..', 'renderer'),
+    manual: path.join(folder, 'manual'),
     preload: path.join(folder, 'preload.cjs'),
     trayIcons: path.join(folder, 'tray'),
     windowIcon: path.join(folder, 'icon.png'),
@@ -29,6 +33,9 @@ export function layoutOf(folder: string, packaged: boolean, resources: string): 
       : path.join(folder, '..', 'daemon', 'index.js'),
     followParent: path.join(folder, 'follow-parent.mjs'),
     utilityHost: path.join(folder, 'utility-host.cjs'),
+    updateConfig: packaged
+      ? path.join(resources, 'app-update.yml')
+      : path.join(folder, 'dev-app-update.yml'),
     license: packaged ? path.join(resources, 'LICENSE') : path.join(folder, '..', '..', 'LICENSE'),
   };
 }

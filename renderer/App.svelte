@@ -7,12 +7,14 @@
   import { setHost } from './lib/context.ts';
   import { access } from './lib/access.svelte.ts';
   import { clock, daemonState } from './lib/daemon-state.svelte.ts';
+  import { dependOn } from './lib/depend-on.ts';
   import type { Host } from './lib/host.ts';
   import { language } from './lib/language.svelte.ts';
   import { preferences } from './lib/preferences.svelte.ts';
   import { processState } from './lib/process-state.svelte.ts';
   import { router, type Page } from './lib/router.svelte.ts';
   import { installShortcuts } from './lib/shortcuts.ts';
+  import { updates } from './lib/update-state.svelte.ts';
   import { stateWord } from './lib/words.ts';
   import Sidebar from './shell/Sidebar.svelte';
   import ActivityPage from './activity/ActivityPage.svelte';
@@ -56,12 +58,7 @@
     const stopClock = clock.start();
     if (host.desktop !== undefined) {
       processState.follow(host.desktop);
-      void host.desktop
-        .settings({})
-        .then(({ settings }) => {
-          if (!settings.wizardDone) router.go('wizard');
-        })
-        .catch(() => undefined);
+      updates.follow(host.desktop);
     }
     installShortcuts(closing.signal);
     return () => {
@@ -69,6 +66,20 @@
       stopListening();
       stopClock();
     };
+  });
+
+  // Whether a system service needs the wizard is only known once it answers.
+  const serviceAnswers = $derived(
+    processState.process?.service !== undefined && processState.process.pid !== undefined,
+  );
+  $effect(() => {
+    dependOn(serviceAnswers);
+    void host.desktop?.needsSetup({}).then(
+      (isNeeded) => {
+        if (isNeeded && router.route.page !== 'wizard') router.go('wizard');
+      },
+      () => undefined,
+    );
   });
 
   // Our role may be different after a restart or with another daemon.

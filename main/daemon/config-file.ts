@@ -2,7 +2,7 @@
 // config …`). So there is only one implementation.
 
 import { randomUUID } from 'node:crypto';
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { isErrorCode, SyncerError } from '../../proto/errors.ts';
 import type {
@@ -13,6 +13,7 @@ import type {
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textArguments } from '../../proto/health.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
+import { renameWithRetry } from '../../proto/replace-file.ts';
 import * as z from 'zod';
 import type { EndedRun } from './launcher.ts';
 import { ensureConfigFile } from './places.ts';
@@ -135,11 +136,12 @@ export function configFileHandlers(parts: ConfigFileParts): ConfigHandlers {
 export function configWithOrWithoutDaemon(
   daemon: DaemonHandlers,
   file: ConfigHandlers,
-  process: () => Pick<DaemonProcess, 'state' | 'reason'>,
+  process: () => Pick<DaemonProcess, 'state' | 'reason' | 'service'>,
 ): DaemonHandlers {
   const isThere = (): boolean => {
-    const { state, reason } = process();
-    // A service that has stopped does not use this program's file.
+    const { state, reason, service } = process();
+    // A daemon that is not ours does not use this program's file, even while it is stopped.
+    if (service !== undefined) return true;
     return ['running', 'degraded', 'attached'].includes(state) || reason === 'attached-ended';
   };
   const one = (): ConfigHandlers => (isThere() ? daemon : file);
@@ -156,7 +158,7 @@ export function configWithOrWithoutDaemon(
 export function setConfigAside(file: string, nowMs: number): string {
   const aside = `${file}.unreadable-${new Date(nowMs).toISOString().replaceAll(':', '-')}`;
   try {
-    renameSync(file, aside);
+    renameWithRetry(file, aside);
     ensureConfigFile(file);
     return aside;
   } catch (cause) {

@@ -28,8 +28,8 @@ export interface DaemonLink {
   readonly state: State | undefined;
   /** Looks at every candidate, and from then on speaks to the one that answers. */
   look(): Promise<Look>;
-  /** Reopens the connection to our own daemon. */
-  watch(): void;
+  /** Reopens the connection, to another address if one is given. */
+  watch(other?: ControlAddress): void;
   onState(listener: () => void): () => void;
   close(): void;
 }
@@ -60,7 +60,8 @@ export function createDaemonLink(settings: LinkSettings): DaemonLink {
   /** Follows the state until `signal` aborts, over every loss of the connection. */
   const follow = async (signal: AbortSignal): Promise<void> => {
     const isOver = (): boolean => signal.aborted;
-    while (!isOver()) {
+    // The first attempt counts, too: the daemon may have ended while the machine was asleep.
+    for (let isFirst = true; !isOver(); isFirst = false) {
       let heard = false;
       const hung = new AbortController();
       const patience = setTimeout(() => hung.abort(), silentMs);
@@ -82,12 +83,13 @@ export function createDaemonLink(settings: LinkSettings): DaemonLink {
       if (isOver()) return;
       control.drop();
       tell(undefined);
-      if (heard) settings.silent();
+      if (heard || isFirst) settings.silent();
       await new Promise((resolve) => setTimeout(resolve, retryMs));
     }
   };
 
-  const watch = (): void => {
+  const watch = (other = address): void => {
+    address = other;
     watching?.abort();
     watching = new AbortController();
     control.drop();
@@ -129,7 +131,7 @@ const refusals: Partial<Record<ErrorCode, 'hangs' | 'other-version'>> = {
   'control.version': 'other-version',
 };
 
-async function lookAt(address: ControlAddress, version: string): Promise<Look> {
+export async function lookAt(address: ControlAddress, version: string): Promise<Look> {
   try {
     const client = await connectControl(address, { version }, lookTimeoutMs);
     client.close();

@@ -4,6 +4,7 @@
 
 import { isMainThread } from 'node:worker_threads';
 import { leaveSealingKey } from '../../proto/sealing-key.ts';
+import { connectToDesktop } from './messages.ts';
 
 // The daemon's workers load this file as well, but have no such input.
 if (isMainThread) {
@@ -12,6 +13,14 @@ if (isMainThread) {
   process.stdin.resume();
   // The pipe alone must not keep the process alive.
   process.stdin.unref();
+  // Only a daemon has this channel, not a command.
+  if (process.channel !== undefined) {
+    process.on(
+      'message',
+      connectToDesktop((question) => process.send?.(question, () => undefined)),
+    );
+    process.channel.unref();
+  }
 }
 
 function firstLine(): Promise<string> {

@@ -5,10 +5,14 @@ import { execFile, spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { utilityProcess } from 'electron';
+import type { ProxyResolver } from '../../proto/system-proxy.ts';
+import type { MessageToDaemon, ProxyQuestion } from './messages.ts';
 import { endOfOutput } from './output-lines.ts';
 
 export interface LaunchedDaemon {
   readonly pid: number;
+  /** Asks it to stop gracefully. The request is sent before this returns. */
+  terminate(): void;
   /** Ends it without asking. */
   kill(): void;
 }
@@ -44,6 +48,7 @@ export interface DaemonProgram {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Opens the sealed secrets of its configuration (secrets/sealing-key.ts); in base64. */
   readonly sealingKey: () => string | undefined;
+  readonly systemProxy: ProxyResolver;
 }
 
 /**
@@ -58,19 +63,25 @@ export function nodeLauncher(program: DaemonProgram, followParent: string): Laun
         const args = ['--import', followParent, program.entry, ...program.args];
         const child = spawn(nodeBinary(program.environment), args, {
           env: program.environment,
-          stdio: ['pipe', 'pipe', 'pipe'],
+          stdio: ['pipe', 'pipe', 'pipe', 'ipc'],
           windowsHide: true,
         });
         for (const stream of [child.stdout, child.stderr]) {
-          stream.setEncoding('utf8').on('data', hooks.onOutput);
+          stream?.setEncoding('utf8').on('data', hooks.onOutput);
         }
         // The pipe breaks when the process dies first.
-        child.stdin.on('error', () => undefined);
+        child.stdin?.on('error', () => undefined);
+        const send = (message: MessageToDaemon): void => void child.send(message, () => undefined);
+        child.on('message', proxyAnswerer(program, send));
         child.once('error', reject);
         child.once('spawn', () => {
-          child.stdin.write(`${program.sealingKey() ?? ''}\n`);
+          child.stdin?.write(`${program.sealingKey() ?? ''}\n`);
           child.once('close', hooks.onExit);
-          resolve({ pid: child.pid ?? 0, kill: () => void child.kill('SIGKILL') });
+          resolve({
+            pid: child.pid ?? 0,
+            terminate: () => send({ type: 'terminate' }),
+            kill: () => void child.kill('SIGKILL'),
+          });
         });
       }),
     run: (args) =>
@@ -113,6 +124,8 @@ export function utilityLauncher(program: DaemonProgram, host: string): Launcher 
         const child = fork(program.args, 'ServiceCenter Syncer daemon');
         child.stdout?.setEncoding('utf8').on('data', hooks.onOutput);
         child.stderr?.setEncoding('utf8').on('data', hooks.onOutput);
+        const send = (message: MessageToDaemon): void => child.postMessage(message);
+        child.on('message', proxyAnswerer(program, send));
         const failed = (): void => reject(new Error(`${program.entry} could not be started`));
         child.once('exit', failed);
         child.once('spawn', () => {
@@ -120,7 +133,11 @@ export function utilityLauncher(program: DaemonProgram, host: string): Launcher 
           child.once('exit', hooks.onExit);
           const pid = child.pid ?? 0;
           // `child.kill()` only sends SIGTERM.
-          resolve({ pid, kill: () => killNow(child.pid) });
+          resolve({
+            pid,
+            terminate: () => send({ type: 'terminate' }),
+            kill: () => killNow(child.pid),
+          });
         });
       }),
     run: (args) =>
@@ -149,6 +166,14 @@ export function utilityLauncher(program: DaemonProgram, host: string): Launcher 
         });
       }),
   };
+}
+
+function proxyAnswerer(program: DaemonProgram, send: (message: MessageToDaemon) => void) {
+  return ({ id, url }: ProxyQuestion): void =>
+    void program
+      .systemProxy(url)
+      .catch(() => undefined)
+      .then((proxy) => send({ type: 'proxy', id, proxy }));
 }
 
 function nodeBinary(environment: DaemonProgram['environment']): string {

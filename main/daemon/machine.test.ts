@@ -38,6 +38,13 @@ describe('the supervisor', () => {
     expect(state).toMatchObject({ phase: 'running', pid: 7, answering: true });
   });
 
+  it('starts none beside a system service, also if that appears before a restart', () => {
+    const events = [...running, crash, { type: 'timeout' }, { type: 'superseded' }] as const;
+    const { state, effects } = play(events);
+    expect(effects.filter((effect) => effect === 'launch')).toHaveLength(1);
+    expect(state).toMatchObject({ phase: 'stopped', reason: 'none' });
+  });
+
   it('uses a running one, and starts none', () => {
     const { state, effects } = play([{ type: 'start' }, { type: 'found', pid: 9 }]);
     expect(effects).toEqual(['probe', 'watch']);

@@ -62,6 +62,8 @@ export type MachineEvent =
   /** Answers of a look. */
   | { readonly type: 'found'; readonly pid: number }
   | { readonly type: 'absent' }
+  /** A system service is this machine's daemon. */
+  | { readonly type: 'superseded' }
   /** One is running, but we cannot use it. */
   | { readonly type: 'refused'; readonly why: 'refused' | 'hangs' | 'other-version' }
   | { readonly type: 'launched'; readonly pid: number }
@@ -150,6 +152,10 @@ export function step(state: MachineState, event: MachineEvent, times: Times): St
         return to(state, 'stopped', times, { reason: 'attached-ended' }, wait);
       }
       return looksOut(state) ? { state, effects: [{ do: 'wait', ms: lookAgainMs }] } : stay(state);
+    case 'superseded':
+      return state.phase === 'probing' || looksOut(state) || hangs(state)
+        ? to(state, 'stopped', times, {})
+        : stay(state);
     case 'refused':
       if (looksOut(state) || hangs(state)) {
         return { state, effects: [{ do: 'wait', ms: lookAgainMs }] };

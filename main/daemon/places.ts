@@ -14,6 +14,8 @@ export interface DaemonPlaces {
   /** Its configuration file; the settings page writes it through the daemon. */
   readonly configFile: string;
   readonly address: ControlAddress;
+  /** SYNCER_SOCKET has chosen the daemon. */
+  readonly isNamed: boolean;
   /** Where one may run already, in the order in which we look. */
   candidates(): readonly ControlAddress[];
 }
@@ -34,6 +36,7 @@ export function daemonPlaces(
     dataDirectory,
     configFile: path.join(profile, 'syncer.yaml'),
     address: own,
+    isNamed: named !== '',
     candidates: () => (named === '' ? [own, ...others(stateRoot, dataDirectory)] : [own]),
   };
 }

@@ -15,6 +15,8 @@ import { createOutputLines } from './output-lines.ts';
 export type Look =
   | { readonly found: 'daemon'; readonly pid: number }
   | { readonly found: 'nothing' }
+  /** The system has a daemon of its own, running or not (service-supervisor.ts). */
+  | { readonly found: 'service' }
   /** One runs that we cannot use: another user's, one that hangs, or one of another version. */
   | { readonly found: 'refusal'; readonly why: 'refused' | 'hangs' | 'other-version' };
 
@@ -35,7 +37,8 @@ export interface SupervisorPorts {
 
 export interface Supervisor {
   readonly process: DaemonProcess;
-  readonly reason: MachineState['reason'];
+  /** Whether a daemon that we have started is running, or is about to. It ends with this program. */
+  readonly ownsDaemon: boolean;
   start(): void;
   stop(): void;
   restart(): void;
@@ -49,6 +52,8 @@ export interface Supervisor {
   onChange(listener: () => void): () => void;
   /** Stops, and resolves when no process of ours is left. */
   end(): Promise<void>;
+  /** Stops our own daemon without the event loop, and blocks until it has ended or the time is over. */
+  endNow(withinMs: number): void;
 }
 
 export function createSupervisor(ports: SupervisorPorts): Supervisor {
@@ -102,6 +107,9 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       case 'nothing':
         dispatch({ type: 'absent' });
         return;
+      case 'service':
+        dispatch({ type: 'superseded' });
+        return;
       case 'refusal':
         dispatch({ type: 'refused', why: result.why });
         return;
@@ -135,8 +143,8 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     get process() {
       return view(state, output.lines);
     },
-    get reason() {
-      return state.reason;
+    get ownsDaemon() {
+      return child !== undefined || ['probing', 'starting', 'backing-off'].includes(state.phase);
     },
     start: () => dispatch({ type: 'start' }),
     stop: () => dispatch({ type: 'stop' }),
@@ -167,7 +175,22 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
         look();
       });
     },
+    endNow(withinMs) {
+      if (child === undefined) return;
+      child.terminate();
+      const untilMs = ports.awakeMs() + withinMs;
+      const never = new Int32Array(new SharedArrayBuffer(4));
+      while (isAlive(child.pid) && ports.awakeMs() < untilMs) Atomics.wait(never, 0, 0, 20);
+    },
   };
+}
+
+function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
 }
 
 /** The state as the contract shows it. */

@@ -3,10 +3,13 @@
 
 import { pathToFileURL } from 'node:url';
 import { leaveSealingKey } from '../../proto/sealing-key.ts';
+import { connectToDesktop, type MessageToDaemon } from './messages.ts';
 import { endOfOutput } from './output-lines.ts';
 
 process.parentPort.once('message', ({ data }: { readonly data: unknown }) => {
   leaveSealingKey(String(data));
+  const receive = connectToDesktop((question) => process.parentPort.postMessage(question));
+  process.parentPort.on('message', (event) => receive(event.data as MessageToDaemon));
   process.argv.splice(1, 1);
   void import(pathToFileURL(process.argv[1] ?? '').href).then(() => {
     // A utility process does not end by itself when it has nothing more to do.

@@ -3,16 +3,18 @@
 
 import { Menu } from 'electron';
 import type { Translate } from '../../proto/translate.ts';
+import type { TrayAction, TrayEntry } from '../tray/tray-view.ts';
+import { menuItem } from '../tray/tray.ts';
 
-export interface MenuActions {
-  readonly settings: () => void;
-  readonly quit: () => void;
-  readonly diagnostics: () => void;
-  readonly logs: () => void;
-  readonly about: () => void;
+export interface MenuParts {
+  readonly devTools: boolean;
+  readonly update: readonly TrayEntry[];
+  readonly act: (action: TrayAction) => void;
+  readonly openLogs: () => void;
 }
 
-export function setApplicationMenu(say: Translate, devTools: boolean, actions: MenuActions): void {
+export function setApplicationMenu(say: Translate, parts: MenuParts): void {
+  const { devTools, act } = parts;
   Menu.setApplicationMenu(
     Menu.buildFromTemplate([
       {
@@ -21,11 +23,15 @@ export function setApplicationMenu(say: Translate, devTools: boolean, actions: M
           {
             label: say('desktop.tray.settings'),
             accelerator: 'CmdOrCtrl+,',
-            click: actions.settings,
+            click: () => act({ do: 'open', page: 'settings' }),
           },
           { role: 'close', label: say('desktop.menu.close') },
           { type: 'separator' },
-          { label: say('desktop.tray.quit'), accelerator: 'CmdOrCtrl+Q', click: actions.quit },
+          {
+            label: say('desktop.tray.quit'),
+            accelerator: 'CmdOrCtrl+Q',
+            click: () => act({ do: 'quit' }),
+          },
         ],
       },
       {
@@ -61,10 +67,16 @@ export function setApplicationMenu(say: Translate, devTools: boolean, actions: M
         role: 'help',
         label: say('desktop.menu.help'),
         submenu: [
-          { label: say('desktop.menu.diagnostics'), accelerator: 'F1', click: actions.diagnostics },
-          { label: say('desktop.menu.logs'), click: actions.logs },
+          { label: say('desktop.menu.manual'), click: () => act({ do: 'help' }) },
+          {
+            label: say('desktop.menu.diagnostics'),
+            accelerator: 'F1',
+            click: () => act({ do: 'open', page: 'diagnostics' }),
+          },
+          { label: say('desktop.menu.logs'), click: parts.openLogs },
           { type: 'separator' },
-          { label: say('desktop.menu.about'), click: actions.about },
+          ...parts.update.map((entry) => menuItem(entry, act)),
+          { label: say('desktop.menu.about'), click: () => act({ do: 'about' }) },
         ],
       },
     ]),

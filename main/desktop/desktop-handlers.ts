@@ -2,9 +2,11 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { app, dialog, shell, type BrowserWindow } from 'electron';
+import { app, dialog, type BrowserWindow } from 'electron';
 import { SyncerError } from '../../proto/errors.ts';
+import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DesktopHandlers } from '../../proto/ipc/contract.ts';
+import type { SystemSupport } from '../../proto/ipc/settings.ts';
 import type { Translate } from '../../proto/translate.ts';
 import {
   collectBundle,
@@ -13,18 +15,23 @@ import {
   type BundleSources,
 } from '../bundle/support-bundle.ts';
 import { setConfigAside } from '../daemon/config-file.ts';
-import type { Supervisor } from '../daemon/supervisor.ts';
+import type { LocalDaemon } from '../daemon/local-daemon.ts';
 import { probeJoin } from '../../proto/probes/join-probe.ts';
 import { probeListen } from '../../proto/probes/listen-probe.ts';
 import { probeRegistry } from '../../proto/probes/registry-probe.ts';
 import type { SettingsStore } from '../settings/settings-store.ts';
+import type { Updater } from '../update/updater.ts';
 import { pushed } from './pushed.ts';
 
 export interface DesktopParts {
-  readonly supervisor: Supervisor;
+  readonly daemon: LocalDaemon;
   readonly settings: SettingsStore;
+  readonly updater: Updater;
+  readonly systemSupport: () => SystemSupport;
+  /** Registers the program for the login, or removes it. */
+  readonly setLogin: (wanted: boolean) => void;
   readonly bundle: BundleSources;
-  readonly logFolder: string;
+  readonly openLogs: () => Promise<void>;
   /** The daemon's. */
   readonly configFile: string;
   readonly window: () => BrowserWindow | undefined;
@@ -35,29 +42,48 @@ export interface DesktopParts {
 const largestImportBytes = 1024 * 1024;
 
 export function desktopHandlers(parts: DesktopParts): DesktopHandlers {
-  const { supervisor, settings } = parts;
+  const { daemon, settings, updater } = parts;
   /** The bundle from the last preview, which is the one that is saved. */
   let previewed: BundleFiles | undefined;
   return {
     watchProcess: (_, signal) =>
       pushed(
-        () => supervisor.process,
-        (listener) => supervisor.onChange(listener),
+        () => daemon.process,
+        (listener) => daemon.onChange(listener),
         signal,
       ),
-    start: async () => done(() => supervisor.start()),
-    stop: async () => done(() => supervisor.stop()),
-    restart: async () => done(() => supervisor.restart()),
+    start: () => done(daemon.command('start')),
+    stop: () => done(daemon.command('stop')),
+    restart: () => done(daemon.command('restart')),
+    allowUser: () => daemon.allowUser(),
+    needsSetup: async () => !settings.state.settings.wizardDone && !(await isServiceSetUp(daemon)),
     setConfigAside: async () => ({ path: setConfigAside(parts.configFile, Date.now()) }),
 
     settings: async () => settings.state,
-    changeSettings: async ({ changes }) => settings.change(changes),
+    async changeSettings({ changes }) {
+      const state = settings.change(changes);
+      // Also if the setting is unchanged, because the system may have dropped the entry.
+      if (changes.startAtLogin !== undefined) parts.setLogin(changes.startAtLogin);
+      return state;
+    },
     watchSettings: (_, signal) =>
       pushed(
         () => settings.state.settings,
         (listener) => settings.onChange(listener),
         signal,
       ),
+    systemSupport: async () => parts.systemSupport(),
+
+    watchUpdate: (_, signal) =>
+      pushed(
+        () => updater.state,
+        (listener) => updater.onChange(listener),
+        signal,
+      ),
+    update: async ({ step }) => {
+      void updater.take(step);
+      return null;
+    },
 
     probeRegistry: ({ address }) => probeRegistry(address),
     probeJoin: ({ address }) => probeJoin(address),
@@ -81,19 +107,26 @@ export function desktopHandlers(parts: DesktopParts): DesktopHandlers {
     },
     async importSettings() {
       const path = await askWhatToOpen(parts);
-      return settings.importText(await read(path), path);
+      const state = settings.importText(await read(path), path);
+      parts.setLogin(state.settings.startAtLogin);
+      return state;
     },
-    async openLogs() {
-      const trouble = await shell.openPath(parts.logFolder);
-      if (trouble === '') return null;
-      throw new SyncerError('request.file-unreadable', { file: parts.logFolder, reason: trouble });
-    },
+    openLogs: () => done(parts.openLogs()),
   };
 }
 
-function done(run: () => void): null {
-  run();
+async function done(work: Promise<void>): Promise<null> {
+  await work;
   return null;
+}
+
+/** A service that we cannot ask counts as set up, because the wizard could not change it. */
+async function isServiceSetUp({ process, handlers }: LocalDaemon): Promise<boolean> {
+  if (process.service === undefined) return false;
+  const config = await handlers.config({}).catch(() => undefined);
+  const isAnswered = ({ key, source }: ConfigEntry): boolean =>
+    ['clusterName', 'registry.addresses'].includes(key) && !['default', 'derived'].includes(source);
+  return config?.entries.some(isAnswered) ?? true;
 }
 
 async function askWhereToSave(

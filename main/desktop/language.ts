@@ -8,8 +8,11 @@ import {
 } from '../../proto/translate.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
 
-/** Returns the translator for a choice; `systemLocale` as `app.getLocale()` says it. */
+/** Returns the language for a choice; `systemLocale` as `app.getLocale()` says it. */
+export function localeFor(choice: Settings['language'], systemLocale: string): Locale {
+  return choice === 'system' ? pickLocale(systemLocale, {}) : choice;
+}
+
 export function translatorFor(choice: Settings['language'], systemLocale: string): Translate {
-  const locale: Locale = choice === 'system' ? pickLocale(systemLocale, {}) : choice;
-  return createTranslator(locale);
+  return createTranslator(localeFor(choice, systemLocale));
 }

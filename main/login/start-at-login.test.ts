@@ -1,8 +1,8 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { xdgAutostart } from './start-at-login.ts';
+import { createLoginItem, xdgAutostart } from './start-at-login.ts';
 
 let folder: string;
 
@@ -28,4 +28,30 @@ it('writes an entry with quoted arguments, and removes it again', () => {
   item.set(false);
   item.set(false);
   expect(readdirSync(path.join(folder, 'autostart'))).toEqual([]);
+});
+
+it('notices that the desktop has disabled its entry', () => {
+  const item = xdgAutostart(folder, ['syncer-desktop']);
+  expect(item.isOn()).toBe(false);
+  item.set(true);
+  expect(item.isOn()).toBe(true);
+  writeFileSync(path.join(folder, 'servicecenter-syncer.desktop'), 'Hidden=true\n', { flag: 'a' });
+  expect(item.isOn()).toBe(false);
+});
+
+it.each([
+  ['darwin', { openAtLogin: true, status: 'enabled' }, true],
+  ['darwin', { openAtLogin: true, status: 'requires-approval' }, false],
+  ['darwin', { openAtLogin: false, status: 'not-found' }, false],
+  ['win32', { openAtLogin: true, launchItems: [{ enabled: true }] }, true],
+  ['win32', { openAtLogin: true, launchItems: [{ enabled: false }] }, false],
+] as const)('reports what %s answers (%j), not what was asked for', (platform, answer, isOn) => {
+  const app = {
+    getPath: () => folder,
+    setLoginItemSettings: () => undefined,
+    getLoginItemSettings: () => answer as unknown as Electron.LoginItemSettings,
+  };
+  const item = createLoginItem({ app, platform, environment: {}, command: ['syncer-desktop'] });
+  item.set(true);
+  expect(item.isOn()).toBe(isOn);
 });

@@ -7,10 +7,12 @@ import type { App } from 'electron';
 
 export interface LoginItem {
   set(wanted: boolean): void;
+  /** Asks the system, which may ignore `set`, and lets the user switch the entry off. */
+  isOn(): boolean;
 }
 
 export interface LoginItemSettings {
-  readonly app: App;
+  readonly app: Pick<App, 'getLoginItemSettings' | 'setLoginItemSettings' | 'getPath'>;
   readonly platform: NodeJS.Platform;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** What is to be started, with its arguments. */
@@ -21,7 +23,15 @@ export function createLoginItem(settings: LoginItemSettings): LoginItem {
   const { app, platform, environment, command } = settings;
   if (platform === 'win32' || platform === 'darwin') {
     const [file = '', ...args] = command;
-    return { set: (openAtLogin) => app.setLoginItemSettings({ openAtLogin, path: file, args }) };
+    return {
+      set: (openAtLogin) => app.setLoginItemSettings({ openAtLogin, path: file, args }),
+      isOn() {
+        const item = app.getLoginItemSettings({ path: file, args });
+        if (platform === 'darwin') return item.openAtLogin && item.status !== 'requires-approval';
+        // The Task Manager disables an entry without removing it.
+        return item.openAtLogin && !item.launchItems.some(({ enabled }) => !enabled);
+      },
+    };
   }
   return xdgAutostart(path.join(configHome(app, environment), 'autostart'), command);
 }
@@ -38,9 +48,13 @@ export function xdgAutostart(folder: string, command: readonly string[]): LoginI
         return;
       }
       const text = desktopEntry(command);
-      if (isAlready(file, text)) return;
+      if (textOf(file) === text) return;
       mkdirSync(folder, { recursive: true });
       writeFileSync(file, text);
+    },
+    isOn() {
+      const text = textOf(file);
+      return text !== '' && !/^(?:Hidden=true|X-GNOME-Autostart-enabled=false)$/m.test(text);
     },
   };
 }
@@ -64,15 +78,18 @@ function quoted(argument: string): string {
   return `"${inner.replaceAll('%', '%%')}"`;
 }
 
-function isAlready(file: string, text: string): boolean {
+function textOf(file: string): string {
   try {
-    return readFileSync(file, 'utf8') === text;
+    return readFileSync(file, 'utf8');
   } catch {
-    return false;
+    return '';
   }
 }
 
-function configHome(app: App, environment: LoginItemSettings['environment']): string {
+function configHome(
+  app: LoginItemSettings['app'],
+  environment: LoginItemSettings['environment'],
+): string {
   const named = environment.XDG_CONFIG_HOME;
   return named?.startsWith('/') === true ? named : path.join(app.getPath('home'), '.config');
 }

@@ -27,7 +27,12 @@ function categoryOf({ code, severity }: Condition): Category | undefined {
 }
 
 /** Why a daemon does not work although nobody has stopped it with this program. */
-const unordered: ReadonlySet<string> = new Set(['ended', 'attached-ended', 'silent']);
+const unordered: ReadonlySet<string> = new Set([
+  'ended',
+  'attached-ended',
+  'silent',
+  'service-stopped',
+]);
 
 /** Returns the causes there are now. */
 export function causesOf(

@@ -1,6 +1,6 @@
 // The policy's notifications on the system's desktop.
 
-import { Notification } from 'electron';
+import { dialog, Notification } from 'electron';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
@@ -21,14 +21,39 @@ export interface Notifier {
   /** Looks at what is known now. */
   update(): void;
   /** Says something at once, whatever the settings. */
-  say(title: string, body: string): void;
+  say(title: string, body: string, page?: string): void;
+  /** Like `say`, for the failure of a command: uses a dialog if the system shows no notification. */
+  alert(title: string, body: string): void;
+  /** The system refused the last one, as macOS does for programs without a signature. */
+  readonly isRefused: boolean;
   close(): void;
 }
 
 export function createNotifier(ports: NotifierPorts): Notifier {
   const policy = createNoticePolicy();
-  const shown = new Map<string, Notification>();
+  const shown = new Map<string, Notification | undefined>();
   let timer: NodeJS.Timeout | undefined;
+  let isRefused = !Notification.isSupported();
+
+  const post = (
+    options: Electron.NotificationConstructorOptions,
+    page: string,
+    onFailure?: () => void,
+  ): Notification | undefined => {
+    if (!Notification.isSupported()) {
+      onFailure?.();
+      return undefined;
+    }
+    const notification = new Notification(options);
+    notification.on('click', () => ports.open(page));
+    notification.on('show', () => (isRefused = false));
+    notification.on('failed', () => {
+      isRefused = true;
+      onFailure?.();
+    });
+    notification.show();
+    return notification;
+  };
 
   const update = (): void => {
     clearTimeout(timer);
@@ -45,21 +70,26 @@ export function createNotifier(ports: NotifierPorts): Notifier {
   };
 
   const show = (cause: Cause, nowMs: number): void => {
-    if (!Notification.isSupported()) return;
-    const notification = new Notification({ title: titleOf(cause, ports, ports.say(), nowMs) });
-    notification.on('click', () => ports.open(placeOf(cause)));
-    shown.set(cause.key, notification);
-    notification.show();
+    shown.set(
+      cause.key,
+      post({ title: titleOf(cause, ports, ports.say(), nowMs) }, placeOf(cause)),
+    );
   };
 
   return {
     update,
-    say(title, body) {
-      if (Notification.isSupported()) new Notification({ title, body }).show();
+    say: (title, body, page = '') => void post({ title, body }, page),
+    alert(title, body) {
+      post({ title, body }, '', () => {
+        void dialog.showMessageBox({ type: 'warning', message: title, detail: body });
+      });
+    },
+    get isRefused() {
+      return isRefused;
     },
     close() {
       clearTimeout(timer);
-      for (const notification of shown.values()) notification.close();
+      for (const notification of shown.values()) notification?.close();
       shown.clear();
     },
   };

@@ -2,7 +2,8 @@
 // kept in a file that only this user's keychain can decrypt.
 
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { renameWithRetry } from '../../proto/replace-file.ts';
 
 const keyBytes = 32;
 
@@ -29,7 +30,10 @@ export function openSealingKey(
     if (existsSync(file)) {
       const known = found(keychain, readFileSync(file));
       if (known !== undefined) return known;
-      renameSync(file, `${file}.unreadable-${new Date(nowMs).toISOString().replaceAll(':', '-')}`);
+      renameWithRetry(
+        file,
+        `${file}.unreadable-${new Date(nowMs).toISOString().replaceAll(':', '-')}`,
+      );
     }
     const key = randomBytes(keyBytes).toString('base64');
     writeFileSync(file, keychain.hide(key), { mode: 0o600, flag: 'wx' });

@@ -1,15 +1,22 @@
 // Settings that an administrator fixes for everybody on this machine, in a file that only administrators can write.
 
-import { readFileSync } from 'node:fs';
-import { decodeText } from '../../proto/decode-text.ts';
+import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { Settings } from '../../proto/ipc/settings.ts';
-import { parseSettings } from './settings-file.ts';
+import { parse } from 'yaml';
+import * as z from 'zod';
+import { decodeText } from '../../proto/decode-text.ts';
+import { SyncerError } from '../../proto/errors.ts';
+import { settingsSchema, type Settings } from '../../proto/ipc/settings.ts';
+import { isAdministratorsOnly } from '../../proto/service/windows-acl.ts';
+import { isSecureUrl } from '../update/feed.ts';
 
 export interface Policy {
+  readonly file: string;
   readonly values: Partial<Settings>;
-  /** Key → the file that fixes it. */
-  readonly locked: Readonly<Record<string, string>>;
+  /** An address, or `off`. If undefined, the publisher decides. */
+  readonly updateFeed: string | undefined;
+  /** Why the file, or a part of it, is not applied. */
+  readonly problems: readonly SyncerError[];
 }
 
 /** Returns where the administrator's file lies. */
@@ -31,19 +38,71 @@ export function policyFile(
   }
 }
 
-/** Reads the file. Invalid values are ignored. */
-export function readPolicy(file: string): Policy {
-  let text: string;
+const feedSchema = z.union([
+  z.literal(['off', false]).transform(() => 'off'),
+  z.string().refine(isSecureUrl),
+]);
+
+/**
+ * Reads the file. One invalid value costs only that value. Updates are off whenever we cannot tell what the
+ * administrator wants for them.
+ */
+export async function readPolicy(file: string, isTrusted = isAdministratorFile): Promise<Policy> {
+  let entries: Record<string, unknown>;
   try {
-    text = decodeText(readFileSync(file), file);
-  } catch {
-    return { values: {}, locked: {} };
+    entries = readEntries(file);
+  } catch (cause) {
+    const [reason = ''] = (cause instanceof Error ? cause.message : String(cause)).split(/:?\n/);
+    const problem = new SyncerError('settings.policy-unreadable', { file, reason }, cause);
+    return { file, values: {}, updateFeed: 'off', problems: [problem] };
   }
-  const { settings, document } = parseSettings(text);
-  const named = Object.keys((document.toJS() as Record<string, unknown> | null) ?? {});
-  const keys = named.filter((key): key is keyof Settings => Object.hasOwn(settings, key));
-  return {
-    values: Object.fromEntries(keys.map((key) => [key, settings[key]])),
-    locked: Object.fromEntries(keys.map((key) => [key, file])),
-  };
+
+  const values: Partial<Settings> = {};
+  const problems: SyncerError[] = [];
+  const invalid: string[] = [];
+  let updateFeed: string | undefined;
+  for (const [key, value] of Object.entries(entries)) {
+    // An exported settings file is a valid policy.
+    if (key === 'version') continue;
+    const parsed =
+      key === 'updateFeed'
+        ? feedSchema.safeParse(value)
+        : settingsSchema.safeParse({ [key]: value });
+    if (!parsed.success) invalid.push(`${key}: ${JSON.stringify(value)}`);
+    if (typeof parsed.data === 'object')
+      Object.assign(values, { [key]: parsed.data[key as keyof Settings] });
+    else if (key === 'updateFeed') updateFeed = parsed.data ?? 'off';
+  }
+  if (invalid.length > 0) {
+    problems.push(
+      new SyncerError('settings.policy-invalid', { file, entries: invalid.join(', ') }),
+    );
+  }
+  // Whoever names the feed can run programs as every user of this machine.
+  if (updateFeed !== undefined && updateFeed !== 'off' && !(await isTrusted(file))) {
+    problems.push(new SyncerError('settings.policy-owner', { file }));
+    updateFeed = 'off';
+  }
+  return { file, values, updateFeed, problems };
+}
+
+/** The folder proves nothing: on Windows any user may create it first, and on Linux it belongs to the service. */
+async function isAdministratorFile(file: string): Promise<boolean> {
+  if (process.platform === 'win32') return (await isAdministratorsOnly(file)) === true;
+  const { uid, mode } = statSync(file);
+  return uid === 0 && (mode & 0o002) === 0;
+}
+
+function readEntries(file: string): Record<string, unknown> {
+  let bytes: Buffer;
+  try {
+    bytes = readFileSync(file);
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return {};
+    throw error;
+  }
+  const content: unknown = parse(decodeText(bytes, file), { logLevel: 'error' }) ?? {};
+  const entries = z.record(z.string(), z.unknown()).safeParse(content);
+  if (!entries.success) throw new Error('expected lines of the form "key: value"');
+  return entries.data;
 }

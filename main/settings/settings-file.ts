@@ -1,12 +1,13 @@
 // Reads and writes the settings as YAML. Comments are kept, defaults are not written, and an unreadable file is set
 // aside instead of overwritten.
 
-import { copyFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { decodeText } from '../../proto/decode-text.ts';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isMap, parseDocument, visit } from 'yaml';
 import { settingsSchema, settingsVersion, type Settings } from '../../proto/ipc/settings.ts';
+import { replaceFile } from '../../proto/replace-file.ts';
 import { migrate } from './migrations.ts';
 
 export interface ReadSettings {
@@ -105,8 +106,7 @@ export function writeSettings(file: string, document: Document, settings: Settin
   document.set('version', settingsVersion);
   putDifferences(document, [], settings, defaultSettings);
   mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-  writeFileSync(`${file}.new`, document.toString(), { mode: 0o600 });
-  renameSync(`${file}.new`, file);
+  replaceFile(file, document.toString());
 }
 
 type Tree = Readonly<Record<string, unknown>>;

@@ -7,7 +7,7 @@ import { settingsPatch } from '../../proto/ipc/settings.ts';
 import { openSettings } from './settings-store.ts';
 import { parseSettings } from './settings-file.ts';
 import { migrations } from './migrations.ts';
-import { settingsVersion } from '../../proto/ipc/settings.ts';
+import { settingsVersion, type Settings } from '../../proto/ipc/settings.ts';
 
 let folder: string;
 let file: string;
@@ -21,7 +21,12 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const open = () => openSettings({ file, policyFile, nowMs: Date.UTC(2026, 0, 2) });
+const open = (fixed: Partial<Settings> = {}) =>
+  openSettings({
+    file,
+    policy: { file: policyFile, values: fixed, updateFeed: undefined, problems: [] },
+    nowMs: Date.UTC(2026, 0, 2),
+  });
 
 describe('the settings', () => {
   it('are the defaults without a file, and reading creates none', () => {
@@ -68,8 +73,7 @@ describe('the settings', () => {
   });
 
   it('fixed by an administrator apply and cannot be changed', () => {
-    writeFileSync(policyFile, 'startAtLogin: true\n');
-    const store = open();
+    const store = open({ startAtLogin: true });
     expect(store.state.settings.startAtLogin).toBe(true);
     expect(store.state.locked).toEqual({ startAtLogin: policyFile });
     expect(() => store.change({ startAtLogin: false })).toThrow(/administrator/);
@@ -91,8 +95,7 @@ describe('the settings', () => {
 
   it('keep what belongs to this machine when importing: that it is set up, and fixed values', () => {
     open().change({ wizardDone: true });
-    writeFileSync(policyFile, 'theme: dark\n');
-    const store = open();
+    const store = open({ theme: 'dark' });
     const { settings } = store.importText('theme: light\nonClose: quit\n', 'x.yaml');
     expect(settings).toMatchObject({ theme: 'dark', onClose: 'quit', wizardDone: true });
     expect(open().state.settings.wizardDone).toBe(true);

@@ -3,7 +3,8 @@
 import { SyncerError } from '../../proto/errors.ts';
 import type { Settings, SettingsState, settingsPatch } from '../../proto/ipc/settings.ts';
 import type { z } from 'zod';
-import { readPolicy } from './policy-file.ts';
+import { remoteFailure } from '../../proto/ipc/failure.ts';
+import type { Policy } from './policy-file.ts';
 import { parseSettings, readSettings, writeSettings } from './settings-file.ts';
 
 export type SettingsPatch = z.output<typeof settingsPatch>;
@@ -24,18 +25,19 @@ export interface SettingsStore {
 
 export interface SettingsPlaces {
   readonly file: string;
-  readonly policyFile: string;
+  readonly policy: Policy;
   readonly nowMs: number;
 }
 
-export function openSettings({ file, policyFile, nowMs }: SettingsPlaces): SettingsStore {
+export function openSettings({ file, policy, nowMs }: SettingsPlaces): SettingsStore {
   const read = readSettings(file, nowMs);
-  const policy = readPolicy(policyFile);
+  const locked = Object.fromEntries(Object.keys(policy.values).map((key) => [key, policy.file]));
+  const policyProblems = policy.problems.map(remoteFailure);
   const { document, setAside } = read;
   let own = read.settings;
   const listeners = new Set<(settings: Settings) => void>();
   const inForce = (): Settings => ({ ...own, ...policy.values });
-  const state = (): SettingsState => ({ settings: inForce(), locked: policy.locked, setAside });
+  const state = (): SettingsState => ({ settings: inForce(), locked, policyProblems, setAside });
 
   const take = (next: Settings): SettingsState => {
     try {
@@ -51,7 +53,7 @@ export function openSettings({ file, policyFile, nowMs }: SettingsPlaces): Setti
 
   const refuseLocked = (keys: readonly string[]): void => {
     for (const key of keys) {
-      const by = policy.locked[key];
+      const by = locked[key];
       if (by !== undefined) throw new SyncerError('settings.locked', { key, file: by });
     }
   };

@@ -29,3 +29,13 @@ it.each([
   const known = { process: { ...process, state, reason: 'silent' }, state: undefined };
   expect(wholeSentence(known, createTranslator('en'), 0)).toBe(sentence);
 });
+
+it('says that a syncer has crashed while it waits to restart it', () => {
+  const known = {
+    process: { ...process, state: 'starting', reason: 'crashed' },
+    state: undefined,
+  } as const;
+  expect(wholeSentence(known, createTranslator('en'), 0)).toBe(
+    'The syncer is starting: it ended unexpectedly, and is being restarted.',
+  );
+});

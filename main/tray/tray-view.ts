@@ -4,6 +4,12 @@ import type { Peer, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderSentence } from '../../proto/health.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { lastWordOf } from '../../proto/ipc/last-word.ts';
+import {
+  nextUpdateStep,
+  updateSentence,
+  type UpdateState,
+  type UpdateStep,
+} from '../../proto/ipc/update.ts';
 import type { MessageKey, Translate } from '../../proto/translate.ts';
 
 /** One shape each (build/icons/tray). */
@@ -20,7 +26,9 @@ export type TrayIcon =
 
 export type TrayAction =
   | { readonly do: 'open'; readonly page: string }
-  | { readonly do: 'pause' | 'resume' | 'start' | 'stop' | 'restart' | 'copy' | 'about' | 'quit' };
+  | { readonly do: 'update'; readonly step: UpdateStep }
+  | { readonly do: 'pause' | 'resume' | 'start' | 'stop' | 'restart' }
+  | { readonly do: 'copy' | 'help' | 'about' | 'quit' };
 
 export type TrayEntry =
   | { readonly kind: 'line'; readonly label: string }
@@ -40,7 +48,12 @@ export interface Known {
   readonly state: State | undefined;
   /** The syncer runs on when this program is quit. */
   readonly goesOn?: boolean;
+  readonly update?: UpdateState;
+  readonly hasPolicyProblem?: boolean;
 }
+
+/** The page with the desktop program's own settings, its update and the policy. */
+export const desktopPage = 'settings?section=desktop';
 
 /** Sites in the menu. If there are more, those that need attention come first, and the rest are counted. */
 const largestPeerCount = 20;
@@ -56,6 +69,7 @@ export function wholeSentence({ process, state }: Known, say: Translate, nowMs: 
   if (isUp(process) && process.state !== 'degraded' && clauses.length > 0) {
     return renderSentence(clauses, say, nowMs);
   }
+  const isService = process.service !== undefined && process.state === 'attached';
   // That it does not answer is the state already.
   const known = process.reason === '' || process.state === 'degraded' ? 'no' : 'yes';
   const reason =
@@ -63,7 +77,7 @@ export function wholeSentence({ process, state }: Known, say: Translate, nowMs: 
       ? (lastWordOf(process) ?? say(`desktop.reason.${process.reason}` as MessageKey))
       : '';
   return say('desktop.tray.process', {
-    state: say(`desktop.process.${process.state}`),
+    state: say(`desktop.process.${isService ? 'service' : process.state}`),
     known,
     reason,
   });
@@ -143,13 +157,31 @@ function menuOf(known: Known, sentence: string, say: Translate): readonly TrayEn
         ]
       : [item(say('desktop.tray.start'), { do: 'start' })]),
     separator,
+    ...(known.hasPolicyProblem === true
+      ? [item(say('desktop.tray.policy'), { do: 'open', page: desktopPage })]
+      : []),
+    ...(known.update === undefined ? [] : updateEntries(known.update, say)),
     item(say('desktop.tray.copy'), { do: 'copy' }),
     item(say('desktop.tray.settings'), { do: 'open', page: 'settings' }),
+    item(say('desktop.menu.help'), { do: 'help' }),
     item(say('desktop.menu.about'), { do: 'about' }),
     item(say(known.goesOn === true ? 'desktop.tray.quit-only' : 'desktop.tray.quit'), {
       do: 'quit',
     }),
   ];
+}
+
+/** Returns the state of the update if it is news, and the next step. Also for the Help menu. */
+export function updateEntries(update: UpdateState, say: Translate): readonly TrayEntry[] {
+  const step = nextUpdateStep(update);
+  const isNews = !['no-feed', 'policy', 'unchecked', 'current'].includes(update.state);
+  const entries: TrayEntry[] = [];
+  if (isNews) entries.push({ kind: 'line', label: updateSentence(update, say, 0) });
+  if (step !== undefined) {
+    const label = say(`desktop.update.menu.${step}`);
+    entries.push({ kind: 'item', label, action: { do: 'update', step } });
+  }
+  return entries;
 }
 
 function isUp({ state }: DaemonProcess): boolean {

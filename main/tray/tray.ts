@@ -80,7 +80,7 @@ function loadIcon(file: string): NativeImage {
   return image;
 }
 
-function menuItem(
+export function menuItem(
   entry: TrayEntry,
   act: (action: TrayAction) => void,
 ): Electron.MenuItemConstructorOptions {

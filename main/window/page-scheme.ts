@@ -37,9 +37,10 @@ export function declarePageScheme(): void {
   ]);
 }
 
-/** Answers `app://syncer/…` from `folder` (dist/renderer). Throws when the page is not built. */
-export function servePage(session: Session, folder: string): void {
-  const files = listFiles(folder);
+/** Answers `app://syncer/…` from `folder` (dist/renderer) and the manual. Throws when the page is not built. */
+export function servePage(session: Session, folder: string, manual: string): void {
+  const files = new Map([...listFiles(folder, ''), ...listFiles(manual, '/manual')]);
+  if (!files.has('/index.html')) throw new Error(`${folder} holds no built page`);
   session.protocol.handle('app', (request) => {
     const { pathname, host } = new URL(request.url);
     const name = pathname === '/' ? '/index.html' : pathname;
@@ -52,14 +53,13 @@ export function servePage(session: Session, folder: string): void {
   });
 }
 
-function listFiles(folder: string): ReadonlyMap<string, string> {
+function listFiles(folder: string, prefix: string): ReadonlyMap<string, string> {
   const files = new Map<string, string>();
   for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile() || types[path.extname(entry.name)] === undefined) continue;
     const file = path.join(entry.parentPath, entry.name);
-    files.set(`/${path.relative(folder, file).replaceAll(path.sep, '/')}`, file);
+    files.set(`${prefix}/${path.relative(folder, file).replaceAll(path.sep, '/')}`, file);
   }
-  if (!files.has('/index.html')) throw new Error(`${folder} holds no built page`);
   return files;
 }
 

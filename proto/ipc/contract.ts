@@ -39,7 +39,13 @@ import type {
   WithdrawTokenResponse,
 } from '../gen/syncer/control/v1/control.ts';
 import { call, stream, type Client, type Handlers } from './verbs.ts';
-import { settingsPatch, type Settings, type SettingsState } from './settings.ts';
+import {
+  settingsPatch,
+  type Settings,
+  type SettingsState,
+  type SystemSupport,
+} from './settings.ts';
+import { updateSteps, type UpdateState } from './update.ts';
 
 const name = z.string().max(1024);
 const page = z.strictObject({
@@ -154,6 +160,16 @@ export interface DaemonProcess {
   readonly restarts: number;
   readonly reason: string;
   readonly lastLines: readonly string[];
+  /** Present if this machine's daemon is a system service. */
+  readonly service?: ServiceFacts;
+}
+
+export interface ServiceFacts {
+  /** Of the systemd unit or the scheduled task. */
+  readonly name: string;
+  readonly configFile: string;
+  /** The command or file that explains a failed start. */
+  readonly log: string;
 }
 
 /** Only in the desktop shell. */
@@ -162,11 +178,19 @@ export const desktopContract = {
   start: call<null>()(nothing),
   stop: call<null>()(nothing),
   restart: call<null>()(nothing),
+  /** Lets this user use the system service, after an elevation prompt. */
+  allowUser: call<{ readonly needsLogin: boolean }>()(nothing),
+  /** Whether the window should open with the wizard. */
+  needsSetup: call<boolean>()(nothing),
   /** Renames a configuration file of the daemon that cannot be read, and begins a new one. */
   setConfigAside: call<{ readonly path: string }>()(nothing),
   settings: call<SettingsState>()(nothing),
   changeSettings: call<SettingsState>()(z.strictObject({ changes: settingsPatch })),
   watchSettings: stream<Settings>()(nothing),
+  systemSupport: call<SystemSupport>()(nothing),
+  watchUpdate: stream<UpdateState>()(nothing),
+  /** Begins the step; `watchUpdate` reports how it goes. */
+  update: call<null>()(z.strictObject({ step: z.enum(updateSteps) })),
   /** As those of the daemon, which may not run yet. */
   probeRegistry: call<ProbeResult>()(z.strictObject({ address: name })),
   probeJoin: call<ProbeResult>()(z.strictObject({ address: name })),

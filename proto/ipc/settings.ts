@@ -1,6 +1,7 @@
 // The settings of the desktop program. The daemon has its own configuration (daemon/config).
 
 import * as z from 'zod';
+import type { RemoteFailure } from './verbs.ts';
 
 /** Grows with each change of meaning; `main/settings/migrations.ts` leads from one to the next. */
 export const settingsVersion = 1;
@@ -54,6 +55,16 @@ export interface SettingsState {
   readonly settings: Settings;
   /** Keys that an administrator's file fixes, with its path. */
   readonly locked: Readonly<Record<string, string>>;
+  /** Why that file, or a part of it, is not applied. */
+  readonly policyProblems: readonly RemoteFailure[];
   /** The path of a file that could not be read and was set aside; empty: none. */
   readonly setAside: string;
+}
+
+/** What the operating system makes of the settings. It may overrule them without telling us. */
+export interface SystemSupport {
+  /** Whether it will start the program at login; `undefined` in a checkout, which cannot be registered. */
+  readonly startsAtLogin: boolean | undefined;
+  /** It refused the last notification. */
+  readonly refusesNotifications: boolean;
 }

@@ -1,23 +1,30 @@
 <!-- What only a desktop has: start at login, what closing means, which notes are shown. -->
 <script lang="ts">
   import type { DesktopClient } from '../../proto/ipc/contract.ts';
-  import type { Settings, SettingsState } from '../../proto/ipc/settings.ts';
+  import type { Settings, SettingsState, SystemSupport } from '../../proto/ipc/settings.ts';
+  import { RemoteError } from '../../proto/ipc/verbs.ts';
   import Button from '../components/Button.svelte';
   import Choice from '../components/Choice.svelte';
   import Failed from '../components/Failed.svelte';
   import Notice from '../components/Notice.svelte';
+  import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { Resource } from '../lib/resource.svelte.ts';
+  import { updates } from '../lib/update-state.svelte.ts';
   import { stateWord } from '../lib/words.ts';
   import Appearance from './Appearance.svelte';
+  import UpdateNotice from './UpdateNotice.svelte';
 
   const { desktop }: { desktop: DesktopClient } = $props();
   const { t } = language;
-  const kept = new Resource<SettingsState>(() => desktop.settings({}));
+  const kept = new Resource<SettingsState & SystemSupport>(async () => ({
+    ...(await desktop.settings({})),
+    ...(await desktop.systemSupport({})),
+  }));
   void kept.refresh();
 
-  const switches = ['startAtLogin', 'startHidden', 'startDaemon', 'keepDaemonOnQuit'] as const;
+  const switches = ['startHidden', 'startDaemon', 'keepDaemonOnQuit'] as const;
   const categories = ['peers', 'registry', 'held', 'daemon'] as const;
 
   function change(changes: Partial<Omit<Settings, 'notifications'>>): void {
@@ -34,6 +41,9 @@
   }
 </script>
 
+<!-- The user may come back from the system's settings. -->
+<svelte:window onfocus={() => void kept.refresh()} />
+
 {#snippet fixed(source: string | undefined)}
   {#if source !== undefined}
     <span class="quiet">{t('ui.settings.locked', { source })}</span>
@@ -44,7 +54,15 @@
   <Failed what={t('ui.section.desktop')} error={kept.error} onretry={() => void kept.refresh()} />
 {/if}
 {#if kept.value !== undefined}
-  {@const { settings, locked, setAside } = kept.value}
+  {@const { settings, locked, setAside, policyProblems, startsAtLogin, refusesNotifications } =
+    kept.value}
+  {#each policyProblems as problem (problem.code)}
+    <Notice
+      tone="warn"
+      word={stateWord('warning')}
+      {...describeFailure(new RemoteError(problem), t)}
+    />
+  {/each}
   {#if setAside !== ''}
     <Notice
       tone="warn"
@@ -52,12 +70,43 @@
       text={t('ui.desktop.set-aside', { file: setAside })}
     />
   {/if}
+  {#if updates.now !== undefined}
+    <section class="section">
+      <h2>{t('desktop.update.title')}</h2>
+      <UpdateNotice {desktop} update={updates.now} />
+    </section>
+  {/if}
   <section class="section">
     <h2>{t('ui.desktop.appearance')}</h2>
     <Appearance />
   </section>
   <section class="section">
     <h2>{t('ui.desktop.running')}</h2>
+    <!-- Shows what the system will do, which may differ from the setting. -->
+    <label>
+      <input
+        type="checkbox"
+        bind:checked={
+          () => kept.value?.startsAtLogin === true, (startAtLogin) => change({ startAtLogin })
+        }
+        disabled={'startAtLogin' in locked || startsAtLogin === undefined}
+      />
+      <span>
+        {t('ui.desktop.startAtLogin')}
+        {@render fixed(locked.startAtLogin)}
+        {#if startsAtLogin === undefined}
+          <span class="quiet">{t('ui.desktop.login-installed-only')}</span>
+        {/if}
+      </span>
+    </label>
+    {#if settings.startAtLogin && startsAtLogin === false}
+      <Notice
+        tone="warn"
+        word={stateWord('warning')}
+        text={t('desktop.login.inactive')}
+        remedy={t('desktop.login.remedy')}
+      />
+    {/if}
     {#each switches as name (name)}
       <label>
         <input
@@ -90,6 +139,14 @@
   <section class="section">
     <h2>{t('ui.desktop.notifications')}</h2>
     {@render fixed(locked.notifications)}
+    {#if refusesNotifications}
+      <Notice
+        tone="warn"
+        word={stateWord('warning')}
+        text={t('ui.desktop.notifications-failed')}
+        remedy={t('ui.desktop.notifications-remedy')}
+      />
+    {/if}
     {#each categories as name (name)}
       <label>
         <input

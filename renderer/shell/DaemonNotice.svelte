@@ -14,6 +14,7 @@
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { changeWatch } from '../settings/change-watch.svelte.ts';
   import { stateWord } from '../lib/words.ts';
+  import ServiceNotice from './ServiceNotice.svelte';
 
   /** A daemon that restarts is away for two to four seconds, which is no reason for an alarm. */
   const briefMs = 5_000;
@@ -53,7 +54,9 @@
   }
 </script>
 
-{#if process !== undefined && isDown}
+{#if desktop !== undefined && process?.service !== undefined && (process.state === 'stopped' || process.reason === 'service-refused')}
+  <ServiceNotice {desktop} {process} service={process.service} />
+{:else if process !== undefined && isDown}
   <Notice
     tone={process.state === 'failed' ? 'bad' : 'unknown'}
     word={stateWord(process.state)}

@@ -42,6 +42,15 @@
     value={draft.etcd}
     onchange={(value: string) => (draft.etcd = value)}
   />
+  {#if draft.etcd.trim() === ''}
+    <Field
+      key="cluster.etcdBinary"
+      label={t('ui.wizard.mode.etcd-program')}
+      hint={t('ui.wizard.mode.etcd-program-hint')}
+      value={draft.etcdBinary}
+      onchange={(value: string) => (draft.etcdBinary = value)}
+    />
+  {/if}
 {/if}
 
 <style>

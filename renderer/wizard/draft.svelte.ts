@@ -20,6 +20,8 @@ const placeOf: readonly (readonly [string, Step])[] = [
   ['mode', 'mode'],
   ['node', 'mode'],
   ['cluster.', 'mode'],
+  // Has no key, so it goes by its code.
+  ['etcd.missing', 'mode'],
 ];
 
 /** The daemon's own defaults (daemon/config/README.md): what equals them is not written. */
@@ -28,6 +30,7 @@ const usual = {
   bind: '0.0.0.0:30190',
   rpc: '0.0.0.0:30191',
   clusterPort: '30192',
+  etcdBinary: 'etcd',
 } as const;
 
 /** Fields with their keys, and what stands in them at first. */
@@ -41,6 +44,7 @@ const fields = [
   ['node', 'node', ''],
   ['clusterPort', 'cluster.port', usual.clusterPort],
   ['etcd', 'cluster.etcd', ''],
+  ['etcdBinary', 'cluster.etcdBinary', usual.etcdBinary],
 ] as const;
 
 /** `undefined` stands for the default. */
@@ -71,6 +75,7 @@ class Draft {
   node = $state('');
   clusterPort = $state<string>(usual.clusterPort);
   etcd = $state('');
+  etcdBinary = $state<string>(usual.etcdBinary);
   /** What the daemon finds wrong with the answers so far. */
   problems = $state.raw<readonly ConfigProblem[]>([]);
   /** By key; empty until it is known what is in force. */
@@ -139,6 +144,10 @@ class Draft {
               unless(this.clusterPort === usual.clusterPort, portIn(this.clusterPort)),
             ],
             ['cluster.etcd', unless(etcd.length === 0, etcd)],
+            [
+              'cluster.etcdBinary',
+              unless(this.etcdBinary.trim() === usual.etcdBinary, trimmed(this.etcdBinary)),
+            ],
           ] as const)
         : []),
     ]);
@@ -184,7 +193,9 @@ class Draft {
   /** What is wrong with a step. What no step asks for belongs to the last one. */
   problemsOf(step: Step): readonly ConfigProblem[] {
     return this.problems.filter(
-      ({ key }) => (placeOf.find(([prefix]) => key.startsWith(prefix))?.[1] ?? 'summary') === step,
+      ({ key, code }) =>
+        (placeOf.find(([prefix]) => key.startsWith(prefix) || code === prefix)?.[1] ??
+          'summary') === step,
     );
   }
 }

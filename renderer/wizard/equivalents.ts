@@ -15,6 +15,7 @@ const flags: Readonly<Record<string, string>> = {
   'rpc.bind': '--rpc-addr',
   'cluster.port': '--cluster-port',
   'cluster.etcd': '--etcd-addr',
+  'cluster.etcdBinary': '--etcd-bin',
 };
 
 /** Returns `syncer daemon …`, one flag a line. Values that a shell would take apart are quoted. */

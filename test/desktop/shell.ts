@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { _electron, type ElectronApplication, type Page } from 'playwright';
 import { inject } from 'vitest';
+import { stateRoot } from '../../proto/control/state-root.ts';
 import type { Answer, GroupName, HostBridge } from '../../proto/ipc/bridge.ts';
 import type { VersionResponse } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
@@ -22,6 +23,10 @@ export interface ShellOptions {
   readonly config?: string;
   /** Text of the shell's own settings; absent: a first start. */
   readonly settings?: string;
+  /** Text of the administrator's policy; the packaged shell ignores it. */
+  readonly policy?: string;
+  /** The built shell, if it is not that of the test run. */
+  readonly main?: string;
   readonly environment?: Readonly<Record<string, string>>;
   /** A folder of an earlier shell. */
   readonly folder?: string;
@@ -63,29 +68,45 @@ export async function startShell(screen: Screen, options: ShellOptions = {}): Pr
   const app = await _electron.launch({
     executablePath: runtime.executable,
     // The folder, not its script: Electron takes name and version from the package.json in it.
-    args: [path.join(inject('built'), 'main'), ...flagsOf(folder, options)],
+    args: [options.main ?? path.join(inject('built'), 'main'), ...flagsOf(folder, options)],
     env: environmentOf(screen, folder, options),
     // The page's theme is what the shell says, not what a test tool emulates.
     colorScheme: null,
     timeout: patienceMs,
   });
   const firstWindow = () => app.firstWindow({ timeout: patienceMs });
-  return { app, ...drive(app.process(), folder, firstWindow) };
+  const shell = drive(app.process(), folder, firstWindow);
+  return {
+    ...shell,
+    app,
+    async close(how) {
+      // A signal would kill it on Windows.
+      if (process.platform === 'win32') await app.close();
+      await shell.close(how);
+    },
+  };
 }
 
 /** Returns the folder of a shell, with what it finds there. */
-export async function furnish({ folder, config, settings }: ShellOptions): Promise<string> {
+export async function furnish({ folder, config, settings, policy }: ShellOptions): Promise<string> {
   const place = folder ?? (await mkdtemp(path.join(tmpdir(), 'syncer-shell-')));
   const write = async (name: string, text: string | undefined): Promise<void> => {
     if (text !== undefined) await writeFile(path.join(place, name), text, { mode: 0o600 });
   };
   await write('syncer.yaml', config);
   await write('settings.yaml', settings);
+  await write('policy.yaml', policy);
   return place;
 }
 
 export function flagsOf(folder: string, { flags = [] }: ShellOptions): string[] {
-  return [`--user-data-dir=${folder}`, `--profile-dir=${folder}`, '--lang=en-US', ...flags];
+  return [
+    `--user-data-dir=${folder}`,
+    `--profile-dir=${folder}`,
+    `--policy-file=${path.join(folder, 'policy.yaml')}`,
+    '--lang=en-US',
+    ...flags,
+  ];
 }
 
 export function environmentOf(
@@ -99,6 +120,8 @@ export function environmentOf(
     SYNCER_NODE_BINARY: process.execPath,
     HOME: folder,
     XDG_STATE_HOME: path.join(folder, 'state'),
+    LOCALAPPDATA: path.join(folder, 'state'),
+    XDG_CACHE_HOME: path.join(folder, 'cache'),
     XDG_CONFIG_HOME: path.join(folder, 'config'),
     LANG: 'en_US.UTF-8',
     ...environment,
@@ -111,6 +134,7 @@ export function drive(
   folder: string,
   firstWindow: () => Promise<Page>,
 ): DrivenShell {
+  const state = path.join(folder, 'state');
   const output: string[] = [];
   for (const stream of [child.stdout, child.stderr]) {
     stream?.setEncoding('utf8').on('data', (text: string) => output.push(text));
@@ -142,7 +166,10 @@ export function drive(
     );
   return {
     folder,
-    dataDirectory: path.join(folder, 'state', 'syncer', 'desktop'),
+    dataDirectory: path.join(
+      stateRoot(process.platform, folder, { LOCALAPPDATA: state, XDG_STATE_HOME: state }),
+      'desktop',
+    ),
     pid: child.pid ?? 0,
     output,
     window,

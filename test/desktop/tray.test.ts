@@ -45,6 +45,7 @@ describeShell('the tray', () => {
       'Restart Syncer',
       'Copy Diagnostics',
       'Settings…',
+      'Help',
       'About ServiceCenter Syncer',
       'Quit',
     ]);
@@ -105,6 +106,23 @@ describeShell('the tray', () => {
     await page.getByRole('button', { name: 'English' }).click();
     await tray.waitFor('Stop Syncer');
     expect(await menuBar(shell)).toContain('File');
+  });
+
+  it('opens the manual from Help in the chosen language, with its pictures and links', async () => {
+    const opened = shell.app.waitForEvent('window', { timeout: patienceMs });
+    await stage.tray.click('Help');
+    const manual = await opened;
+    await manual.getByRole('heading', { level: 1, name: 'The desktop program' }).waitFor();
+    await manual.waitForFunction('document.images[0].naturalWidth > 0');
+    expect(await manual.evaluate('typeof syncerHost')).toBe('undefined');
+    await manual.getByRole('link', { name: 'Two sites' }).first().click();
+    await manual.waitForURL('**/docs/first-sites.html');
+
+    await shell.call('desktop', 'changeSettings', { changes: { language: 'zh-CN' } });
+    await stage.tray.click('帮助');
+    await manual.getByRole('heading', { level: 1, name: '桌面程序' }).waitFor();
+    await manual.close();
+    await shell.call('desktop', 'changeSettings', { changes: { language: 'en' } });
   });
 
   it('keeps its icon when only the page changes its theme', async () => {

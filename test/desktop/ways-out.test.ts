@@ -56,6 +56,23 @@ describeShell('a shell that finds', () => {
     }
   });
 
+  it('no etcd says so in the step for three machines, and offers the fields that help', async () => {
+    const shell = await startShell(stage.screen, { config: daemonConfig(stage.registry) });
+    try {
+      const page = await shell.window();
+      await page.getByRole('link', { name: 'Machines' }).click();
+      await page.getByText('Three machines').click();
+      await page.getByLabel('The etcd program').fill(path.join(shell.folder, 'etcd'));
+      const problem = page.getByText('No etcd program was found.');
+      await problem.waitFor();
+      expect(await page.getByRole('button', { name: 'Next' }).isDisabled()).toBe(true);
+      await page.getByLabel('An etcd of your own').fill(stage.registry.url);
+      await problem.waitFor({ state: 'detached' });
+    } finally {
+      await shell.close();
+    }
+  });
+
   it('a daemon that runs shows it, and leaves it running', async () => {
     const daemon = await startDaemon({ cluster: 'lab-1', registries: [stage.registry.url] });
     try {

@@ -36,6 +36,7 @@ export function createFakeDesktop(options: FakeDesktopOptions): DesktopHandlers 
   const state = (): SettingsState => ({
     settings,
     locked: options.locked ?? { startHidden: '/etc/syncer/desktop.yaml' },
+    policyProblems: [],
     setAside: '',
   });
   async function* follow<T>(read: () => T, signal: AbortSignal): AsyncGenerator<T> {
@@ -63,6 +64,8 @@ export function createFakeDesktop(options: FakeDesktopOptions): DesktopHandlers 
     start: () => become('running'),
     stop: () => become('stopped'),
     restart: () => become('running'),
+    allowUser: async () => ({ needsLogin: true }),
+    needsSetup: async () => !settings.wizardDone,
     setConfigAside: async () => ({ path: '~/.config/syncer/syncer.yaml.unreadable' }),
     settings: async () => state(),
     changeSettings: async ({ changes }) => {
@@ -76,6 +79,13 @@ export function createFakeDesktop(options: FakeDesktopOptions): DesktopHandlers 
       return state();
     },
     watchSettings: (_request, signal) => follow(() => settings, signal),
+    systemSupport: async () => ({
+      startsAtLogin: settings.startAtLogin,
+      refusesNotifications: false,
+    }),
+    watchUpdate: (_request, signal) =>
+      follow(() => ({ state: 'no-feed', version: '0.2.0' }) as const, signal),
+    update: async () => null,
     ...fakeProbes,
     previewBundle: async () => ({
       files: [

@@ -1,0 +1,124 @@
+// This machine's daemon, as the tray and the window see it: the system service if one is registered, and otherwise
+// our own. Every launch checks for the service first, so there is never a second daemon beside it.
+
+import { userInfo } from 'node:os';
+import { SyncerError } from '../../proto/errors.ts';
+import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
+import type { SystemService } from '../../proto/service/service.ts';
+import { configFileHandlers, configWithOrWithoutDaemon } from './config-file.ts';
+import { createDaemonLink, lookAt, type DaemonLink } from './daemon-link.ts';
+import type { Launcher } from './launcher.ts';
+import type { DaemonPlaces } from './places.ts';
+import { superviseService, type ServiceSupervisor } from './service-supervisor.ts';
+import { createSupervisor, type Supervisor } from './supervisor.ts';
+
+export interface LocalDaemonParts {
+  readonly version: string;
+  readonly places: DaemonPlaces;
+  readonly launcher: Launcher;
+  readonly findService: () => Promise<SystemService | undefined>;
+}
+
+export interface LocalDaemon {
+  readonly process: DaemonProcess;
+  readonly link: DaemonLink;
+  readonly handlers: DaemonHandlers;
+  /** Of our own daemon. It starts none while there is a service. */
+  readonly supervisor: Supervisor;
+  /** Carries out a command of the user. For the service, it may prompt for elevation, and may reject. */
+  command(verb: 'start' | 'stop' | 'restart'): Promise<void>;
+  /** Lets this user use the service, after an elevation prompt. */
+  allowUser(): Promise<{ readonly needsLogin: boolean }>;
+  onChange(listener: () => void): () => void;
+  /** Stops our own daemon gracefully, and leaves any other running. */
+  close(): Promise<void>;
+}
+
+export async function openLocalDaemon(parts: LocalDaemonParts): Promise<LocalDaemon> {
+  const { version, places, launcher } = parts;
+  const listeners = new Set<() => void>();
+  const changed = (): void => {
+    for (const listener of listeners) listener();
+  };
+  /** Kept once found: a unit that was started but not enabled must still be the one to start again. */
+  let system:
+    { readonly service: SystemService; readonly supervisor: ServiceSupervisor } | undefined;
+
+  const link = createDaemonLink({
+    own: places.address,
+    candidates: () => places.candidates(),
+    version,
+    answered: (pid) =>
+      system === undefined ? own.answered(pid) : void system.supervisor.refresh(),
+    silent: () => (system === undefined ? own.silent() : void system.supervisor.refresh()),
+  });
+
+  const adoptService = async (): Promise<boolean> => {
+    const service = system === undefined ? await parts.findService() : undefined;
+    if (service !== undefined && system === undefined) {
+      const supervisor = superviseService({
+        service,
+        look: () => lookAt(service.address, version),
+        askToRestart: () => link.handlers.restart({}),
+        onChange: changed,
+      });
+      system = { service, supervisor };
+      link.watch(service.address);
+      await supervisor.refresh();
+    }
+    return system !== undefined;
+  };
+
+  const own = createSupervisor({
+    launcher,
+    nowMs: () => Date.now(),
+    awakeMs: () => performance.now(),
+    after(delayMs, run) {
+      const timer = setTimeout(run, delayMs);
+      return { cancel: () => clearTimeout(timer) };
+    },
+    look: async () => ((await adoptService()) ? { found: 'service' } : link.look()),
+    watch: () => link.watch(),
+    async askToEnd() {
+      await (await link.control.client()).call('shutdown', { reason: 'desktop' });
+    },
+    endForeign: (pid) => void process.kill(pid, 'SIGTERM'),
+  });
+  own.onChange(changed);
+  await adoptService();
+
+  const current = (): DaemonProcess => (system?.supervisor ?? own).process;
+  const file = configFileHandlers({
+    file: places.configFile,
+    dataDirectory: places.dataDirectory,
+    run: (args) => launcher.run(args),
+  });
+  return {
+    get process() {
+      return current();
+    },
+    link,
+    handlers: configWithOrWithoutDaemon(link.handlers, file, current),
+    supervisor: own,
+    command: async (verb) => (system?.supervisor ?? own)[verb](),
+    async allowUser() {
+      if (system === undefined) throw new SyncerError('service.not-installed');
+      return system.service.allow(accountName());
+    },
+    onChange(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+    async close() {
+      system?.supervisor.close();
+      if (own.process.state !== 'attached') await own.end();
+      link.close();
+    },
+  };
+}
+
+function accountName(): string {
+  const { username } = userInfo();
+  const domain = process.platform === 'win32' ? process.env.USERDOMAIN : undefined;
+  return domain === undefined ? username : `${domain}\\${username}`;
+}

@@ -1,0 +1,43 @@
+// The messages between the desktop program and the process of its daemon, and the daemon's side of them.
+
+import { offerSystemProxy } from '../../proto/system-proxy.ts';
+
+/** From the daemon: which proxy does the system use for this address? */
+export interface ProxyQuestion {
+  readonly id: number;
+  readonly url: string;
+}
+
+export type MessageToDaemon =
+  | { readonly type: 'proxy'; readonly id: number; readonly proxy?: string | undefined }
+  | { readonly type: 'terminate' };
+
+/** Runs in the daemon's process. Returns the listener for the messages of the desktop program. */
+export function connectToDesktop(
+  send: (question: ProxyQuestion) => void,
+): (message: MessageToDaemon) => void {
+  const waiting = new Map<number, (proxy: string | undefined) => void>();
+  let lastId = 0;
+  offerSystemProxy(
+    (url) =>
+      new Promise((resolve) => {
+        lastId += 1;
+        waiting.set(lastId, resolve);
+        send({ id: lastId, url });
+      }),
+  );
+  return (message) => {
+    // Emitted here, because on Windows a signal from outside runs no handlers.
+    if (message.type === 'terminate') process.emit('SIGTERM');
+    else {
+      waiting.get(message.id)?.(message.proxy);
+      waiting.delete(message.id);
+    }
+  };
+}
+
+/** Returns the first choice of Chromium's answer (`PROXY host:3128; DIRECT`) that is an HTTP proxy. */
+export function proxyUrlOf(choices: string): string | undefined {
+  const [, kind, address] = /\b(PROXY|HTTPS) ([^\s;]+)/.exec(choices) ?? [];
+  return address === undefined ? undefined : `${kind === 'HTTPS' ? 'https' : 'http'}://${address}`;
+}

@@ -1,0 +1,32 @@
+// How this program runs its own daemon: arguments, the key for secrets, the system's proxy.
+
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { app, session } from 'electron';
+import type { Layout } from '../layout.ts';
+import { systemKeychain } from '../secrets/keychain.ts';
+import { openSealingKey } from '../secrets/sealing-key.ts';
+import { nodeLauncher, utilityLauncher, type DaemonProgram, type Launcher } from './launcher.ts';
+import { proxyUrlOf } from './messages.ts';
+import type { DaemonPlaces } from './places.ts';
+
+export function ownLauncher(layout: Layout, places: DaemonPlaces, profile: string): Launcher {
+  /** Requested again until there is one, because the keychain may be unlocked later. */
+  let sealingKey: string | undefined;
+  const program: DaemonProgram = {
+    entry: layout.daemonEntry,
+    args: ['daemon', '--config', places.configFile, '--data-dir', places.dataDirectory],
+    // The proxy is not passed as HTTPS_PROXY, which would also redirect the Kubernetes driver.
+    environment: process.env,
+    systemProxy: async (url) => proxyUrlOf(await session.defaultSession.resolveProxy(url)),
+    sealingKey: () =>
+      (sealingKey ??= openSealingKey(
+        path.join(profile, 'secrets.key'),
+        systemKeychain,
+        Date.now(),
+      )),
+  };
+  return app.isPackaged
+    ? utilityLauncher(program, layout.utilityHost)
+    : nodeLauncher(program, pathToFileURL(layout.followParent).href);
+}

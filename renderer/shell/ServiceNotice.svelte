@@ -1,0 +1,56 @@
+<!-- Explains why the system's daemon cannot be used, and offers the remedy. -->
+<script lang="ts">
+  import type { DaemonProcess, DesktopClient, ServiceFacts } from '../../proto/ipc/contract.ts';
+  import Button from '../components/Button.svelte';
+  import Notice from '../components/Notice.svelte';
+  import { language } from '../lib/language.svelte.ts';
+  import { carryOut, noteFailure } from '../lib/order.ts';
+  import { stateWord } from '../lib/words.ts';
+
+  interface Props {
+    desktop: DesktopClient;
+    process: DaemonProcess;
+    service: ServiceFacts;
+  }
+  const { desktop, process, service }: Props = $props();
+  const { t } = language;
+  let needsLogin = $state(false);
+
+  async function allow(): Promise<void> {
+    try {
+      ({ needsLogin } = await desktop.allowUser({}));
+    } catch (error) {
+      noteFailure(error, t);
+    }
+  }
+</script>
+
+{#if process.state === 'stopped'}
+  <Notice
+    tone="unknown"
+    word={stateWord('stopped')}
+    text={t('ui.service-notice.stopped', { ...service })}
+    remedy={t('ui.service-notice.stopped-remedy', { ...service })}
+  >
+    {#snippet actions()}
+      <Button
+        kind="main"
+        onclick={() => void carryOut(desktop.start({}), t, () => t('ui.process.started'))}
+        >{t('ui.process.start')}</Button
+      >
+    {/snippet}
+  </Notice>
+{:else}
+  <Notice
+    tone="warn"
+    word={stateWord('warning')}
+    text={t('ui.service-notice.refused', { ...service })}
+    remedy={t(needsLogin ? 'ui.service-notice.log-in-again' : 'ui.service-notice.refused-remedy')}
+  >
+    {#snippet actions()}
+      {#if !needsLogin}
+        <Button kind="main" onclick={() => void allow()}>{t('ui.service-notice.allow')}</Button>
+      {/if}
+    {/snippet}
+  </Notice>
+{/if}
