@@ -40,6 +40,15 @@ it('has ended when stop returns', async () => {
   expectGone(pid);
 });
 
+it("is outside the daemon's process group, which Ctrl-C signals", { tags: 'linux' }, async () => {
+  const etcd = spawnEtcd(process.execPath, forever, files);
+  onTestFinished(() => etcd.stop());
+  // The fifth field of `stat`, after the name in parentheses.
+  const groupOf = async (pid: number): Promise<string | undefined> =>
+    /\) \S \d+ (\d+)/.exec(await readFile(`/proc/${pid}/stat`, 'utf8'))?.[1];
+  expect(await groupOf(await runningPid())).not.toBe(await groupOf(process.pid));
+});
+
 it('reports the exit code, with the last words in the log', async () => {
   const script = 'console.error("last words"); process.exitCode = 3';
   expect(await spawnEtcd(process.execPath, ['-e', script], files).ended).toBe('it ended with 3');

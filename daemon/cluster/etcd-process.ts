@@ -52,6 +52,8 @@ export function spawnEtcd(program: string, args: readonly string[], files: Files
 function spawnWatched(program: string, args: readonly string[], files: Files): ChildProcess {
   const log = openSync(files.log, 'a', 0o600);
   const child = spawn(shell, ['-c', watchdog, 'etcd', program, ...args], {
+    // Ctrl-C goes to the whole process group, and would end etcd before the daemon has handed over.
+    detached: true,
     stdio: ['pipe', log, log],
     env: { ...environment(), SYNCER_ETCD_PID_FILE: files.pid },
   });
@@ -65,8 +67,8 @@ function spawnWatched(program: string, args: readonly string[], files: Files): C
  * without a shell, etcd ends with the first process.
  */
 function spawnDirectly(program: string, args: readonly string[], files: Files): ChildProcess {
-  // With inherited files instead of pipes, etcd would share the daemon's console on Windows, and Ctrl-C would end it
-  // before the daemon has handed over.
+  // With inherited files instead of pipes, etcd would share the daemon's console on Windows, and get its Ctrl-C.
+  // `detached` is no way out there, because it leaves the job object.
   const child = spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: environment(),
