@@ -17,6 +17,7 @@ import { root } from '../package/bundles.ts';
 import { missingCommand, skipNote } from '../support/missing.ts';
 import { killOnce, setUpByKeyboard, stopAndStart } from './flows.ts';
 import { startKeyring } from './keyring.ts';
+import { startScreen } from './screen.ts';
 import { waitUntilGone } from './shell.ts';
 import { spawnShell } from './spawned-shell.ts';
 import { setStage, startSite } from './stage.ts';
@@ -112,6 +113,27 @@ describe.skipIf(missing)(`the packaged application${skipNote(missing)}`, { timeo
       }
     },
   );
+
+  it("offers cluster mode with the package's own etcd", { tags: 'linux' }, async () => {
+    const screen = await startScreen();
+    const shell = await spawnShell(screen, {
+      command: [placesIn(application, target).executable],
+      environment: { PATH: output },
+    });
+    const problemsWith = async (etcdBinary: string): Promise<string> => {
+      const changes = Object.entries({ mode: 'cluster', 'cluster.etcdBinary': etcdBinary }).map(
+        ([key, value]) => ({ key, valueJson: JSON.stringify(value) }),
+      );
+      return JSON.stringify(await shell.call('daemon', 'validateConfig', { changes }));
+    };
+    try {
+      expect(await problemsWith('another-etcd')).toContain('etcd.missing');
+      expect(await problemsWith('etcd')).toMatch(/^{"value":(?!.*etcd\.missing)/);
+    } finally {
+      await shell.close();
+      await screen.close();
+    }
+  });
 
   it('would be rejected with the wrong fuses', async () => {
     if ('missing' in runtime) throw new Error(runtime.missing);
