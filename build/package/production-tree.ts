@@ -26,7 +26,7 @@ function prebuild(target: PackageTarget): string {
   return `prebuilds/${targetName(target)}.node`;
 }
 
-/** Returns the folders of all production packages of the checkout `root`. Throws if one is not installed. */
+/** Returns the folders of the direct and indirect dependencies of a package. Throws if one is not installed. */
 export async function productionPackages(root: string): Promise<readonly string[]> {
   const folders = new Set<string>();
   const visit = async (parent: string): Promise<void> => {

@@ -74,7 +74,7 @@ const steps: Readonly<Record<string, (argument?: string) => Promise<void>>> = {
   },
   async collect() {
     await mkdir(release, { recursive: true });
-    for (const file of await releaseFilesIn(packages)) {
+    for (const file of await filesIn(packages, releaseFiles(version))) {
       await copyFile(file, path.join(release, path.basename(file)));
       console.log(path.basename(file));
     }
@@ -82,8 +82,8 @@ const steps: Readonly<Record<string, (argument?: string) => Promise<void>>> = {
   async install() {
     // Loaded only here, because Playwright takes seconds.
     const { installAndStart } = await import('./install/install.ts');
-    const files = (await releaseFilesIn(release)).filter((file) => !file.endsWith('.json'));
-    for (const file of files) {
+    const installable = releaseFiles(version).filter((name) => name !== sbomName(version));
+    for (const file of await filesIn(release, installable)) {
       console.log(path.basename(file));
       report(await installAndStart(file, version, values.disposable));
     }
@@ -101,9 +101,10 @@ else {
   await step(argument).catch((error: unknown) => fail(error, 1));
 }
 
-async function releaseFilesIn(folder: string): Promise<readonly string[]> {
+/** Returns those of `wanted` that are in `folder`. Throws if there is none. */
+async function filesIn(folder: string, wanted: readonly string[]): Promise<readonly string[]> {
   const present = existsSync(folder) ? await readdir(folder) : [];
-  const names = releaseFiles(version).filter((file) => present.includes(file));
+  const names = wanted.filter((file) => present.includes(file));
   if (names.length === 0) throw new Error(`${folder} has no package of version ${version}`);
   return names.map((file) => path.join(folder, file));
 }

@@ -37,10 +37,14 @@ export interface Sbom {
 }
 
 export async function createSbom({ root, bundles, imagePackages }: SbomInput): Promise<Sbom> {
-  const folders = [...(await productionPackages(root))];
-  for (const bundle of ['daemon', 'main', 'renderer']) {
-    folders.push(...(await bundledPackages(path.join(bundles, bundle))));
-  }
+  const forNode = [
+    ...(await bundledPackages(path.join(bundles, 'daemon'))),
+    ...(await bundledPackages(path.join(bundles, 'main'))),
+  ];
+  // esbuild follows a package's own source map, which may point outside of it. Such a package is found as a dependency.
+  const dependencies = await Promise.all([root, ...forNode].map(productionPackages));
+  const forPage = await bundledPackages(path.join(bundles, 'renderer'));
+  const folders = [...new Set([...forNode, ...dependencies.flat(), ...forPage])];
   const components: readonly Component[] = [
     ...(await Promise.all(folders.map(npmComponent))),
     { ...(await npmComponent(path.join(root, 'node_modules/electron'))), type: 'framework' },
@@ -60,7 +64,7 @@ export async function createSbom({ root, bundles, imagePackages }: SbomInput): P
 }
 
 /** Returns the folders of the npm packages that have code in a bundle. */
-async function bundledPackages(bundle: string): Promise<ReadonlySet<string>> {
+async function bundledPackages(bundle: string): Promise<readonly string[]> {
   const files = existsSync(bundle) ? await readdir(bundle, { recursive: true }) : [];
   const maps = files.filter((file) => file.endsWith('.map')).map((file) => path.join(bundle, file));
   if (maps.length === 0) throw new Error(`${bundle} has no source maps. Run npm run build`);
@@ -72,7 +76,7 @@ async function bundledPackages(bundle: string): Promise<ReadonlySet<string>> {
       if (folder !== undefined) folders.add(path.resolve(path.dirname(map), decodeURI(folder)));
     }
   }
-  return folders;
+  return [...folders].filter((folder) => existsSync(path.join(folder, 'package.json')));
 }
 
 async function npmComponent(folder: string): Promise<Component> {

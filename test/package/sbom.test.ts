@@ -21,7 +21,7 @@ it('lists what the packages ship, and no build tools', async () => {
   const names = components.map(({ name }) => name);
   const shipped = [
     ...['better-sqlite3', 'sqlite', 'etcd3'],
-    ...['@grpc/grpc-js', 'protobufjs', 'pino', 'zod', 'svelte', 'uplot'],
+    ...['@grpc/grpc-js', '@js-sdsl/ordered-map', 'undici', 'pino', 'zod', 'svelte', 'uplot'],
     ...['electron', 'go.etcd.io/etcd/server/v3', 'go.etcd.io/bbolt'],
   ];
   expect(shipped.filter((name) => !names.includes(name))).toEqual([]);
