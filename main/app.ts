@@ -127,7 +127,10 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
 
   const openLogs = async (): Promise<void> => {
     // The folder of a service is closed to users.
-    if (daemon.process.service !== undefined) return window.show('logs');
+    if (daemon.process.service !== undefined) {
+      window.show('logs');
+      return;
+    }
     const reason = await shell.openPath(places.dataDirectory);
     if (reason === '') return;
     throw new SyncerError('request.file-unreadable', { file: places.dataDirectory, reason });

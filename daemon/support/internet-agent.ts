@@ -1,6 +1,6 @@
 // Connections to services outside the company's network: webhooks and sign-in. Registries and peers never use this.
 
-import type { Socket } from 'node:net';
+import { Socket } from 'node:net';
 import { Agent, buildConnector, Client, EnvHttpProxyAgent, type Dispatcher } from 'undici';
 import { systemProxyResolver, type ProxyResolver } from '../../proto/system-proxy.ts';
 
@@ -53,7 +53,7 @@ async function tunnel(proxy: string, authority: string): Promise<Socket> {
   try {
     const request = { path: authority, headers: { host: authority } };
     const { statusCode, socket } = await client.connect(request);
-    if (statusCode === 200) return socket as Socket;
+    if (statusCode === 200 && socket instanceof Socket) return socket;
     socket.on('error', () => undefined).destroy();
     throw new Error(`HTTP ${statusCode} from the system's proxy ${proxy}`);
   } finally {

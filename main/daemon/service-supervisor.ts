@@ -110,7 +110,10 @@ export function superviseService(ports: ServicePorts): ServiceSupervisor {
     start: () => command('start'),
     stop: () => command('stop'),
     async restart() {
-      if (finding.pid !== undefined) return void (await ports.askToRestart());
+      if (finding.pid !== undefined) {
+        await ports.askToRestart();
+        return;
+      }
       if (finding.state !== 'stopped') await command('stop');
       await command('start');
     },

@@ -43,6 +43,9 @@ export function createFeedClient(
     answer({ cancel: !isSecureUrl(url) }),
   );
 
+  let file = '';
+  updater.on('update-downloaded', ({ downloadedFile }) => (file = downloadedFile));
+
   const unlessStalled = async <T>(request: Promise<T>): Promise<T> => {
     const timer = setTimeout(() => void updater.netSession.closeAllConnections(), stalledMs);
     const refresh = (): void => void timer.refresh();
@@ -57,7 +60,6 @@ export function createFeedClient(
 
   const releaseOf = async (info: UpdateInfo): Promise<Release> => {
     const { version } = info;
-    let file = '';
     return {
       version,
       manual: await manualReasonOf(installation),
@@ -65,7 +67,6 @@ export function createFeedClient(
       async download(onProgress) {
         const report = ({ percent }: { readonly percent: number }): void => onProgress(percent);
         updater.on('download-progress', report);
-        updater.once('update-downloaded', ({ downloadedFile }) => (file = downloadedFile));
         try {
           await unlessStalled(updater.downloadUpdate());
         } catch (cause) {

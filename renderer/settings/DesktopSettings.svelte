@@ -82,13 +82,13 @@
   </section>
   <section class="section">
     <h2>{t('ui.desktop.running')}</h2>
-    <!-- Shows what the system will do, which may differ from the setting. -->
+    <!-- Only shown as on if the system confirms it. -->
     <label>
       <input
         type="checkbox"
-        bind:checked={
-          () => kept.value?.startsAtLogin === true, (startAtLogin) => change({ startAtLogin })
-        }
+        checked={settings.startAtLogin || startsAtLogin === true}
+        indeterminate={settings.startAtLogin && startsAtLogin !== true}
+        onchange={(event) => change({ startAtLogin: event.currentTarget.checked })}
         disabled={'startAtLogin' in locked || startsAtLogin === undefined}
       />
       <span>

@@ -92,7 +92,7 @@ export async function startSite(cluster: string): Promise<Site> {
 
 /** Configuration of a daemon in front of a registry, on ports that the system chooses. */
 export function daemonConfig(
-  registry: TestRegistry,
+  registry: Pick<TestRegistry, 'url'>,
   cluster = 'beijing',
   join: readonly string[] = [],
 ): string {

@@ -6,9 +6,10 @@ import { createServer } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { controlAddress } from '../../proto/control/address.ts';
+import { connectControl } from '../../proto/control/client.ts';
 import { startDaemon } from '../support/daemon.ts';
 import { poll } from '../support/poll.ts';
-import { startRegistry } from '../support/registry.ts';
 import { isAlive, patienceMs, startShell, waitForProcess, type Shell } from './shell.ts';
 import {
   daemonConfig,
@@ -56,15 +57,15 @@ describeShell('the shell and its system', () => {
         flags: ['--hidden'],
       });
       await stage.tray.waitFor('shanghai: connected');
-      const killed = shell.app.evaluate(({ app, BaseWindow }) => {
-        for (const window of BaseWindow.getAllWindows()) window.emit('session-end');
-        // The daemon would also stop gracefully when it loses its parent.
-        const children = process
-          .getBuiltinModule('node:fs')
-          .readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8');
-        for (const pid of children.trim().split(' ')) process.kill(Number(pid), 'SIGKILL');
-        app.exit(0);
-      });
+      const client = await connectControl(controlAddress(shell.dataDirectory), { version: 'test' });
+      client.close();
+      const killed = shell.app.evaluate(({ BaseWindow }, daemon) => {
+        try {
+          for (const window of BaseWindow.getAllWindows()) window.emit('session-end');
+        } finally {
+          for (const pid of [daemon, process.pid]) process.kill(pid, 'SIGKILL');
+        }
+      }, client.daemon.pid);
       await Promise.allSettled([killed, shell.ended()]);
       await poll(() => site.hasHeardGoodbye() || undefined, patienceMs);
     } finally {
@@ -100,14 +101,13 @@ describeShell('the shell and its system', () => {
   });
 
   it("sends a webhook through the system's proxy, and nothing else", async () => {
-    const registry = await startRegistry('lab');
     const tunnels: string[] = [];
     const received = Promise.withResolvers<string | undefined>();
     const server = createServer((request, response) => {
-      received.resolve(request.url);
-      response.end();
+      if (request.url === '/alarm') received.resolve(request.method);
+      response.writeHead(request.url === '/alarm' ? 200 : 500).end();
     });
-    // The server is both the proxy and the receiver behind it.
+    // The server is the proxy, the receiver behind it, and a broken registry to report.
     server.on('connect', (request, socket) => {
       tunnels.push(request.url ?? '');
       const inner = connect(port, '127.0.0.1').on('error', () => socket.destroy());
@@ -120,19 +120,15 @@ describeShell('the shell and its system', () => {
     const receiver = `127.0.0.2:${port}`;
     try {
       shell = await startShell(stage.screen, {
-        config: `${daemonConfig(registry)}notify: { urls: ['http://${receiver}/alarm'], afterSeconds: 0 }\n`,
+        config: `${daemonConfig({ url: `http://127.0.0.1:${port}` })}notify: { urls: ['http://${receiver}/alarm'], afterSeconds: 0 }\n`,
         settings: usedSettings,
         flags: [`--proxy-server=127.0.0.1:${port}`, '--proxy-bypass-list=<-loopback>'],
         environment: { http_proxy: '', https_proxy: '', HTTP_PROXY: '', HTTPS_PROXY: '' },
       });
-      await stage.tray.waitFor('No other site is in the pool.');
-      // A problem to report.
-      await registry.close();
-      expect(await received.promise).toBe('/alarm');
+      expect(await received.promise).toBe('POST');
       expect(new Set(tunnels)).toEqual(new Set([receiver]));
     } finally {
       server.close();
-      await registry.close();
     }
   });
 });

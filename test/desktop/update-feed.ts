@@ -22,10 +22,14 @@ export async function startUpdateFeed(): Promise<UpdateFeed> {
   const server = createServer((request, response) => {
     const [name = ''] = (request.url ?? '').split('?');
     requests.push(name);
-    if (release === undefined) return void response.writeHead(404).end();
+    if (release === undefined) {
+      response.writeHead(404).end();
+      return;
+    }
     const { version, content } = release;
     if (!name.endsWith('.yml')) {
-      return feed.send(response.writeHead(200, { 'content-length': content.length }), content);
+      feed.send(response.writeHead(200, { 'content-length': content.length }), content);
+      return;
     }
     const facts = { sha512: hash('sha512', content, 'base64'), size: content.length };
     const files = ['AppImage', 'deb'].map((form) => ({

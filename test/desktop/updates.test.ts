@@ -148,7 +148,7 @@ describeShell('updates', () => {
     );
     await page.getByRole('button', { name: 'Download' }).click();
     expect(await opened).toBe(`${feed.url}/mirror/syncer-1.1.0-${process.arch}.deb`);
-    expect(feed.requests.filter((name) => !/^\/syncer\/mirror\/latest/.test(name))).toEqual([]);
+    expect(feed.requests.filter((name) => !name.startsWith('/syncer/mirror/latest'))).toEqual([]);
   });
 
   it('installs nothing that is damaged, cut off, or changed after the download', async () => {
