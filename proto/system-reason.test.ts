@@ -1,9 +1,27 @@
-import { expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { plainReason } from './system-reason.ts';
 import { createTranslator } from './translate.ts';
 
 const english = createTranslator('en');
 const chinese = createTranslator('zh-CN');
+
+beforeEach(() => void vi.stubGlobal('navigator', { platform: 'Linux x86_64' }));
+afterEach(() => void vi.unstubAllGlobals());
+
+it('names the Local Network setting on macOS, for an address in the LAN only', () => {
+  vi.stubGlobal('navigator', { platform: 'MacIntel' });
+  const setting = 'System Settings > Privacy & Security > Local Network';
+  const names = (text: string): boolean => plainReason(text, english).includes(setting);
+  const unreachable = (address: string): string => `connect EHOSTUNREACH ${address}`;
+  const lan = ['192.168.1.7:30100', '10.0.0.1:80 - Local (10.0.0.2:5)', 'fd00::7:30190'];
+  expect(lan.map(unreachable).filter((text) => !names(text))).toEqual([]);
+  expect([unreachable('203.0.113.9:443'), 'connect ENETUNREACH 10.0.0.1:80'].filter(names)).toEqual(
+    [],
+  );
+  expect(plainReason(unreachable('172.16.0.1:80'), chinese)).toContain('本地网络');
+  const failure = { address: '10.0.0.1:30190', detail: unreachable('10.0.0.1:30190') };
+  expect(english('errors.join.unreachable.text', failure)).toContain(setting);
+});
 
 it.each([
   [

@@ -2,6 +2,7 @@
 // logs and programs keep. The translator does this with everything that it fills into a text.
 
 import { withoutOpenSslFrame } from './openssl-reason.ts';
+import { isLanHost } from './private-address.ts';
 import type { MessageKey, MessageParameters, Translate } from './translate.ts';
 
 /** Errors of files, with texts in `config.unusable`. */
@@ -53,6 +54,15 @@ const any = new RegExp(sources.map(([, source]) => source).join('|'));
 const longest = 1_000;
 const hasError = (text: string): boolean => text.length <= longest && any.test(text);
 
+/** Works in Node and in a browser. */
+const isMac = (): boolean => /^Mac/.test(navigator.platform);
+
+/** Since macOS 15, a program that may not use the local network gets EHOSTUNREACH (Apple's TN3179). */
+function mayLackLocalNetworkAccess(error: string, address: string): boolean {
+  const host = address.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
+  return error.includes('EHOSTUNREACH') && (address === '' || isLanHost(host)) && isMac();
+}
+
 /** Returns the text with such errors in the translator's language. What `said` contains is not repeated. */
 export function plainReason(text: string, translate: Translate, said = ''): string {
   // What a registry has answered stays in its words.
@@ -65,8 +75,15 @@ export function plainReason(text: string, translate: Translate, said = ''): stri
   };
   return known.reduce(
     (reason, [key, pattern]) =>
-      reason.replace(pattern, (_, attempted: string | undefined, address: string | undefined) =>
-        inWords(key, (attempted ?? address ?? '').replaceAll("'", '')),
+      reason.replace(
+        pattern,
+        (found, attempted: string | undefined, address: string | undefined) => {
+          const named = (attempted ?? address ?? '').replaceAll("'", '');
+          return inWords(
+            mayLackLocalNetworkAccess(found, named) ? 'system.local-network' : key,
+            named,
+          );
+        },
       ),
     withoutOpenSslFrame(text),
   );
