@@ -1,9 +1,6 @@
 // Functions for the addresses in checks.
 
-import { isIP } from 'node:net';
-import { networkInterfaces } from 'node:os';
-import { inNetworks } from '../model/network.ts';
-import { isLoopback, isWildcard as isWildcardAddress, readAddress } from '../support/address.ts';
+import { isWildcard as isWildcardAddress, readAddress } from '../support/address.ts';
 import type { HostPort } from './check.ts';
 
 /** The gossip port of addresses without a port. */
@@ -19,10 +16,4 @@ export function isWildcard(host: string): boolean {
   return host === '' || isWildcardAddress(host);
 }
 
-/** Whether this machine can bind to the address. Names are not resolved, and always pass. */
-export function isOwnAddress(host: string, interfaces = networkInterfaces()): boolean {
-  if (isWildcard(host) || isLoopback(host) || isIP(host) === 0) return true;
-  const own = Object.values(interfaces).flatMap((list = []) => list.map(({ address }) => address));
-  // IPv6 addresses can be written in many ways, and may name their interface (%eth0).
-  return inNetworks(own)(host.replace(/%.*/, ''));
-}
+export { isOwnAddress } from '../support/host-addresses.ts';

@@ -5,6 +5,12 @@
 /** The states of serf (serf.md §8). */
 export type MemberStatus = 'none' | 'alive' | 'leaving' | 'left' | 'failed';
 
+/**
+ * The tag that identifies one run of a member by a random value. A member that has it can change
+ * its address without leaving, because the others can tell it from a second member with its name.
+ */
+export const runIdTag = 'run-id';
+
 export interface PoolMember {
   readonly name: string;
   /** As the member advertises it: IPv4 or IPv6, without port. */
@@ -29,8 +35,10 @@ export interface PoolSettings {
   /** Unique in the pool. */
   readonly node: string;
   readonly bind: { readonly host: string; readonly port: number };
-  /** The address that peers dial, by default the bound one. */
+  /** The address that peers dial. By default the bound one, or the best of this machine for a wildcard. */
   readonly advertise?: { readonly host: string; readonly port: number };
+  /** Addresses of other members. An adapter in the subnet of one of them is advertised first. */
+  readonly joinAddresses?: readonly string[];
   readonly tags: Readonly<Record<string, string>>;
   readonly profile: 'lan' | 'wan' | 'local';
   /** Base64 keys of 16, 24 or 32 bytes, the primary first. Empty if the pool is not encrypted. */

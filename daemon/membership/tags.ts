@@ -2,7 +2,7 @@
 // (go-syncer.md §2), so that both kinds share a pool; the others are ours.
 
 import { hash } from 'node:crypto';
-import type { PoolMember } from '../gossip/pool.ts';
+import { runIdTag, type PoolMember } from '../gossip/pool.ts';
 import { isLoopback } from '../support/address.ts';
 
 const keys = {
@@ -38,6 +38,8 @@ export interface SyncerTags {
   readonly etcd?: string;
   /** Missing if it is older than this tag. */
   readonly version?: string;
+  /** Random for each start. Only gossip reads it. */
+  readonly runId?: string;
 }
 
 /** Returns the tags of a member, ≤ 512 bytes encoded for any sane cluster name. */
@@ -52,6 +54,7 @@ export function writeTags(tags: SyncerTags): Readonly<Record<string, string>> {
     ...(tags.holds === undefined ? {} : { [keys.holds]: tags.holds }),
     ...(tags.etcd === undefined ? {} : { [keys.etcd]: tags.etcd }),
     ...(tags.version === undefined ? {} : { [keys.version]: tags.version }),
+    ...(tags.runId === undefined ? {} : { [runIdTag]: tags.runId }),
   };
 }
 

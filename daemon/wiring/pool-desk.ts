@@ -1,6 +1,5 @@
 // What people do with a closed pool: invite, join, expel, secure.
 
-import { networkInterfaces } from 'node:os';
 import { SyncerError, wrongArgument } from '../../proto/errors.ts';
 import type { Pool } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Config } from '../config/schema.ts';
@@ -16,6 +15,7 @@ import type { Neighbour } from '../pool/pool-file.ts';
 import { shareTokens, type TokenList } from '../pool/shared-tokens.ts';
 import type { Statement } from '../pool/statement.ts';
 import type { Clock, Timer } from '../support/clock.ts';
+import { hostAddresses } from '../support/host-addresses.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import type { PoolPlace } from './pool-place.ts';
@@ -38,8 +38,6 @@ const usualLifeMs = 86_400_000;
 const longestLifeMs = 365 * 86_400_000;
 /** More would make the code long, and others can usually reach one of the first. */
 const addressesInCode = 3;
-/** Networks inside this machine. */
-const innerInterface = /^(docker|br-|veth|virbr|cni|flannel|cali|podman|lxc|vmnet|vboxnet)/;
 /** How often we check the addresses of all members, and whether each has a certificate. */
 const lookMs = 3_000;
 const restartDelayMs = 200;
@@ -122,10 +120,10 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
     look().catch((error: unknown) => logger.error({ err: error }, 'the pool could not be checked'));
   };
 
-  const codeAddresses = (given: readonly string[]): readonly string[] => {
+  const codeAddresses = async (given: readonly string[]): Promise<readonly string[]> => {
     if (given.length > 0) return given.map((text) => withPort(text, parts.rpcPort));
     const { host } = config.gossip.advertise ?? config.rpc.bind;
-    const hosts = isWildcard(host) ? ownAddresses() : [host];
+    const hosts = isWildcard(host) ? await ownAddresses(config.gossip.join) : [host];
     return hosts.slice(0, addressesInCode).map((one) => hostPort(one, parts.rpcPort));
   };
   /** Returns the pool, and founds it if there is none. */
@@ -182,7 +180,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
       if (!(forMs >= 60_000 && forMs <= longestLifeMs)) {
         throw wrongArgument('for_ms', String(forMs), '1m … 365d');
       }
-      const places = codeAddresses(addresses);
+      const places = await codeAddresses(addresses);
       if (places.length === 0) throw new SyncerError('invite.no-address');
       const known = current();
       const open = neighbours().map(({ site }) => site);
@@ -216,10 +214,10 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
       return { invited: [...invited], ...(await exchange.tellAll()) };
     },
     async secure({ finish }) {
+      const places = await codeAddresses([]);
       const known = current();
       const now = known ?? found(neighbours().length === 0 && others().length === 0);
       if (finish && !now.roster.isClosed) now.close();
-      const places = codeAddresses([]);
       const left = now.roster.isClosed ? [] : waiting();
       const invited = new Set<string>();
       const invitations = left.flatMap(({ name: node, tags }) => {
@@ -248,13 +246,8 @@ function withPort(text: string, port: number): string {
   return hasPort ? text : hostPort(text.replace(/^\[(.*)\]$/, '$1'), port);
 }
 
-/** Addresses of this machine that others may reach, IPv4 first. */
-function ownAddresses(): readonly string[] {
-  const all = Object.entries(networkInterfaces()).flatMap(([name, addresses]) =>
-    innerInterface.test(name) ? [] : (addresses ?? []),
-  );
-  return all
-    .filter(({ internal, address }) => !internal && !/^(fe80:|169\.254\.)/i.test(address))
-    .sort((a, b) => Number(a.family === 'IPv6') - Number(b.family === 'IPv6'))
-    .map(({ address }) => address);
+/** Addresses of this machine that other machines may reach, the best first. */
+async function ownAddresses(peers: readonly string[]): Promise<readonly string[]> {
+  const all = await hostAddresses(peers);
+  return all.filter(({ isHostOnly }) => !isHostOnly).map(({ address }) => address);
 }

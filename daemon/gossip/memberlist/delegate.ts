@@ -38,13 +38,15 @@ export interface Delegate {
 interface EventDelegate {
   notifyJoin(node: Node): void;
   notifyLeave(node: Node): void;
-  /** The meta-data changed. */
+  /** The meta-data or the address changed. */
   notifyUpdate(node: Node): void;
 }
 
 /** Called if a second node uses a name with another address. */
 interface ConflictDelegate {
   notifyConflict(existing: Node, other: Node): void;
+  /** Asked first. True if both are the same process, which has changed its address. */
+  isSameProcess?(existing: Node, other: Node): boolean;
 }
 
 /** May refuse the merge of a push/pull by returning a reason. */

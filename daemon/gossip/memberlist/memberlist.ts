@@ -4,6 +4,7 @@ import type { Clock } from '../../support/clock.ts';
 import type { Random } from '../../support/random.ts';
 import type { JoinResult } from '../pool.ts';
 import type { Address, OpenTransport } from '../transport/transport.ts';
+import { encodeCompounds } from '../wire/compound.ts';
 import type { Envelope } from '../wire/datagram.ts';
 import { metaMaxSize, userMsgHeader } from '../wire/messages.ts';
 import { sealStreamMessage } from '../wire/stream.ts';
@@ -19,7 +20,7 @@ import type { Delegates } from './delegate.ts';
 import { Gossiper } from './gossip.ts';
 import { joinAll } from './join.ts';
 import { Keyring } from './keyring.ts';
-import { hostOf, type Node, type Versions } from './node.ts';
+import { addressBytes, hostOf, socketAddress, type Node, type Versions } from './node.ts';
 import { isDeadOrLeft, NodeTable } from './node-table.ts';
 import { Packets, userMessage } from './packets.ts';
 import type { PatienceOptions } from './patience.ts';
@@ -67,6 +68,8 @@ export interface MemberlistPort {
    * after `timeoutMs`.
    */
   updateNode(timeoutMs: number): Promise<void>;
+  /** Advertises another address from now on, with the same port. */
+  advertise(host: string): void;
   /** Sends a user message in one datagram. Throws if it is too long for one. */
   sendUser(to: Address, bytes: Uint8Array): void;
   /** Sends a user message over a stream. Rejects if the peer does not accept it. */
@@ -206,6 +209,16 @@ export class Memberlist implements MemberlistPort {
     await this.#spread(timeoutMs, (finished) =>
       rules.announceSelf({ addr, port, ...this.#description() }, finished),
     );
+  }
+
+  advertise(host: string): void {
+    const { rules, packets } = this.#started();
+    const self = { addr: addressBytes(host), port: this.localNode().port, ...this.#description() };
+    const datagrams = encodeCompounds(rules.announceMove(self));
+    for (const node of this.members()) {
+      if (node.name === this.#config.name) continue;
+      for (const datagram of datagrams) packets.send(socketAddress(node), datagram, node);
+    }
   }
 
   sendUser(to: Address, bytes: Uint8Array): void {

@@ -49,7 +49,7 @@ export class StateRules {
   }
 
   /** Creates or renews our own entry. Calls `finished` when it was gossiped often enough. */
-  announceSelf(self: Omit<Node, 'state' | 'name'>, finished?: () => void): void {
+  announceSelf(self: Omit<Node, 'state' | 'name'>, finished?: () => void): Alive {
     const { config } = this.#options;
     this.#incarnation += 1;
     const message: Alive = {
@@ -61,6 +61,19 @@ export class StateRules {
       vsn: encodeVersions(self.versions),
     };
     this.alive(message, { own: true, finished });
+    return message;
+  }
+
+  /**
+   * Announces a new address of ours. Returns the messages to send to every member, in this order.
+   * A member that accepts the first ignores the other two as outdated. serf and syncers before
+   * 0.2.0 only accept another address for a dead name, so for them we fail and return at once.
+   */
+  announceMove(self: Omit<Node, 'state' | 'name'>): readonly Uint8Array[] {
+    const moved = this.announceSelf(self);
+    // With our own name in `from`, it would mean that we leave.
+    const failed = { incarnation: moved.incarnation - 1, node: moved.node, from: '' };
+    return [alive.encode(moved), dead.encode(failed), alive.encode(moved)];
   }
 
   /** Announces that we leave. Calls `finished` when that was gossiped often enough. */
@@ -93,7 +106,7 @@ export class StateRules {
     }
 
     let entry = known;
-    let moved = false;
+    let reclaimed = false;
     if (entry === undefined) {
       if (nodes.size >= config.limits.maxNodes) {
         counters.add('nodeLimitRefused');
@@ -103,19 +116,22 @@ export class StateRules {
       entry = { node, incarnation: 0, stateChangeMs: clock.monotonicMs(), suspicion: undefined };
       nodes.add(entry);
     } else if (!sameAddress(entry.node, described)) {
-      if (!this.#mayMove(entry)) {
+      // Within one process the incarnation tells which address is the newer one.
+      const isSameProcess =
+        options.own === true || delegates.conflict?.isSameProcess?.(entry.node, described) === true;
+      if (!isSameProcess && !this.#mayReclaim(entry)) {
         counters.add('nameConflicts');
         delegates.conflict?.notifyConflict(entry.node, described);
         return;
       }
-      moved = true;
+      reclaimed = !isSameProcess;
     }
 
     if (isSelf && options.own !== true) {
       this.#heardOfSelf(entry, message, described);
       return;
     }
-    if (message.incarnation <= entry.incarnation && !isSelf && !moved) return;
+    if (message.incarnation <= entry.incarnation && !isSelf && !reclaimed) return;
 
     const before = entry.node;
     this.#endSuspicion(entry);
@@ -124,7 +140,7 @@ export class StateRules {
     entry.incarnation = message.incarnation;
     nodes.update(entry, described);
     if (isDeadOrLeft(before.state)) delegates.events?.notifyJoin(entry.node);
-    else if (Buffer.compare(before.meta, entry.node.meta) !== 0) {
+    else if (!sameAddress(before, described) || Buffer.compare(before.meta, described.meta) !== 0) {
       delegates.events?.notifyUpdate(entry.node);
     }
   }
@@ -230,7 +246,7 @@ export class StateRules {
   }
 
   /** Returns whether another address may take over the name (serf.md §5, memberlist 0.2.2). */
-  #mayMove(entry: Entry): boolean {
+  #mayReclaim(entry: Entry): boolean {
     if (entry.node.state === 'left') return true;
     const deadForMs = this.#options.clock.monotonicMs() - entry.stateChangeMs;
     return entry.node.state === 'dead' && deadForMs >= this.#options.config.deadNodeReclaimTimeMs;
@@ -240,6 +256,7 @@ export class StateRules {
     if (message.incarnation < entry.incarnation) return;
     const known =
       message.incarnation === entry.incarnation &&
+      sameAddress(described, entry.node) &&
       Buffer.compare(described.meta, entry.node.meta) === 0 &&
       Buffer.compare(message.vsn, encodeVersions(entry.node.versions)) === 0;
     if (!known) this.#refute(entry, message.incarnation);

@@ -4,12 +4,13 @@
 import { sleep, type Clock } from '../../support/clock.ts';
 import { putNewest } from '../../support/newest.ts';
 import { formatAddress, socketAddress, type Node } from '../memberlist/node.ts';
-import type { MemberStatus, PoolTrouble } from '../pool.ts';
+import { runIdTag, type MemberStatus, type PoolTrouble } from '../pool.ts';
 import type { Address } from '../transport/transport.ts';
 import { decodeText } from '../wire/text.ts';
 import type { Member } from './members.ts';
 import { conflictResponse } from './messages.ts';
 import type { QueryEngine } from './query.ts';
+import { decodeTags } from './tags.ts';
 
 const conflictQuery = '_serf_conflict';
 /**
@@ -186,6 +187,12 @@ export class NameConflicts {
       count: (seen?.count ?? 0) + 1,
     });
   }
+}
+
+/** Whether two nodes with one name are no conflict, but one member before and after it changed its address. */
+export function isSameProcess(existing: Node, other: Node): boolean {
+  const runId = decodeTags(existing.meta)[runIdTag];
+  return runId !== undefined && runId === decodeTags(other.meta)[runIdTag];
 }
 
 function readVote(payload: Uint8Array): (Address & { readonly status: number }) | undefined {

@@ -21,7 +21,7 @@ import type {
 import type { Address, OpenTransport } from '../transport/transport.ts';
 import { announceJoin, announceLeave, type AnnouncePort } from './announce.ts';
 import { startBackground } from './background.ts';
-import { NameConflicts } from './conflict.ts';
+import { isSameProcess, NameConflicts } from './conflict.ts';
 import { CoordinateClient, encodeCoordinate } from './coordinate.ts';
 import { SerfDelegate, type Clocks, type Queues } from './delegate.ts';
 import { EventCoalescer, type CoalesceSettings } from './event-coalescing.ts';
@@ -299,6 +299,11 @@ export class Serf {
     await memberlist.updateNode(broadcastTimeoutMs);
   }
 
+  /** Advertises another address from now on. */
+  advertise(host: string): void {
+    this.#requireRunning().advertise(host);
+  }
+
   /** Sends an event to all members, including this one. Throws `EventTooLargeError`. */
   userEvent(name: string, payload: Uint8Array, coalesce: boolean): void {
     this.#requireRunning();
@@ -356,7 +361,10 @@ export class Serf {
         notifyLeave: (node) => this.#members.nodeLeft(node),
         notifyUpdate: (node) => this.#members.nodeUpdated(node),
       },
-      conflict: { notifyConflict: (existing, other) => this.#conflicts.notice(existing, other) },
+      conflict: {
+        notifyConflict: (existing, other) => this.#conflicts.notice(existing, other),
+        isSameProcess,
+      },
       ping: {
         ackPayload: () => encodeCoordinate(this.#coordinates.own),
         notifyPingComplete: ({ name }, roundTripMs, payload) => {
@@ -384,7 +392,7 @@ export class Serf {
   #memberChanged(change: MemberChange, member: Member): void {
     if (change === 'reaped') this.#coordinates.forget(member.name);
     if (member.name !== this.#name) {
-      if (change === 'joined') {
+      if (change === 'joined' || (change === 'updated' && member.status === 'alive')) {
         this.#snapshot?.alive(member.name, formatAddress(socketAddress(member)));
       } else if (change !== 'updated') this.#snapshot?.notAlive(member.name);
     }

@@ -198,10 +198,6 @@ class MemoryTransport implements Transport {
     return found;
   }
 
-  hostAddresses(): readonly string[] {
-    return [this.local.host];
-  }
-
   defer(run: () => void): void {
     this.#host.clock.after(0, run);
   }

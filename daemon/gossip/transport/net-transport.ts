@@ -4,7 +4,6 @@ import { createSocket, type Socket as DatagramSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { lookup } from 'node:dns/promises';
 import { connect, createServer, isIP, isIPv6, type Server, type Socket } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import { isWildcard, plainAddress } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
 import { FairPlaces } from '../../support/fair-places.ts';
@@ -151,8 +150,6 @@ class NetTransport implements Transport {
     return found.map(({ address }) => address);
   }
 
-  hostAddresses = hostAddresses;
-
   defer(run: () => void): void {
     setImmediate(run);
   }
@@ -195,12 +192,4 @@ function bindError({ host, port }: BindOptions, cause: unknown): Error {
         ? 'no interface of this host has the address'
         : String(cause);
   return new Error(`cannot bind the gossip port ${port} on ${host}: ${remedy}`, { cause });
-}
-
-/** Returns the addresses of this host that others may reach. */
-export function hostAddresses(): readonly string[] {
-  return Object.values(networkInterfaces())
-    .flatMap((addresses) => addresses ?? [])
-    .filter(({ internal, address }) => !internal && !/^(fe80:|169\.254\.)/i.test(address))
-    .map(({ address }) => address);
 }

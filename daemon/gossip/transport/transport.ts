@@ -64,10 +64,6 @@ export interface Transport {
    * it is.
    */
   resolve(host: string): Promise<readonly string[]>;
-  /**
-   * Returns the addresses of this host that peers may reach, without loopback and link-local ones.
-   */
-  hostAddresses(): readonly string[];
   /** Calls `run` soon, after timers that are already due. */
   defer(run: () => void): void;
   /** Datagrams since the start that the system refused to send. */

@@ -19,15 +19,20 @@ export interface InProcessParts {
   readonly openTransport: OpenTransport;
 }
 
+/** A pool that does not watch the network. It advertises what its owner says, and loopback for a wildcard. */
+export interface MovablePool extends GossipPool {
+  advertise(host: string): Promise<void>;
+}
+
 /**
  * Returns a pool in the calling thread, so that the member stalls together with the thread. Throws
  * `KeyringFileError` or `NodeNameError` for invalid settings.
  */
-export function createInProcessPool(settings: PoolSettings, parts: InProcessParts): GossipPool {
+export function createInProcessPool(settings: PoolSettings, parts: InProcessParts): MovablePool {
   return new InProcessPool(settings, parts);
 }
 
-class InProcessPool implements GossipPool {
+class InProcessPool implements MovablePool {
   readonly node: string;
   readonly #settings: PoolSettings;
   readonly #parts: InProcessParts;
@@ -74,6 +79,8 @@ class InProcessPool implements GossipPool {
     this.#started().forceLeave(node, prune);
 
   setTags: GossipPool['setTags'] = async (tags) => this.#started().setTags(tags);
+
+  advertise: MovablePool['advertise'] = async (host) => this.#started().advertise(host);
 
   sendEvent: GossipPool['sendEvent'] = async (name, payload, coalesce) =>
     this.#started().userEvent(name, payload, coalesce);

@@ -1,7 +1,6 @@
 // The messages between the two threads: plain values that a message port can copy.
 
 import type {
-  GossipPool,
   IncomingQuery,
   KeyOperation,
   Plain,
@@ -10,6 +9,7 @@ import type {
   PoolSettings,
   QueryOptions,
 } from '../pool.ts';
+import type { MovablePool } from './in-process-pool.ts';
 
 /** The calls of the interface by name, with their arguments. */
 export type Call =
@@ -33,9 +33,10 @@ export type Call =
     }
   | { readonly op: 'keys'; readonly operation: KeyOperation; readonly key: string | undefined }
   | { readonly op: 'setKeys'; readonly keys: readonly string[]; readonly plain: Plain }
+  | { readonly op: 'advertise'; readonly host: string }
   | { readonly op: 'stats' };
 
-export type Returned<Op extends Call['op']> = Awaited<ReturnType<GossipPool[Op]>>;
+export type Returned<Op extends Call['op']> = Awaited<ReturnType<MovablePool[Op]>>;
 
 /** The data that the worker starts with. */
 export interface WorkerStart {

@@ -4,7 +4,13 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { systemClock, type Clock } from '../../support/clock.ts';
 import { useDns } from '../../support/dns.fixture.ts';
 import { silentLogger } from '../../support/logger.ts';
-import type { GossipPool, PoolEvent, PoolSettings, PoolTrouble } from '../pool.ts';
+import {
+  runIdTag,
+  type GossipPool,
+  type PoolEvent,
+  type PoolSettings,
+  type PoolTrouble,
+} from '../pool.ts';
 import { createGossipPool } from './worker-pool.ts';
 
 const limitMs = 20_000;
@@ -231,19 +237,41 @@ describe('the advertised address', () => {
     expect((await pool.start()).host).toMatch(/^(127\.0\.0\.1|::1)$/);
   });
 
-  it('follows a name as soon as it resolves', async () => {
+  /** Moves a member by changing what its advertised name resolves to. Returns what another member saw. */
+  async function move(tags: PoolSettings['tags']): Promise<readonly string[]> {
     resolved = undefined;
-    const quick: Clock = { ...systemClock, after: (ms, run) => systemClock.after(ms / 50, run) };
-    const named = { host: 'site.example', port: 0 };
-    const one = create('one', { bind: { host: '0.0.0.0', port: 0 }, advertise: named }, quick);
-    const two = create('two');
+    const quick: Clock = {
+      ...systemClock,
+      monotonicMs: () => 50 * systemClock.monotonicMs(),
+      after: (ms, run) => systemClock.after(ms / 50, run),
+    };
+    const advertise = { host: 'site.example', port: 0 };
+    const one = create('one', { bind: { host: '0.0.0.0', port: 0 }, advertise, tags }, quick);
+    const two = create('two', { profile: 'lan' });
     const { port } = await one.start();
     await two.start();
     await two.join([`127.0.0.1:${port}`]);
     const told = (): unknown =>
       two.members().find(({ name, status }) => name === 'one' && status === 'alive')?.address;
     await vi.waitFor(() => expect(told()).toBeDefined(), limitMs);
+    const seen: string[] = [];
+    two.onEvent(({ type }) => seen.push(type));
     resolved = '127.0.0.2';
     await vi.waitFor(() => expect(told()).toBe('127.0.0.2'), limitMs);
+    return seen;
+  }
+
+  it('follows a name, and the member neither fails nor leaves', { tags: 'linux' }, async () => {
+    expect(await move({ [runIdTag]: '5eed' })).toEqual(['member-updated']);
   });
+
+  it(
+    'also reaches a member that cannot recognise the same process',
+    { tags: 'linux' },
+    async () => {
+      const seen = await move({});
+      expect(seen).toContain('member-joined');
+      expect(seen).not.toContain('member-left');
+    },
+  );
 });

@@ -1,7 +1,6 @@
 // The main thread's side of the gossip worker. It implements the interface of pool.ts, keeps a copy
 // of the members so that reading them is cheap, and restarts a dead worker.
 
-import { lookup } from 'node:dns/promises';
 import { existsSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { backoff } from '../../support/backoff.ts';
@@ -10,19 +9,17 @@ import { listenError } from '../../support/listen-error.ts';
 import type { Logger } from '../../support/logger.ts';
 import { systemRandom } from '../../support/random.ts';
 import type { GossipPool, IncomingQuery, PoolEvent, PoolMember, PoolSettings } from '../pool.ts';
-import { hostAddresses } from '../transport/net-transport.ts';
 import type { Address } from '../transport/transport.ts';
-import { hostPort, isWildcard } from '../../support/address.ts';
+import { hostPort } from '../../support/address.ts';
+import { addressToAdvertise, watchAddress } from './address-watcher.ts';
 import type { Call, Failure, Returned, ToMain, ToWorker, WorkerStart } from './protocol.ts';
 
 /** The worker's memory limit in MiB. A pool of 10,000 members needs about half of it. */
 const workerMemoryMb = 256;
-/** How many members are dialled after a crash of the worker. */
+/** How many members are dialled after a crash of the worker, a sleep or a change of address. */
 const rejoinCount = 5;
 /** After a crash of a worker that ran for this long, the back-off begins again. */
 const soundAfterMs = 60_000;
-/** How often to look for an address that was not available at the start. */
-const addressLookMs = 10_000;
 /** How long the worker may take to stop. */
 const endTimeoutMs = 10_000;
 
@@ -61,8 +58,8 @@ class WorkerPool implements GossipPool {
   #phase: Phase = 'new';
   #nextCall = 0;
   #restarts = 0;
-  /** Whether the worker ends because the address of this member changes. */
-  #moves = false;
+  /** `undefined` while there is no better address than loopback. */
+  #advertised: string | undefined;
   readonly #waits = backoff({ initialMs: 250, maxMs: 30_000, factor: 2 }, systemRandom);
   /** Members from before a crash that the new worker has not found again. */
   #lost = new Map<string, PoolMember>();
@@ -78,7 +75,9 @@ class WorkerPool implements GossipPool {
     if (this.#phase !== 'new') throw new GossipWorkerError('the pool has been started already');
     this.#phase = 'running';
     try {
-      return await this.#launch();
+      const address = await this.#launch();
+      this.#watchAddress(address.host);
+      return address;
     } catch (error) {
       this.#phase = 'new';
       if (!(error instanceof Error)) throw error;
@@ -134,11 +133,10 @@ class WorkerPool implements GossipPool {
   /** Starts a worker and its member. If that fails, the worker is ended. */
   async #launch(): Promise<Address> {
     const { advertise: wanted, ...others } = this.#settings;
-    const host = await addressMeant(this.#settings);
+    const host = (await addressToAdvertise(this.#settings, this.#advertised)) ?? this.#advertised;
+    this.#advertised = host;
     const settings =
-      wanted === undefined || host === undefined
-        ? others
-        : { ...others, advertise: { host, port: wanted.port } };
+      host === undefined ? others : { ...others, advertise: { host, port: wanted?.port ?? 0 } };
     const start: WorkerStart = { settings, answers: [...this.#handlers.keys()] };
     const worker = new Worker(workerFile(), {
       workerData: start,
@@ -165,7 +163,6 @@ class WorkerPool implements GossipPool {
     try {
       const address = await this.#call({ op: 'start' });
       running = true;
-      if (host === undefined) void this.#settle(worker, address.host);
       // A new worker must use the same port, because peers know it.
       const { bind } = this.#settings;
       if (bind.port === 0)
@@ -178,37 +175,41 @@ class WorkerPool implements GossipPool {
     }
   }
 
-  /**
-   * Changes the advertised address as soon as the right one is available, because its name resolves
-   * or the network is up. Other members only accept a new address from a member that has left, so
-   * this one leaves and returns.
-   */
-  async #settle(worker: Worker, told: string): Promise<void> {
-    const wanted = this.#settings.advertise?.host ?? 'an address of this machine';
-    this.#logger.warn({ told }, `advertising ${told} until ${wanted} is available`);
-    try {
-      for (;;) {
-        await sleep(this.#clock, addressLookMs, this.#ended.signal);
-        if (this.#worker !== worker) return;
-        const host = await addressMeant(this.#settings);
-        if (host === told) return;
-        if (host === undefined) continue;
-        this.#logger.info({ host }, `now advertising ${host}`);
-        this.#moves = true;
-        await this.#call({ op: 'leave' });
-        return;
-      }
-    } catch (error) {
-      this.#logger.debug({ error: String(error) }, 'the advertised address could not be changed');
+  #watchAddress(told: string): void {
+    if (this.#advertised === undefined) {
+      const wanted = this.#settings.advertise?.host ?? 'an address of this machine';
+      this.#logger.warn({ told }, `advertising ${told} until ${wanted} is available`);
     }
+    void watchAddress(
+      this.#settings,
+      {
+        advertised: () => this.#advertised,
+        advertise: async (host) => {
+          await this.#call({ op: 'advertise', host });
+          this.#advertised = host;
+        },
+        rejoin: () => this.#joinSome(this.members()),
+      },
+      { clock: this.#clock, logger: this.#logger, signal: this.#ended.signal },
+    );
+  }
+
+  /** Dials a few of these members, live ones first. Returns false if none of them answers. */
+  async #joinSome(members: readonly PoolMember[]): Promise<boolean> {
+    const addresses = ['alive', 'failed']
+      .flatMap((wanted) =>
+        members.filter(({ name, status }) => name !== this.node && status === wanted),
+      )
+      .slice(0, rejoinCount)
+      .map(({ address, port }) => hostPort(address, port));
+    return addresses.length === 0 || (await this.join(addresses)).joined > 0;
   }
 
   /** Starts a new worker after a crash, and dials the members that were alive. */
   async #restart(cause: Error): Promise<void> {
     for (const [name, member] of this.#members)
       if (name !== this.node) this.#lost.set(name, member);
-    if (!this.#moves) this.#crashed(`${cause.message}; it is started again`);
-    this.#moves = false;
+    this.#crashed(`${cause.message}; it is started again`);
     for (let running = false; !running && this.#phase === 'running';) {
       this.#restarts += 1;
       try {
@@ -229,10 +230,8 @@ class WorkerPool implements GossipPool {
 
   async #rejoin(): Promise<void> {
     const lost = [...this.#lost.values()];
-    const alive = lost.filter(({ status }) => status === 'alive').slice(0, rejoinCount);
-    const addresses = alive.map(({ address, port }) => hostPort(address, port));
     try {
-      if (addresses.length > 0) await this.join(addresses);
+      await this.#joinSome(lost.filter(({ status }) => status === 'alive'));
     } catch (error) {
       // The worker died again. The next one will rejoin.
       this.#logger.warn({ error: String(error) }, 'the gossip worker could not rejoin');
@@ -361,21 +360,6 @@ class WorkerPool implements GossipPool {
     }
     this.#post({ kind: 'answered', id, payload: payload && copied(payload) });
   }
-}
-
-/**
- * Returns the address that peers should dial, or `undefined` if its name does not resolve or there
- * is no network yet.
- */
-async function addressMeant({ advertise, bind }: PoolSettings): Promise<string | undefined> {
-  if (advertise !== undefined) {
-    return lookup(advertise.host).then(
-      ({ address }) => address,
-      () => undefined,
-    );
-  }
-  if (!isWildcard(bind.host)) return bind.host;
-  return hostAddresses()[0];
 }
 
 /** Copies the bytes, because posting a `Buffer` would post the whole block that it belongs to. */

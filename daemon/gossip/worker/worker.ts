@@ -119,6 +119,8 @@ function run(wanted: Call): Promise<unknown> {
       return pool.keys(wanted.operation, wanted.key);
     case 'setKeys':
       return pool.setKeys(wanted.keys, wanted.plain);
+    case 'advertise':
+      return pool.advertise(wanted.host);
     case 'stats':
       return stats();
   }
