@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { asSyncerError, exitCodes, type SyncerError } from '../proto/errors.ts';
 import type { ConfigInput, LoadedConfig } from './config/load.ts';
+import { rememberNode } from './config/node-name.ts';
 import type { Config } from './config/schema.ts';
 import { createLogger } from './observability/logger.ts';
 import { LogRing } from './observability/log-ring.ts';
@@ -110,6 +111,7 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
     await endSoon(syncer, logger);
     return exitCodes.ok;
   }
+  keepNodeName(config.dataDir, run.loaded, logger);
   logger.info(
     { ...addresses, version: run.version, cluster: config.clusterName, node: config.node },
     'ready',
@@ -137,6 +139,15 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
   await endSoon(syncer, logger);
   if (reason === 'data-dir-gone') return exitCodes.io;
   return reason === 'evicted' || reason === 'refused' ? exitCodes.config : exitCodes.ok;
+}
+
+/** Only after a successful start: a second daemon that fails on the ports of the first must not claim a directory. */
+function keepNodeName(dataDir: string, { nodeRecord }: LoadedConfig, logger: Logger): void {
+  try {
+    if (nodeRecord !== undefined) rememberNode(dataDir, nodeRecord);
+  } catch (error) {
+    logger.warn({ error: String(error) }, 'the name of this node could not be stored');
+  }
 }
 
 /** The process ends at the latest this long after everything was stopped. */

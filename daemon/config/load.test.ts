@@ -1,3 +1,4 @@
+import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createTranslator } from '../../proto/translate.ts';
@@ -48,7 +49,7 @@ describe('layers', () => {
     expect(loaded.config).toMatchObject({
       mode: 'single',
       node: 'alpha',
-      dataDir: '/state/syncer/alpha',
+      dataDir: path.join('/state/syncer', 'alpha'),
       registry: {
         kind: 'servicecenter',
         addresses: ['http://127.0.0.1:30100'],

@@ -12,6 +12,13 @@ import { configKeys } from './keys.ts';
 import type { ConfigKey } from './keys.ts';
 import { readEnvironment, readFlags, readYaml } from './layers.ts';
 import type { Layer, RawValue } from './layers.ts';
+import {
+  folderName,
+  newNode,
+  type FoundNode,
+  type NodeFacts,
+  type NodeRecord,
+} from './node-name.ts';
 import { redacted, showValue, sourceName } from './problems.ts';
 import type { ConfigProblem, Message, ValueSource } from './problems.ts';
 import { configSchema } from './schema.ts';
@@ -26,7 +33,7 @@ import {
 import type { Config } from './schema.ts';
 import { originalName, siteName, type KnownName } from './site-name.ts';
 import { filePath, parseHostPort } from './values.ts';
-import { isLoopback, isWildcard } from '../support/address.ts';
+import { isLoopback } from '../support/address.ts';
 import type { LocalText } from '../registry/plugin/definition.ts';
 
 /** Facts about the machine that defaults depend on. */
@@ -36,6 +43,12 @@ export interface Machine {
   readonly stateRoot: string;
   /** What the data directory remembers about the name of its site; `undefined` if it is new. */
   readonly knownName?: (dataDir: string) => KnownName | undefined;
+  /** Stays when the host name changes. Missing if the system has none. */
+  readonly id?: string;
+  /** What the data directory remembers about its node; `undefined` if it has not run on this machine. */
+  readonly knownNode?: (dataDir: string, facts: NodeFacts) => NodeRecord | undefined;
+  /** Finds the default data directory from before the host name or the address changed. */
+  readonly renamedNode?: (facts: NodeFacts, registry: readonly string[]) => FoundNode | undefined;
   /** What `~` stands for. */
   readonly home?: string;
   /** Where a daemon without a configuration file saves the settings of its page, if anywhere. */
@@ -58,6 +71,8 @@ export interface ConfigEntry {
   readonly key: string;
   /** As written, or `<redacted>` for a secret, or `undefined` without a value. */
   readonly value: unknown;
+  /** What a daemon uses instead of a default that does not apply yet (wiring/loopback-only.ts). */
+  readonly effective?: string;
   readonly source: ValueSource;
   /** The description of a driver's key. All others are described in the catalogue. */
   readonly about?: LocalText;
@@ -69,6 +84,8 @@ export interface LoadedConfig {
   readonly entries: readonly ConfigEntry[];
   readonly notices: readonly Message[];
   readonly problems: readonly ConfigProblem[];
+  /** What the data directory should remember once the daemon has started. */
+  readonly nodeRecord?: NodeRecord;
 }
 
 /** Loads the configuration. Never throws; every mistake of every layer is in `problems`. */
@@ -106,7 +123,8 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   fillUsualAddress(values);
   noticePorts(values, notices);
   if (file !== undefined && !isFileNamed(input)) keepDirectory(file, values);
-  derive(values, wrong, input.machine, notices);
+  const { dataDir, record: nodeRecord } = findNode(values, input.machine);
+  derive(values, wrong, { ...input.machine, node: nodeRecord.name, dataDir }, notices);
   problems.push(...combinationProblems(values));
   const driver = readDriverOptions(values);
   problems.push(...driver.problems);
@@ -125,6 +143,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
     }),
     notices,
     problems,
+    nodeRecord,
   };
 }
 
@@ -198,11 +217,30 @@ function readConfigFile(input: ConfigInput, file: string | undefined): Layer {
   }
 }
 
+/** Returns the data directory, and the default name of the node. */
+function findNode(values: ReadonlyMap<string, RawValue>, machine: Machine): FoundNode {
+  const bind = parseHostPort(String(rawOf(values, 'gossip.bind'))) ?? { host: '', port: 0 };
+  const facts = { hostname: machine.hostname, machineId: machine.id ?? '', bind };
+  const [node, given] = [values.get('node'), values.get('dataDir')];
+  const isDefault = node === undefined && (given === undefined || given.source.kind === 'derived');
+  const renamed = isDefault ? machine.renamedNode?.(facts, registryOf(values)) : undefined;
+  const fresh = newNode(facts);
+  const usual = path.join(machine.stateRoot, folderName((node?.value ?? fresh.name) as string));
+  const dataDir = (given?.value ?? renamed?.dataDir ?? usual) as string;
+  if (dataDir === renamed?.dataDir) return renamed;
+  return { dataDir, record: machine.knownNode?.(dataDir, facts) ?? fresh };
+}
+
+function registryOf(values: ReadonlyMap<string, RawValue>): readonly string[] {
+  const addresses = rawOf(values, 'registry.addresses') as readonly string[];
+  return addresses.map((address) => address.replace(/\/+$/, ''));
+}
+
 /** Adds the defaults that depend on the machine or on other keys. */
 function derive(
   values: Map<string, RawValue>,
   wrong: ReadonlySet<string>,
-  machine: Machine,
+  machine: Machine & { readonly node: string; readonly dataDir: string },
   notices: Message[],
 ): void {
   const put = (key: string, from: string, value: string): void => {
@@ -210,13 +248,11 @@ function derive(
     const source: ValueSource = { kind: 'derived', from };
     values.set(key, { value, source, sourceOf: () => source });
   };
-  put('node', 'hostname, gossip.bind', nodeName(machine.hostname, rawOf(values, 'gossip.bind')));
-  put('dataDir', 'node', path.join(machine.stateRoot, folderName(rawOf(values, 'node'))));
+  put('node', 'hostname, gossip.bind', machine.node);
+  put('dataDir', 'node', machine.dataDir);
 
   if (values.has('clusterName') || wrong.has('clusterName')) return;
-  const addresses = (rawOf(values, 'registry.addresses') as readonly string[]).map((address) =>
-    address.replace(/\/+$/, ''),
-  );
+  const addresses = registryOf(values);
   const known = machine.knownName?.(String(rawOf(values, 'dataDir')));
   if (known?.kind === 'named') {
     put('clusterName', 'dataDir', known.name);
@@ -238,23 +274,6 @@ function derive(
       parameters: { address: loopback, name },
     });
   }
-}
-
-/**
- * Returns the host name, followed by the address and port if they are not the defaults. Node names
- * must be unique in a pool, but cloned machines share their host name.
- */
-function nodeName(hostname: string, bind: unknown): string {
-  const place = parseHostPort(String(bind));
-  const parts = [hostname === '' ? 'syncer' : hostname];
-  if (place !== undefined && !isWildcard(place.host)) parts.push(place.host);
-  if (place !== undefined && place.port !== 30_190) parts.push(String(place.port));
-  return parts.join('-').slice(0, 128);
-}
-
-function folderName(node: unknown): string {
-  const name = String(node).replaceAll(/[^\w.-]/g, '_');
-  return /^\.+$/.test(name) ? `_${name}` : name;
 }
 
 function noticeLoopback(values: ReadonlyMap<string, RawValue>, notices: Message[]): void {

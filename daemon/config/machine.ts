@@ -1,22 +1,38 @@
 // Everything from the machine itself: its name, its directories, and the files named in a configuration.
 
+import { hash } from 'node:crypto';
 import { openSync, closeSync, fstatSync, readFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { decodeText } from '../../proto/decode-text.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
 import type { Machine } from './load.ts';
+import { findRenamedNode, knownNode } from './node-name.ts';
 import { knownName } from './site-name.ts';
 
 /** Returns the host name and the usual directory for state on this platform. */
 export function thisMachine(environment: Readonly<Record<string, string | undefined>>): Machine {
+  const root = stateRoot(process.platform, os.homedir(), environment);
   return {
     hostname: os.hostname(),
-    stateRoot: stateRoot(process.platform, os.homedir(), environment),
+    id: machineId(),
+    stateRoot: root,
+    knownNode,
+    renamedNode: (facts, registry) => findRenamedNode(root, facts, registry),
     knownName,
     home: os.homedir(),
     keptSettings: (dataDir) => path.join(dataDir, 'settings.yaml'),
   };
+}
+
+/** Hashed, because machine-id(5) asks to keep it confidential. Empty on macOS, on Windows and in most containers. */
+function machineId(): string {
+  try {
+    const id = readFileSync('/etc/machine-id', 'utf8').trim();
+    return id === '' ? '' : hash('sha256', `syncer ${id}`, 'hex').slice(0, 16);
+  } catch {
+    return '';
+  }
 }
 
 const maxFileBytes = 4 * 1024 * 1024;

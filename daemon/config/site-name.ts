@@ -2,9 +2,10 @@
 // stores it, so that a site keeps its name.
 
 import { hash } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { SyncerError } from '../../proto/errors.ts';
+import { replaceFile } from '../../proto/replace-file.ts';
 import { isLoopback } from '../support/address.ts';
 
 /** What a data directory knows about the name of its site. */
@@ -102,6 +103,11 @@ function readSite(dataDir: string): SiteFile | undefined {
   }
 }
 
+/** Returns the addresses of the registry that a data directory was last used with, if it knows them. */
+export function knownRegistry(dataDir: string): readonly string[] | undefined {
+  return readSite(dataDir)?.registry?.addresses;
+}
+
 /** Stores the name of the site in the data directory. Throws `data-dir.unusable`. */
 export function rememberName(dataDir: string, clusterName: string): void {
   const known = readSite(dataDir);
@@ -127,10 +133,13 @@ export function keptIdentity(
 }
 
 function writeSite(dataDir: string, site: SiteFile): void {
-  const file = path.join(dataDir, fileName);
+  writeJson(dataDir, fileName, site);
+}
+
+/** Replaces a small file in the data directory. Throws `data-dir.unusable`. */
+export function writeJson(dataDir: string, name: string, content: object): void {
   try {
-    writeFileSync(`${file}.new`, `${JSON.stringify(site)}\n`, { mode: 0o600 });
-    renameSync(`${file}.new`, file);
+    replaceFile(path.join(dataDir, name), `${JSON.stringify(content)}\n`);
   } catch (thrown) {
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     throw new SyncerError('data-dir.unusable', { directory: dataDir, reason }, thrown);
