@@ -1,10 +1,11 @@
 // What a syncer stores of its closed pool in the data directory: `pool.key`, its secret, and `pool.json`, which holds
 // the gossip keys and is private, too.
 
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { SyncerError } from '../../proto/errors.ts';
+import { replaceFile } from '../../proto/replace-file.ts';
 import { readSiteKey, type SiteKey } from './site-key.ts';
 
 const poolKey = z.object({ number: z.int().min(0), key: z.string() });
@@ -66,18 +67,11 @@ export function readPool(dataDir: string): {
 }
 
 export function writePool(dataDir: string, content: PoolContent): void {
-  replace(join(dataDir, contentName), `${JSON.stringify(content, undefined, 1)}\n`);
+  replaceFile(join(dataDir, contentName), `${JSON.stringify(content, undefined, 1)}\n`);
 }
 
 /** Writes the key first, because it has no effect without the other file. */
 export function beginPool(dataDir: string, content: PoolContent, key: SiteKey): void {
-  replace(join(dataDir, keyName), key.secret);
+  replaceFile(join(dataDir, keyName), key.secret);
   writePool(dataDir, content);
-}
-
-function replace(file: string, text: string): void {
-  const next = `${file}.new`;
-  rmSync(next, { force: true });
-  writeFileSync(next, text, { mode: 0o600, flush: true });
-  renameSync(next, file);
 }

@@ -6,13 +6,13 @@ import {
   copyFileSync,
   existsSync,
   realpathSync,
-  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { SyncerError } from '../../proto/errors.ts';
+import { renameWithRetry } from '../../proto/replace-file.ts';
 
 /**
  * Writes the whole file or nothing. Only the owner may read it: it may hold a password. As root, owner and rights
@@ -41,10 +41,10 @@ export function replaceConfig(file: string, text: string, like: string): void {
 
 function put(unfinished: string, file: string): void {
   try {
-    renameSync(unfinished, file);
+    renameWithRetry(unfinished, file);
   } catch (thrown) {
-    // A single file that is mounted into a container can be written, but not replaced.
-    if ((thrown as NodeJS.ErrnoException).code !== 'EBUSY') throw thrown;
+    // A single file that is mounted into a container, or open in an editor on Windows, can be written, but not replaced.
+    if (!['EBUSY', 'EPERM'].includes((thrown as NodeJS.ErrnoException).code ?? '')) throw thrown;
     copyFileSync(unfinished, file);
     rmSync(unfinished);
   }
