@@ -1,7 +1,9 @@
 // One syncer: starts its parts in order, and stops them in reverse.
 
+import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { asSyncerError, SyncerError } from '../proto/errors.ts';
+import type { GossipAddress } from '../proto/gen/syncer/replication/v1/replication.ts';
 import type { Config } from './config/schema.ts';
 import { holdDataDir } from './config/data-dir.ts';
 import { keptIdentity, rememberName } from './config/site-name.ts';
@@ -33,6 +35,7 @@ import { RelayedExports } from './sync/relayed-exports.ts';
 import { createSyncEngine } from './sync/sync-engine.ts';
 import { closings } from './wiring/closings.ts';
 import { controlBackend } from './wiring/control-backend.ts';
+import { gossipAddressClient, ownGossipAddress } from './wiring/gossip-address.ts';
 import type { WebServer } from './web/web-server.ts';
 import { lookupSource } from './wiring/look-up.ts';
 import { notifyPeople, servePage, servePrometheus } from './wiring/outlets.ts';
@@ -176,6 +179,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       const sink = engine.peer(peer);
       return relayed?.keep(sink) ?? sink;
     };
+    const gossipAddress = Promise.withResolvers<GossipAddress>();
     const replication = createReplication({
       cluster,
       node,
@@ -186,6 +190,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       relayed: relayed?.of,
       through: relayed === undefined ? through : [],
       lookup: lookupSource(engine, cluster),
+      gossipAddress: gossipAddress.promise,
       listen: place.listen(config.rpc.bind),
       tls: place.tls,
       certificates: place.certificates,
@@ -210,12 +215,14 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       api: replicationApi,
       ...(replica?.etcdVersion === undefined ? {} : { etcd: replica.etcdVersion }),
       version: parts.version,
+      runId: randomBytes(6).toString('hex'),
     };
     const pool = createGossipPool(
       {
         node,
         bind: place.listen(config.gossip.bind),
         ...(config.gossip.advertise === undefined ? {} : { advertise: config.gossip.advertise }),
+        joinAddresses: config.gossip.join,
         tags: writeTags(tags),
         profile: config.gossip.profile,
         ...place.gossip,
@@ -227,6 +234,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     );
     pool.answer(lookupQuery, (query) => answerLookup(engine, query));
     const gossip = await pool.start();
+    gossipAddress.resolve(ownGossipAddress(config.gossip, gossip));
     undo.push({ name: 'gossip', run: () => pool.leave() });
     syncersOf = createSyncerHosts(pool, config.peers.static);
     // Tell the peers before the pool announces that we left, because then nobody listens to us any more.
@@ -237,6 +245,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       own: tags,
       registrySample: () => engine.registrySample,
       joinAddresses: config.gossip.join,
+      askGossipAddress: gossipAddressClient((host) => replication.credentials(host, tags.tls)),
       source: engine.exportSource,
       connector: guardConnector(replication, place.pool),
       isLeader: () => engine.status().role === 'leader',

@@ -29,6 +29,7 @@ export function viewConfig(view: ConfigView): ConfigState {
       key: entry.key,
       // `undefined`, for an option that is off, cannot be written as JSON.
       valueJson: JSON.stringify(entry.value ?? null),
+      effective: entry.effective,
       source: entry.source,
       locked: entry.locked,
       live: entry.live,

@@ -79,6 +79,8 @@ interface ConfigValue {
   readonly key: string;
   /** Plain data. A secret is `'(hidden)'`. */
   readonly value: unknown;
+  /** What the daemon uses instead of a default that does not apply yet. */
+  readonly effective?: string | undefined;
   /** `default`, `file …`, `environment …` or `flag …`. */
   readonly source: string;
   /** Whether a flag or the environment sets it, so that the control API cannot change it. */

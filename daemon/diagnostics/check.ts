@@ -80,6 +80,8 @@ export interface CheckContext {
         readonly node: string;
         /** Who may take part in the pool (`Pool.standing`), if known. */
         readonly standing?: string;
+        /** Whether `advertise` was an address of this machine at the start. Behind NAT it never is. */
+        readonly hadAdvertised?: boolean;
         readonly sync: SyncStatus;
         readonly members: readonly PoolMember[];
         /** Absent if the daemon runs without a pool. */

@@ -112,7 +112,8 @@ describe('the self-checks', () => {
   });
 
   it('distinguish an RPC port, a web server and a silent port', async () => {
-    const rpc = createHttp2();
+    // Like a syncer before 0.2.0, it does not tell its gossip address.
+    const rpc = createHttp2((_, response) => void response.writeHead(404).end());
     const quiet = createTcp((socket) => socket.on('error', () => undefined));
     for (const server of [rpc, quiet]) {
       await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', () => resolve()));
@@ -135,8 +136,16 @@ describe('the self-checks', () => {
     const joinAddresses = ['10.9.8.7:30190'];
     expect((await check('advertise-address', { joinAddresses })).status).toBe('fail');
     expect((await check('advertise-address')).status).toBe('warn');
-    const advertise = { host: '10.0.0.1', port: 30_190 };
+    const advertise = { host: '203.0.113.1', port: 30_190 };
     expect((await check('advertise-address', { joinAddresses, advertise })).status).toBe('ok');
+    const running = {
+      node: 'n',
+      sync: syncStatus(),
+      members: [],
+      etcd: undefined,
+      hadAdvertised: true,
+    };
+    expect((await check('advertise-address', { advertise, running })).status).toBe('warn');
     const foreign = { host: '203.0.113.9', port: 1 };
     expect((await check('bind-address', { bind: foreign })).status).toBe('fail');
   });

@@ -62,6 +62,7 @@ describe('the join keeper', () => {
       random,
       logger: silentLogger,
       changed: () => undefined,
+      askGossipAddress: async () => undefined,
     });
     keeper.start();
     const waits = [];
@@ -100,6 +101,7 @@ describe('the join keeper', () => {
       random: { next: () => 0.5 },
       logger: silentLogger,
       changed: () => undefined,
+      askGossipAddress: async () => undefined,
     });
     keeper.start();
     await clock.fire();
@@ -127,6 +129,7 @@ describe('the join keeper', () => {
       random: { next: () => 0.5 },
       logger: silentLogger,
       changed: () => undefined,
+      askGossipAddress: async () => undefined,
     });
     keeper.start();
     for (; nowMs < 1_230_000; nowMs += 15_000) await clock.fire();
@@ -153,6 +156,7 @@ describe('the join keeper', () => {
       random: { next: () => 0.5 },
       logger: silentLogger,
       changed: () => undefined,
+      askGossipAddress: async () => undefined,
     });
     keeper.start();
     await clock.fire();
@@ -173,6 +177,7 @@ describe('the join keeper', () => {
       random: { next: () => 0 },
       logger: silentLogger,
       changed: () => undefined,
+      askGossipAddress: async () => undefined,
     });
     keeper.start();
     expect(await clock.fire()).toBe(-1);

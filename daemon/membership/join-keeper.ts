@@ -1,12 +1,15 @@
 // Keeps this member in the pool: tries the join addresses until one answers, again whenever it finds itself alone,
 // and never gives up.
 
+import { describeError } from '../../proto/errors.ts';
+import { createTranslator } from '../../proto/translate.ts';
 import type { GossipPool, JoinFailure, JoinResult } from '../gossip/pool.ts';
 import { backoff } from '../support/backoff.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import { hostPort } from '../support/address.ts';
+import { createRpcJoin, type AskGossipAddress } from './rpc-join.ts';
 
 /** The state of joining, for health and status. */
 export interface JoinState {
@@ -34,6 +37,8 @@ const lookMs = 15_000;
  */
 const unknownMs = 600_000;
 
+const english = createTranslator('en');
+
 /** Returns the keeper of one pool's membership. `changed` is called after every try. */
 export function createJoinKeeper(
   pool: Pick<GossipPool, 'node' | 'members' | 'join'>,
@@ -43,8 +48,10 @@ export function createJoinKeeper(
     readonly random: Random;
     readonly logger: Logger;
     readonly changed: () => void;
+    readonly askGossipAddress: AskGossipAddress;
   },
 ): JoinKeeper {
+  const joiner = createRpcJoin(pool, parts.askGossipAddress, parts.logger);
   const waits = backoff({ initialMs: 500, maxMs: maxWaitMs, factor: 2 }, parts.random);
   let state: JoinState = {
     addresses,
@@ -87,9 +94,10 @@ export function createJoinKeeper(
       pool.members().map(({ address, port, status }) => [hostPort(address, port), status]),
     );
     const gone = addresses.filter((address) => {
-      return known.get(address) === 'left' || (isDue && !known.has(address));
+      const status = known.get(joiner.gossipAddressOf(address));
+      return status === 'left' || (isDue && status === undefined);
     });
-    if (gone.length > 0) await pool.join(gone).catch(() => undefined);
+    if (gone.length > 0) await joiner.join(gone).catch(() => undefined);
   };
 
   const tryOnce = async (): Promise<void> => {
@@ -109,7 +117,7 @@ export function createJoinKeeper(
   /** An engine that cannot join now, for example while it restarts, counts as a failure. */
   const joinOrReason = async (): Promise<JoinResult> => {
     try {
-      return await pool.join(addresses);
+      return await joiner.join(addresses);
     } catch (error) {
       const detail = error instanceof Error ? error.message : String(error);
       const failures = addresses.map(
@@ -124,7 +132,10 @@ export function createJoinKeeper(
       (old) => old.address === failure.address && old.reason === failure.reason,
     );
     const level = known ? 'debug' : 'warn';
-    parts.logger[level]({ ...failure }, `cannot join ${failure.address}: ${failure.detail}`);
+    const { address, reason, detail } = failure;
+    const error = { code: `join.${reason}`, parameters: { address, detail } } as const;
+    const { text, remedy } = describeError(error, english);
+    parts.logger[level]({ ...failure }, `cannot join ${address}: ${text} ${remedy}`);
   };
 
   const publish = (changed: JoinState): void => {

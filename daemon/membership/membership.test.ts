@@ -29,6 +29,7 @@ it('publishes no sample of a registry that does not answer: its replicas would s
   const clock = new VirtualClock();
   let sample = '';
   const membership = createMembership({
+    askGossipAddress: async () => undefined,
     ...{ pool, own: tagsOf('a'), registrySample: () => sample, joinAddresses: [] },
     source: { cluster: 'a', revision: 0, onChange: () => () => undefined } as never,
     connector: { connect: () => undefined, disconnect: () => undefined },
@@ -58,6 +59,7 @@ it('stays connected to a site that gossip has not heard for a day, but not to on
   } as Partial<GossipPool> as GossipPool;
   const ended: string[] = [];
   const membership = createMembership({
+    askGossipAddress: async () => undefined,
     ...{ pool, own: tagsOf('a'), registrySample: () => '', joinAddresses: [] },
     source: { cluster: 'a', revision: 0, onChange: () => () => undefined } as never,
     connector: {

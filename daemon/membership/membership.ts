@@ -12,6 +12,7 @@ import { createAnnouncer } from './announcer.ts';
 import { createJoinKeeper, type JoinState } from './join-keeper.ts';
 import { viewPool, type Doubles, type IdentityConflict, type PoolView } from './peers.ts';
 import { RegistryLikeness } from './registry-likeness.ts';
+import type { AskGossipAddress } from './rpc-join.ts';
 import { readTags, writeTags, type SyncerTags } from './tags.ts';
 
 /** The part of replication that membership controls. */
@@ -33,6 +34,7 @@ export interface MembershipOptions {
   /** A sample of what our registry holds. Empty while unknown. */
   readonly registrySample: () => string;
   readonly joinAddresses: readonly string[];
+  readonly askGossipAddress: AskGossipAddress;
   readonly source: ExportSource;
   readonly connector: PeerConnector;
   readonly isLeader: () => boolean;
@@ -76,6 +78,8 @@ export function createMembership(options: MembershipOptions): Membership {
   const self = { cluster: own.cluster, registry: own.registry, node: pool.node };
   /** Our published sample. */
   let holds = '';
+  /** The address of each member at the last look. */
+  let lastAddresses = new Map<string, string>();
   let sampleTimer: Timer | undefined;
   let view: PoolView = { peers: [], conflicts: [], replicas: [] };
   let stopListening: (() => void) | undefined;
@@ -88,6 +92,7 @@ export function createMembership(options: MembershipOptions): Membership {
 
   const look = (): void => {
     const members = pool.members();
+    lastAddresses = new Map(members.map(({ name, address }) => [name, address]));
     likeness.see(members);
     view = viewPool(members, self, pins, likeness);
     const present = new Set<string>();
@@ -177,10 +182,14 @@ export function createMembership(options: MembershipOptions): Membership {
         );
         look();
         return;
-      case 'member-updated':
-        logger.debug({ member: event.member.name }, `member updated: ${event.member.name}`);
+      case 'member-updated': {
+        const { name, address } = event.member;
+        const from = lastAddresses.get(name) ?? address;
+        if (from === address) logger.debug({ member: name }, `member updated: ${name}`);
+        else logger.info({ member: name, address, from }, `member moved to ${address}: ${name}`);
         look();
         return;
+      }
     }
     changed();
   };

@@ -23,9 +23,10 @@ export function poolCertificates(pool: ClosedPool, gate: Gate): Certificates {
 }
 
 /**
- * Returns the credentials for dialling a site. Only its roots are trusted: a name in a certificate would prove less.
+ * Returns the credentials for dialling a site, or any member. Only its roots are trusted: a name in a certificate would
+ * prove less.
  */
-export function credentialsFor(pool: ClosedPool, site: string): ChannelCredentials {
+export function credentialsFor(pool: ClosedPool, site: string | undefined): ChannelCredentials {
   return ChannelCredentials.createFromSecureContext(createSecureContext(pool.tls(site)), {
     checkServerIdentity: () => undefined,
   });

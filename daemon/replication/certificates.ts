@@ -57,9 +57,9 @@ export interface Certificates {
   readonly gate?: Gate;
   /**
    * Returns the credentials for connecting to `host` of `cluster`. `tls` is what that peer
-   * announces in the pool.
+   * announces in the pool. Without `cluster`, any trusted certificate is accepted.
    */
-  client(tls: boolean, host: string, cluster: string): ChannelCredentials;
+  client(tls: boolean, host: string, cluster: string | undefined): ChannelCredentials;
   readonly facts: CertificateFacts | undefined;
   close(): void;
 }
@@ -168,12 +168,12 @@ function insecure(): ChannelCredentials {
  * Returns the credentials for a connection. We connect to the address that gossip reports, which
  * few certificates contain. So a certificate with the name of the cluster is accepted, too.
  */
-function dial(material: Material, host: string, cluster: string): ChannelCredentials {
+function dial(material: Material, host: string, cluster: string | undefined): ChannelCredentials {
   if (material.ca === undefined) trustSystemAuthorities();
   return ChannelCredentials.createFromSecureContext(createSecureContext(contextOf(material)), {
     checkServerIdentity(_name, certificate) {
       const failure = checkServerIdentity(host, certificate);
-      if (failure === undefined) return undefined;
+      if (failure === undefined || cluster === undefined) return undefined;
       if (checkServerIdentity(cluster, certificate) === undefined) return undefined;
       return new Error(
         `its certificate names neither the address '${host}' nor the cluster '${cluster}' ` +

@@ -1,6 +1,7 @@
 // Replication between clusters. Connects the server, the dialers and the edges.
 
-import type { Server } from '@grpc/grpc-js';
+import type { ChannelCredentials, Server } from '@grpc/grpc-js';
+import type { GossipAddress } from '../../proto/gen/syncer/replication/v1/replication.ts';
 import type { ExportSource, ImportSink } from '../model/records.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -52,6 +53,8 @@ export interface ReplicationOptions {
   /** Clusters through which all others are followed. They follow all themselves, so nothing goes in a circle. */
   readonly through?: readonly string[];
   readonly lookup: LookupSource;
+  /** Told to syncers that join through our RPC port. */
+  readonly gossipAddress?: Promise<GossipAddress>;
   readonly listen: { readonly host: string; readonly port: number };
   /**
    * The files for TLS. Without them, nothing is encrypted. They are watched, and may be replaced.
@@ -82,6 +85,8 @@ export interface Replication {
   links(): readonly LinkStatus[];
   /** Our certificate. `undefined` without TLS. */
   certificate(): CertificateFacts | undefined;
+  /** Returns the credentials for a syncer whose cluster is not known yet. */
+  credentials(host: string, tls: boolean): ChannelCredentials;
   /** Returns up to `limit` records of a peer's export. Rejects if no address answers. */
   lookup(
     cluster: string,
@@ -275,6 +280,7 @@ export function createReplication(options: ReplicationOptions): Replication {
         gate: certificates.gate,
         limits,
         lookup: options.lookup,
+        gossipAddress: options.gossipAddress,
         onSubscribe: (address, port) =>
           exports.openStreams < openStreams
             ? exports.open('pull', address, port)
@@ -323,6 +329,8 @@ export function createReplication(options: ReplicationOptions): Replication {
     links: () => [...[...peers.values()].map(({ edge }) => edge.status), ...exports.statuses],
 
     certificate: () => certificates.facts,
+
+    credentials: (host, tls) => certificates.client(tls, host, undefined),
 
     async lookup(name, query, limit, timeoutMs) {
       const known = peers.get(name);

@@ -6,6 +6,7 @@ import type { handleUnaryCall } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import { createServer } from 'node:net';
 import type {
+  GossipAddress,
   LookupRequest,
   LookupResponse,
 } from '../../proto/gen/syncer/replication/v1/replication.ts';
@@ -36,6 +37,8 @@ export interface ReplicationServerOptions {
   readonly gate?: Gate | undefined;
   readonly limits: ReplicationLimits;
   readonly lookup: LookupSource;
+  /** Resolves once gossip has started. Missing if there is no gossip. */
+  readonly gossipAddress?: Promise<GossipAddress> | undefined;
   /** Called when a peer requests our export. */
   onSubscribe(address: string, port: ExporterPort): OpenedSession<ImporterFrame> | StreamEnd;
   /** Called when a peer pushes its export. It has not announced itself yet. */
@@ -72,6 +75,10 @@ export async function startReplicationServer(options: ReplicationServerOptions):
       callback({ code: status.INVALID_ARGUMENT, details });
     }
   };
+  const getGossipAddress: handleUnaryCall<unknown, GossipAddress> = (_call, callback) => {
+    if (options.gossipAddress === undefined) callback({ code: status.UNIMPLEMENTED });
+    else void options.gossipAddress.then((address) => callback(null, address));
+  };
   server.addService(replicationService, {
     subscribe: ((call: Call) =>
       serveCall(call, {
@@ -86,6 +93,7 @@ export async function startReplicationServer(options: ReplicationServerOptions):
         decode: decodeExporterFrame,
       })) as UntypedHandleCall,
     lookup: lookup as UntypedHandleCall,
+    getGossipAddress: getGossipAddress as UntypedHandleCall,
   });
   if (options.gate !== undefined) {
     const taken = await options.gate.listen(server, { host, port });

@@ -13,7 +13,7 @@ import type { Clock } from '../support/clock.ts';
 import { silentLogger } from '../support/logger.ts';
 import { systemRandom } from '../support/random.ts';
 import { etcdAccess, registryAccess } from './access.ts';
-import { isOutward, onThisMachine } from './pool-place.ts';
+import { isLoopbackOnly, onLoopback } from './loopback-only.ts';
 
 /** The store's file in the data directory. */
 const storeFileName = 'state.db';
@@ -28,7 +28,7 @@ export function checkContextOf(
   running: CheckContext['running'],
   set: readonly string[] = [],
 ): CheckContext {
-  const alone = isOutward(config, set) ? 'open' : 'local';
+  const alone = isLoopbackOnly(config, set) ? 'local' : 'open';
   const standing = running?.standing ?? (hasPool(config.dataDir) ? 'closed' : alone);
   const isClosed = standing === 'closed';
   const isLocal = standing === 'local';
@@ -37,8 +37,8 @@ export function checkContextOf(
     dataDirectory: config.dataDir,
     storeFile: join(config.dataDir, storeFileName),
     isLocal,
-    bind: isLocal ? onThisMachine(config.gossip.bind) : config.gossip.bind,
-    rpc: isLocal ? onThisMachine(config.rpc.bind) : config.rpc.bind,
+    bind: isLocal ? onLoopback(config.gossip.bind) : config.gossip.bind,
+    rpc: isLocal ? onLoopback(config.rpc.bind) : config.rpc.bind,
     guarded: {
       gossip: isClosed || config.gossip.keys.length > 0,
       rpc: isClosed || (config.tls.cert !== undefined && config.tls.ca !== undefined),

@@ -217,7 +217,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
         previousVersion: previousVersion(),
         secretsSealed:
           input.sealing !== undefined && text !== undefined && withSealed(text) === text,
-        values: loaded.entries.map(({ key, value, source, about }) => ({
+        values: loaded.entries.map(({ key, value, effective, source, about }) => ({
           key,
           value: value === redacted ? '(hidden)' : value,
           source:
@@ -226,6 +226,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
               : sourceName(source),
           locked: file === '' || isLocked(source),
           live: isLive(key),
+          ...(effective === undefined ? {} : { effective }),
           ...(about === undefined ? {} : { about: textsOf(about) }),
         })),
       };

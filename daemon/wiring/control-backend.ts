@@ -18,6 +18,7 @@ import type { People } from '../people/people.ts';
 import type { Replication } from '../replication/replication.ts';
 import type { Store } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
+import { isOwnAddress } from '../support/host-addresses.ts';
 import type { Logger } from '../support/logger.ts';
 import type { SyncEngine } from '../sync/engine.ts';
 import { certificateLives } from './certificates.ts';
@@ -59,6 +60,8 @@ export function onePerAddress({ failures, ...join }: JoinState): JoinState {
 /** Returns the backend of the control API. */
 export function controlBackend(parts: ControlParts): ControlBackend {
   const { identity, config, engine, pool, membership, replication } = parts;
+  const { advertise } = config.gossip;
+  const hadAdvertised = advertise !== undefined && isOwnAddress(advertise.host);
   return {
     identity,
     engine,
@@ -86,6 +89,7 @@ export function controlBackend(parts: ControlParts): ControlBackend {
       checkContextOf(config, parts.clock, {
         node: identity.node,
         standing: parts.poolDesk.view().standing,
+        hadAdvertised,
         sync: engine.status(),
         members: pool.members(),
         pool: membership.view,

@@ -10,12 +10,13 @@ import { readConfigText } from '../config/machine.ts';
 import { loadConfig, type ConfigInput, type LoadedConfig } from '../config/load.ts';
 import type { ConfigProblem, Message } from '../config/problems.ts';
 import type { Config } from '../config/schema.ts';
-import { isOwnAddress } from '../diagnostics/addresses.ts';
 import { refusalOfSettings } from '../registry/kinds.ts';
+import { isOwnAddress } from '../support/host-addresses.ts';
 import { readPem } from '../support/pem-file.ts';
 import { findPage } from '../web/page-files.ts';
 import { certificateNotices } from './certificates.ts';
 import { registryAccess } from './access.ts';
+import { withEffectiveAddresses } from './loopback-only.ts';
 
 /** Loads a configuration, and checks the files that it names. Never throws. */
 export function loadChecked(input: ConfigInput): LoadedConfig {
@@ -28,7 +29,7 @@ export function loadChecked(input: ConfigInput): LoadedConfig {
     ...elsewhereNotices(loaded.config),
     ...certificateNotices(loaded.config, Date.now()),
   ];
-  return { ...loaded, notices };
+  return { ...loaded, notices, entries: withEffectiveAddresses(loaded.config, loaded.entries) };
 }
 
 /** Addresses to listen on that this machine lacks: it may be another's configuration, or a network that comes later. */

@@ -1,8 +1,8 @@
 // Whether a syncer starts in a closed pool, in an open one, or alone. That follows from its configuration and its
 // data directory.
 
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { createTranslator } from '../../proto/translate.ts';
 import type { Config } from '../config/schema.ts';
 import type { ConfigAccess } from '../control/ports.ts';
 import type { PoolSettings } from '../gossip/pool.ts';
@@ -15,6 +15,7 @@ import type { TokenList } from '../pool/shared-tokens.ts';
 import type { Certificates, TlsFiles } from '../replication/certificates.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
+import { isLoopbackOnly, onLoopback, snapshotName } from './loopback-only.ts';
 
 /**
  * `local`: nothing beyond this machine; `open`: everybody who reaches the ports takes part; `own`: everybody with a
@@ -35,18 +36,7 @@ export interface PoolPlace {
   readonly gossip: Pick<PoolSettings, 'keys' | 'plain' | 'keyringFile' | 'snapshotFile'>;
 }
 
-/** Setting one of these keys means that other machines should take part. */
-const outwardKeys: readonly string[] = [
-  'gossip.bind',
-  'gossip.advertise',
-  'gossip.join',
-  'gossip.keys',
-  'rpc.bind',
-  'tls.ca',
-  'tls.cert',
-  'peers.static',
-];
-const snapshotName = 'gossip.snapshot';
+const english = createTranslator('en');
 
 /** Throws `pool.damaged`. */
 export function findPlace(
@@ -83,7 +73,7 @@ export function findPlace(
   const set = configAccess
     .view()
     .values.filter(({ source }) => source !== 'default' && source !== 'derived');
-  const isLocal = !isOutward(
+  const isLocal = isLoopbackOnly(
     config,
     set.map(({ key }) => key),
   );
@@ -93,27 +83,19 @@ export function findPlace(
     parts.logger.warn({}, `${text}; “syncer secure” closes it`);
   }
   if (standing === 'local') {
-    const text = 'this site is not connected to anything outside its own machine';
-    parts.logger.info(
-      {},
-      `${text}; “syncer invite” admits another site, “syncer join CODE” joins one`,
-    );
+    const text = `${english('health.text.pool-local')} ${english('health.remedy.pool-local')}`;
+    parts.logger.info({}, text);
   }
   return {
     ...{ standing, pool: undefined, tls: tlsFiles(tls) },
-    listen: (configured) => (isLocal ? onThisMachine(configured) : configured),
+    listen: (configured) => (isLocal ? onLoopback(configured) : configured),
     gossip: {
       ...files,
       keys: gossip.keys,
-      // The presence of this file means that the syncer was in a pool.
+      // With this file, the next start would listen on all addresses.
       ...(isLocal ? { snapshotFile: undefined } : {}),
     },
   };
-}
-
-/** Where a syncer listens that takes part in nothing beyond its own machine. */
-export function onThisMachine<At extends { readonly host: string }>(configured: At): At {
-  return { ...configured, host: '127.0.0.1' };
 }
 
 /** The files that the configuration names. */
@@ -124,13 +106,4 @@ function tlsFiles({ ca, cert, key }: Config['tls']): TlsFiles | undefined {
     ...(cert === undefined ? {} : { certFile: cert }),
     ...(key === undefined ? {} : { keyFile: key }),
   };
-}
-
-/** Whether a syncer takes part in something beyond its machine; `set` has the keys that somebody has set. */
-export function isOutward({ dataDir, mode }: Config, set: readonly string[]): boolean {
-  return (
-    mode === 'cluster' ||
-    existsSync(join(dataDir, snapshotName)) ||
-    set.some((key) => outwardKeys.includes(key))
-  );
 }

@@ -2,12 +2,21 @@
 // It tries gossip first, so that a member receives nothing that it would report as an error.
 
 import { connect } from 'node:net';
+import { askGossipAddress } from './gossip-address.ts';
+
+interface Place {
+  readonly host: string;
+  readonly port: number;
+}
 
 /** `silent`: it accepts the connection but gives no known answer, like a pool with encryption. */
-export type PortAnswer =
+type DirectAnswer =
   | { readonly kind: 'gossip'; readonly tookMs: number }
   | { readonly kind: 'rpc-port' | 'http' | 'silent' }
   | { readonly kind: 'unreachable'; readonly detail: string };
+
+/** `redirect`: the port is an RPC port, and the answer is that of the gossip address that it named. */
+export type PortAnswer = DirectAnswer & { readonly redirect?: Place };
 
 /** For connecting, and again for each of the two questions. */
 const answerTimeoutMs = 2_000;
@@ -29,11 +38,15 @@ const http2Preface = Buffer.concat([
   Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
 ]);
 
-/** Says what answers there, after at most three time-outs of two seconds. Never rejects. */
-export async function askGossipPort(place: {
-  readonly host: string;
-  readonly port: number;
-}): Promise<PortAnswer> {
+/** Says what a syncer finds that joins through this address. Never rejects. */
+export async function askGossipPort(place: Place): Promise<PortAnswer> {
+  const answer = await askPort(place);
+  const redirect = answer.kind === 'rpc-port' ? await askGossipAddress(place) : undefined;
+  return redirect === undefined ? answer : { ...(await askPort(redirect)), redirect };
+}
+
+/** Says what answers there, after at most three time-outs of two seconds. */
+async function askPort(place: Place): Promise<DirectAnswer> {
   try {
     const startMs = performance.now();
     const ack = await exchange(place, gossipPing);
@@ -53,10 +66,7 @@ function isAck(answer: Buffer): boolean {
 }
 
 /** Sends bytes and gives the first that come back; empty when nothing comes. Rejects without a connection. */
-function exchange(
-  { host, port }: { readonly host: string; readonly port: number },
-  bytes: Buffer,
-): Promise<Buffer> {
+function exchange({ host, port }: Place, bytes: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port });
     let connected = false;

@@ -7,7 +7,12 @@ import type { Translate } from '../../../proto/translate.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl } from '../../../proto/control/client.ts';
 import { configFileOf, type LoadedConfig } from '../../config/load.ts';
-import { describeSource, showValue, type ConfigProblem } from '../../config/problems.ts';
+import {
+  describeSource,
+  showValue,
+  type ConfigProblem,
+  type Message,
+} from '../../config/problems.ts';
 import type { ConfigView } from '../../control/ports.ts';
 import type { CommandSpec } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
@@ -33,7 +38,7 @@ const checkCommand: CommandSpec = {
       session.printJson({
         ok: code === exitCodes.ok,
         problems: problemsJson(session, problems),
-        notices: [...noticesJson(session, loaded), ...idle],
+        notices: [...noticesJson(session, loaded.notices), ...idle],
       });
       return code;
     }
@@ -84,6 +89,8 @@ async function idleRules(
   }
 }
 
+const loopbackOnlyNotice: Message = { key: 'notices.config.loopback-only', parameters: {} };
+
 const showCommand: CommandSpec = {
   name: 'show',
   about: 'cli.about.config-show',
@@ -97,15 +104,19 @@ const showCommand: CommandSpec = {
     const loaded = loadedOf(session, running);
     const problems = await problemsOf(session, running, loaded).catch(hiddenFromViewers);
     const code = problems.length === 0 ? exitCodes.ok : exitCodes.config;
-    const entries = loaded.entries.map(
-      (entry) =>
-        runningValue(running.daemon?.entries.get(entry.key), entry) ?? {
-          key: entry.key,
-          value: entry.value,
-          source: describeSource(entry.source, session.say),
-          from: entry.source.kind,
-        },
-    );
+    const entries = loaded.entries.map((entry) => {
+      const ofDaemon = running.daemon?.entries.get(entry.key);
+      const shown = runningValue(ofDaemon, entry) ?? {
+        key: entry.key,
+        value: entry.value,
+        source: describeSource(entry.source, session.say),
+        from: entry.source.kind,
+      };
+      return { ...shown, effective: (ofDaemon ?? entry).effective };
+    });
+    const notices = entries.some(({ effective }) => effective !== undefined)
+      ? [...loaded.notices, loopbackOnlyNotice]
+      : loaded.notices;
     if (session.json) {
       const { values, ...view } = viewOf(session, running);
       const known = new Map(values.map((value) => [value.key, value]));
@@ -117,17 +128,24 @@ const showCommand: CommandSpec = {
           return { ...entry, value, locked: own?.locked, live: own?.live, about: own?.about };
         }),
         problems: problemsJson(session, problems),
-        notices: noticesJson(session, loaded),
+        notices: noticesJson(session, notices),
       });
       return code;
     }
     const { say } = session;
     session.table(entries, [
       { title: say('cli.column.setting'), cell: ({ key }) => key },
-      { title: say('cli.column.value'), cell: ({ value }) => showValue(value) || '–' },
-      { title: say('cli.column.source'), cell: ({ source }) => sourceInWords(source, say) },
+      {
+        title: say('cli.column.value'),
+        cell: ({ value, effective }) => effective ?? (showValue(value) || '–'),
+      },
+      {
+        title: say('cli.column.source'),
+        cell: ({ source, effective }) =>
+          effective === undefined ? sourceInWords(source, say) : say('config.source.loopback-only'),
+      },
     ]);
-    tellNotices(session, loaded.notices);
+    tellNotices(session, notices);
     tellProblems(session, problems);
     return code;
   },
@@ -185,6 +203,6 @@ function viewOf(session: Session, { options, daemon }: RunningConfig): ConfigVie
   };
 }
 
-function noticesJson(session: Session, { notices }: LoadedConfig): readonly string[] {
+function noticesJson(session: Session, notices: readonly Message[]): readonly string[] {
   return notices.map(({ key, parameters }) => session.say(key, parameters));
 }

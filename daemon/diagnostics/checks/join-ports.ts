@@ -1,10 +1,12 @@
-// Checks that the join addresses are gossip ports. The guide of the original syncer names the RPC
-// port by mistake, and people also enter the address of a registry.
+// Checks that the join addresses lead to gossip ports, directly or through an RPC port. People also enter the
+// address of a registry.
 
 import { isIP } from 'node:net';
-import { askGossipPort } from '../../../proto/probes/gossip-port.ts';
+import { askGossipPort, type PortAnswer } from '../../../proto/probes/gossip-port.ts';
 import { fail, ok, skipped, type Check, type CheckContext } from '../check.ts';
-import { isOwnAddress, splitAddress } from '../addresses.ts';
+import { splitAddress } from '../addresses.ts';
+import { hostPort } from '../../support/address.ts';
+import { isOwnAddress } from '../../support/host-addresses.ts';
 
 export const joinPorts: Check = {
   id: 'join-ports',
@@ -26,7 +28,7 @@ export const joinPorts: Check = {
           return fail('errors.join.http-port.text', 'errors.join.http-port.remedy', { address });
         case 'unreachable':
           return fail('errors.join.unreachable.text', 'errors.join.unreachable.remedy', {
-            address,
+            address: gossipOf(answer) ?? address,
             detail: answer.detail,
           });
         case 'gossip':
@@ -34,14 +36,22 @@ export const joinPorts: Check = {
           break;
       }
     }
+    for (const { address, answer } of answers) {
+      const gossip = gossipOf(answer);
+      if (gossip !== undefined) return ok('doctor.text.join-ports-rpc', { address, gossip });
+    }
     return ok('doctor.text.join-ports', { addresses: joinAddresses.join(', ') });
   },
 };
 
+function gossipOf({ redirect }: PortAnswer): string | undefined {
+  return redirect && hostPort(redirect.host, redirect.port);
+}
+
 /** Three replicas may all join by the same address, which is that of one of them. It answers once that one runs. */
-function isSilentOwn(address: string, { bind, advertise, running }: CheckContext): boolean {
+function isSilentOwn(address: string, { bind, rpc, advertise, running }: CheckContext): boolean {
   const { host, port } = splitAddress(address);
   if (running !== undefined) return false;
   if (host === advertise?.host && port === advertise.port) return true;
-  return port === bind.port && isIP(host) !== 0 && isOwnAddress(host);
+  return [bind.port, rpc.port].includes(port) && isIP(host) !== 0 && isOwnAddress(host);
 }

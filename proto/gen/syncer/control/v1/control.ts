@@ -1007,6 +1007,8 @@ export interface ConfigEntry {
   live: boolean;
   /** What the key is for, by language, where a registry driver brings the key. */
   about: { [key: string]: string };
+  /** What the daemon uses instead of a default: a site that involves no other machine listens on loopback only. */
+  effective?: string | undefined;
 }
 
 export interface ConfigEntry_AboutEntry {
@@ -12013,7 +12015,15 @@ export const ConfigState: MessageFns<ConfigState> = {
 };
 
 function createBaseConfigEntry(): ConfigEntry {
-  return { key: '', valueJson: '', source: '', locked: false, live: false, about: {} };
+  return {
+    key: '',
+    valueJson: '',
+    source: '',
+    locked: false,
+    live: false,
+    about: {},
+    effective: undefined,
+  };
 }
 
 export const ConfigEntry: MessageFns<ConfigEntry> = {
@@ -12036,6 +12046,9 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
     globalThis.Object.entries(message.about).forEach(([key, value]: [string, string]) => {
       ConfigEntry_AboutEntry.encode({ key: key as any, value }, writer.uint32(50).fork()).join();
     });
+    if (message.effective !== undefined) {
+      writer.uint32(58).string(message.effective);
+    }
     return writer;
   },
 
@@ -12103,6 +12116,14 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
             }
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.effective = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12134,6 +12155,7 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
       },
       {},
     );
+    message.effective = object.effective ?? undefined;
     return message;
   },
 };

@@ -47,6 +47,14 @@ export namespace Proof {
   export type UNRECOGNIZED = typeof Proof.UNRECOGNIZED;
 }
 
+export interface GetGossipAddressRequest {}
+
+export interface GossipAddress {
+  /** Empty if gossip listens on all addresses, and so also on the one that was dialled. */
+  host: string;
+  port: number;
+}
+
 export interface ImporterFrame {
   frame:
     | { $case: 'hello'; hello: ImporterHello }
@@ -377,6 +385,116 @@ export interface DataCenterInfo {
   region: string;
   availableZone: string;
 }
+
+function createBaseGetGossipAddressRequest(): GetGossipAddressRequest {
+  return {};
+}
+
+export const GetGossipAddressRequest: MessageFns<GetGossipAddressRequest> = {
+  encode(_: GetGossipAddressRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetGossipAddressRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetGossipAddressRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<GetGossipAddressRequest>): GetGossipAddressRequest {
+    return GetGossipAddressRequest.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<GetGossipAddressRequest>): GetGossipAddressRequest {
+    const message = createBaseGetGossipAddressRequest();
+    return message;
+  },
+};
+
+function createBaseGossipAddress(): GossipAddress {
+  return { host: '', port: 0 };
+}
+
+export const GossipAddress: MessageFns<GossipAddress> = {
+  encode(message: GossipAddress, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.host !== '') {
+      writer.uint32(10).string(message.host);
+    }
+    if (message.port !== 0) {
+      writer.uint32(16).uint32(message.port);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GossipAddress {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGossipAddress();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.host = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.port = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<GossipAddress>): GossipAddress {
+    return GossipAddress.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<GossipAddress>): GossipAddress {
+    const message = createBaseGossipAddress();
+    message.host = object.host ?? '';
+    message.port = object.port ?? 0;
+    return message;
+  },
+};
 
 function createBaseImporterFrame(): ImporterFrame {
   return { frame: undefined };
@@ -4138,6 +4256,19 @@ export const ReplicationServiceService = {
       Buffer.from(LookupResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): LookupResponse => LookupResponse.decode(value),
   },
+  /** Where this syncer's gossip answers, for one that was told to join through the RPC port. */
+  getGossipAddress: {
+    path: '/syncer.replication.v1.ReplicationService/GetGossipAddress' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetGossipAddressRequest): Buffer =>
+      Buffer.from(GetGossipAddressRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetGossipAddressRequest =>
+      GetGossipAddressRequest.decode(value),
+    responseSerialize: (value: GossipAddress): Buffer =>
+      Buffer.from(GossipAddress.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GossipAddress => GossipAddress.decode(value),
+  },
 } as const;
 
 export interface ReplicationServiceServer extends UntypedServiceImplementation {
@@ -4150,6 +4281,8 @@ export interface ReplicationServiceServer extends UntypedServiceImplementation {
   push: handleBidiStreamingCall<ExporterFrame, ImporterFrame>;
   /** One page of what this cluster exports, for queries whose answer does not fit in gossip. */
   lookup: handleUnaryCall<LookupRequest, LookupResponse>;
+  /** Where this syncer's gossip answers, for one that was told to join through the RPC port. */
+  getGossipAddress: handleUnaryCall<GetGossipAddressRequest, GossipAddress>;
 }
 
 export interface ReplicationServiceClient extends Client {
@@ -4185,6 +4318,22 @@ export interface ReplicationServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: LookupResponse) => void,
+  ): ClientUnaryCall;
+  /** Where this syncer's gossip answers, for one that was told to join through the RPC port. */
+  getGossipAddress(
+    request: GetGossipAddressRequest,
+    callback: (error: ServiceError | null, response: GossipAddress) => void,
+  ): ClientUnaryCall;
+  getGossipAddress(
+    request: GetGossipAddressRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GossipAddress) => void,
+  ): ClientUnaryCall;
+  getGossipAddress(
+    request: GetGossipAddressRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GossipAddress) => void,
   ): ClientUnaryCall;
 }
 

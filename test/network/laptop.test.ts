@@ -1,0 +1,118 @@
+// A site on a laptop: its address and its host name change, and it sleeps.
+
+import { setTimeout as wait } from 'node:timers/promises';
+import { describe, it, type TestContext } from 'vitest';
+import {
+  changesCross,
+  createMachines,
+  invite,
+  limitMs,
+  watchInstances,
+  type Machine,
+} from './machines.ts';
+
+const anyAddress = ['--bind-addr', '0.0.0.0:30190'];
+const pools = ['open', 'closed'] as const;
+
+/** The laptop is the first site, so it has no join address to fall back on. */
+async function startPool(context: TestContext, pool: (typeof pools)[number]) {
+  const machines = await createMachines(context, 'laptop', 'server');
+  const [laptop, server] = machines;
+  if (pool === 'open') {
+    await laptop.start(anyAddress);
+    await server.start(['--join-addr', `${laptop.address}:30190`]);
+  } else {
+    await Promise.all([laptop.start(), server.start()]);
+    await invite(laptop, server);
+  }
+  await changesCross(machines);
+  return machines;
+}
+
+async function allAreAlive({ expect }: TestContext, machines: readonly Machine[]): Promise<void> {
+  const expected = machines.map(({ cluster, address }) => `${cluster} ${address}:30190 alive`);
+  for (const machine of machines) {
+    await expect
+      .poll(() => machine.members(), { timeout: limitMs, interval: 250 })
+      .toEqual(expected);
+  }
+}
+
+describe('a laptop', () => {
+  it.for(pools)(
+    'changes its address in a pool that is %s, without failing',
+    async (pool, context) => {
+      const { expect } = context;
+      const machines = await startPool(context, pool);
+      const [laptop, server] = machines;
+      const missing = await watchInstances(machines);
+      for (let round = 0; round < 2; round += 1) {
+        laptop.changeAddress();
+        await allAreAlive(context, machines);
+        await changesCross(machines);
+        expect(server.logged(/^member moved/).at(-1)).toBe(
+          `member moved to ${laptop.address}: laptop`,
+        );
+      }
+      expect(await laptop.ask('doctor advertise-address')).toContain(`${laptop.address}:30190`);
+      // Longer than a member needs to be declared dead.
+      await wait(10_000);
+      expect(machines.flatMap((one) => one.logged(/^member (failed|left)|are named/))).toEqual([]);
+      expect(await missing()).toEqual([]);
+    },
+  );
+
+  it.for(pools)(
+    'sleeps, and wakes at another address in a pool that is %s',
+    async (pool, context) => {
+      const { expect } = context;
+      const machines = await startPool(context, pool);
+      const [laptop, server] = machines;
+      const missing = await watchInstances(machines);
+      laptop.daemon.signal('SIGSTOP');
+      laptop.changeAddress();
+      await expect
+        .poll(() => server.logged(/^member failed/), { timeout: limitMs })
+        .toHaveLength(1);
+      // After 30 s, memberlist sends nothing more to a dead member.
+      await wait(32_000);
+      laptop.daemon.signal('SIGCONT');
+      await allAreAlive(context, machines);
+      await changesCross(machines);
+      expect(server.logged(/^member (failed|left)|are named/)).toEqual(['member failed: laptop']);
+      expect(await missing()).toEqual([]);
+    },
+  );
+
+  it('keeps its data directory, its pool and its name under another host name', async (context) => {
+    const { expect } = context;
+    const machines = await startPool(context, 'closed');
+    const [laptop] = machines;
+    const missing = await watchInstances(machines);
+    await laptop.daemon.stop();
+    laptop.changeAddress();
+    await laptop.start([], 'dhcp-17.example');
+    expect(await laptop.dataDirs()).toEqual(['laptop']);
+    await changesCross(machines);
+    await allAreAlive(context, machines);
+    expect(await missing()).toEqual([]);
+  });
+
+  it.for(['--bind-addr', '--advertise-addr'])(
+    'says when the address in %s is gone',
+    async (flag, context) => {
+      const { expect } = context;
+      const [laptop] = await createMachines(context, 'laptop');
+      const pinned = laptop.address;
+      await laptop.start([flag, `${pinned}:30190`]);
+      expect(await laptop.ask('doctor advertise-address')).toMatch(/^✓/);
+      laptop.changeAddress();
+      expect(await laptop.ask('doctor advertise-address')).toMatch(
+        /is not an address of this machine|this machine does not have that address/,
+      );
+      await expect
+        .poll(() => laptop.logged(/no longer has/), { timeout: limitMs })
+        .toEqual([expect.stringContaining(`${pinned}: correct ${flag}`)]);
+    },
+  );
+});
