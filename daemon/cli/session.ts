@@ -1,7 +1,9 @@
 // One run of a command: its output, language, format and connection.
 
+import { readdir } from 'node:fs/promises';
 import { thisAccount } from '../../proto/control/caller.ts';
 import { connectControl, connectOver, type ControlClient } from '../../proto/control/client.ts';
+import { isDenial } from '../../proto/control/probe.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderText } from '../../proto/health.ts';
@@ -25,7 +27,10 @@ export interface Session {
   readonly json: boolean;
   readonly wide: boolean;
   readonly version: string;
-  /** The daemon is reached over its page, so its files may be on another machine. */
+  /**
+   * The daemon's files are out of reach: it is reached over its page or, which is known once it is connected, by an
+   * operator of the system service.
+   */
   readonly isElsewhere: boolean;
   /** The time by the daemon's clock, once it is connected: that of another machine may differ. */
   nowMs(): number;
@@ -58,13 +63,15 @@ export function createSession(
 ): Session {
   const { say, locale } = speech;
   const style = createStyle(io);
-  const isElsewhere = pageOf(wish, io.environment) !== '';
+  const isRemote = pageOf(wish, io.environment) !== '';
+  let isElsewhere = isRemote;
   let client: Promise<ControlClient> | undefined;
   let aheadMs = 0;
   const nowMs = (): number => io.clock.nowMs() + aheadMs;
   const open = async (): Promise<ControlClient> => {
     const connected = await connect(wish, io.environment, version);
-    if (isElsewhere) aheadMs = (await connected.call('getState', {})).nowMs - io.clock.nowMs();
+    if (isRemote) aheadMs = (await connected.call('getState', {})).nowMs - io.clock.nowMs();
+    else isElsewhere = await isClosed(connected.daemon.dataDirectory);
     return connected;
   };
   let out = io.out;
@@ -79,7 +86,9 @@ export function createSession(
     json: wish.json,
     wide: wish.wide,
     version,
-    isElsewhere,
+    get isElsewhere() {
+      return isElsewhere;
+    },
     nowMs,
     connect() {
       client ??= open();
@@ -141,12 +150,16 @@ async function connect(
   const url = pageOf(wish, environment);
   const caller = token === '' ? thisAccount(environment) : { token };
   if (url === '') {
- return connectControl(await locateDaemon(wish, environment, version), { version, caller });
-}
+    return connectControl(await locateDaemon(wish, environment, version), { version, caller });
+  }
   if (token === '') throw new SyncerError('access.no-token', { address: url });
   // Loaded here, so that the other commands start without it.
   const { pageCarrier } = await import('./page-carrier.ts');
   return connectOver(async () => pageCarrier(url), { version, caller });
+}
+
+function isClosed(directory: string): Promise<boolean> {
+  return readdir(directory).then(() => false, isDenial);
 }
 
 /** Renders the translatable texts in a value. */

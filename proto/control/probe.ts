@@ -60,7 +60,7 @@ function isUnlisted(path: string): Promise<boolean> {
   );
 }
 
-function isDenial(error: unknown): boolean {
+export function isDenial(error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;
   return code === 'EACCES' || code === 'EPERM';
 }
