@@ -45,7 +45,10 @@ export function configInput(options: OptionValues, io: Pick<CliIo, 'environment'
 export function orOfService(
   options: OptionValues,
   io: Pick<CliIo, 'environment'>,
-  service: Omit<ServicePaths, 'operatorDirectory'> | undefined = servicePaths(process.platform, io.environment),
+  service: Omit<ServicePaths, 'operatorDirectory'> | undefined = servicePaths(
+    process.platform,
+    io.environment,
+  ),
 ): OptionValues {
   if (service === undefined) return options;
   const isSaid =

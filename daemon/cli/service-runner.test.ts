@@ -15,7 +15,12 @@ async function supervise(ends: readonly (number | 'killed')[], interrupt = new A
     fs.writeSync(2, 'ending with ' + end);
     end === 'killed' ? process.kill(process.pid, 'SIGKILL') : process.exit(end);`;
   const args = ['-e', program, runsFile];
-  const code = await superviseDaemon({ args, logFile, restartDelayMs: 0, interrupt: interrupt.signal });
+  const code = await superviseDaemon({
+    args,
+    logFile,
+    restartDelayMs: 0,
+    interrupt: interrupt.signal,
+  });
   return { code, runs: readFileSync(runsFile).length, log: readFileSync(logFile, 'utf8') };
 }
 

@@ -69,23 +69,27 @@ describe('a data directory', () => {
   it.each([
     [0, 'held'],
     [12_345, 'refused'],
-  ])('that belongs to user %d, as a volume of Kubernetes to root, is %s', (uid, outcome) => {
-    holdDataDir(directory, 1).release();
-    const found = fs.statSync(directory);
-    const chmod = vi.spyOn(fs, 'chmodSync').mockImplementation(() => {
-      throw Object.assign(new Error('EPERM: operation not permitted'), { code: 'EPERM' });
-    });
-    const stat = vi.spyOn(fs, 'statSync').mockReturnValue(Object.assign(found, { uid }));
-    syncBuiltinESMExports();
-    onTestFinished(() => {
-      chmod.mockRestore();
-      stat.mockRestore();
+  ])(
+    'that belongs to user %d, as a volume of Kubernetes to root, is %s',
+    { tags: 'posix' },
+    (uid, outcome) => {
+      holdDataDir(directory, 1).release();
+      const found = fs.statSync(directory);
+      const chmod = vi.spyOn(fs, 'chmodSync').mockImplementation(() => {
+        throw Object.assign(new Error('EPERM: operation not permitted'), { code: 'EPERM' });
+      });
+      const stat = vi.spyOn(fs, 'statSync').mockReturnValue(Object.assign(found, { uid }));
       syncBuiltinESMExports();
-    });
-    if (outcome === 'held') holdDataDir(directory, 2).release();
-    else expect(refusal(() => holdDataDir(directory, 2)).code).toBe('data-dir.unusable');
-    expect(chmod).toHaveBeenCalled();
-  });
+      onTestFinished(() => {
+        chmod.mockRestore();
+        stat.mockRestore();
+        syncBuiltinESMExports();
+      });
+      if (outcome === 'held') holdDataDir(directory, 2).release();
+      else expect(refusal(() => holdDataDir(directory, 2)).code).toBe('data-dir.unusable');
+      expect(chmod).toHaveBeenCalled();
+    },
+  );
 
   it('is refused while another process holds it, with that process named', async () => {
     const child = await holdElsewhere();

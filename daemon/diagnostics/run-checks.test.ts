@@ -241,11 +241,15 @@ describe('the self-checks', () => {
   });
 });
 
-it('reads the limit of open files without looking up the hosts of all connections', { tags: 'posix' }, async () => {
-  const read = vi.spyOn(process.report, 'getReport').mockImplementation(() => {
-    expect(process.report).toHaveProperty('excludeNetwork', true);
-    return { userLimits: { open_files: { soft: 1_000 } } };
-  });
-  onTestFinished(() => read.mockRestore());
-  expect(await check('open-files')).toMatchObject({ status: 'warn' });
-});
+it(
+  'reads the limit of open files without looking up the hosts of all connections',
+  { tags: 'posix' },
+  async () => {
+    const read = vi.spyOn(process.report, 'getReport').mockImplementation(() => {
+      expect(process.report).toHaveProperty('excludeNetwork', true);
+      return { userLimits: { open_files: { soft: 1_000 } } };
+    });
+    onTestFinished(() => read.mockRestore());
+    expect(await check('open-files')).toMatchObject({ status: 'warn' });
+  },
+);

@@ -4,7 +4,12 @@ import { hash } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix, resolve, win32 } from 'node:path';
-import { canonicalPath, isServiceDirectory, servicePaths, type Environment } from '../service/paths.ts';
+import {
+  canonicalPath,
+  isServiceDirectory,
+  servicePaths,
+  type Environment,
+} from '../service/paths.ts';
 
 /** Where the control API listens. */
 export type ControlAddress = (SocketAddress | PipeAddress) & {
@@ -50,7 +55,8 @@ export function controlAddress(
 ): ControlAddress {
   const own = platform === 'win32' ? pipeOf(dataDirectory) : socketOf(dataDirectory);
   const service = servicePaths(platform, environment);
-  if (service === undefined || !isServiceDirectory(dataDirectory, platform, environment)) return own;
+  if (service === undefined || !isServiceDirectory(dataDirectory, platform, environment))
+    return own;
   const operators: OperatorAccess =
     platform === 'win32'
       ? { kind: 'credentials-file', path: win32.join(service.operatorDirectory, 'control.json') }

@@ -34,11 +34,11 @@ export async function operatorEndpoint(access: OperatorAccess): Promise<Endpoint
     return {
       target: `ipv4:127.0.0.1:${port}`,
       credentials: credentials.createSsl(pem, Buffer.from(key), pem, {
- checkServerIdentity: () => undefined,
-}),
+        checkServerIdentity: () => undefined,
+      }),
       options: {
         // TLS allows no IP address as a server name.
-'grpc.ssl_target_name_override': 'localhost',
+        'grpc.ssl_target_name_override': 'localhost',
         'grpc.enable_http_proxy': 0,
       },
     };

@@ -43,5 +43,7 @@ export function isServiceDirectory(
   environment: Environment = process.env,
 ): boolean {
   const own = servicePaths(platform, environment)?.dataDirectory;
-  return own !== undefined && canonicalPath(own, platform) === canonicalPath(dataDirectory, platform);
+  return (
+    own !== undefined && canonicalPath(own, platform) === canonicalPath(dataDirectory, platform)
+  );
 }

@@ -62,7 +62,10 @@ esac
     const text = await readFile(path.join(folder, 'scripts', `${script}.sh`), 'utf8');
     const here = text.replace(/\/(?=run\/|etc\/syncer|var\/lib\/syncer)/g, `${folder}/`);
     const PATH = `${folder}/bin:${process.env.PATH ?? ''}`;
-    execFileSync('sh', ['-c', here, script, ...words], { env: { PATH, SUDO_UID: '1000' }, stdio: 'pipe' });
+    execFileSync('sh', ['-c', here, script, ...words], {
+      env: { PATH, SUDO_UID: '1000' },
+      stdio: 'pipe',
+    });
   }
 
   const is = (state: 'enabled' | 'active'): boolean => existsSync(path.join(folder, state));
@@ -129,7 +132,8 @@ esac
 
 describe('the unit', async () => {
   const text = await readFile(path.join(root, 'build/package/linux/syncer.service'), 'utf8');
-  const setting = (key: string): string | undefined => new RegExp(`^${key}=(.*)$`, 'm').exec(text)?.[1];
+  const setting = (key: string): string | undefined =>
+    new RegExp(`^${key}=(.*)$`, 'm').exec(text)?.[1];
 
   it('lets the daemon stop its etcd, after it has handed over', () => {
     expect(setting('KillMode')).toBe('mixed');

@@ -54,7 +54,11 @@ describe('syncer service', () => {
 
 describe('a daemon that is started by hand', () => {
   const noticesFor = (host: Host, dataDir: string, port: number) =>
-    serviceNotices({ dataDir, gossip: { bind: { port } }, rpc: { bind: { port: port + 1 } } }, '1', host);
+    serviceNotices(
+      { dataDir, gossip: { bind: { port } }, rpc: { bind: { port: port + 1 } } },
+      '1',
+      host,
+    );
 
   it('is told about a registered service, also a stopped one', async () => {
     expect(await noticesFor(systemdHost('inactive', 'enabled'), '/srv/own', 30_190)).toEqual([

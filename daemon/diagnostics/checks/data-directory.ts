@@ -17,7 +17,8 @@ export function dataDirectory(host: Host = thisHost()): Check {
       });
       if (found === undefined) return skipped('doctor.text.data-directory-absent', { directory });
       const remedy = 'doctor.remedy.data-directory';
-      if (!found.isDirectory()) return fail('doctor.text.data-directory-file', remedy, { directory });
+      if (!found.isDirectory())
+        return fail('doctor.text.data-directory-file', remedy, { directory });
       if (!(await isWritable(directory))) {
         return fail('doctor.text.data-directory-rights', remedy, { directory });
       }

@@ -16,8 +16,8 @@ export const openFiles: Check = {
     if (process.platform === 'win32') return skipped('doctor.text.open-files-unknown');
     // The service gets its limit from systemd, and not from this shell.
     if (running === undefined && isServiceDirectory(dataDirectory)) {
- return skipped('doctor.text.needs-daemon');
-}
+      return skipped('doctor.text.needs-daemon');
+    }
     // Otherwise Node looks up the name of each connection's host, and the whole daemon stands still meanwhile.
     Object.assign(process.report, { excludeNetwork: true });
     const report = process.report.getReport() as Report;

@@ -46,9 +46,13 @@ describe('the data directory', () => {
     expect(await seenOn(root)).toMatch(/^warn: .*0755/);
   });
 
-  it('is not judged if root shares it, like a volume of Kubernetes', { tags: 'posix' }, async () => {
-    expect(await seenOn(fakeHost('linux'), '/tmp')).toMatch(/^skipped: .*belongs to root/);
-  });
+  it(
+    'is not judged if root shares it, like a volume of Kubernetes',
+    { tags: 'posix' },
+    async () => {
+      expect(await seenOn(fakeHost('linux'), '/tmp')).toMatch(/^skipped: .*belongs to root/);
+    },
+  );
 });
 
 describe('the firewall', () => {
@@ -76,6 +80,8 @@ describe('the firewall', () => {
 
   it('is not checked on other systems, and not needed on loopback', async () => {
     expect(await seenOn(fakeHost('linux'))).toMatch(/^skipped: Not checked.*30190.*30191/);
-    expect(await seenOn(windowsPrinting(onPublicNetwork), '127.0.0.1')).toMatch(/^skipped: .*loopback/);
+    expect(await seenOn(windowsPrinting(onPublicNetwork), '127.0.0.1')).toMatch(
+      /^skipped: .*loopback/,
+    );
   });
 });
