@@ -3,7 +3,7 @@
 # WINE_BIN names an installed Wine 10 or newer. Without it, Debian 13's Wine is unpacked; nothing is installed.
 set -euo pipefail
 
-cache=${XDG_CACHE_HOME:-$HOME/.cache}/servicecenter-syncer/wine
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/syncer-peers/wine
 root=$cache/debian-13
 
 # Unpacks Wine, and the libraries that are too old in Debian 12, from the mirror that apt is configured to use.
