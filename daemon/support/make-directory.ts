@@ -12,6 +12,11 @@ export function makeDirectory(directory: string): void {
     missing.push(above);
     above = path.dirname(above);
   }
+  if (missing.length > 0 && !statSync(above).isDirectory()) {
+    // Windows would say "no such file" instead.
+    const message = `ENOTDIR: not a directory, mkdir '${directory}'`;
+    throw Object.assign(new Error(message), { code: 'ENOTDIR' });
+  }
   for (const one of missing.reverse()) {
     try {
       mkdirSync(one, { mode: 0o700 });
@@ -22,7 +27,7 @@ export function makeDirectory(directory: string): void {
   }
 }
 
-/** A file in the way counts, too. Making a directory below it then fails with the right error. */
+/** A file in the way counts, too. */
 function isThere(place: string): boolean {
   if (path.dirname(place) === place) return true;
   try {
