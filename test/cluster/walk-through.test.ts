@@ -111,6 +111,7 @@ describe('clusters of three', () => {
       const site = sites[0]!;
       const paused = await hasLeader(site);
       const daemon = site.replicas.get(paused)!;
+      const linesBefore = daemon.log.length;
       const proof = await watchNothingGoes();
       const resume = (): void => {
         daemon.signal('SIGCONT');
@@ -126,7 +127,6 @@ describe('clusters of three', () => {
       await inSync();
       const epochs = await epochsIn(site);
       await wait(pausedMs);
-      const linesBefore = daemon.log.length;
       resume();
       await poll(
         () => daemon.log.slice(linesBefore).find(({ msg }) => msg.includes('leads no more')),

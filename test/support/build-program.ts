@@ -4,26 +4,33 @@
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, globSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, rmSync, statSync } from 'node:fs';
+import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { renameWithRetry } from '../../proto/replace-file.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const folder = `${root}dist/program-`;
+const dist = path.join(root, 'dist');
 const keptMs = 24 * 3_600_000;
+
+/** The folder is not part of the pattern, because its path may contain brackets. */
+function filesIn(folder: string, pattern: string): string[] {
+  return globSync(pattern, { cwd: folder }).map((name) => path.join(folder, name));
+}
 
 export function setup(): void {
   if (process.env.TEST_PROGRAM !== undefined) return;
-  const fresh = `${folder}new-${process.pid}`;
+  const fresh = path.join(dist, `program-new-${process.pid}`);
   execFileSync(process.execPath, ['build/daemon.ts', fresh], { cwd: root, stdio: 'inherit' });
   const hash = createHash('sha256');
-  for (const file of globSync(`${fresh}/**/*.js`).sort()) hash.update(readFileSync(file));
-  const built = `${folder}${hash.digest('hex').slice(0, 12)}`;
+  for (const file of filesIn(fresh, '**/*.js').sort()) hash.update(readFileSync(file));
+  const built = path.join(dist, `program-${hash.digest('hex').slice(0, 12)}`);
   if (existsSync(built)) rmSync(fresh, { recursive: true });
-  else renameSync(fresh, built);
-  for (const old of globSync(`${folder}*`)) {
+  else renameWithRetry(fresh, built);
+  for (const old of filesIn(dist, 'program-*')) {
     if (old !== built && statSync(old).mtimeMs < Date.now() - keptMs) {
       rmSync(old, { recursive: true });
     }
   }
-  process.env.TEST_PROGRAM = `${built}/daemon/index.js`;
+  process.env.TEST_PROGRAM = path.join(built, 'daemon', 'index.js');
 }

@@ -205,7 +205,9 @@ async function hostileStream(port: number, bytes: Uint8Array, ending: number): P
   if (ending === 0) socket.write(bytes);
   else if (ending === 1) socket.end(bytes);
   else socket.write(bytes, () => socket.resetAndDestroy());
-  const patience = setTimeout(() => socket.destroy(), 500);
+  // Only once it is connected: on a slow machine, no byte would be sent otherwise.
+  let patience: NodeJS.Timeout | undefined;
+  socket.once('connect', () => (patience = setTimeout(() => socket.destroy(), 500)));
   await once(socket, 'close');
   clearTimeout(patience);
 }

@@ -146,7 +146,7 @@ it('trusts the authorities of the system, like kubectl, if the kubeconfig names 
     trustsSystemAfter(`
       const { createLogins } = await import('./daemon/registry/kubernetes/login.ts');
       const { readKubeconfig } = await import('./daemon/registry/kubernetes/kubeconfig.ts');
-      await createLogins(readKubeconfig(['${file}'], '${context}'), () => 0).now();`);
+      await createLogins(readKubeconfig([${JSON.stringify(file)}], '${context}'), () => 0).now();`);
   expect(isTrustedIn('production')).toBe(false);
   expect(isTrustedIn('testing')).toBe(true);
 });
