@@ -2,17 +2,16 @@
 // draws the tray, so this script does, from the menu that the program publishes on D-Bus.
 //   npm run build && npx node test/desktop/picture.ts [BUILT]
 
-import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { _electron } from 'playwright';
 import { controlAddress } from '../../proto/control/address.ts';
-import { connectControl } from '../../proto/control/client.ts';
+import { connectControl, type ControlClient } from '../../proto/control/client.ts';
 import { startApplications } from '../support/application.ts';
 import { startDaemon } from '../support/daemon.ts';
+import { freePort } from '../support/free-port.ts';
 import { poll } from '../support/poll.ts';
 import { startRegistry } from '../support/registry.ts';
 import { launchBrowser } from '../ui/support/browser.ts';
@@ -38,9 +37,10 @@ await writeFile(path.join(home, 'settings.yaml'), 'wizardDone: true\ntheme: ligh
 const config = {
   clusterName: 'beijing',
   node: 'beijing-1',
-  registry: { addresses: [await registryWith(['orders', 'payments', 'accounts'])] },
-  gossip: { bind: '127.0.0.1:0' },
-  rpc: { bind: '127.0.0.1:0' },
+  registry: { addresses: [await registryWith(1, ['orders', 'payments', 'accounts'])] },
+  // Fixed ports, because the first invitation restarts it.
+  gossip: { bind: `127.0.0.1:${await freePort()}` },
+  rpc: { bind: `127.0.0.1:${await freePort()}` },
 };
 await writeFile(path.join(home, 'syncer.yaml'), JSON.stringify(config), { mode: 0o600 });
 const app = closing(
@@ -51,15 +51,20 @@ const app = closing(
     timeout,
   }),
 );
-const beijing = await controlOf(path.join(home, '.local/state/syncer/desktop'));
-for (const [cluster, services] of [
-  ['shanghai', ['inventory', 'shipping']],
-  ['edge-lab', ['sensors']],
+const beijing = path.join(home, '.local/state/syncer/desktop');
+for (const [cluster, network, services] of [
+  ['shanghai', 2, ['inventory', 'shipping']],
+  ['edge-lab', 3, ['sensors']],
 ] as const) {
-  const daemon = await startDaemon({ cluster, registries: [await registryWith(services)] });
+  const daemon = await startDaemon({
+    cluster,
+    registries: [await registryWith(network, services)],
+  });
   cleanUp.defer(async () => void (await daemon.stop()));
-  const { code } = await beijing.call('invite', { addresses: [] }, timeout);
-  await (await controlOf(daemon.dataDir)).call('joinPool', { code }, timeout);
+  const { code } = await ask(beijing, (client) =>
+    client.call('invite', { addresses: [] }, timeout),
+  );
+  await ask(daemon.dataDir, (client) => client.call('joinPool', { code }, timeout));
 }
 
 const page = await app.firstWindow({ timeout });
@@ -73,26 +78,27 @@ await page.waitForTimeout(15_000);
 await tray.waitFor(/In sync with 2 sites/);
 await compose(await page.screenshot({ timeout }), await tray.menu());
 
-async function registryWith(services: readonly string[]): Promise<string> {
+async function registryWith(network: number, services: readonly string[]): Promise<string> {
   const { url } = closing(await startRegistry('lab'));
   const applications = startApplications(url);
   cleanUp.defer(() => applications.stop());
   for (const serviceName of services) {
     const serviceId = await applications.service({ serviceName });
-    for (let count = 0; count < 4; count++) {
-      // The syncer checks whether instances can be reached.
-      const server = closing(createServer((socket) => socket.destroy()));
-      await once(server.listen(0, '127.0.0.1'), 'listening');
-      const { port } = server.address() as AddressInfo;
-      await applications.instance(serviceId, { endpoints: [`rest://127.0.0.1:${port}`] });
+    for (const host of [11, 12, 13, 14]) {
+      await applications.instance(serviceId, {
+        endpoints: [`rest://10.${network}.${services.indexOf(serviceName)}.${host}:8080`],
+      });
     }
   }
   return url;
 }
 
-async function controlOf(dataDirectory: string) {
-  const connect = () => connectControl(controlAddress(dataDirectory), { version: 'picture' });
-  return closing(await poll(connect, timeout, 500));
+/** Repeats the request while a daemon is starting. */
+function ask<T>(dataDirectory: string, request: (client: ControlClient) => Promise<T>): Promise<T> {
+  const address = controlAddress(dataDirectory);
+  const attempt = async () =>
+    request(closing(await connectControl(address, { version: 'picture' })));
+  return poll(attempt, timeout, 2_000);
 }
 
 async function compose(window: Buffer, menu: readonly MenuLine[]): Promise<void> {
