@@ -62,7 +62,8 @@ describe('a laptop', () => {
     },
   );
 
-  it.for(pools)(
+  // Mostly waiting, so both run at once.
+  it.concurrent.for(pools)(
     'sleeps, and wakes at another address in a pool that is %s',
     async (pool, context) => {
       const { expect } = context;
