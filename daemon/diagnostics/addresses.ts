@@ -15,5 +15,3 @@ export function splitAddress(address: string): HostPort {
 export function isWildcard(host: string): boolean {
   return host === '' || isWildcardAddress(host);
 }
-
-export { isOwnAddress } from '../support/host-addresses.ts';

@@ -9,7 +9,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { asSyncerError, describeError, SyncerError } from '../../../proto/errors.ts';
 import type { ClusterState, Replica } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { isOwnAddress } from '../../diagnostics/addresses.ts';
+import { isOwnAddress } from '../../support/host-addresses.ts';
 import { readAddress } from '../../support/address.ts';
 import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import type { Session } from '../session.ts';
