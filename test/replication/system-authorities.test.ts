@@ -21,7 +21,8 @@ const asksRegistry = `
   await pools.close();
 `;
 
-it('trusts a registry whose authority is known only to the system', async () => {
+// Only Linux lets a process choose the system's authorities, with SSL_CERT_FILE.
+it('trusts a registry whose authority is known only to the system', { tags: 'linux' }, async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'syncer-authorities-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const authority = testAuthority(folder, 'the company');

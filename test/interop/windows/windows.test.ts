@@ -1,6 +1,6 @@
 // The daemon, the command line and the build with Node for Windows, under Wine.
 
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -116,8 +116,14 @@ describe.skipIf(unavailable !== undefined)(`on Windows${skipNote(unavailable)}`,
       for (const name of ['SYNCER_LANG', 'LC_ALL', 'LC_MESSAGES', 'LANG']) delete process.env[name];
       process.argv.push('syncer', '--help');
       await import('./dist/daemon/index.js');`;
-    const help = (LC_ALL: string): Promise<string> =>
-      succeeds(windows.node(['--input-type=module', '--eval', withoutVariables], { LC_ALL }));
+    const help = async (LC_ALL: string): Promise<string> => {
+      // The locale must exist, but only its name matters.
+      await symlink('/usr/lib/locale/C.utf8', path.join(windows.temporary, LC_ALL));
+      const environment = { LC_ALL, LOCPATH: windows.temporary };
+      return succeeds(
+        windows.node(['--input-type=module', '--eval', withoutVariables], environment),
+      );
+    };
     expect(await help('zh_CN.UTF-8')).toContain('用法');
     expect(await help('en_US.UTF-8')).toContain('Usage');
   });
