@@ -151,7 +151,7 @@ describe('the unit', async () => {
   });
 });
 
-describe('what was built with a umask of 077', { tags: 'posix' }, () => {
+describe('what was built with a umask of 077', { tags: 'linux' }, () => {
   beforeEach(async () => {
     await write('from/index.js', '', 0o600);
     await write('from/node', '', 0o700);

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { targetName, thisMachine, type PackageTarget } from '../target.ts';
+import { checkCluster } from './cluster.ts';
 import { checkCommandLine, checkDemo } from './command-line.ts';
 
 const run = promisify(execFile);
@@ -81,6 +82,7 @@ export async function checkHeadlessDeb(
     const resources = path.join(root, 'usr/lib/servicecenter-syncer');
     await checkCommandLine(resources, target, version);
     await checkDemo(resources, target);
+    await checkCluster(resources, target);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -3,22 +3,19 @@
 import path from 'node:path';
 import type { Configuration } from 'electron-builder';
 import type { ConfigurationInput } from '../configuration.ts';
-import { windowsSigning } from '../signing.ts';
 
 export function windowsConfiguration({
   root,
   stage,
-  environment,
 }: ConfigurationInput): Pick<Configuration, 'win' | 'nsis'> {
-  const signing = windowsSigning(environment);
   const sidebar = path.join(root, 'build/icons/generated/installer-sidebar.bmp');
   return {
     win: {
-      target: ['nsis', 'zip'].map((target) => ({ target, arch: ['x64', 'arm64'] })),
+      // Windows on ARM runs the x64 build.
+      target: ['nsis', 'zip'].map((target) => ({ target, arch: ['x64'] })),
       icon: path.join(root, 'build/icons/generated/icon.ico'),
       // The installer asks for rights where they are needed; the application never does.
       requestedExecutionLevel: 'asInvoker',
-      forceCodeSigning: signing.wanted,
     },
     nsis: {
       oneClick: false,
