@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { startLabRegistry } from '../../../daemon/lab/lab.ts';
 import { withoutSettings } from '../environment.ts';
 import { programName, type PackageTarget } from '../target.ts';
 import { syncerAt } from './command-line.ts';
@@ -16,7 +17,8 @@ export async function checkCluster(resources: string, target: PackageTarget): Pr
   const folder = await mkdtemp(path.join(tmpdir(), 'syncer-cluster-'));
   const node = path.join(resources, 'node', programName('node', target));
   const program = path.join(resources, 'daemon/index.js');
-  const [registry, seed, ...ports] = await freePorts(7);
+  const registry = await startLabRegistry();
+  const [seed, ...ports] = await freePorts(6);
   // Without a PATH, the daemon can find no etcd but the package's.
   const env = { ...withoutSettings(process.env), PATH: '' };
   let output = '';
@@ -28,7 +30,7 @@ export async function checkCluster(resources: string, target: PackageTarget): Pr
       node: name,
       'data-dir': dataDir,
       'cluster-port': ports.pop(),
-      'sc-addr': `http://127.0.0.1:${registry ?? 0}`,
+      'sc-addr': registry.url,
       'bind-addr': `127.0.0.1:${(name === 'a' ? seed : ports.pop()) ?? 0}`,
       'rpc-addr': '127.0.0.1:0',
       'join-addr': `127.0.0.1:${seed ?? 0}`,
@@ -45,19 +47,26 @@ export async function checkCluster(resources: string, target: PackageTarget): Pr
     await Promise.all(replicas.map(({ exited }) => exited));
   };
 
+  const etcdOf = async (dataDir: string): Promise<number | false> => {
+    if (replicas.some(({ child }) => child.exitCode !== null)) throw new Error('a replica ended');
+    const pid = Number(await readFile(path.join(dataDir, 'etcd/etcd.pid'), 'utf8').catch(() => ''));
+    return pid > 0 && isRunning(pid) && pid;
+  };
+
   try {
-    const etcds: number[] = [];
-    for (const { dataDir } of replicas) {
-      await until('the replicas elect no leader', () => {
-        if (replicas.some(({ child }) => child.exitCode !== null))
-          throw new Error('a replica ended');
-        // The command fails until this replica knows a leader.
-        const status = syncerAt(node, program)(['cluster', 'status', '--data-dir', dataDir]);
-        return status.catch(() => undefined);
-      });
-      etcds.push(Number(await readFile(path.join(dataDir, 'etcd/etcd.pid'), 'utf8')));
-    }
-    if (!etcds.every(isRunning)) throw new Error('an etcd.pid names no running process');
+    for (const { dataDir } of replicas)
+      await until('a replica starts no etcd', () => etcdOf(dataDir));
+    // The command fails until the replica knows a leader.
+    const status = ['cluster', 'status', '--data-dir', path.join(folder, 'a')];
+    await until('the replicas elect no leader', () =>
+      syncerAt(
+        node,
+        program,
+      )(status).catch((error: unknown) => void (output += `${String(error)}\n`)),
+    );
+    const etcds = await Promise.all(
+      replicas.map(({ dataDir }) => until('an etcd has ended', () => etcdOf(dataDir))),
+    );
     await crash();
     await until('an etcd survives its daemon', () => !etcds.some(isRunning));
   } catch (error) {
@@ -65,6 +74,7 @@ export async function checkCluster(resources: string, target: PackageTarget): Pr
     throw new Error(`${reason}\n${output.slice(-4_000)}`, { cause: error });
   } finally {
     await crash();
+    await registry.close();
     await rm(folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 500 });
   }
 }

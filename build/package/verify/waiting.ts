@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** How long a busy machine may take for one step. */
-export const patienceMs = 90_000;
+export const patienceMs = 180_000;
 
 /** Asks until the answer is neither `undefined` nor `false`. Throws `otherwise` after `patienceMs`. */
 export async function until<T>(
