@@ -4,6 +4,7 @@ import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import type { Configuration } from 'electron-builder';
 import { applicationId } from '../../main/application-id.ts';
+import { isSecureUrl } from '../../main/update/feed.ts';
 import { variable, type Environment } from './environment.ts';
 import { fuses } from './fuses.ts';
 import { linuxConfiguration } from './linux/configuration.ts';
@@ -82,8 +83,10 @@ export function packageConfiguration(input: ConfigurationInput): Configuration {
 function updateFeed(environment: Environment): Exclude<Configuration['publish'], undefined> {
   const url = variable(environment, 'SYNCER_UPDATE_FEED');
   if (url === undefined) return null;
-  if (URL.parse(url)?.protocol !== 'https:') {
-    throw new Error(`SYNCER_UPDATE_FEED is '${url}', but the updater only accepts an https URL`);
+  if (!isSecureUrl(url)) {
+    throw new Error(
+      `SYNCER_UPDATE_FEED is '${url}', but the updater only accepts an https URL, or http on loopback`,
+    );
   }
   // update-info.ts writes the latest*.yml files.
   return { provider: 'generic', url, publishAutoUpdate: false };
