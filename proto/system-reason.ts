@@ -55,7 +55,7 @@ const longest = 1_000;
 const hasError = (text: string): boolean => text.length <= longest && any.test(text);
 
 /** Works in Node and in a browser. */
-const isMac = (): boolean => /^Mac/.test(navigator.platform);
+const isMac = (): boolean => navigator.platform.startsWith('Mac');
 
 /** Since macOS 15, a program that may not use the local network gets EHOSTUNREACH (Apple's TN3179). */
 function mayLackLocalNetworkAccess(error: string, address: string): boolean {

@@ -101,7 +101,9 @@ async function createMachine(
       address = address.replace(/\d+$/, (last) => String(Number(last) + 50));
       machine.ip(`addr add ${address}/24 dev eth0`);
     },
-    register: async () => void (await applications.instance(serviceId)),
+    async register() {
+      await applications.instance(serviceId);
+    },
     dataDirs: () => readdir(join(home, 'syncer')),
     async ask(words) {
       const [folder = ''] = await machine.dataDirs();

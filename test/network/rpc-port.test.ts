@@ -13,7 +13,9 @@ async function start(cluster: string, more: Partial<DaemonOptions> = {}): Promis
   const registry = await startRegistry('lab');
   onTestFinished(() => registry.close());
   const daemon = await startDaemon({ cluster, registries: [registry.url], ...more });
-  onTestFinished(async () => void (await daemon.stop('SIGKILL')));
+  onTestFinished(async () => {
+    await daemon.stop('SIGKILL');
+  });
   return daemon;
 }
 

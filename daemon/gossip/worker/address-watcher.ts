@@ -92,6 +92,7 @@ export async function watchAddress(
   };
 
   const rejoin = async (): Promise<void> => {
+    if (isRejoining) return;
     const untilMs = rejoinUntilMs;
     isRejoining = true;
     const isDone = await member.rejoin().catch(() => false);
@@ -117,7 +118,7 @@ export async function watchAddress(
       const own = member.advertised() ?? '';
       const isBack = adapters.includes(own) && !before.includes(own);
       if (hasSlept || isBack) rejoinUntilMs = nowMs + rejoinMs;
-      if (nowMs < rejoinUntilMs && !isRejoining) void rejoin();
+      if (nowMs < rejoinUntilMs) void rejoin();
     } catch (error) {
       logger.debug({ error: String(error) }, 'the advertised address was not checked');
     }
