@@ -98,6 +98,9 @@
     {#if entry.key === 'rules.absence'}
       <p class="about quiet">{t('ui.settings.absence')}</p>
     {/if}
+    {#if entry.effective !== undefined}
+      <p class="about quiet">{t('ui.settings.loopback-only', { address: entry.effective })}</p>
+    {/if}
     <!-- Defaults are locked if there is no configuration file. The page says so once, not in every field. -->
     {#if !isPreset(entry) || (draft !== undefined && !entry.live)}
       <p class="about quiet" id={`${id}-about`}>

@@ -93,14 +93,11 @@ describeShell('the first run', () => {
     await next('A new pool, or an existing one?');
   });
 
-  it('recognises the RPC port of a syncer, and a pool', async () => {
+  it('finds a pool at the RPC port of a syncer, and at its gossip port', async () => {
     await page.getByLabel('Join a pool').check();
     const addresses = field('Address or invitation');
     await addresses.fill(shanghai.rpc);
-    await page.getByText(`${shanghai.rpc} is the RPC port of a syncer`).waitFor();
-    const host = shanghai.rpc.replace(/:\d+$/, '');
-    await page.getByRole('button', { name: `Use ${host}:30190` }).click();
-    expect(await addresses.inputValue()).toBe(`${host}:30190`);
+    await page.getByText(`A member of a pool answers at ${shanghai.rpc}`).waitFor();
     await addresses.fill(`syncer-join:${shanghai.gossip}`);
     await page.getByText(`A member of a pool answers at ${shanghai.gossip}`).waitFor();
     await field('Name of this site').fill('beijing');

@@ -2,17 +2,16 @@
 // draws the tray, so this script does, from the menu that the program publishes on D-Bus.
 //   npm run build && npx node test/desktop/picture.ts [BUILT]
 
+import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { _electron } from 'playwright';
-import { controlAddress } from '../../proto/control/address.ts';
-import { connectControl, type ControlClient } from '../../proto/control/client.ts';
 import { startApplications } from '../support/application.ts';
 import { startDaemon } from '../support/daemon.ts';
 import { freePort } from '../support/free-port.ts';
-import { poll } from '../support/poll.ts';
 import { startRegistry } from '../support/registry.ts';
 import { launchBrowser } from '../ui/support/browser.ts';
 import { findRuntime } from './runtime.ts';
@@ -52,27 +51,26 @@ const app = closing(
   }),
 );
 const beijing = path.join(home, '.local/state/syncer/desktop');
+await tray.waitFor('No other site is in the pool.');
 for (const [cluster, network, services] of [
   ['shanghai', 2, ['inventory', 'shipping']],
   ['edge-lab', 3, ['sensors']],
 ] as const) {
   const daemon = await startDaemon({
+    gossipPort: await freePort(),
+    rpcPort: await freePort(),
     cluster,
     registries: [await registryWith(network, services)],
   });
   cleanUp.defer(async () => void (await daemon.stop()));
-  const { code } = await ask(beijing, (client) =>
-    client.call('invite', { addresses: [] }, timeout),
-  );
-  await ask(daemon.dataDir, (client) => client.call('joinPool', { code }, timeout));
+  const { code } = JSON.parse(await syncer(beijing, 'invite')) as { readonly code: string };
+  await syncer(daemon.dataDir, 'join', code);
+  await tray.waitFor(`${cluster}: connected`);
 }
 
 const page = await app.firstWindow({ timeout });
 await page.setViewportSize({ width: 1_060, height: 700 });
-await page
-  .getByText(/In sync with 2 sites/)
-  .first()
-  .waitFor({ timeout });
+await tray.waitFor(/In sync with 2 sites/);
 // The topology settles, and the first delays are measured.
 await page.waitForTimeout(15_000);
 await tray.waitFor(/In sync with 2 sites/);
@@ -93,12 +91,15 @@ async function registryWith(network: number, services: readonly string[]): Promi
   return url;
 }
 
-/** Repeats the request while a daemon is starting. */
-function ask<T>(dataDirectory: string, request: (client: ControlClient) => Promise<T>): Promise<T> {
-  const address = controlAddress(dataDirectory);
-  const attempt = async () =>
-    request(closing(await connectControl(address, { version: 'picture' })));
-  return poll(attempt, timeout, 2_000);
+async function syncer(dataDirectory: string, ...args: readonly string[]): Promise<string> {
+  const command = [
+    path.join(built, 'daemon/index.js'),
+    ...args,
+    '--json',
+    '--data-dir',
+    dataDirectory,
+  ];
+  return (await promisify(execFile)(process.execPath, command)).stdout;
 }
 
 async function compose(window: Buffer, menu: readonly MenuLine[]): Promise<void> {
