@@ -44,7 +44,9 @@ function runOnce({ args, interrupt }: RunnerSettings): Promise<{ code: number; s
   return new Promise((resolve) => {
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
     // On Windows the daemon receives the console's Ctrl-C itself, and `kill` would not let it leave the pool.
-    const stop = (): void => void (process.platform !== 'win32' && child.kill());
+    const stop = (): void => {
+      if (process.platform !== 'win32') child.kill();
+    };
     interrupt.addEventListener('abort', stop);
     let stderr = '';
     const keep = (text: string): void => void (stderr = (stderr + text).slice(-keptCharacters));

@@ -80,7 +80,7 @@ describe('the scheduled task', () => {
         machine.state = 'stopped';
         return () => pauses >= 3;
       },
-      pause: async () => void pauses++,
+      pause: async () => void (pauses += 1),
     })!;
     return { task, commands: host.commands, pauses: () => pauses };
   }

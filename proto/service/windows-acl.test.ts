@@ -4,13 +4,14 @@ import { isAdministratorsOnly, makePrivate, sids } from './windows-acl.ts';
 
 const alice = 'S-1-5-21-1-2-3-1001';
 const read = 0x12_0089;
+const genericWrite = 0x4000_0000;
 const full = 0x1f_01ff;
 
 it.each([
   [true, sids.administrators, `Allow ${sids.users} ${read}`],
   [true, sids.administrators, `Deny ${sids.users} ${full}`],
   [false, sids.administrators, `Allow ${sids.users} ${full}`],
-  [false, sids.administrators, `Allow ${alice} ${0x4000_0000}`],
+  [false, sids.administrators, `Allow ${alice} ${genericWrite}`],
   [false, alice, `Allow ${sids.users} ${read}`],
 ])('only administrators write: %s, with owner %s and "%s"', async (expected, owner, rule) => {
   const stdout = `self ${alice}\r\nowner ${owner}\r\nAllow ${sids.system} ${full}\r\n${rule}\r\n`;
