@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -53,4 +53,10 @@ it('takes no feed from a file that an ordinary user could have written', async (
     updateFeed: 'off',
     problems: ['settings.policy-owner'],
   });
+});
+
+it.each(['desktop.md', 'zh-CN/desktop.md'])('accepts the example of %s', async (page) => {
+  const manual = readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8');
+  const policy = await read(/```yaml\n(.*?)```/s.exec(manual)?.[1]);
+  expect(policy).toMatchObject({ values: { startAtLogin: true }, problems: [] });
 });

@@ -25,5 +25,3 @@ export function findRuntime(): Runtime {
   if (!existsSync(executable)) throw new Error(`'${folder ?? executable}' contains no Electron`);
   return { executable };
 }
-
-export { isOnPath as isInstalled } from '../support/missing.ts';

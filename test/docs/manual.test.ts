@@ -121,8 +121,8 @@ describe('each command in the manual', () => {
 });
 
 it.each(
-  /* Rules have a test of their own. */ blocks('yaml').filter(
-    ([page]) => !page.endsWith('rules.md'),
+  /* Rules and the desktop's policy have tests of their own. */ blocks('yaml').filter(
+    ([page]) => !page.endsWith('rules.md') && !page.endsWith('desktop.md'),
   ),
 )('%s: the daemon takes the settings\n%s', (_page, text) => {
   const flags = { config: 'syncer.yaml' };
