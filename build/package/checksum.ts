@@ -9,6 +9,6 @@ export async function checksum(
   encoding: BinaryToTextEncoding = 'hex',
 ): Promise<string> {
   const hash = createHash(algorithm);
-  await pipeline(createReadStream(file), hash);
+  await pipeline(createReadStream(file, { highWaterMark: 8 * 1024 * 1024 }), hash);
   return hash.digest(encoding);
 }

@@ -41,10 +41,6 @@ export function windowsSignOptions(environment: Environment): WindowsSigning {
     : { forceCodeSigning: true, signExts: ['.node', '.dll'], ...method };
 }
 
-export function windowsSigning(environment: Environment): { readonly wanted: boolean } {
-  return { wanted: windowsMethod(environment) !== undefined };
-}
-
 function windowsMethod(environment: Environment): WindowsSigning | undefined {
   const optional = (name: string): string | undefined => variable(environment, name);
   const required = (name: string, method: string): string => {
