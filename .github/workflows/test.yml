@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 90
     env:
       # Tests that need these programs are skipped by name here. .ci/run installs them.
-      TEST_MAY_LACK: etcd,openssl,chromium,faketime
+      TEST_MAY_LACK: etcd,openssl,chromium,faketime,servicecenter
     steps:
       - uses: actions/checkout@v5
         with:
