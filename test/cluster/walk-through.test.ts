@@ -11,7 +11,6 @@ import { poll } from '../support/poll.ts';
 import {
   hasLeader,
   isWhole,
-  leaderOf,
   prepareSites,
   type ReplicaSite,
   type ReplicaSites,

@@ -77,7 +77,9 @@ describe.skipIf(unavailable !== undefined)(`on Windows${skipNote(unavailable)}`,
     async (way) => {
       const sites = [await registryOf('linux'), await registryOf('windows')] as const;
       const linux = await startDaemon({ cluster: 'linux', registries: [sites[0].url] });
-      onTestFinished(async () => void (await linux.stop()));
+      onTestFinished(async () => {
+        await linux.stop();
+      });
       const dataDir = ['--data-dir', windowsPath(path.join(windows.temporary, `数据 ${way}`))];
       const daemon = syncer(
         ...['daemon', '--cluster-name', 'windows', '--node', 'windows', '--sc-addr', sites[1].url],
