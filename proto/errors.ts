@@ -106,6 +106,7 @@ export const errorTable = {
   'cluster.upgrade-needs-shell': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
 
   'runtime.too-old': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
+  'runtime.no-sqlite': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
   'listen.in-use': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
   'listen.not-ours': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
   'listen.permission': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
