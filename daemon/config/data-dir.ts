@@ -11,7 +11,7 @@ import { SyncerError } from '../../proto/errors.ts';
 import { replaceFile } from '../../proto/replace-file.ts';
 import { makePrivate } from '../../proto/service/windows-acl.ts';
 import { makeDirectory } from '../support/make-directory.ts';
-import { openSqlite, sqliteCode, type Database } from '../support/sqlite.ts';
+import { isLoadFailure, openSqlite, sqliteCode, type Database } from '../support/sqlite.ts';
 
 /** Who holds a data directory. */
 export interface DataDirHolder {
@@ -31,7 +31,7 @@ const locks = new Set<Database>();
 
 /**
  * Creates the directory, closes it to other users, and holds it until `release` or the end of the process. Throws
- * `data-dir.held` with the holder, or `data-dir.unusable` with the reason.
+ * `data-dir.held` with the holder, or `data-dir.unusable` or `runtime.no-sqlite` with the reason.
  */
 export function holdDataDir(directory: string, nowMs: number): HeldDataDir {
   let lock: Database | undefined;
@@ -44,6 +44,7 @@ export function holdDataDir(directory: string, nowMs: number): HeldDataDir {
   } catch (thrown) {
     lock?.close();
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    if (isLoadFailure(thrown)) throw new SyncerError('runtime.no-sqlite', { reason }, thrown);
     throw new SyncerError('data-dir.unusable', { directory, reason }, thrown);
   }
   if (lock === undefined) {

@@ -32,3 +32,9 @@ export function rowsOf<Row extends readonly unknown[]>(
 export function sqliteCode(thrown: unknown): string | undefined {
   return thrown instanceof Sqlite.SqliteError ? /^SQLITE_[A-Z]+/.exec(thrown.code)?.[0] : undefined;
 }
+
+/** Whether `openSqlite` threw because this system has no binary of the library, or cannot load it. */
+export function isLoadFailure(thrown: unknown): boolean {
+  const { code } = thrown as { readonly code?: unknown };
+  return code === 'ERR_DLOPEN_FAILED' || code === 'MODULE_NOT_FOUND';
+}

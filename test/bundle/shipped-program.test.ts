@@ -7,8 +7,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
-import { copyProductionTree } from '../../build/package/production-tree.ts';
+import { copyProductionTree, sqliteAddon } from '../../build/package/production-tree.ts';
+import { thisMachine } from '../../build/package/target.ts';
 import { readMappingFile } from '../../daemon/store/mapping-file.ts';
+import { exitCodes } from '../../proto/errors.ts';
 import { startApplications } from '../support/application.ts';
 import { testAuthority } from '../support/certificates.ts';
 import { cleanEnvironment } from '../support/clean-environment.ts';
@@ -19,6 +21,7 @@ import { startRegistry } from '../support/registry.ts';
 import { serverProcess } from '../support/server-process.ts';
 import { syncerProgram } from '../support/syncer-program.ts';
 
+const run = promisify(execFile);
 const root = path.join(import.meta.dirname, '../..');
 const limitMs = 90_000;
 const endpoint = 'rest://10.10.0.1:8080';
@@ -49,7 +52,7 @@ beforeAll(async () => {
 }, 200_000);
 
 async function syncer(...words: readonly string[]): Promise<any> {
-  const { stdout } = await promisify(execFile)(process.execPath, [program, ...words, '--json'], {
+  const { stdout } = await run(process.execPath, [program, ...words, '--json'], {
     cwd: folder,
     env: cleanEnvironment(),
   });
@@ -80,6 +83,19 @@ it('gossips in one worker, and stores the mapping with better-sqlite3 in another
   await untilMapped(site);
   const { results } = await syncer('doctor', '--data-dir', site.dataDir);
   expect(results).toContainEqual(expect.objectContaining({ id: 'store', status: 'ok' }));
+});
+
+it('explains a system that cannot load SQLite', async () => {
+  const daemon = path.join(folder, 'incompatible');
+  await cp(path.dirname(program), daemon, { recursive: true });
+  await writeFile(path.join(daemon, 'node_modules', sqliteAddon(thisMachine())), 'not a library');
+  const words = ['daemon', '--data-dir', path.join(folder, 'unused'), '--lang', 'en'];
+  await expect(
+    run(process.execPath, [path.join(daemon, 'index.js'), ...words], { env: cleanEnvironment() }),
+  ).rejects.toMatchObject({
+    code: exitCodes.system,
+    stderr: expect.stringMatching(/SQLite cannot be loaded[^]*glibc\s2\.34/),
+  });
 });
 
 it('runs an external driver in a worker, with the kit that it brings', async () => {
