@@ -1,5 +1,4 @@
-// The pictures of the README, of the built page over the fake host and of the icons that the tray
-// shows: `npx node test/ui/pictures.ts [OUTDIR]` (build/pictures by default).
+// Draws the tray icons for the manual: `npx node test/ui/pictures.ts [OUTDIR]` (build/pictures by default).
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,47 +6,15 @@ import { fileURLToPath } from 'node:url';
 import type { Browser } from 'playwright';
 import type { MessageKey } from '../../proto/translate.ts';
 import { createTranslator } from '../../proto/translate.ts';
-import { createFakeDaemon } from './fake-host/daemon.ts';
-import { createFakeDesktop } from './fake-host/desktop.ts';
-import { startFakeHost } from './fake-host/server.ts';
 import { launchBrowser } from './support/browser.ts';
-import { buildPage } from './support/build-page.ts';
-import { giveDesktop } from './support/desktop-bridge.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const folder = process.argv[2] ?? join(root, 'build/pictures');
-const frozenMs = Date.UTC(2026, 10, 24, 14, 2, 11);
 
 const browser = await launchBrowser();
-await takePages(browser);
 await takeTray(browser);
 await browser.close();
-console.log(`overview.png, wizard.png and tray.png in ${folder}`);
-
-async function takePages(into: Browser): Promise<void> {
-  await using built = await buildPage();
-  await using host = await startFakeHost({
-    pageFolder: built.folder,
-    daemon: createFakeDaemon({ scenario: 'calm', frozenMs }),
-    desktop: createFakeDesktop({ wizardDone: true, language: 'en', theme: 'light' }),
-  });
-  const context = await into.newContext({ reducedMotion: 'reduce' });
-  await giveDesktop(context);
-  const page = await context.newPage();
-  await page.clock.setFixedTime(frozenMs);
-  for (const [name, address, height] of [
-    ['overview', '#/overview', 760],
-    ['wizard', '#/wizard?step=registry', 420],
-  ] as const) {
-    await page.setViewportSize({ width: 1_100, height });
-    await page.goto(`${host.url}/${address}`);
-    await page.locator('h1').waitFor();
-    // The layout of the topology and the answer to the address come a moment later.
-    await page.waitForTimeout(800);
-    await page.screenshot({ path: join(folder, `${name}.png`) });
-  }
-  await context.close();
-}
+console.log(`tray.png in ${folder}`);
 
 /** The icons with their words, on a light panel and on a dark one. */
 async function takeTray(into: Browser): Promise<void> {
