@@ -223,6 +223,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
         bind: place.listen(config.gossip.bind),
         ...(config.gossip.advertise === undefined ? {} : { advertise: config.gossip.advertise }),
         joinAddresses: config.gossip.join,
+        preferredHost: replica?.etcdHost,
         tags: writeTags(tags),
         profile: config.gossip.profile,
         ...place.gossip,

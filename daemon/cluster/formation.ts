@@ -6,6 +6,7 @@ import path from 'node:path';
 import { SyncerError } from '../../proto/errors.ts';
 import { renameWithRetry, replaceFile } from '../../proto/replace-file.ts';
 import type { GossipPool, PoolMember } from '../gossip/pool.ts';
+import { readAddress } from '../support/address.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import { randomInt, type Random } from '../support/random.ts';
@@ -69,6 +70,7 @@ export interface FormationOptions {
   readonly signal: AbortSignal;
 }
 
+const fileName = 'formation.json';
 const queryName = 'syncer-etcd-formation';
 /**
  * How long two replicas wait for a third. A higher value founds more clusters with three members at
@@ -104,7 +106,7 @@ export interface Formation {
 /** Returns the formation, which answers the other replicas from now on. */
 export function createFormation(options: FormationOptions): Formation {
   const { cluster, node, pool, clock, logger, signal } = options;
-  const file = path.join(options.directory, 'formation.json');
+  const file = path.join(options.directory, fileName);
   mkdirSync(options.directory, { recursive: true, mode: 0o700 });
   let kept = load(file, options.random);
   let waitsFor = 'a second replica of this cluster';
@@ -320,6 +322,13 @@ function planOf(replicas: readonly PoolMember[]): FoundingPlan {
     .map((member) => ({ name: member.name, peerUrl: peerUrlOf(member) }))
     .sort((left, right) => (left.name < right.name ? -1 : 1))
     .slice(0, maxMembers);
+}
+
+/** Returns the host by which the other etcd members know ours. `undefined` before it has been formed. */
+export function formedHost(directory: string, node: string, random: Random): string | undefined {
+  const { formed } = load(path.join(directory, fileName), random);
+  const own = formed?.initialCluster.find(({ name }) => name === node);
+  return own && readAddress(own.peerUrl).host;
 }
 
 function load(file: string, random: Random): Kept {

@@ -26,7 +26,7 @@ import { startEtcdMember, type EtcdMember } from './etcd-member.ts';
 import { peerUrlOf } from './etcd-neighbours.ts';
 import { findEtcd } from './etcd-program.ts';
 import { fenceDriver } from './fence.ts';
-import { createFormation, type Formation } from './formation.ts';
+import { createFormation, formedHost, type Formation } from './formation.ts';
 import { knock, type Pulse } from './knock.ts';
 import { watchPulse, type PulseWatch } from './pulse.ts';
 import { Leadership } from './leadership.ts';
@@ -73,6 +73,8 @@ export interface Replica {
   readonly role: SyncRole;
   /** The version of the etcd that it will run. `undefined` if it uses an existing one. */
   readonly etcdVersion: string | undefined;
+  /** The address at which the other replicas expect that etcd, if it has run before. */
+  readonly etcdHost: string | undefined;
   fence(driver: RegistryDriver): RegistryDriver;
   /** Joins the cluster. Returns the operations of `syncer cluster …`. */
   begin(surroundings: ReplicaSurroundings): ClusterOperations;
@@ -185,8 +187,8 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     options.refused();
   };
 
+  const directory = path.join(options.dataDir, 'etcd');
   const startMember = async (pool: GossipPool): Promise<EtcdMember> => {
-    const directory = path.join(options.dataDir, 'etcd');
     const forming = createFormation({
       ...{ cluster, node, pool, directory, replicas, clock, logger },
       random: options.random,
@@ -316,6 +318,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     held,
     orders,
     etcdVersion: program?.version,
+    etcdHost: program && formedHost(directory, node, options.random),
     role: {
       get role() {
         return running?.election.leads === true ? 'leader' : 'follower';

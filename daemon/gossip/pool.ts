@@ -39,6 +39,8 @@ export interface PoolSettings {
   readonly advertise?: { readonly host: string; readonly port: number };
   /** Addresses of other members. An adapter in the subnet of one of them is advertised first. */
   readonly joinAddresses?: readonly string[];
+  /** For a wildcard, this address is advertised whenever the machine has it. */
+  readonly preferredHost?: string | undefined;
   readonly tags: Readonly<Record<string, string>>;
   readonly profile: 'lan' | 'wan' | 'local';
   /** Base64 keys of 16, 24 or 32 bytes, the primary first. Empty if the pool is not encrypted. */

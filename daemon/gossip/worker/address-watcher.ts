@@ -10,7 +10,7 @@ import { hostAddresses, isOwnAddress } from '../../support/host-addresses.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { PoolSettings } from '../pool.ts';
 
-type AddressSettings = Pick<PoolSettings, 'bind' | 'advertise' | 'joinAddresses'>;
+type AddressSettings = Pick<PoolSettings, 'bind' | 'advertise' | 'joinAddresses' | 'preferredHost'>;
 
 /** How often the adapters are read. */
 const pollMs = 2_000;
@@ -31,7 +31,7 @@ const rejoinMs = 60_000;
  * is no network. `current` is the one advertised so far.
  */
 export async function addressToAdvertise(
-  { advertise, bind, joinAddresses = [] }: AddressSettings,
+  { advertise, bind, joinAddresses = [], preferredHost }: AddressSettings,
   current?: string,
 ): Promise<string | undefined> {
   if (advertise !== undefined || !isWildcard(bind.host)) {
@@ -40,6 +40,7 @@ export async function addressToAdvertise(
     return (found.find(({ address }) => address === current) ?? found[0])?.address;
   }
   const candidates = await hostAddresses(joinAddresses);
+  if (candidates.some(({ address }) => address === preferredHost)) return preferredHost;
   if (current === undefined) return candidates[0]?.address;
   // What is left during a short outage is no better than the address that has just gone.
   return candidates.find(
