@@ -26,7 +26,9 @@ if ('missing' in runtime) throw new Error(runtime.missing);
 
 await using cleanUp = new AsyncDisposableStack();
 const closing = <T extends { close(): unknown }>(part: T): T =>
-  cleanUp.adopt(part, async () => void (await part.close()));
+  cleanUp.adopt(part, async () => {
+    await part.close();
+  });
 
 const screen = closing(await startScreen());
 const tray = closing(await startTrayWatcher(screen.busAddress));
@@ -62,7 +64,9 @@ for (const [cluster, network, services] of [
     cluster,
     registries: [await registryWith(network, services)],
   });
-  cleanUp.defer(async () => void (await daemon.stop()));
+  cleanUp.defer(async () => {
+    await daemon.stop();
+  });
   const { code } = JSON.parse(await syncer(beijing, 'invite')) as { readonly code: string };
   await syncer(daemon.dataDir, 'join', code);
   await tray.waitFor(`${cluster}: connected`);
