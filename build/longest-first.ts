@@ -11,6 +11,7 @@ const long = [
   'ui/pages',
   'ui/actions',
   'e2e/faults',
+  'network/laptop',
   'e2e/figures',
   'cluster/walk-through',
   'driver-kit/conformance',
@@ -21,6 +22,8 @@ const long = [
   'cluster/migration',
   'driver-zoo/zoo',
   'cluster/bad-input',
+  'network/first-sites',
+  'bundle/shipped-program',
   'e2e/network-faults',
 ];
 

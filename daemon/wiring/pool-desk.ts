@@ -236,6 +236,8 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
     },
     stop() {
       timer?.cancel();
+      // Gossip forgets its members when it leaves, and one that has just joined is not stored yet.
+      pool?.see(neighbours(), own()[0]);
       for (const stop of stops) stop();
     },
   };

@@ -38,7 +38,8 @@ async function allAreAlive({ expect }: TestContext, machines: readonly Machine[]
   }
 }
 
-describe('a laptop', () => {
+// Mostly waiting, so they run at once.
+describe.concurrent('a laptop', () => {
   it.for(pools)(
     'changes its address in a pool that is %s, without failing',
     async (pool, context) => {
@@ -62,8 +63,7 @@ describe('a laptop', () => {
     },
   );
 
-  // Mostly waiting, so both run at once.
-  it.concurrent.for(pools)(
+  it.for(pools)(
     'sleeps, and wakes at another address in a pool that is %s',
     async (pool, context) => {
       const { expect } = context;
@@ -97,6 +97,20 @@ describe('a laptop', () => {
     await changesCross(machines);
     await allAreAlive(context, machines);
     expect(await missing()).toEqual([]);
+  });
+
+  it('finds a site again that joined just before it stopped and moved', async (context) => {
+    const machines = await createMachines(context, 'laptop', 'server');
+    const [laptop, server] = machines;
+    await Promise.all([laptop.start(), server.start()]);
+    await invite(laptop, server);
+    await context.expect
+      .poll(() => laptop.logged(/^member joined/), { timeout: limitMs })
+      .not.toEqual([]);
+    await laptop.daemon.stop();
+    laptop.changeAddress();
+    await laptop.start();
+    await allAreAlive(context, machines);
   });
 
   it.for(['--bind-addr', '--advertise-addr'])(
