@@ -48,6 +48,14 @@ const zones = [
   },
 ];
 
+/** What shows that an expression is a file URL. `:has()` would be shorter, but is evaluated for every node. */
+const fileUrls = [
+  'arguments.0.object.type="MetaProperty"',
+  'arguments.1.object.type="MetaProperty"',
+  'arguments.0.callee.object.type="MetaProperty"',
+  'callee.name="pathToFileURL"',
+];
+
 const restrictedSyntax = [
   {
     selector:
@@ -57,10 +65,10 @@ const restrictedSyntax = [
   {
     // `new URL(…, import.meta.url).pathname` and `pathToFileURL(…).pathname`, also when destructured.
     selector: [
-      'MemberExpression[property.name="pathname"] > .object',
-      'VariableDeclarator:has(ObjectPattern > Property[key.name="pathname"]) > .init',
+      ['MemberExpression[property.name="pathname"]', 'object'],
+      ['VariableDeclarator[id.properties.0.key.name="pathname"]', 'init'],
     ]
-      .map((url) => `${url}:matches(:has(MetaProperty), [callee.name="pathToFileURL"])`)
+      .flatMap(([node, url]) => fileUrls.map((test) => `${node}[${url}.${test}]`))
       .join(', '),
     message:
       'The pathname of a file URL is percent-encoded, and starts with "/C:" on Windows. Use fileURLToPath.',
