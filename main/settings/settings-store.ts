@@ -25,11 +25,14 @@ export interface SettingsStore {
 
 export interface SettingsPlaces {
   readonly file: string;
-  readonly policy: Policy;
+  /** Without one, nothing is locked. */
+  readonly policy?: Policy;
   readonly nowMs: number;
 }
 
-export function openSettings({ file, policy, nowMs }: SettingsPlaces): SettingsStore {
+const noPolicy: Policy = { file: '', values: {}, updateFeed: undefined, problems: [] };
+
+export function openSettings({ file, policy = noPolicy, nowMs }: SettingsPlaces): SettingsStore {
   const read = readSettings(file, nowMs);
   const locked = Object.fromEntries(Object.keys(policy.values).map((key) => [key, policy.file]));
   const policyProblems = policy.problems.map(remoteFailure);
