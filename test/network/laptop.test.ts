@@ -38,8 +38,7 @@ async function allAreAlive({ expect }: TestContext, machines: readonly Machine[]
   }
 }
 
-// Mostly waiting, so they run at once.
-describe.concurrent('a laptop', () => {
+describe('a laptop', () => {
   it.for(pools)(
     'changes its address in a pool that is %s, without failing',
     async (pool, context) => {
@@ -63,7 +62,8 @@ describe.concurrent('a laptop', () => {
     },
   );
 
-  it.for(pools)(
+  // Mostly waiting, so both run at once.
+  it.concurrent.for(pools)(
     'sleeps, and wakes at another address in a pool that is %s',
     async (pool, context) => {
       const { expect } = context;
