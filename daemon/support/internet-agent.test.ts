@@ -16,10 +16,8 @@ async function listen(listener: Server): Promise<number> {
   return (listener.address() as AddressInfo).port;
 }
 
-async function closedPort(): Promise<number> {
-  await using closed = createServer();
-  return await listen(closed);
-}
+/** Not the port of a closed server, which the system may give to the next server. */
+const closedPort = 1;
 
 async function get(port: number): Promise<string> {
   const dispatcher = internetAgent({ pipelining: 0 });
@@ -52,17 +50,16 @@ it('does not use the proxy for what it can reach directly', async () => {
 });
 
 it('uses the proxy for what it cannot reach', async () => {
-  const port = await closedPort();
-  expect(await get(port)).toBe('received');
-  expect(tunnels).toEqual([`127.0.0.1:${port}`]);
+  expect(await get(closedPort)).toBe('received');
+  expect(tunnels).toEqual([`127.0.0.1:${closedPort}`]);
 });
 
 it('names a proxy that wants a login', async () => {
   proxyStatus = 407;
-  await expect(get(await closedPort())).rejects.toThrow(/HTTP 407 from the system's proxy/);
+  await expect(get(closedPort)).rejects.toThrow(/HTTP 407 from the system's proxy/);
 });
 
 it('reports the direct failure for an address that the system exempts', async () => {
   offerSystemProxy(async () => undefined);
-  await expect(get(await closedPort())).rejects.toThrow(/ECONNREFUSED/);
+  await expect(get(closedPort)).rejects.toThrow(/ECONNREFUSED/);
 });

@@ -10,17 +10,49 @@ import { createServer } from 'node:net';
  */
 const [lowest, beyond] = [12_000, 28_000] as const;
 
-/** Ports that were returned before. A program that starts slowly may not use its port yet. */
-const given = new Set<number>();
+/**
+ * A port stays unbound until its program has started, and again during a restart. So that no other test takes it in
+ * the meantime, the range is dealt out to vitest's workers in blocks.
+ */
+const [blockSize, workers] = [25, 8] as const;
+const worker = Number(process.env.VITEST_POOL_ID ?? 0) % workers;
 
-/** Returns a port of `host` that is free for TCP and UDP. Never returns a port twice. */
-export async function freePort(host = '127.0.0.1'): Promise<number> {
-  for (;;) {
+/** The latest ports that were returned, oldest first. The limit is half of a worker's share. */
+const given = new Set<number>();
+const maxGiven = (beyond - lowest) / workers / 2;
+
+/**
+ * Returns a port of `host` that is free for TCP and UDP, and was not returned recently. For servers that derive further
+ * ports from it, those at `offsets` are free too.
+ */
+export async function freePort(
+  host = '127.0.0.1',
+  offsets: readonly number[] = [],
+): Promise<number> {
+  for (let attempt = 0; attempt < 100_000; attempt += 1) {
     const port = randomInt(lowest, beyond);
-    if (given.has(port)) continue;
-    given.add(port);
-    if ((await isFreeForStreams(port, host)) && (await isFreeForDatagrams(port, host))) return port;
+    const ports = [port, ...offsets.map((offset) => port + offset)];
+    if (!ports.every((one) => isOfThisWorker(one) && !given.has(one))) continue;
+    for (const one of ports) given.add(one);
+    for (const oldest of given) if (given.size > maxGiven) given.delete(oldest);
+    const free = await Promise.all(ports.map((one) => isFree(one, host)));
+    if (free.every(Boolean)) return port;
   }
+  throw new Error(`no free port at ${host}`);
+}
+
+/** Returns the first of `count` free consecutive ports. */
+export function freePortRange(count: number): Promise<number> {
+  const offsets = Array.from({ length: count - 1 }, (_, index) => index + 1);
+  return freePort('127.0.0.1', offsets);
+}
+
+function isOfThisWorker(port: number): boolean {
+  return Math.floor(port / blockSize) % workers === worker;
+}
+
+async function isFree(port: number, host: string): Promise<boolean> {
+  return (await isFreeForStreams(port, host)) && (await isFreeForDatagrams(port, host));
 }
 
 function isFreeForStreams(port: number, host: string): Promise<boolean> {

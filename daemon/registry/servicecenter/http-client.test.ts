@@ -11,6 +11,8 @@ import type { Credentials } from './options.ts';
 
 const hourMs = 3_600_000;
 const read: Call = { method: 'GET', path: '/v4/default/x', domain: 'default', use: 'read' };
+/** Not the ports of closed servers, which the system may give to the next server. */
+const [dead, alsoDead] = ['http://127.0.0.1:1', 'http://127.0.0.1:2'];
 
 describe('http client', () => {
   const servers: Server[] = [];
@@ -30,12 +32,6 @@ describe('http client', () => {
     servers.push(server);
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  };
-  const deadAddress = async (): Promise<string> => {
-    const address = await serve(() => undefined);
-    const server = servers.pop();
-    await new Promise((resolve) => server?.close(resolve));
-    return address;
   };
   const clientOf = (
     addresses: readonly string[],
@@ -118,7 +114,6 @@ describe('http client', () => {
   });
 
   it('uses the next address if one refuses, stays there, and reports that', async () => {
-    const dead = await deadAddress();
     const alive = await serve(json);
     const client = clientOf([dead, alive]);
     expect(await client.call(read)).toMatchObject({ kind: 'ok' });
@@ -127,7 +122,6 @@ describe('http client', () => {
   });
 
   it('uses only the address that a call specifies', async () => {
-    const dead = await deadAddress();
     const client = clientOf([await serve(json), dead]);
     expect(await client.call({ ...read, address: dead })).toMatchObject({
       kind: 'failed',
@@ -137,7 +131,7 @@ describe('http client', () => {
   });
 
   it('reports that all addresses refuse', async () => {
-    const client = clientOf([await deadAddress(), await deadAddress()]);
+    const client = clientOf([dead, alsoDead]);
     expect(await client.call(read)).toMatchObject({
       kind: 'failed',
       failure: { code: 'unreachable', sent: false },

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { poll } from '../../support/poll.ts';
 import { serverProcess } from '../../support/server-process.ts';
-import { freePortRange, serverCommand } from '../servers/servers.ts';
+import { freePortRange } from '../../support/free-port.ts';
+import { serverCommand } from '../servers/servers.ts';
 
 export interface ConsulServer {
   /** Base address of the API. */

@@ -5,7 +5,8 @@ import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { Agent, fetch } from 'undici';
 import { poll } from '../../support/poll.ts';
-import { freePortRange, serverCommand } from '../servers/servers.ts';
+import { freePortRange } from '../../support/free-port.ts';
+import { serverCommand } from '../servers/servers.ts';
 
 /** The very first start downloads the program. */
 export const startLimitMs = 600_000;

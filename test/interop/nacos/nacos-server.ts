@@ -1,6 +1,5 @@
 // Runs a real Nacos server with `../servers/nacos.sh`.
 
-import { createServer } from 'node:net';
 import { freePort } from '../../support/free-port.ts';
 import { EndedEarly, serverProcess } from '../../support/server-process.ts';
 import { serverCommand } from '../servers/servers.ts';
@@ -100,23 +99,9 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
 }
 
 /** Returns a port for which the ports for gRPC and Raft are free, too. The server derives them from it. */
-async function freePorts(): Promise<number> {
-  for (;;) {
-    const port = await freePort();
-    if (port < 20_000 || port > 60_000) continue;
-    const companions = [port + 1_000, port + 1_001, port - 1_000];
-    const free = await Promise.all(companions.map(isFree));
-    if (free.every(Boolean)) return port;
-  }
-}
-
-/** Returns whether a port is free on all addresses, because the server listens on all of them. */
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen(port, () => server.close(() => resolve(true)));
-  });
+function freePorts(): Promise<number> {
+  // It listens on all addresses.
+  return freePort('0.0.0.0', [-1_000, 1_000, 1_001]);
 }
 
 async function isReady(url: string): Promise<boolean> {

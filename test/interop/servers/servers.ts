@@ -1,7 +1,6 @@
 // The scripts that start real registries, and why one of them cannot run on this machine.
 
 import { existsSync } from 'node:fs';
-import { createServer, type Server } from 'node:net';
 import path from 'node:path';
 import { javaMissing } from '../../support/java-process.ts';
 import { missingCommand, missingProgram, pathFrom } from '../../support/missing.ts';
@@ -40,29 +39,4 @@ function compilerMissing(): string | undefined {
         'consul',
         'set CONSUL_BIN; test/interop/servers/consul.sh --install compiles one',
       );
-}
-
-/** Returns the first of `count` free consecutive ports, below the range that the system assigns. */
-export async function freePortRange(count: number): Promise<number> {
-  for (let attempt = 0; attempt < 500; attempt += 1) {
-    const first = 10_000 + Math.floor(Math.random() * 22_000);
-    const servers: Server[] = [];
-    try {
-      for (let port = first; port < first + count; port += 1) servers.push(await listen(port));
-      return first;
-    } catch {
-      // One of them is taken.
-    } finally {
-      await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-    }
-  }
-  throw new Error(`no ${count} free consecutive ports`);
-}
-
-function listen(port: number): Promise<Server> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', reject);
-    server.listen(port, '127.0.0.1', () => resolve(server));
-  });
 }
