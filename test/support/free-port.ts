@@ -21,13 +21,15 @@ const worker = Number(process.env.VITEST_POOL_ID ?? 0) % workers;
 const given = new Set<number>();
 const maxGiven = (beyond - lowest) / workers / 2;
 
-/**
- * Returns a port of `host` that is free for TCP and UDP, and was not returned recently. For servers that derive further
- * ports from it, those at `offsets` are free too.
- */
-export async function freePort(
+/** Returns a port of `host` that is free for TCP and UDP, and was not returned recently. */
+export function freePort(host = '127.0.0.1'): Promise<number> {
+  return freePortWith([], host);
+}
+
+/** The same for a server that derives further ports from it: those at `offsets` are free too. */
+export async function freePortWith(
+  offsets: readonly number[],
   host = '127.0.0.1',
-  offsets: readonly number[] = [],
 ): Promise<number> {
   for (let attempt = 0; attempt < 100_000; attempt += 1) {
     const port = randomInt(lowest, beyond);
@@ -43,8 +45,7 @@ export async function freePort(
 
 /** Returns the first of `count` free consecutive ports. */
 export function freePortRange(count: number): Promise<number> {
-  const offsets = Array.from({ length: count - 1 }, (_, index) => index + 1);
-  return freePort('127.0.0.1', offsets);
+  return freePortWith(Array.from({ length: count - 1 }, (_, index) => index + 1));
 }
 
 function isOfThisWorker(port: number): boolean {

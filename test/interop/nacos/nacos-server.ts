@@ -1,6 +1,6 @@
 // Runs a real Nacos server with `../servers/nacos.sh`.
 
-import { freePort } from '../../support/free-port.ts';
+import { freePortWith } from '../../support/free-port.ts';
 import { EndedEarly, serverProcess } from '../../support/server-process.ts';
 import { serverCommand } from '../servers/servers.ts';
 
@@ -101,7 +101,7 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
 /** Returns a port for which the ports for gRPC and Raft are free, too. The server derives them from it. */
 function freePorts(): Promise<number> {
   // It listens on all addresses.
-  return freePort('0.0.0.0', [-1_000, 1_000, 1_001]);
+  return freePortWith([-1_000, 1_000, 1_001], '0.0.0.0');
 }
 
 async function isReady(url: string): Promise<boolean> {
