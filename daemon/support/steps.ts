@@ -1,0 +1,12 @@
+// Long computations that can be interrupted.
+
+/** A computation that yields wherever other work may run, and returns its result. */
+export type Steps<Result> = Generator<void, Result, void>;
+
+/** Runs all steps at once. */
+export function finish<Result>(steps: Steps<Result>): Result {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}
