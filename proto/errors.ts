@@ -72,6 +72,7 @@ export const errorTable = {
   'config.no-rules': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'file.encoding': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.changed-meanwhile': { grpc: 'ABORTED', exit: 'temporary' },
+  'config.too-many-mistakes': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
 
   'data-dir.held': { grpc: 'ALREADY_EXISTS', exit: 'temporary' },
   'data-dir.unusable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
@@ -185,6 +186,8 @@ export const errorTable = {
   'request.too-large': { grpc: 'RESOURCE_EXHAUSTED', exit: 'usage' },
   'request.too-many': { grpc: 'RESOURCE_EXHAUSTED', exit: 'failure' },
   'request.wrong-sender': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
+  'request.too-slow': { grpc: 'RESOURCE_EXHAUSTED', exit: 'failure' },
+  'request.too-long': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
 
   'notify.no-receiver': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
 
