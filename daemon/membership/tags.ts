@@ -18,6 +18,8 @@ const keys = {
   holds: 'syncer-holds',
   /** The version of the etcd that a replica runs. */
   etcd: 'syncer-etcd',
+  /** Present if that etcd can use TLS. */
+  etcdTls: 'syncer-etcd-tls',
   /** The version of the syncer. */
   version: 'syncer-version',
 } as const;
@@ -36,6 +38,8 @@ export interface SyncerTags {
   readonly holds?: string;
   /** Missing if it runs none of its own, or does not publish it. */
   readonly etcd?: string;
+  /** Set if its etcd can use TLS: it has a key of a closed pool, and its version supports that. */
+  readonly etcdTls?: boolean;
   /** Missing if it is older than this tag. */
   readonly version?: string;
   /** Random for each start. Only gossip reads it. */
@@ -53,6 +57,7 @@ export function writeTags(tags: SyncerTags): Readonly<Record<string, string>> {
     [keys.registry]: tags.registry,
     ...(tags.holds === undefined ? {} : { [keys.holds]: tags.holds }),
     ...(tags.etcd === undefined ? {} : { [keys.etcd]: tags.etcd }),
+    ...(tags.etcdTls === true ? { [keys.etcdTls]: 'true' } : {}),
     ...(tags.version === undefined ? {} : { [keys.version]: tags.version }),
     ...(tags.runId === undefined ? {} : { [runIdTag]: tags.runId }),
   };
@@ -74,6 +79,7 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
     registry: tags[keys.registry] ?? '',
     ...(holds === undefined ? {} : { holds }),
     ...(etcd === undefined ? {} : { etcd }),
+    ...(tags[keys.etcdTls] === 'true' ? { etcdTls: true } : {}),
     ...(version === undefined ? {} : { version }),
   };
 }
