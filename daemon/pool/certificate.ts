@@ -9,15 +9,19 @@ import {
   Certificate,
   Extension,
   Extensions,
+  GeneralName,
   id_ce_basicConstraints,
+  id_ce_subjectAltName,
   Name,
   RelativeDistinguishedName,
+  SubjectAlternativeName,
   SubjectPublicKeyInfo,
   TBSCertificate,
   Validity,
   Version,
 } from '@peculiar/asn1-x509';
 import { randomBytes, sign, type KeyObject } from 'node:crypto';
+import { isIP } from 'node:net';
 
 const ecdsaWithSha256 = '1.2.840.10045.4.3.2';
 const commonName = '2.5.4.3';
@@ -32,6 +36,8 @@ export interface CertificateWish {
   readonly end: Date;
   /** Whether it may sign others. */
   readonly isRoot: boolean;
+  /** IP addresses and host names, for programs that compare them with the address that they dial. */
+  readonly hosts?: readonly string[];
 }
 
 /** Returns the certificate in its binary form (DER). */
@@ -57,6 +63,7 @@ export function makeCertificate(wish: CertificateWish): Buffer {
         critical: true,
         extnValue: new OctetString(AsnConvert.serialize(constraints)),
       }),
+      ...alternativeNames(wish.hosts ?? []),
     ]),
   });
   const signature = sign('sha256', Buffer.from(AsnConvert.serialize(body)), wish.signer);
@@ -66,6 +73,15 @@ export function makeCertificate(wish: CertificateWish): Buffer {
     signatureValue: bytesOf(signature),
   });
   return Buffer.from(AsnConvert.serialize(whole));
+}
+
+function alternativeNames(hosts: readonly string[]): readonly Extension[] {
+  if (hosts.length === 0) return [];
+  const names = hosts.map(
+    (host) => new GeneralName(isIP(host) === 0 ? { dNSName: host } : { iPAddress: host }),
+  );
+  const extnValue = new OctetString(AsnConvert.serialize(new SubjectAlternativeName(names)));
+  return [new Extension({ extnID: id_ce_subjectAltName, extnValue })];
 }
 
 /** Positive, and without a zero in front. */

@@ -103,6 +103,11 @@ export class ClosedPool {
     return this.#key.id;
   }
 
+  /** Signs the certificates and messages of this syncer's etcd member. */
+  get signer(): Pick<SiteKey, 'issue' | 'sign'> {
+    return this.#key;
+  }
+
   /** The gossip keys, beginning with the one in use. */
   get keys(): readonly PoolKey[] {
     return this.#keys;

@@ -24,7 +24,7 @@ export interface SiteKey {
   readonly secret: string;
   sign(text: string): string;
   /** Makes a certificate for connections, with a key of its own. */
-  issue(nowMs: number): IssuedCertificate;
+  issue(nowMs: number, hosts?: readonly string[]): IssuedCertificate;
 }
 
 export interface IssuedCertificate {
@@ -66,12 +66,13 @@ function keyOf(privateKey: KeyObject): SiteKey {
     root,
     secret: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
     sign: (text) => sign('sha256', Buffer.from(text), privateKey).toString('base64'),
-    issue(nowMs) {
+    issue(nowMs, hosts = []) {
       const own = generateKeyPairSync('ec', { namedCurve: 'P-256' });
       const endMs = nowMs + lifeMs;
       const certificate = makeCertificate({
         ...{ subject: 'syncer', issuer: id, publicKey: own.publicKey, signer: privateKey },
         ...{ begin: new Date(nowMs - clockToleranceMs), end: new Date(endMs), isRoot: false },
+        hosts,
       });
       return {
         chain: pemOf(certificate) + pemOf(root),
