@@ -79,6 +79,10 @@ export const errorTable = {
   'store.newer-version': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'store.unreadable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
   'store.unwritable': { grpc: 'UNAVAILABLE', exit: 'io' },
+  'store.not-durable': { grpc: 'UNAVAILABLE', exit: 'io' },
+  'store.not-shared': { grpc: 'UNAVAILABLE', exit: 'io' },
+  'store.restart-unsaved': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
+  'store.left-unsaved': { grpc: 'DATA_LOSS', exit: 'io' },
 
   // Cluster mode: the etcd of the replicas, and who may be one.
   'etcd.missing': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
@@ -137,6 +141,8 @@ export const errorTable = {
   'invite.name-taken': { grpc: 'ALREADY_EXISTS', exit: 'config' },
   'invite.own-name': { grpc: 'ALREADY_EXISTS', exit: 'config' },
   'invite.no-address': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
+  'invite.not-stored': { grpc: 'UNAVAILABLE', exit: 'io' },
+  'invite.unconfirmed': { grpc: 'UNAVAILABLE', exit: 'temporary' },
   'pool.damaged': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
   'pool.expelled': { grpc: 'FAILED_PRECONDITION', exit: 'permission' },
   'pool.own-certificates': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
