@@ -73,6 +73,7 @@ export const errorTable = {
   'file.encoding': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.changed-meanwhile': { grpc: 'ABORTED', exit: 'temporary' },
   'config.too-many-mistakes': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'config.unusable-file': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
 
   'data-dir.held': { grpc: 'ALREADY_EXISTS', exit: 'temporary' },
   'data-dir.unusable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
