@@ -38,6 +38,9 @@ export interface ImportReport extends Partial<DifferenceFigures> {
   readonly pausedSinceMs?: number | undefined;
   /** The reporting cluster has too little memory for the export. */
   readonly refused?: boolean | undefined;
+  /** Set while the reporting cluster's registry cannot keep up: the writes that wait, and the age of the oldest. */
+  readonly backlogWrites?: number | undefined;
+  readonly backlogMs?: number | undefined;
   /** From a change in the registry of the origin until consumers here can read it. */
   readonly lag: LagFigures;
 }

@@ -87,6 +87,11 @@ export class ChangeTeller {
     if (isSame) this.#continuity = kept(this.#continuity, this.#judgedMs);
     this.#judgedMs = this.#parts.clock.monotonicMs();
   }
+  /** Ends the wait for owners: the next reading reports what is missing now as absent. */
+  stopWaiting(): void {
+    this.#continuity = { ...this.#continuity, waitEndedMs: this.#parts.clock.monotonicMs() };
+    this.#ownersUntilMs = undefined;
+  }
   /** A read was answered. */
   answered(): void {
     this.#continuity = answered(this.#continuity, this.#parts.clock.monotonicMs());
@@ -137,7 +142,8 @@ export class ChangeTeller {
   }): void {
     const { clock, ownersWaitMs } = this.#parts;
     const { trouble, nodesDiffer, held, neverNamed } = shown;
-    const emptyFromStart = neverNamed && this.#memory?.known !== 0;
+    const mayBeEmpty = this.#memory?.known === 0 || this.#continuity.waitEndedMs !== undefined;
+    const emptyFromStart = neverNamed && !mayBeEmpty;
     if (emptyFromStart) this.#ownersUntilMs = clock.monotonicMs() + ownersWaitMs;
     const ownersUntilMs = this.#ownersUntilMs;
     this.say(conditionOf({ clock, trouble, nodesDiffer, held, emptyFromStart, ownersUntilMs }));

@@ -60,6 +60,8 @@ export interface SnapshotFeed {
    */
   seen(snapshot: Snapshot, beganMs?: number, lack?: ReadingTrouble): void;
   failed(trouble: ReadingTrouble): void;
+  /** Ends the wait for owners: the next reading reports what is missing now as absent. */
+  stopWaiting(): void;
   /** Some registrations, for a later run. */
   witnesses(): readonly string[];
   /** Tells nothing any more. */
@@ -246,6 +248,7 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
     },
 
     told: () => teller.times.told(),
+    stopWaiting: () => teller.stopWaiting(),
 
     failed({ reason, detail, interrupts }) {
       if (interrupts) teller.interrupted();

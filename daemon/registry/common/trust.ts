@@ -18,6 +18,8 @@ export interface Continuity {
   /** Since the last answer a connection was refused or cut. */
   readonly interrupted: boolean;
   readonly gaps: readonly Gap[];
+  /** When a person last ended the wait for owners. What was missing then counts as absent. */
+  readonly waitEndedMs?: number;
 }
 
 export const unseen: Continuity = { lastAnswerMs: undefined, interrupted: false, gaps: [] };
@@ -40,12 +42,12 @@ const smallLoss = 5;
 /** The registry answered at `nowMs`. */
 export function answered(continuity: Continuity, nowMs: number): Continuity {
   const { lastAnswerMs, interrupted } = continuity;
-  if (lastAnswerMs === undefined) return { lastAnswerMs: nowMs, interrupted: false, gaps: [] };
+  if (lastAnswerMs === undefined) return { ...continuity, lastAnswerMs: nowMs, interrupted: false };
   const lengthMs = nowMs - lastAnswerMs;
   if (!interrupted && lengthMs < shortestGapMs) return { ...continuity, lastAnswerMs: nowMs };
   const gaps = continuity.gaps.filter(({ endMs }) => endMs > nowMs - longestLeaseMs);
   gaps.push({ endMs: nowMs, lengthMs, interrupted });
-  return { lastAnswerMs: nowMs, interrupted: false, gaps: merged(gaps) };
+  return { ...continuity, lastAnswerMs: nowMs, interrupted: false, gaps: merged(gaps) };
 }
 
 /** A connection was refused or cut. */
@@ -100,6 +102,19 @@ export type Verdict =
 
 /** Decides about one that is missing. Pure; asked again each round while it is held. */
 export function judge(missing: Missing, around: Circumstances): Verdict {
+  const verdict = verdictByTime(missing, around);
+  const isGivenUp = missing.sinceMs <= (around.continuity.waitEndedMs ?? -Infinity);
+  return verdict.kind === 'hold' && isWaitForOwners(verdict.reason) && isGivenUp
+    ? { kind: 'gone', proof: 'absence' }
+    : verdict;
+}
+
+/** Whether the registry answers, and is only unknown because applications may still register again. */
+export function isWaitForOwners(reason: UnknownReason): boolean {
+  return reason === 'waiting-for-owners' || reason === 'suspicious-loss';
+}
+
+function verdictByTime(missing: Missing, around: Circumstances): Verdict {
   const { nowMs, continuity } = around;
   if (missing.deregistered === true) return { kind: 'gone', proof: 'tombstone' };
   if (around.nodesDiffer) return { kind: 'hold', reason: 'differing-nodes', untilMs: Infinity };

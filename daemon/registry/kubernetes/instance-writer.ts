@@ -55,7 +55,7 @@ interface InstanceWriterParts {
 
 export type InstanceWriter = RewritingWriter & {
   /** Removes a copy, unless it has changed. Returns false if it was not removed. */
-  readonly expire: (slice: SliceObject) => Promise<boolean>;
+  readonly expire: (slice: SliceObject, signal?: AbortSignal) => Promise<boolean>;
   /** Adapts a copy of this site to the current state of its Service. */
   readonly restand: (slice: SliceObject) => Promise<void>;
 };
@@ -292,7 +292,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
       }
       return result;
     },
-    expire: async (slice) => (await remove(slice)).ok,
+    expire: async (slice, signal) => (await remove(slice, signal)).ok,
     restand,
   };
 }

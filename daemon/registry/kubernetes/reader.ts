@@ -39,6 +39,7 @@ export interface Reader {
   stop(): Promise<void>;
   readonly loop: Pick<RoundLoop, 'wake' | 'roundMs' | 'intervalMs'>;
   /** Returns some registrations, for a later run. */
+  stopWaiting(): void;
   witnesses(): readonly string[];
   /** Whether everything was read and the server answers. */
   readonly isAnswering: boolean;
@@ -275,6 +276,7 @@ export function createReader(
       await Promise.all([loop.stop(), ...watches.map((each) => each.stop())]);
     },
     loop,
+    stopWaiting: () => feed.stopWaiting(),
     witnesses: () => feed.witnesses(),
     get isAnswering() {
       return answers;

@@ -2,6 +2,7 @@
 // `create`, it is plain data that can be sent between threads.
 
 import type { Login, RegistryAccess } from '../access.ts';
+import type { BackgroundWrites } from '../common/background-writes.ts';
 import type { DriverEnvironment, RegistryDriver } from '../driver.ts';
 import type { ContentRules } from './content-rules.ts';
 
@@ -65,7 +66,10 @@ export interface DriverDescription {
  * The driver itself, without what its description already contains. `awaited`, `longestLeaseSeconds` and `writesPerCall`
  * have an effect in built-in drivers only: the syncer does not read them from a driver that has its own thread.
  */
-export type PluginDriver = Omit<RegistryDriver, 'kind' | 'normalise' | 'losses' | 'renewBatchSize'>;
+export type PluginDriver = Omit<
+  RegistryDriver,
+  'kind' | 'normalise' | 'losses' | 'renewBatchSize' | 'background'
+>;
 
 /** Built-in drivers run in the syncer's own thread, so they can provide functions if `content` is not enough. */
 export type BuiltInDriver = PluginDriver & Partial<Pick<RegistryDriver, 'normalise' | 'losses'>>;
@@ -75,6 +79,11 @@ export interface PluginEnvironment extends DriverEnvironment {
   readonly registry: RegistryAccess;
   /** Returns the code and text of one of the driver's own errors. */
   readonly errorText: (code: string, detail?: string) => string;
+}
+
+export interface BuiltInEnvironment extends PluginEnvironment {
+  /** Every write that is not part of a call from the engine must go through this. */
+  readonly background: BackgroundWrites;
 }
 
 export type OptionValues = Readonly<

@@ -1,19 +1,21 @@
 // Runs a built-in driver in the syncer's own thread, because it is trusted.
 
 import type { RegistryAccess } from '../access.ts';
+import { BackgroundWrites } from '../common/background-writes.ts';
 import type { DriverEnvironment, RegistryDriver } from '../driver.ts';
 import { readSettings, type KindDescription } from '../settings.ts';
 import { applyContentRules, lossesByRules } from './content-rules.ts';
 import {
   errorTextOf,
   type BuiltInDriver,
+  type BuiltInEnvironment,
   type DriverDefinition,
   type OptionValues,
 } from './definition.ts';
 
 export type BuiltInDefinition = Omit<DriverDefinition, 'create'> &
   KindDescription & {
-    create(...given: Parameters<DriverDefinition['create']>): BuiltInDriver;
+    create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver;
   };
 
 /** The settings are the driver's own options, and the address and login of the registry. */
@@ -27,8 +29,10 @@ export function runInProcess(
     for (const [name, value] of Object.entries(readSettings(definition, given))) {
       (Object.hasOwn(definition.options, name) ? own : registry)[name] = value;
     }
+    const background = new BackgroundWrites();
     const driver = definition.create(own as OptionValues, {
       ...environment,
+      background,
       logger: environment.logger.child({ part: kind }),
       registry: registry as unknown as RegistryAccess,
       errorText: errorTextOf(definition),

@@ -32,6 +32,7 @@ export interface Reader {
   readonly loop: Pick<RoundLoop, 'wake' | 'roundMs' | 'intervalMs'>;
   /** Call this when somebody waits for changes, or nobody does any more. */
   awaited(isAwaited: boolean): void;
+  stopWaiting(): void;
   /** Returns some registrations, for a later run. */
   witnesses(): readonly string[];
   /** Call this when a connection was refused or closed, or another address is in use. */
@@ -330,6 +331,7 @@ export function createReader(
       if (is && !isAwaited) loop.wake();
       isAwaited = is;
     },
+    stopWaiting: () => teller.stopWaiting(),
     witnesses: () => readers.flatMap(({ view }) => view.witnesses()),
     interrupted() {
       teller.interrupted();

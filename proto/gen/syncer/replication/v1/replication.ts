@@ -133,6 +133,9 @@ export interface ImportReport {
   leftOut?: number | undefined;
   /** Copies that nobody can reach from there. */
   unreachable?: number | undefined;
+  /** Present while the importer's registry cannot keep up: the writes that wait, and the age of the oldest. */
+  backlogWrites?: number | undefined;
+  backlogMs?: number | undefined;
 }
 
 /** Change in the origin's registry → readable in the importer's. Absent figures were not measured. */
@@ -1167,6 +1170,8 @@ function createBaseImportReport(): ImportReport {
     differences: undefined,
     leftOut: undefined,
     unreachable: undefined,
+    backlogWrites: undefined,
+    backlogMs: undefined,
   };
 }
 
@@ -1195,6 +1200,12 @@ export const ImportReport: MessageFns<ImportReport> = {
     }
     if (message.unreachable !== undefined) {
       writer.uint32(256).uint64(message.unreachable);
+    }
+    if (message.backlogWrites !== undefined) {
+      writer.uint32(264).uint64(message.backlogWrites);
+    }
+    if (message.backlogMs !== undefined) {
+      writer.uint32(273).double(message.backlogMs);
     }
     return writer;
   },
@@ -1276,6 +1287,22 @@ export const ImportReport: MessageFns<ImportReport> = {
             message.unreachable = longToNumber(reader.uint64());
             continue;
           }
+          case 33: {
+            if (tag !== 264) {
+              break;
+            }
+
+            message.backlogWrites = longToNumber(reader.uint64());
+            continue;
+          }
+          case 34: {
+            if (tag !== 273) {
+              break;
+            }
+
+            message.backlogMs = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1302,6 +1329,8 @@ export const ImportReport: MessageFns<ImportReport> = {
     message.differences = object.differences ?? undefined;
     message.leftOut = object.leftOut ?? undefined;
     message.unreachable = object.unreachable ?? undefined;
+    message.backlogWrites = object.backlogWrites ?? undefined;
+    message.backlogMs = object.backlogMs ?? undefined;
     return message;
   },
 };
