@@ -108,7 +108,11 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     undo.push({ name: 'data directory', run: () => held.release() });
     const people = createPeople(config.dataDir, clock, log('people'));
     const { tokens } = people;
-    const place = findPlace(config, parts.configAccess, { clock, logger: log('pool'), tokens });
+    const place = await findPlace(config, parts.configAccess, {
+      clock,
+      logger: log('pool'),
+      tokens,
+    });
     const node = place.pool?.nodeName(config.node) ?? config.node;
     rememberName(config.dataDir, cluster);
     const { addresses } = config.registry;

@@ -113,6 +113,9 @@ export const configSchema = z.strictObject({
       argument: 'host:port',
     }),
   }),
+  pool: z.strictObject({
+    closed: z.boolean().prefault(false).register(keyFacts, {}),
+  }),
   tls: z.strictObject({
     ca: filePath.exactOptional().register(keyFacts, { flag: 'tls-ca', argument: 'file' }),
     cert: filePath.exactOptional().register(keyFacts, { flag: 'tls-cert', argument: 'file' }),

@@ -189,6 +189,25 @@ export interface PoolDesk {
   secure(wish: SecureRequest): Promise<SecureResponse>;
 }
 
+export interface StorageState {
+  /** Why a decision that is in force is not in its file, if that is so. */
+  readonly unsaved?: string | undefined;
+  /** Set if this run found the state file damaged or missing. `orders` is `kept` or `lost`. */
+  readonly lost?:
+    { readonly atMs: number; readonly detail: string; readonly orders: string } | undefined;
+  /** The files that say that a `waiting` site was in a closed pool. */
+  readonly markers?: readonly string[] | undefined;
+}
+
+/** Whether decisions are durable. */
+export interface Storage {
+  state(): StorageState;
+  /** Waits until all orders are durable. Rejects with `store.not-durable` or `store.not-shared`. */
+  confirmOrders(): Promise<void>;
+  /** Writes everything that waits. Returns the reason if the disk refuses. */
+  flush(): Promise<string | undefined>;
+}
+
 export interface ControlBackend {
   readonly identity: DaemonIdentity;
   readonly engine: SyncEngine;

@@ -4,7 +4,7 @@
 import type { PoolMember, PoolTrouble } from '../gossip/pool.ts';
 import type { JoinState } from '../membership/join-keeper.ts';
 import { textOfProblem } from '../config/problems.ts';
-import type { ConfigStanding } from '../control/ports.ts';
+import type { ConfigStanding, StorageState } from '../control/ports.ts';
 import type { PoolView } from '../membership/peers.ts';
 import type { Lack } from '../registry/driver.ts';
 import type { SyncStatus } from '../sync/engine.ts';
@@ -39,6 +39,7 @@ export interface HealthInput {
   readonly config?: ConfigStanding;
   /** Who may take part in the pool, if known. */
   readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'>;
+  readonly storage?: StorageState;
   /** Problems of the pool in the last minutes. */
   readonly troubles: readonly (PoolTrouble & { readonly lastMs: number })[];
 }

@@ -109,11 +109,13 @@ const clauseCodes = [
   'copies-contested',
   'unreachable-copies',
   'store-trouble',
+  'state-lost',
   'certificate-ending',
   'certificate-ended',
   'certificate-early',
   'pool-name-conflict',
   'pool-expelled',
+  'pool-waiting',
   'pool-engine-crash',
 ] as const satisfies readonly OwnTextCode[];
 

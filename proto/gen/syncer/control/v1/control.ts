@@ -89,7 +89,7 @@ export interface Pool {
   /**
    * `local`: nobody beyond this machine; `open`: whoever reaches the ports; `closing`: still whoever reaches them,
    * until the last member has a certificate; `closed`: its sites alone; `own`: whoever has a certificate of the
-   * authority that is configured.
+   * authority that is configured; `waiting`: nobody, until this site has a place in a closed pool.
    */
   standing: string;
   /** Sites that were admitted, this one among them. */
