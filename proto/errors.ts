@@ -83,7 +83,7 @@ export const errorTable = {
   'store.not-durable': { grpc: 'UNAVAILABLE', exit: 'io' },
   'store.not-shared': { grpc: 'UNAVAILABLE', exit: 'io' },
   'store.restart-unsaved': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
-  'store.left-unsaved': { grpc: 'DATA_LOSS', exit: 'io' },
+  'store.left-unsaved': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
 
   // Cluster mode: the etcd of the replicas, and who may be one.
   'etcd.missing': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
