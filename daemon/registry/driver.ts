@@ -5,6 +5,7 @@ import type { RemovalProof } from '../model/records.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
+import type { BackgroundWrites } from './common/background-writes.ts';
 
 /** What a driver takes from the world. */
 export interface DriverEnvironment {
@@ -182,6 +183,13 @@ export interface RegistryDriver {
   stop(): Promise<void>;
   /** Asks for a reading round soon (a hint that something changed). */
   wake(): void;
+  /**
+   * A person has ended the wait for owners (`waiting-for-owners`, `suspicious-loss`). From the next reading on, what is
+   * missing now is reported as an `absence`.
+   */
+  stopWaiting?(): void;
+  /** Set for built-in drivers: the writes that they start by themselves. */
+  readonly background?: BackgroundWrites;
   /**
    * Whether another cluster waits for what changes here. While nobody does, a driver may look as rarely as it can
    * without losing sight of the registry. Until it is told, somebody does.

@@ -113,6 +113,8 @@ function importReport(message: ReportMessage | undefined): ImportReport | undefi
     ...(message.differences === undefined ? {} : { differences: message.differences }),
     ...(message.leftOut === undefined ? {} : { leftOut: message.leftOut }),
     ...(message.unreachable === undefined ? {} : { unreachable: message.unreachable }),
+    backlogWrites: message.backlogWrites,
+    backlogMs: optionalTime('backlog_ms', message.backlogMs),
     lag: {
       windowSeconds: time('window_seconds', lag.windowSeconds),
       samples: lag.samples,

@@ -10,7 +10,7 @@ import {
   defineDriver,
   type BuiltInDriver,
   type OptionValues,
-  type PluginEnvironment,
+  type BuiltInEnvironment,
 } from '../plugin/definition.ts';
 import { createApi } from './api.ts';
 import { createAudit } from './audit.ts';
@@ -35,7 +35,7 @@ export const driver = defineDriver({
   create,
 });
 
-function create(options: OptionValues, environment: PluginEnvironment): BuiltInDriver {
+function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = consulSettings({ ...options, ...environment.registry });
   const { clock, logger } = environment;
   const http = createHttpClient(settings, () => clock.monotonicMs(), {
@@ -61,8 +61,7 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
   const transactions = createTransactions(api, api.encode(node.operation));
   const sweeper = createLeaseSweeper({
     copies: () => mirror.copiesOn(node.name),
-    clock,
-    logger,
+    ...environment,
     isAnswering: () => reader.answering,
     isKeeper: (signal) => node.isKept(signal),
     async remove(entries, signal) {
@@ -106,6 +105,7 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
       await stopped;
     },
     wake: () => loop.wake(),
+    stopWaiting: () => feed.stopWaiting(),
     witnesses: () => mirror.witnesses(),
     normalise: normaliseInstance,
     losses: createLosses(fieldRows, {

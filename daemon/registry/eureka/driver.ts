@@ -9,7 +9,7 @@ import {
   defineDriver,
   type BuiltInDriver,
   type OptionValues,
-  type PluginEnvironment,
+  type BuiltInEnvironment,
 } from '../plugin/definition.ts';
 import { createApi } from './api.ts';
 import { normaliseInstance } from './codec.ts';
@@ -32,7 +32,7 @@ export const driver = defineDriver({
   create,
 });
 
-function create(options: OptionValues, environment: PluginEnvironment): BuiltInDriver {
+function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = eurekaSettings({ ...options, ...environment.registry });
   const { clock, logger } = environment;
   const http = createHttpClient(settings, {
@@ -58,7 +58,7 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
     get everyMs() {
       return Math.min(settings.renewEveryMs, watch.renewalMs);
     },
-    clock,
+    ...environment,
     registeredMs: (ref) => mirror.registeredMs(ref),
     async renew(refs) {
       const renewed = await renewAll(api, refs, stopping.signal);
@@ -69,7 +69,7 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
   });
   const catalogue = createServiceCatalogue(mirror);
   const lock = createKeyedLock();
-  const leftBehind = new LeftBehind({ api, others, lock, clock });
+  const leftBehind = new LeftBehind({ ...environment, api, others, lock });
 
   return {
     facts: () => ({
@@ -99,6 +99,7 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
       await stopped;
     },
     wake: () => loop.wake(),
+    stopWaiting: () => feed.stopWaiting(),
     witnesses: () => mirror.witnesses(),
     normalise: normaliseInstance,
     losses: createLosses(fieldRows, {

@@ -5,7 +5,7 @@ import { createKeyedLock } from '../common/keyed-lock.ts';
 import { createLeaseSweeper, type Leased } from '../common/lease-sweeper.ts';
 import { createServiceCatalogue } from '../common/service-catalogue.ts';
 import { detailOf } from '../common/write-failure.ts';
-import type { OptionValues, PluginDriver, PluginEnvironment } from '../plugin/definition.ts';
+import type { OptionValues, PluginDriver, BuiltInEnvironment } from '../plugin/definition.ts';
 import { leaseSecondsOf } from '../../model/service.ts';
 import { createClient } from './client.ts';
 import { toldBy } from './codec.ts';
@@ -46,7 +46,7 @@ interface LeasedSlice extends Leased {
   readonly slice: SliceObject;
 }
 
-function create(options: OptionValues, environment: PluginEnvironment): PluginDriver {
+function create(options: OptionValues, environment: BuiltInEnvironment): PluginDriver {
   const { clock, logger } = environment;
   const settings = settingsFrom(options as KubernetesOptions, environment.registry);
   const logins = createLogins(settings.context, () => clock.monotonicMs());
@@ -75,18 +75,18 @@ function create(options: OptionValues, environment: PluginEnvironment): PluginDr
         }
       }
     },
-    clock,
-    logger,
+    ...environment,
     isAnswering: () => reader.isAnswering,
     isKeeper: (signal) => life.isKept(signal),
-    async remove(copies) {
-      const gone = await Promise.all(copies.map(({ slice }) => instances.expire(slice)));
+    async remove(copies, signal) {
+      const gone = await Promise.all(copies.map(({ slice }) => instances.expire(slice, signal)));
       return gone.filter(Boolean).length;
     },
   });
   const catalogue = createServiceCatalogue(reader.view);
   const lock = createKeyedLock();
   const instances = createInstanceWriter({
+    ...environment,
     client,
     reader,
     settings,
@@ -120,6 +120,7 @@ function create(options: OptionValues, environment: PluginEnvironment): PluginDr
       await stopped;
     },
     wake: () => reader.loop.wake(),
+    stopWaiting: () => reader.stopWaiting(),
     witnesses: () => reader.witnesses(),
     ...createServiceWriter({
       client,

@@ -7,7 +7,7 @@ import {
   defineDriver,
   type BuiltInDriver,
   type OptionValues,
-  type PluginEnvironment,
+  type BuiltInEnvironment,
 } from '../plugin/definition.ts';
 import { createAddressBook } from './address-book.ts';
 import { createApi } from './api.ts';
@@ -35,7 +35,7 @@ export const driver = defineDriver({
   create,
 });
 
-function create(options: OptionValues, environment: PluginEnvironment): BuiltInDriver {
+function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = nacosSettings({ ...options, ...environment.registry });
   const { clock, logger } = environment;
   const http = createHttpClient(settings, {
@@ -73,7 +73,7 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
   const readAgain = ({ project, group, name }: ServicePlace): void =>
     reader.changed({ project, group, name });
   const book = createAddressBook({
-    ...{ api, mirror, recent, lock, clock },
+    ...{ ...environment, api, mirror, recent, lock },
     heard(copy) {
       if (mirror.doubt(copy)) readAgain(copy);
       if (settings.addresses.length > 1) leftBehind.removed(copy);
@@ -111,6 +111,7 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
       await stopped;
     },
     wake: () => loop.wake(),
+    stopWaiting: () => feed.stopWaiting(),
     witnesses: () => mirror.witnesses(),
     normalise: normaliseInstance,
     losses: createLosses(fieldRows, {

@@ -100,6 +100,7 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
     },
     wake: () => reader.loop.wake(),
     awaited: (isAwaited) => reader.awaited(isAwaited),
+    stopWaiting: () => reader.stopWaiting(),
     witnesses: () => reader.witnesses(),
     normalise: (instance) => habits.normalise(instance),
     // Nothing is lost, because values that do not fit are kept in the properties.

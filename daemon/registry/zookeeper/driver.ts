@@ -11,7 +11,7 @@ import {
   defineDriver,
   type OptionValues,
   type PluginDriver,
-  type PluginEnvironment,
+  type BuiltInEnvironment,
 } from '../plugin/definition.ts';
 import { createCaretaker } from './caretaker.ts';
 import { ZooKeeperClient } from './client/client.ts';
@@ -52,7 +52,7 @@ export const driver = defineDriver({
   create,
 });
 
-function create(options: OptionValues, environment: PluginEnvironment): PluginDriver {
+function create(options: OptionValues, environment: BuiltInEnvironment): PluginDriver {
   const { clock, logger, random } = environment;
   const settings = zookeeperSettings({ ...options, ...environment.registry });
   const { roots, servers, credentials } = settings;
@@ -147,8 +147,7 @@ function create(options: OptionValues, environment: PluginEnvironment): PluginDr
   });
   const keeper = createKeeper({ path: `${roots.own}/keeper`, tree, client: writing, store });
   const sweeper = createLeaseSweeper<Leased>({
-    clock,
-    logger,
+    ...environment,
     isAnswering: () => isAnswering,
     *copies() {
       for (const { value } of view.copies()) {
@@ -161,16 +160,19 @@ function create(options: OptionValues, environment: PluginEnvironment): PluginDr
       await tree.refresh();
       return { ok: true, value: keeper.isKeeper };
     },
-    async remove(copies) {
+    async remove(copies, signal) {
       await eachLimited(copies, removalsAtOnce, async (copy) => {
         const path = recordPath(roots, copy);
-        await lock.run(path, () => store.write(removalOf(parts, path)));
+        await lock.run(path, () => {
+          signal.throwIfAborted();
+          return store.write(removalOf(parts, path));
+        });
       });
       return copies.length;
     },
   });
   const parts = {
-    ...{ tree, view, roots, store, projector, keeper, lock, clock, logger, failed },
+    ...{ ...environment, tree, view, roots, store, projector, keeper, lock, failed },
     sweeper: () => sweeper,
   };
   const caretaker = createCaretaker(parts);
@@ -253,6 +255,7 @@ function create(options: OptionValues, environment: PluginEnvironment): PluginDr
       await stopped;
     },
     wake: () => loop.wake(),
+    stopWaiting: () => feed.stopWaiting(),
     witnesses: () => registrations.witnesses(),
     ...createServiceWriter(parts),
     ...createCopyWriter(parts),
