@@ -46,6 +46,8 @@ interface Known {
 interface Wish {
   readonly id: string;
   readonly held: HeldRemoval | undefined;
+  /** What the leader believed to be in etcd when it wished this. */
+  readonly seen?: HeldRemoval | undefined;
 }
 
 export class EtcdHeldList implements HeldList {
@@ -54,11 +56,8 @@ export class EtcdHeldList implements HeldList {
   readonly #sqlite: HeldStore;
   readonly #surroundings: StoreSurroundings;
   readonly #retry: Backoff;
-  /**
-   * What this replica had at its start. If etcd has no list yet, these removals are from a single
-   * syncer.
-   */
-  readonly #brought: readonly HeldRemoval[];
+  /** What this replica had when it found no list in etcd: it is from a single syncer, or etcd was lost. */
+  #brought: readonly HeldRemoval[] = [];
   readonly #listeners = new Set<(clusters: ReadonlySet<string>) => void>();
   readonly #known = new Map<string, Known>();
   readonly #wishes = new Map<string, Wish>();
@@ -90,7 +89,6 @@ export class EtcdHeldList implements HeldList {
     this.#sqlite = sqlite;
     this.#surroundings = surroundings;
     this.#retry = backoff({ initialMs: 100, maxMs: 2_000, factor: 2 }, surroundings.random);
-    this.#brought = held;
     this.all = new Map(held.map((one) => [one.id, one]));
   }
 
@@ -226,7 +224,7 @@ export class EtcdHeldList implements HeldList {
 
   #wish(wish: Wish): void {
     if (!this.#isOpen) return;
-    this.#wishes.set(wish.id, wish);
+    this.#wishes.set(wish.id, { ...wish, seen: this.#known.get(wish.id)?.held });
     // Not announced: the caller knows it.
     this.#show([wish.id]);
     this.#schedule(gatherMs);
@@ -248,12 +246,14 @@ export class EtcdHeldList implements HeldList {
     if (etcd === undefined || guard === undefined) return gatherMs;
     const batch: Wish[] = [];
     for (const wish of this.#wishes.values()) {
-      const { id, held } = wish;
+      const { id, held, seen } = wish;
       // We do not overwrite foreign values: the leader keeps this removal in memory.
       if (this.#unreadable.has(id)) continue;
       const present = this.#known.get(id)?.held;
       const isThere = held === undefined ? present === undefined : isSameRemoval(present, held);
-      if (isThere) {
+      // A person has decided meanwhile. The leader has to plan again with that decision.
+      const isOutdated = present?.decision === 'keep' && !isEqual(present, seen);
+      if (isThere || isOutdated) {
         this.#wishes.delete(id);
         this.#tell(this.#show([id]));
       } else if (batch.push(wish) === removalsPerCommit) break;
@@ -284,11 +284,11 @@ export class EtcdHeldList implements HeldList {
     const turn = this.#turn;
     this.#again?.cancel();
     this.#watch?.stop();
-    let isFirst: boolean;
     try {
       const { entries, revision } = await etcd.read(heldPrefix);
-      isFirst = entries.length === 0;
       if (turn !== this.#turn || this.#isOver) return;
+      if (entries.length > 0) this.#brought = [];
+      else if (this.all.size > 0) this.#brought = [...this.all.values()];
       this.#replace(entries, revision);
       this.#watch = etcd.watch(heldPrefix, revision + 1, {
         changed: (changes, newest) => this.#told(changes, newest),
@@ -302,7 +302,7 @@ export class EtcdHeldList implements HeldList {
     this.#retry.reset();
     if (guard === undefined || guard !== this.#guard || this.#isOpen) return;
     this.#isOpen = true;
-    if (isFirst) for (const held of this.#brought) this.put(held);
+    for (const held of this.#brought) this.put(held);
     this.#tell(new Set());
   }
 

@@ -18,6 +18,8 @@ export class Pauses {
   readonly #clock: Clock;
   /** By cluster; `undefined` stands for all peers. */
   readonly #pauses = new Map<string | undefined, Pause>();
+  /** When timed pauses end on the monotonic clock, so that a clock that is set forward does not end them early. */
+  readonly #dueMs = new Map<string | undefined, number>();
   readonly #endedMs = new Map<string | undefined, number>();
 
   constructor(orders: OrderStore, clock: Clock) {
@@ -30,7 +32,7 @@ export class Pauses {
     if (key !== allKey && !key.startsWith(onePrefix)) return;
     const cluster = key === allKey ? undefined : key.slice(onePrefix.length);
     if (value === undefined) this.#forget(cluster);
-    else this.#pauses.set(cluster, read(value));
+    else this.#set(cluster, read(value));
   }
 
   /** The pause of all peers. */
@@ -54,7 +56,7 @@ export class Pauses {
       sinceMs: this.#pauses.get(cluster)?.sinceMs ?? this.#clock.nowMs(),
       ...(untilMs === undefined ? {} : { untilMs }),
     };
-    this.#pauses.set(cluster, pause);
+    this.#set(cluster, pause);
     this.#orders.putState(keyOf(cluster), JSON.stringify(pause));
   }
 
@@ -67,12 +69,19 @@ export class Pauses {
 
   /** Ends pauses whose time is over, and returns their clusters; `undefined` is the pause of all. */
   endDue(): readonly (string | undefined)[] {
-    const nowMs = this.#clock.nowMs();
     const due = [...this.#pauses.keys()].filter(
-      (cluster) => (this.#pauses.get(cluster)?.untilMs ?? Infinity) <= nowMs,
+      (cluster) =>
+        (this.#pauses.get(cluster)?.untilMs ?? Infinity) <= this.#clock.nowMs() &&
+        (this.#dueMs.get(cluster) ?? 0) <= this.#clock.monotonicMs(),
     );
     for (const cluster of due) this.#end(cluster);
     return due;
+  }
+
+  #set(cluster: string | undefined, pause: Pause): void {
+    const leftMs = (pause.untilMs ?? Infinity) - this.#clock.nowMs();
+    this.#pauses.set(cluster, pause);
+    this.#dueMs.set(cluster, this.#clock.monotonicMs() + leftMs);
   }
 
   #end(cluster: string | undefined): void {
@@ -81,6 +90,7 @@ export class Pauses {
 
   #forget(cluster: string | undefined): boolean {
     const wasPaused = this.#pauses.delete(cluster);
+    this.#dueMs.delete(cluster);
     if (wasPaused) this.#endedMs.set(cluster, this.#clock.nowMs());
     return wasPaused;
   }

@@ -1,40 +1,16 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
-import { silentLogger } from '../support/logger.ts';
-import { seededRandom } from '../support/random.ts';
-import { VirtualClock } from '../support/virtual-clock.ts';
-import type { EtcdEntry, EtcdKv } from '../support/etcd/kv.ts';
-import { EtcdOrders } from './etcd-orders.ts';
+import { MemoryEtcd } from '../../daemon/cluster/etcd.fixture.ts';
+import { silentLogger } from '../../daemon/support/logger.ts';
+import { seededRandom } from '../../daemon/support/random.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { EtcdOrders } from '../../daemon/store/etcd-orders.ts';
+import { isOrder } from '../../daemon/store/orders.ts';
 
 let clock: VirtualClock;
-let etcd: EtcdKv;
-let isAway: boolean;
+let etcd: MemoryEtcd;
 beforeEach(() => {
-  const entries = new Map<string, EtcdEntry>();
-  let revision = 1;
   clock = new VirtualClock();
-  isAway = false;
-  const answer = <T>(value: T): Promise<T> =>
-    isAway ? Promise.reject(new Error('away')) : Promise.resolve(value);
-  etcd = {
-    get: () => Promise.reject(new Error('not asked')),
-    watch: () => ({ stop: () => undefined }),
-    read: () => answer({ entries: [...entries.values()], revision }),
-    async commit(guards, writes) {
-      await answer(undefined);
-      const succeeded = guards.every(({ key }) => !entries.has(key));
-      if (!succeeded) return { succeeded, revision };
-      revision += 1;
-      for (const write of writes) {
-        if (write.type === 'delete') entries.delete(write.key);
-        else {
-          const value = Buffer.from(write.value);
-          const at = { createdRevision: revision, changedRevision: revision, lease: '0' };
-          entries.set(write.key, { key: write.key, value, ...at });
-        }
-      }
-      return { succeeded, revision };
-    },
-  };
+  etcd = new MemoryEtcd(clock);
 });
 
 async function replica(state = new Map<string, string>()) {
@@ -48,7 +24,7 @@ async function replica(state = new Map<string, string>()) {
   onTestFinished(() => orders.close());
   const told: unknown[] = [];
   orders.onChange((key, value) => told.push([key, value]));
-  orders.attach(etcd);
+  orders.attach(etcd.client());
   return { orders, state, told };
 }
 
@@ -62,7 +38,7 @@ it('an order given at one replica applies at all of them, and so does its end', 
   other.orders.deleteState('paused/beijing');
   await clock.advanceAsync(3_000);
   expect(one.told).toEqual([['paused/beijing', undefined]]);
-  expect(one.state.size).toBe(0);
+  expect(one.state.has('paused/beijing')).toBe(false);
 });
 
 it('the orders of a single syncer become those of its cluster', async () => {
@@ -75,7 +51,7 @@ it('the orders of a single syncer become those of its cluster', async () => {
   await clock.advanceAsync(5_000);
   const second = await replica(new Map([['retired/old', 'true']]));
   await clock.advanceAsync(5_000);
-  expect([...second.state]).toEqual([['withdrawn', 'true']]);
+  expect([...second.state].filter(([key]) => isOrder(key))).toEqual([['withdrawn', 'true']]);
   expect(first.told).toEqual([]);
 });
 
@@ -90,11 +66,11 @@ it('an order of the single syncer that they replace applies at all replicas', as
 it('an order given while etcd is away applies here at once, and at the others once etcd is back', async () => {
   const [one, other] = [await replica(), await replica()];
   await clock.advanceAsync(5_000);
-  isAway = true;
+  etcd.away = true;
   one.orders.putState('paused-all', '{}');
   await clock.advanceAsync(10_000);
   expect(one.state.get('paused-all')).toBe('{}');
-  isAway = false;
+  etcd.away = false;
   await clock.advanceAsync(3_000);
   expect(other.state.get('paused-all')).toBe('{}');
 });
@@ -102,11 +78,53 @@ it('an order given while etcd is away applies here at once, and at the others on
 it('a replica that returns does not count as current before it knows which orders have ended', async () => {
   await replica();
   await clock.advanceAsync(5_000);
-  isAway = true;
+  etcd.away = true;
   const { orders, told } = await replica(new Map([['withdrawn', 'true']]));
   await clock.advanceAsync(5_000);
   expect(orders.isCurrent).toBe(false);
-  isAway = false;
+  etcd.away = false;
   await clock.advanceAsync(300);
   expect([orders.isCurrent, told]).toEqual([true, [['withdrawn', undefined]]]);
+});
+
+it('an order that etcd has not confirmed is reported, and survives a restart', async () => {
+  const [one, other] = [await replica(), await replica()];
+  await clock.advanceAsync(5_000);
+  etcd.away = true;
+  one.orders.putState('paused-all', '{}');
+  const flushed = one.orders.flush().catch(String);
+  await clock.advanceAsync(5_000);
+  expect(await flushed).toContain('timed out');
+  one.orders.close();
+  etcd.away = false;
+  await replica(one.state);
+  await clock.advanceAsync(3_000);
+  expect([one.state.get('paused-all'), other.state.get('paused-all')]).toEqual(['{}', '{}']);
+});
+
+it('a new leader knows an order that was given just before its term', async () => {
+  const [one, other] = [await replica(), await replica()];
+  await clock.advanceAsync(4_500);
+  one.orders.putState('paused-all', '{}');
+  await clock.advanceAsync(50);
+  expect(other.told).toEqual([]);
+  const known: unknown[] = [];
+  other.orders.lead({ key: 'leader', createdRevision: 7 }, () => known.push(...other.told));
+  expect(other.orders.isReadInTerm).toBe(false);
+  await clock.advanceAsync(50);
+  expect([other.orders.isReadInTerm, known]).toEqual([true, [['paused-all', '{}']]]);
+});
+
+it('a pause survives the loss of etcd, even if a new replica is the first in the new one', async () => {
+  const old = await replica();
+  await clock.advanceAsync(1_000);
+  old.orders.putState('paused-all', '{}');
+  await clock.advanceAsync(1_000);
+  old.orders.close();
+  etcd = new MemoryEtcd(clock);
+  const fresh = await replica();
+  await clock.advanceAsync(1_000);
+  await replica(old.state);
+  await clock.advanceAsync(3_000);
+  expect([old.state.get('paused-all'), fresh.state.get('paused-all')]).toEqual(['{}', '{}']);
 });
