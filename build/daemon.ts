@@ -15,12 +15,12 @@ const outdir = path.resolve(root, process.argv[2] ?? 'dist', 'daemon');
 await rm(outdir, { recursive: true, force: true });
 await build({
   absWorkingDir: root,
-  // These paths must match those in worker-pool.ts, worker-client.ts, registry/plugin/, and
-  // plugin/provide-kit.ts.
+  // These paths must match those in worker-pool.ts, worker-client.ts, rules-in-worker.ts and registry/plugin/.
   entryPoints: {
     index: 'daemon/index.ts',
     'gossip/worker/worker': 'daemon/gossip/worker/worker.ts',
     'sqlite-worker': 'daemon/store/sqlite-worker.ts',
+    'rules-worker': 'daemon/config/rules-worker.ts',
     'driver-worker': 'daemon/registry/plugin/driver-worker.ts',
     'describe-worker': 'daemon/registry/plugin/describe-worker.ts',
     'driver-kit/index': 'daemon/driver-kit/index.ts',

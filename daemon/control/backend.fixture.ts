@@ -272,6 +272,10 @@ function engineOf(
         },
       ],
     }),
+    *planInSteps(rules) {
+      yield;
+      return this.plan(rules);
+    },
     held: () => [
       {
         id: '3f1c',

@@ -146,6 +146,15 @@ describe('requests', () => {
     );
   });
 
+  it('refuses a text that is too long to search for', async () => {
+    await expect(
+      client.call('why', { subject: `a${' '.repeat(1_000_000)}b` }),
+    ).rejects.toMatchObject({
+      code: 'request.too-long',
+      parameters: { field: 'subject', limit: 4_096 },
+    });
+  });
+
   it('shows both directions in the topology, each as measured by its importer', async () => {
     const { clusters, links } = await client.call('getTopology', {});
     expect(clusters.map(({ name, self }) => [name, self])).toEqual([

@@ -21,19 +21,13 @@ import { controlApi, rangesOverlap } from '../../proto/control/api-version.ts';
 import { accountName } from '../../proto/control/caller.ts';
 import { isRole, roles, suffices } from '../../proto/control/roles.ts';
 import { topologyOf } from '../../proto/topology.ts';
-import {
-  editsOf,
-  errorOf,
-  viewConfig,
-  viewOutcome,
-  viewProblem,
-  viewVerdict,
-} from './config-view.ts';
+import { editsOf, errorOf, viewConfig, viewOutcome, viewVerdict } from './config-view.ts';
 import { closeSite } from './close-site.ts';
 import { compareSites } from './difference-list.ts';
 import { findInstance, listInstances } from './instance-list.ts';
 import { streamLogs } from './log-stream.ts';
 import { replicasOf, viewCluster } from './cluster-view.ts';
+import { createPlanner } from './planner.ts';
 import type { ControlBackend } from './ports.ts';
 import { runQuery } from './query.ts';
 import {
@@ -42,7 +36,6 @@ import {
   viewIncident,
   viewInstance,
   viewInstanceDetail,
-  viewPlan,
   viewService,
   viewToken,
 } from './row-view.ts';
@@ -59,6 +52,7 @@ const largestActivityLimit = 1_000;
 /** Returns the handlers of one daemon. */
 export function createHandlers(backend: ControlBackend, serve: Serve): ControlServiceServer {
   const { engine, people } = backend;
+  const plan = createPlanner(backend);
   /** Records an order that sync does not record itself. */
   const note = (by: Person, action: string, reason: Reason): void => {
     const about = { cluster: '', service: '', instance: '' };
@@ -78,8 +72,8 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     })),
 
     getState: serve.unary(() => viewState(backend)),
-    watchState: serve.stream((request, signal) =>
-      watchState(backend, request.minIntervalMs, signal),
+    watchState: serve.stream((request, signal, inTurn) =>
+      watchState(backend, request.minIntervalMs, signal, inTurn),
     ),
     getTopology: serve.unary(() => topologyOf(viewState(backend))),
 
@@ -103,13 +97,7 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
       return why(backend, subject);
     }),
     suggest: serve.unary(({ text }) => ({ subjects: [...suggest(engine, text)] })),
-    plan: serve.unary(({ rules }) => {
-      if (rules === undefined) return viewPlan(engine.plan());
-      const parsed = backend.config.parseRules(rules);
-      if (parsed.ok) return viewPlan(engine.plan(parsed.rules));
-      const problems = parsed.problems.map(viewProblem);
-      return { items: [], unchanged: 0, leftOut: [], idleRules: [], offers: [], problems };
-    }),
+    plan: serve.unary(({ rules }, signal, _by, inTurn) => plan(rules, signal, inTurn)),
 
     listDifferences: serve.unary((request) => compareSites(backend, request)),
 

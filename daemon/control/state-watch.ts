@@ -3,6 +3,7 @@
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { sleep } from '../support/clock.ts';
 import type { ControlBackend } from './ports.ts';
+import type { InTurn } from './serve.ts';
 import { viewState } from './state-view.ts';
 
 const usualIntervalMs = 250;
@@ -35,6 +36,7 @@ export async function* watchState(
   backend: ControlBackend,
   minIntervalMs: number,
   signal: AbortSignal,
+  inTurn: InTurn,
 ): AsyncGenerator<State> {
   const gapMs = minIntervalMs > 0 ? minIntervalMs : usualIntervalMs;
   const hints = hintsOf(backend);
@@ -44,12 +46,14 @@ export async function* watchState(
     while (!signal.aborted) {
       const nowMs = backend.clock.monotonicMs();
       const areTimesDue = nowMs - roundTimesSentMs >= roundTimesMs;
-      const changed = changedSections(viewState(backend), sent, areTimesDue);
+      const changed = await inTurn(() => changedSections(viewState(backend), sent, areTimesDue));
       if (changed?.registry !== undefined) roundTimesSentMs = nowMs;
       if (changed !== undefined) yield changed;
       if (!(await pause(backend, gapMs, signal))) return;
       await hints.next(backend, Math.max(0, lookAgainMs - gapMs), signal);
     }
+  } catch (error) {
+    if (error !== signal.reason) throw error;
   } finally {
     hints.stop();
   }

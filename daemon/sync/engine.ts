@@ -1,6 +1,7 @@
 // The interface of this folder to the rest of the daemon: the export for replication, a sink per peer, and everything
 // that a person may ask or order. `sync-engine.ts` implements it, and `control/` shows it.
 
+import type { Steps } from '../support/steps.ts';
 import type { DifferenceFigures, LagFigures } from '../model/import-report.ts';
 import type { ObjectiveStatus } from '../model/objective.ts';
 import type { Person } from '../model/person.ts';
@@ -301,6 +302,8 @@ export interface Questions {
   explain(subject: string): Promise<Explanation>;
   /** What would be written now, or with `rules`, what these rules would change. Writes nothing. */
   plan(rules?: Rules): PlanView;
+  /** The same in steps of one service, between which other work may run. */
+  planInSteps(rules?: Rules): Steps<PlanView>;
   held(): readonly HeldRow[];
   /** What `close` would remove. */
   closing(cluster: string | undefined): readonly ClosingService[];

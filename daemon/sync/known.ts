@@ -50,7 +50,7 @@ export class Known {
     this.peers = options.peers;
     this.#limits = options.limits;
     this.#conditionSinceMs = options.clock.nowMs();
-    this.#desired = this.desiredUnder(compileRules(options.rules));
+    this.#desired = this.#desiredUnder(compileRules(options.rules));
   }
 
   /** Removes a copy that the registry has lost from the view; returns the key of its service, if it was there. */
@@ -72,20 +72,25 @@ export class Known {
   }
   setRules(rules: Rules, limits: GuardLimits): void {
     this.#limits = limits;
-    this.#desired = this.desiredUnder(compileRules(rules));
+    this.#desired = this.#desiredUnder(compileRules(rules));
   }
 
   /** What should be here under the present rules. */
   get desired(): DesiredState {
     return this.#desired;
   }
-  /** Returns what should be here under other rules. */
-  desiredUnder(rules: CompiledRules): DesiredState {
+  /** Returns a desired state for other rules, which knows no service yet. */
+  emptyDesired(rules: CompiledRules): DesiredState {
     const { driver, clock, outOfReach } = this.#options;
-    const desired = new DesiredState(rules, {
-      ...{ clock, outOfReach, leastLeaseSeconds: this.#leastLeaseSeconds },
+    return new DesiredState(rules, {
+      clock,
+      outOfReach,
+      leastLeaseSeconds: this.#leastLeaseSeconds,
       normalise: (instance) => driver.normalise(instance),
     });
+  }
+  #desiredUnder(rules: CompiledRules): DesiredState {
+    const desired = this.emptyDesired(rules);
     for (const peer of this.peers.all.values()) {
       for (const service of peer.services()) desired.refresh(peer, service);
     }
@@ -94,7 +99,7 @@ export class Known {
   /** Gives all copies leases of at least this length from now on, even if their policy is shorter. */
   setLeastLease(seconds: number): void {
     this.#leastLeaseSeconds = seconds;
-    this.#desired = this.desiredUnder(this.rules);
+    this.#desired = this.#desiredUnder(this.rules);
   }
 
   get condition(): RegistryCondition {

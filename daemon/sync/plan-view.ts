@@ -3,6 +3,7 @@
 import { RecordError } from '../model/record-codec.ts';
 import { because, readReason, writeReason, type Reason } from '../model/reason.ts';
 import type { Instance, ServiceKey } from '../model/service.ts';
+import type { Steps } from '../support/steps.ts';
 import { differingFields, endpointKeys } from './copy.ts';
 import { formerName, type Contribution, type DesiredInstance } from './desired.ts';
 import type { PlanItem, PlanView } from './engine.ts';
@@ -18,13 +19,14 @@ export interface PlanViewOptions {
 }
 
 /** Returns the items of the plans in the order in which they would be written. */
-export function planView(options: PlanViewOptions): PlanView {
+export function* planView(options: PlanViewOptions): Steps<PlanView> {
   const added: PlanItem[] = [];
   const updated: PlanItem[] = [];
   const removed: PlanItem[] = [];
   const leftOut = new Map<string, number>();
   let unchanged = 0;
   for (const plan of options.plans) {
+    yield;
     const local = options.local(plan.keyText);
     unchanged += plan.unchanged.length;
     for (const { reason } of plan.desired.leftOut) {

@@ -5,6 +5,7 @@ import { instanceRecordKey } from '../model/records.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
 import type { Store } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
+import { finish } from '../support/steps.ts';
 import { closingServices } from './closing.ts';
 import type { Contests } from './contests.ts';
 import type { DecisionLog } from './decision-log.ts';
@@ -19,15 +20,12 @@ import { lookupExport } from './lookup.ts';
 import type { Objectives } from './objectives.ts';
 import type { PeerState } from './peer-state.ts';
 import { differenceFigures } from './plan-counts.ts';
-import { planOf } from './plan.ts';
-import { planView } from './plan-view.ts';
 import type { Plans } from './plans.ts';
+import { previewPlan } from './preview.ts';
 import type { Reach } from './reach.ts';
 import type { ReadBack } from './read-back.ts';
 import { RowSearch } from './row-search.ts';
 import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
-import { idleRules, offersUnder, withdrawn } from './rule-effects.ts';
-import { compileRules } from './rules.ts';
 import { syncStatus } from './status.ts';
 import type { WriteQueue } from './write-queue.ts';
 import type { SyncRole, WriterEpoch } from './writer-epoch.ts';
@@ -74,28 +72,8 @@ export function createQuestions(parts: QuestionedParts): Questions {
     instances: (filter) => instanceRows(rows, filter),
     differences: (cluster) => listDifferences(rows, cluster),
     explain: (subject) => explain({ ...rows, driver, log, audit: parts.store.audit }, subject),
-    plan(rules) {
-      const { view, peers } = known;
-      const other = rules === undefined ? undefined : compileRules(rules);
-      const desired = other === undefined ? known.desired : known.desiredUnder(other);
-      const keys = new Set(desired.keys());
-      for (const { keyText } of view.services()) keys.add(keyText);
-      const plan = planView({
-        plans: [...keys].map((keyText) => planOf(known, keyText, desired)),
-        local: (keyText) => view.byKey(keyText),
-        isHeld: ({ copy }) => held.holding(copy.instance.instanceId) !== undefined,
-        build: (wanted) => desired.build(wanted, parts.epoch.value, ''),
-      });
-      // If there is no other site yet, show what the first one would lose.
-      const clusters = peers.all.size === 0 ? [''] : [...peers.all.keys()];
-      return {
-        ...plan,
-        idleRules: idleRules(desired.rules.source, view.services(), peers.all),
-        withdrawn:
-          other === undefined ? [] : withdrawn(known.rules, other, view.services(), clusters),
-        offers: offersUnder(desired.rules, view.services(), [...peers.all.keys()]),
-      };
-    },
+    plan: (rules) => finish(previewPlan(parts, rules)),
+    planInSteps: (rules) => previewPlan(parts, rules),
     held() {
       const list = held.list();
       const names = known.view.namesOf(new Set(list.map(({ id }) => id)));

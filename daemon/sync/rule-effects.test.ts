@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { defaultRules } from '../model/rules.ts';
 import type { Instance, Service } from '../model/service.ts';
+import { finish } from '../support/steps.ts';
 import type { LocalService } from './local-view.ts';
 import { offersUnder } from './rule-effects.ts';
 import { compileRules } from './rules.ts';
@@ -32,7 +33,7 @@ it('reports who is offered what, per instance if rules select instances', () => 
     serviceAt('stock', '10.1.0.5'),
     serviceAt('empty'),
   ];
-  const offers = offersUnder(rules, services, ['shanghai', 'partner-a']).map((offer) => ({
+  const offers = finish(offersUnder(rules, services, ['shanghai', 'partner-a'])).map((offer) => ({
     ...offer,
     services: offer.services.map(({ name }) => name).join(),
   }));

@@ -4,6 +4,7 @@
 import type { Rules } from '../model/rules.ts';
 import { RecordError } from '../model/record-codec.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
+import type { Steps } from '../support/steps.ts';
 import type { Offer, PlanView } from './engine.ts';
 import type { LocalService } from './local-view.ts';
 import { originalOf, type PeerInstance } from './peer-records.ts';
@@ -20,11 +21,11 @@ import {
  * Returns the rules that apply to no service that is known now, as `rules.import[2]` with their names. Either nothing
  * matches them, or an earlier rule always does.
  */
-export function idleRules(
+export function* idleRules(
   rules: Rules,
   services: Iterable<LocalService>,
   peers: ReadonlyMap<string, PeerState>,
-): readonly string[] {
+): Steps<readonly string[]> {
   const placed = (side: 'export' | 'import') =>
     rules[side].map((rule, index) => ({ ...rule, name: `rules.${side}[${index}]` }));
   const compiled = compileRules({ ...rules, export: placed('export'), import: placed('import') });
@@ -34,11 +35,13 @@ export function idleRules(
     else for (const each of instances) busy.add(choiceFor(verdict, each, service).ruleName);
   };
   for (const { service, natives } of services) {
+    yield;
     if (natives.size > 0) note(compiled.exportVerdict(service), service, natives.values());
   }
   for (const [cluster, peer] of peers) {
     for (const { record, instances } of peer.services()) {
       if (record === undefined) continue;
+      yield;
       const { service } = record;
       note(compiled.importVerdict(service, cluster), service, readable(instances.values()));
     }
@@ -52,14 +55,15 @@ export function idleRules(
 }
 
 /** Returns the native services that some cluster gets now, and would no longer get under the rules `after`. */
-export function withdrawn(
+export function* withdrawn(
   before: CompiledRules,
   after: CompiledRules,
   services: Iterable<LocalService>,
   clusters: readonly string[],
-): NonNullable<PlanView['withdrawn']> {
+): Steps<NonNullable<PlanView['withdrawn']>> {
   const lost: { service: ServiceKey; count: number }[] = [];
   for (const { service, natives } of services) {
+    yield;
     const [was, is] = [before.exportVerdict(service), after.exportVerdict(service)];
     const goes = (verdict: RuleVerdict, instance: Instance, cluster: string): boolean =>
       choiceFor(verdict, instance, service).included && isOfferedTo(cluster, verdict.offeredTo);
@@ -72,13 +76,14 @@ export function withdrawn(
 }
 
 /** Returns who gets what from here, by the rule that decides; `clusters` are the known sites. */
-export function offersUnder(
+export function* offersUnder(
   rules: CompiledRules,
   services: Iterable<LocalService>,
   clusters: readonly string[],
-): readonly Offer[] {
+): Steps<readonly Offer[]> {
   const offers = new Map<string, Offer & { services: ServiceKey[]; instances: number }>();
   for (const { service, natives } of services) {
+    yield;
     const verdict = rules.exportVerdict(service);
     const { offeredTo } = verdict;
     for (const instance of natives.values()) {

@@ -75,6 +75,7 @@ function wantedFiles(target: PackageTarget): readonly string[] {
     'daemon/package.json',
     'daemon/index.js',
     'daemon/sqlite-worker.js',
+    'daemon/rules-worker.js',
     'daemon/driver-worker.js',
     'daemon/describe-worker.js',
     'daemon/driver-kit/index.js',
