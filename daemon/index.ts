@@ -5,7 +5,8 @@ import { isNodeEnough, neededNode } from './support/runtime.ts';
 
 if (isNodeEnough(process.versions.node)) {
   if (process.argv.includes('daemon')) (await import('./support/heap.ts')).keepHeapSmall();
-  // Loaded only now, because an older Node lacks some of its imports.
+  // Loaded only now, because an older Node lacks some of their imports.
+  (await import('./cli/secret-arguments.ts')).hideSecretsFromProcessList();
   const { runCli } = await import('./cli/run-cli.ts');
   process.exitCode = await runCli(process.argv.slice(2));
 } else {

@@ -60,6 +60,8 @@ if (program === undefined) {
     // The console sends these to the child too. Forwarding one would kill it, and so would our own exit.
     for (const signal of ['SIGINT', 'SIGHUP', 'SIGBREAK']) process.on(signal, () => undefined);
   } else {
+    // The arguments may contain secrets. The child shows them without those.
+    process.title = 'syncer-launcher';
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2']) {
       process.on(signal, () => child.kill(signal));
     }

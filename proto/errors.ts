@@ -1,6 +1,7 @@
 // All errors that people may see, with their gRPC status and exit code. The text and the remedy of an error are the
 // messages `errors.<code>.text` and `errors.<code>.remedy` in `locales/`.
 
+import { redactValues } from './redact.ts';
 import { fileErrors } from './system-reason.ts';
 import { createTranslator } from './translate.ts';
 import type { MessageKey, MessageParameters, Translate } from './translate.ts';
@@ -267,7 +268,8 @@ export class SyncerError extends Error {
   readonly code: ErrorCode;
   readonly parameters: MessageParameters;
 
-  constructor(code: ErrorCode, parameters: MessageParameters = {}, cause?: unknown) {
+  constructor(code: ErrorCode, given: MessageParameters = {}, cause?: unknown) {
+    const parameters = redactValues(given);
     super(
       english(errorMessageKeys(code).text, withPlainReason(parameters, english)),
       cause === undefined ? {} : { cause },
@@ -301,7 +303,7 @@ export function describeError(
   translate: Translate,
 ): { readonly text: string; readonly remedy: string } {
   const keys = errorMessageKeys(error.code);
-  const parameters = withPlainReason(error.parameters, translate);
+  const parameters = withPlainReason(redactValues(error.parameters), translate);
   const words = Object.entries(parameters).map(([name, value]) => [
     name,
     inCommands.has(name) ? shellWord(String(value)) : value,

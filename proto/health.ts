@@ -2,6 +2,7 @@
 // (daemon/health) and sends texts by their keys, so that each reader sees them in their own language.
 
 import type { Argument, Text } from './gen/syncer/control/v1/control.ts';
+import { redact } from './redact.ts';
 import type { MessageKey, MessageParameters, Translate } from './translate.ts';
 
 export type Severity = 'info' | 'warning' | 'error';
@@ -187,7 +188,7 @@ export function formatDuration(durationMs: number, translate: Translate): string
 type ArgumentValue = Argument['value'];
 
 function caseOf(value: TextValue): ArgumentValue {
-  if (typeof value === 'string') return { $case: 'text', text: value };
+  if (typeof value === 'string') return { $case: 'text', text: redact(value) };
   if (typeof value === 'number') return { $case: 'number', number: value };
   if ('durationMs' in value) return { $case: 'durationMs', durationMs: value.durationMs };
   if ('elapsedSinceMs' in value) {

@@ -240,12 +240,15 @@ function usageError(error: CommanderError, root: Command, argv: readonly string[
         command: named,
         nearest: nearest(named, namesOf(command)) ?? 'none',
       });
-    case 'commander.unknownOption':
+    case 'commander.unknownOption': {
+      // Its value may be a secret.
+      const option = named.replace(/=.*/s, '');
       return new SyncerError('request.unknown-option', {
-        option: named,
+        option,
         command: pathOf(command),
-        nearest: flagMeant(named, flagsOf(command)) ?? behindCommand(named, root, argv) ?? 'none',
+        nearest: flagMeant(option, flagsOf(command)) ?? behindCommand(option, root, argv) ?? 'none',
       });
+    }
     case 'commander.missingArgument':
       return new SyncerError('request.missing-argument', {
         argument: `<${named}>`,

@@ -2,10 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { asSyncerError, describeError, SyncerError } from '../../proto/errors.ts';
+import { redact, redactValues } from '../../proto/redact.ts';
 import { createTranslator, pickLocale, type Translate } from '../../proto/translate.ts';
 import { commands } from './commands.ts';
 import { processIo, type CliIo } from './io.ts';
 import { runProgram } from './program.ts';
+import { secretsIn } from './secret-arguments.ts';
 import { harmless } from './width.ts';
 
 /** Runs a command line (without node and script) and returns the exit code. Never throws. */
@@ -23,7 +25,8 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
     const error = asSyncerError(thrown);
     // Not an error: the person pressed Ctrl-C.
     if (error.code === 'request.cancelled' && io.interrupt.aborted) return 0;
-    tell(withTypedOption(error, argv), json, io, say);
+    const { code, parameters, cause } = withTypedOption(error, argv);
+    tell(new SyncerError(code, redactValues(parameters, secretsIn(argv)), cause), json, io, say);
     return error.exitCode;
   }
 }
@@ -55,7 +58,7 @@ function tell(error: SyncerError, json: boolean, io: CliIo, say: Translate): voi
   }
   io.error(`${text}\n${remedy}\n`);
   if (error.code === 'internal.bug' && error.cause instanceof Error) {
-    io.error(`${error.cause.stack ?? ''}\n`);
+    io.error(`${redact(error.cause.stack ?? '')}\n`);
   }
 }
 

@@ -2,11 +2,12 @@
 // value, source and the closest valid value.
 
 import * as z from 'zod';
+import { isSecretName } from '../../proto/redact.ts';
 import type { MessageKey, MessageParameters } from '../../proto/translate.ts';
 import { unknownKey } from './layers.ts';
 import type { RawValue } from './layers.ts';
 import { nearest } from '../support/nearest.ts';
-import { redacted, showValue, sourceName } from './problems.ts';
+import { maxProblems, redacted, showValue, sourceName } from './problems.ts';
 import type { ConfigProblem, Message } from './problems.ts';
 
 /** Returns the problems of a value, if any. */
@@ -18,7 +19,8 @@ export function checkValue(
 ): readonly ConfigProblem[] {
   const result = schema.safeParse(raw.value);
   if (result.success) return [];
-  return result.error.issues.flatMap((issue) => {
+  // One more than is shown, so that `capped` can tell.
+  return result.error.issues.slice(0, maxProblems + 1).flatMap((issue) => {
     const key = path + innerPath(issue.path);
     const source = raw.sourceOf(issue.path);
     if (issue.code === 'unrecognized_keys') {
@@ -29,13 +31,15 @@ export function checkValue(
         const group = known.find((one) => shapeAt(schema, [...issue.path, one])?.[name]);
         return group === undefined ? undefined : `${group}.${name}`;
       };
-      return issue.keys.map((name) =>
-        unknownKey(
-          `${key}.${name}`,
-          raw.sourceOf([...issue.path, name]),
-          inner(name) ?? nearest(name, known),
-        ),
-      );
+      return issue.keys
+        .slice(0, maxProblems + 1)
+        .map((name) =>
+          unknownKey(
+            `${key}.${name}`,
+            raw.sourceOf([...issue.path, name]),
+            inner(name) ?? nearest(name, known),
+          ),
+        );
     }
     const value = valueAt(raw.value, issue.path);
     if (value === undefined) {
@@ -49,7 +53,7 @@ export function checkValue(
     }
     const words = issue.code === 'invalid_value' ? issue.values.map(String) : [];
     const near = typeof value === 'string' ? nearest(value, words) : undefined;
-    const shown = secret ? redacted : showValue(value);
+    const shown = secret || isSecretName(key) ? redacted : showValue(value);
     return [
       {
         code: 'config.wrong-value' as const,

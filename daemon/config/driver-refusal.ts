@@ -36,6 +36,9 @@ export function problemOfRefusal(
     const { file, reason } = expected;
     return { code: 'tls.file-unreadable', parameters: { key, file, reason } };
   }
+  if (expected.is === 'usable') {
+    return { code: 'config.unusable-file', parameters: { key, reason: expected.reason } };
+  }
   const { is, ...parameters } = expected;
   return wrongValue({ key: `config.expects.${is}`, parameters });
 }

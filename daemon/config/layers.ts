@@ -2,10 +2,11 @@
 // sources, and reports unknown keys.
 
 import { isAlias, isMap, isScalar } from 'yaml';
+import { isSecretName } from '../../proto/redact.ts';
 import { configGroups, configKeys, findKey, type ConfigKey } from './keys.ts';
 import { nearest } from '../support/nearest.ts';
 import { originalKeyReplacement } from './original-keys.ts';
-import { showValue, sourceName } from './problems.ts';
+import { maxProblems, redacted, showValue, sourceName } from './problems.ts';
 import type { ConfigProblem, ValueSource } from './problems.ts';
 import { colonProblem, readYamlText, slipProblem, syntaxProblem } from './yaml-document.ts';
 
@@ -87,6 +88,7 @@ export function readYaml(text: string, file: string): Layer {
       return;
     }
     for (const pair of map.items) {
+      if (problems.length > maxProblems) return;
       const name = isScalar(pair.key) ? String(pair.key.value) : showValue(toPlain(pair.key));
       const path = [...names, name].join('.');
       // Keys that begin with `x-` hold anchors, as in Compose files.
@@ -134,9 +136,17 @@ function notGroup(value: unknown, source: ValueSource, key: string): ConfigProbl
     }
   }
   const nearest = key === 'registry' && typeof value === 'string' ? 'registry.addresses' : 'none';
+  // A group such as `credentials` was given its secret directly, or the whole file is a token or a key.
+  const isToken = source.kind === 'file' && key === source.file && /^\S{16,}$/.test(String(value));
+  const isSecret = isToken || isSecretName(key) || key === 'notify';
   return {
     code: 'config.wrong-value',
-    parameters: { key, value: showValue(value), source: sourceName(source), nearest },
+    parameters: {
+      key,
+      value: isSecret ? redacted : showValue(value),
+      source: sourceName(source),
+      nearest,
+    },
     expects: { key: 'config.expects.group', parameters: {} },
   };
 }

@@ -4,6 +4,7 @@ import { describeError, errorMessageKeys, reasonKeyOf } from '../../proto/errors
 import type { ErrorCode } from '../../proto/errors.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../proto/health.ts';
+import { redact, redacted } from '../../proto/redact.ts';
 import type { MessageKey, MessageParameters, Translate } from '../../proto/translate.ts';
 
 /** Where a value was found. */
@@ -89,24 +90,37 @@ export function sourceName(source: ValueSource): string {
   }
 }
 
-export const redacted = '<redacted>';
+export { redacted };
 
-/** Formats any value as one line of at most 200 characters. Hides accounts in addresses. */
+/** A file with more mistakes than this is usually the wrong file, and describing each takes time. */
+export const maxProblems = 30;
+
+/** Returns the first problems, and one that says if there are more. */
+export function capped(problems: readonly ConfigProblem[]): readonly ConfigProblem[] {
+  if (problems.length <= maxProblems) return problems;
+  const more: ConfigProblem = {
+    code: 'config.too-many-mistakes',
+    parameters: { limit: maxProblems },
+  };
+  return [...problems.slice(0, maxProblems), more];
+}
+
+/** Formats any value as one line of at most 200 characters. Hides what looks like a secret. */
 export function showValue(value: unknown): string {
-  if (typeof value === 'string') return cut(value === '' ? '""' : withoutAccount(value));
+  if (typeof value === 'string') return cut(value === '' ? '""' : withoutSecrets(value));
   try {
-    return value === undefined ? '' : cut(withoutAccount(JSON.stringify(value)));
+    return value === undefined ? '' : cut(withoutSecrets(JSON.stringify(value)));
   } catch {
     // A YAML alias may point at its own parent.
     return '(a value that contains itself)';
   }
 }
 
-/** Hides an account in an address, with or without a scheme. It does not belong there, but is still secret. */
-function withoutAccount(text: string): string {
-  return text
-    .replaceAll(/(:[/\\]+)[^/\s"]*@/g, `$1${redacted}@`)
-    .replaceAll(/(^|[\s",;])[^\s"/:@<>]+:[^\s"/@]+@(?=[\w[])/g, `$1${redacted}@`);
+/** A mistyped value may also be an account in an address without a scheme, or `password:x` without its space. */
+function withoutSecrets(text: string): string {
+  return redact(text.slice(0, 2_000))
+    .replaceAll(/(^|[\s",;])[^\s"/:@<>]+:[^\s"/@]+@(?=[\w[])/g, `$1${redacted}@`)
+    .replaceAll(/((?:password|secret|token)(?:[:：] ?| ))[^\s"]+/gi, `$1${redacted}`);
 }
 
 function cut(text: string): string {

@@ -4,7 +4,7 @@ import { isMap } from 'yaml';
 import type { Rules } from '../model/rules.ts';
 import { asMeant } from './as-meant.ts';
 import { checkValue } from './check.ts';
-import type { ConfigProblem, ValueSource } from './problems.ts';
+import { capped, type ConfigProblem, type ValueSource } from './problems.ts';
 import { rulesSchema } from './schema.ts';
 import { colonProblem, readYamlText, syntaxProblem } from './yaml-document.ts';
 
@@ -17,7 +17,7 @@ export function loadRules(text: string, file: string): LoadedRules {
   const reading = readYamlText(text, file);
   // The file looks like a table from a spreadsheet.
   if (!reading.ok)
-    return /^\s*"[^"\n]*"\s*(?:[,;\t]|$)/m.test(text) ? noRules(text, file) : reading;
+    return /^[^\S\n]*"[^"\n]*"[^\S\n]*(?:[,;\t]|$)/m.test(text) ? noRules(text, file) : reading;
   const { document, innermostLine, toPlain } = reading;
   try {
     const names = isMap(document.contents) && document.contents.has('rules') ? ['rules'] : [];
@@ -29,7 +29,7 @@ export function loadRules(text: string, file: string): LoadedRules {
     const raw = { value, source: sourceOf([]), sourceOf };
     const problems = checkValue('rules', rulesSchema, raw, false);
     return problems.length > 0
-      ? { ok: false, problems }
+      ? { ok: false, problems: capped(problems) }
       : { ok: true, rules: rulesSchema.parse(value) };
   } catch (thrown) {
     // The file has suspiciously many aliases.

@@ -1,9 +1,18 @@
 // Reads YAML that people wrote, and reports every mistake with its line and its cause. Numbers and words such as `yes`
 // stay as typed, because the schema decides what they are.
 
-import { isAlias, isMap, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
-import type { Document, Node as YamlNode, YAMLError } from 'yaml';
-import { showValue, type ConfigProblem, type ValueSource } from './problems.ts';
+import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
+import type { Document, Node as YamlNode, Pair, YAMLError } from 'yaml';
+import { isSecretName } from '../../proto/redact.ts';
+import { yamlCause } from '../support/yaml-cause.ts';
+import { findKey } from './keys.ts';
+import {
+  capped,
+  maxProblems,
+  showValue,
+  type ConfigProblem,
+  type ValueSource,
+} from './problems.ts';
 
 export interface YamlText {
   readonly document: Document;
@@ -45,7 +54,7 @@ export function readYamlText(text: string, file: string): YamlReading {
           ...(document.errors.length > 0 ? [] : nodeProblems(document, lines, file)),
         ]
       : [colon];
-  if (problems.length > 0) return { ok: false, problems };
+  if (problems.length > 0) return { ok: false, problems: capped(problems) };
   mergeKeys(document);
   asTyped(document);
 
@@ -71,7 +80,7 @@ export function readYamlText(text: string, file: string): YamlReading {
 
 /** Returns the problem for an error of the parser. */
 export function syntaxProblem(thrown: unknown, file: string, line = 1, column = 1): ConfigProblem {
-  const reason = thrown instanceof Error ? thrown.message : String(thrown);
+  const reason = yamlCause(thrown);
   const parameters = { file, line: String(line), column: String(column), reason };
   return { code: 'config.file-syntax', parameters };
 }
@@ -110,7 +119,8 @@ function errorProblem(
   const { line, col } = lines.linePos(error.pos[0]);
   const typed = text.split('\n');
   const star = /[:-]\s+(\*\S*)/.exec(typed[line - 1] ?? '')?.[1];
-  if (error.code === 'BAD_ALIAS' && star !== undefined) return starProblem(star, file, line);
+  if (error.code === 'BAD_ALIAS' && star === '*') return starProblem(star, file, line);
+  if (error.code === 'BAD_ALIAS') return slipProblem('quotes', file, line);
   const slip = slipAt(error, typed, line);
   return slip === undefined
     ? syntaxProblem(error, file, line, col)
@@ -187,17 +197,22 @@ function nodeProblems(
     lines.linePos((node as YamlNode | null)?.range?.[0] ?? 0).line;
   const anchors = new Set<string>();
   visit(document, {
-    Node(_, node) {
+    Node(_, node, ancestors) {
+      if (problems.length > maxProblems) return visit.BREAK;
       if (isAlias(node)) {
         if (!anchors.has(node.source)) {
-          problems.push(starProblem(`*${node.source}`, file, lineAt(node)));
+          problems.push(
+            holdsSecret(ancestors)
+              ? slipProblem('quotes', file, lineAt(node))
+              : starProblem(`*${node.source}`, file, lineAt(node)),
+          );
         }
       } else if (node.anchor !== undefined) anchors.add(node.anchor);
       // `!lab` is not a text but a tag, which says what kind of value follows.
       if (!isAlias(node) && node.tag?.startsWith('!') === true) {
         problems.push(slipProblem('quotes', file, lineAt(node)));
       }
-      if (!isMap(node)) return;
+      if (!isMap(node)) return undefined;
       const seen = new Map<string, number>();
       for (const { key } of node.items) {
         if (!isScalar(key)) continue;
@@ -215,9 +230,20 @@ function nodeProblems(
           problems.push({ code: 'config.duplicate-key', parameters });
         }
       }
+      return undefined;
     },
   });
   return problems;
+}
+
+/** Whether the value below these nodes may be a secret. Any option of a driver may be one. */
+function holdsSecret(ancestors: readonly unknown[]): boolean {
+  const names = ancestors.filter(isPair).map(({ key }) => String(key));
+  const isSecretKey = (_: string, at: number): boolean => {
+    const path = names.slice(0, at + 1).join('.');
+    return path === 'registry.options' || findKey(path)?.secret === true;
+  };
+  return names.some(isSecretName) || names.some(isSecretKey);
 }
 
 /** Replaces `<<: *name` by its contents. Keys that are written out take precedence. */
@@ -229,10 +255,15 @@ function mergeKeys(document: Document): void {
       if (merged.length === 0) return;
       node.items = node.items.filter(({ key }) => !isMerge(key));
       const parts = merged.flatMap(({ value }) => (isSeq(value) ? value.items : [value]));
+      const nameOf = ({ key }: Pair): unknown => (isScalar(key) ? key.value : key);
+      const present = new Set(node.items.map(nameOf));
       for (const part of parts) {
         const map = isAlias(part) ? part.resolve(document) : part;
         if (!isMap(map)) continue;
-        node.items.push(...map.items.filter(({ key }) => !node.has(key)));
+        for (const pair of map.items) {
+          if (!present.has(nameOf(pair))) node.items.push(pair);
+          present.add(nameOf(pair));
+        }
       }
     },
   });

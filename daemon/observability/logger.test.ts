@@ -14,7 +14,6 @@ import { LogRing } from './log-ring.ts';
 import type { LogEntry } from './log-ring.ts';
 import { createLogger } from './logger.ts';
 import type { LogSettings } from './logger.ts';
-import { lineRedactor } from './redact.ts';
 import { RotatingFile } from './rotating-file.ts';
 
 let directory: string;
@@ -79,14 +78,6 @@ describe('the log', () => {
     expect(all).toContain('<redacted>');
     expect(ring.recent()).toHaveLength(2);
     if (process.platform !== 'win32') expect(statSync(file).mode & 0o777).toBe(0o600);
-  });
-});
-
-describe('redaction', () => {
-  it('removes an account from an address, and leaves an e-mail alone', () => {
-    const redact = lineRedactor([]);
-    expect(redact('"http://a:b@c/d"')).toBe('"http://<redacted>@c/d"');
-    expect(redact('"mail a@b.example"')).toBe('"mail a@b.example"');
   });
 });
 

@@ -3,9 +3,9 @@
 
 import { pino } from 'pino';
 import { prettyFactory } from 'pino-pretty';
+import { redact } from '../../proto/redact.ts';
 import type { Logger } from '../support/logger.ts';
 import type { LogEntry, LogLevel, LogRing } from './log-ring.ts';
-import { lineRedactor } from './redact.ts';
 import type { RotatingFile } from './rotating-file.ts';
 
 export interface LogSettings {
@@ -31,7 +31,8 @@ export interface LeveledLogger extends Logger {
  */
 export function createLogger(settings: LogSettings): LeveledLogger {
   const children = new Set<WeakRef<{ level: string }>>();
-  const redact = lineRedactor(settings.secrets);
+  // As they appear inside a JSON line.
+  const secrets = settings.secrets.map((secret) => JSON.stringify(secret).slice(1, -1));
   const terminal = settings.output.isTTY === true;
   const readable =
     settings.format === 'pretty' || (settings.format === 'auto' && terminal)
@@ -52,7 +53,7 @@ export function createLogger(settings: LogSettings): LeveledLogger {
     },
     {
       write(raw: string) {
-        const line = redact(raw);
+        const line = redact(raw, secrets);
         settings.output.write(readable === undefined ? line : readable(line));
         settings.file?.write(line);
         const entry = parseLine(line);

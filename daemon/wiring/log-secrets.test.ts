@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { redact } from '../../proto/redact.ts';
 import { loadConfig } from '../config/load.ts';
 import { thisMachine } from '../config/machine.ts';
-import { lineRedactor } from '../observability/redact.ts';
 import { secretsOf } from './log-secrets.ts';
 
 it.each([
@@ -17,6 +17,5 @@ it.each([
   const { config } = loadConfig({
     ...{ flags, environment, readFile: () => '', machine: thisMachine({}) },
   });
-  const redact = lineRedactor(secretsOf(config!));
-  expect(redact(`http://a:8848/nacos refuses ${password}`)).toBe(logged);
+  expect(redact(`http://a:8848/nacos refuses ${password}`, secretsOf(config!))).toBe(logged);
 });

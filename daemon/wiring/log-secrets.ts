@@ -1,20 +1,30 @@
 // The passwords, tokens and keys of the configuration, which must never appear in the log.
 
+import { isSecretName } from '../../proto/redact.ts';
+import { findKey } from '../config/keys.ts';
 import type { Config } from '../config/schema.ts';
 
 /**
  * Returns what the log has to hide. A password like `nacos` that is also the account or part of an address is none of
  * it: addresses would be unreadable, and the gap in them would give it away.
  */
-export function secretsOf({ registry, gossip, cluster, notify, ui }: Config): readonly string[] {
-  const { account = '', password, token } = registry.credentials;
-  const etcd = cluster.etcdCredentials;
-  const open = [account, registry.kind, etcd.user ?? '', ...registry.addresses, ...cluster.etcd];
-  const passwords = [password, etcd.password].filter(
-    (secret) => !open.some((text) => text.includes(secret ?? '')),
+export function secretsOf(config: Config): readonly string[] {
+  const { registry, cluster } = config;
+  const accounts = [registry.credentials.account ?? '', cluster.etcdCredentials.user ?? ''];
+  const open = [...accounts, registry.kind, ...registry.addresses, ...cluster.etcd];
+  return secretsBelow(config, '', false).filter(
+    (secret) => !open.some((text) => text.includes(secret)),
   );
-  const { secret } = ui.signIn;
-  return [...passwords, token, secret, notify.secret, ...notify.urls, ...gossip.keys].filter(
-    (one) => one !== undefined,
-  );
+}
+
+/** Inside a secret structure, such as a list of webhooks, only addresses and values with a secret's name count. */
+function secretsBelow(value: unknown, path: string, isSecret: boolean): readonly string[] {
+  if (typeof value === 'string') return isSecret ? [value] : [];
+  if (Array.isArray(value)) return value.flatMap((item) => secretsBelow(item, path, isSecret));
+  if (typeof value !== 'object' || value === null || path === 'rules') return [];
+  return Object.entries(value).flatMap(([name, inner]) => {
+    const key = path === '' ? name : `${path}.${name}`;
+    const isAddress = isSecret && name === 'url';
+    return secretsBelow(inner, key, findKey(key)?.secret ?? (isSecretName(name) || isAddress));
+  });
 }

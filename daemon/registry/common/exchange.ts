@@ -3,13 +3,16 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { promisify } from 'node:util';
-import { gunzip } from 'node:zlib';
+import { gunzip, gunzipSync } from 'node:zlib';
 import { errors, type Dispatcher } from 'undici';
+import { redact } from '../../../proto/redact.ts';
 import { systemClock } from '../../support/clock.ts';
+import { credentialsOf } from './credentials.ts';
 
 const unzip = promisify(gunzip);
 /** Largest answer that is read: 150,000 instances with metadata are some 250 MB as JSON. */
 export const maxAnswerBytes = 512 * 1024 * 1024;
+const maxErrorBytes = 1024 * 1024;
 
 export interface ExchangeRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -86,7 +89,8 @@ export function exchange(
           release();
           const [first] = parts;
           const isOne = parts.length === 1 && first !== undefined;
-          resolve({ status, headers: answered, body: isOne ? first : Buffer.concat(parts) });
+          const answer = { status, headers: answered, body: isOne ? first : Buffer.concat(parts) };
+          resolve(status < 400 ? answer : withoutCredentials(answer, request));
         },
         onResponseError(_controller, error) {
           release();
@@ -95,6 +99,21 @@ export function exchange(
       },
     );
   });
+}
+
+/** An error page may repeat the request. Its text goes into the status, the log, and to other sites. */
+function withoutCredentials(answer: ExchangeAnswer, request: ExchangeRequest): ExchangeAnswer {
+  const secrets = credentialsOf(request);
+  if (secrets.length === 0) return answer;
+  const { 'content-encoding': encoding, ...headers } = answer.headers;
+  try {
+    const { body } = answer;
+    const plain = encoding === 'gzip' ? gunzipSync(body, { maxOutputLength: maxErrorBytes }) : body;
+    return { ...answer, headers, body: Buffer.from(redact(plain.toString(), secrets)) };
+  } catch {
+    // The status is all that can be read.
+    return { ...answer, headers, body: Buffer.alloc(0) };
+  }
 }
 
 /** Returns the text of an answer, unpacked where the server has packed it. */

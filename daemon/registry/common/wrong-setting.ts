@@ -1,6 +1,6 @@
 // Why a built-in driver cannot begin with its settings: as a text for logs, and as data for readers of any language.
 
-/** The names are those of the texts under `config.expects`, apart from the last two. */
+/** The names are those of the texts under `config.expects`, apart from the last three. */
 export type Expectation =
   | {
       readonly is:
@@ -16,6 +16,7 @@ export type Expectation =
   | { readonly is: 'one-of'; readonly words: string }
   | { readonly is: 'own-folder'; readonly other: string }
   | { readonly is: 'partner'; readonly of: string }
+  | { readonly is: 'usable'; readonly reason: string }
   | { readonly is: 'readable'; readonly file: string; readonly reason: string };
 
 export class WrongSetting extends Error {

@@ -2,8 +2,10 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { Agent, ProxyAgent, type Dispatcher } from 'undici';
+import { redact } from '../../../proto/redact.ts';
 import { sleep, systemClock } from '../../support/clock.ts';
 import { classifyError } from '../common/call-failure.ts';
+import { credentialsOf } from '../common/credentials.ts';
 import { exchange, type ExchangeRequest } from '../common/exchange.ts';
 import { badAnswer, type Outcome, type Trouble } from '../common/trouble.ts';
 import type { KubeContext } from './kubeconfig.ts';
@@ -166,7 +168,7 @@ export function createClient(
         signal: AbortSignal.any([signal, silence.signal]),
       });
       if (statusCode !== 200) {
-        const text = await body.text();
+        const text = redact(await body.text(), credentialsOf(login.value));
         const isPassing = await isWorthAnother(statusCode, headers, tries, signal);
         return isPassing ? 'again' : refusalIn(statusCode, text);
       }

@@ -4,6 +4,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { bracketed } from '../../support/address.ts';
 import type { RegistryAccess } from '../access.ts';
+import { WrongSetting } from '../common/wrong-setting.ts';
 import { environmentProxy } from './environment-proxy.ts';
 import {
   contextOf,
@@ -58,9 +59,8 @@ function foundContext(
     if (process.env.KUBECONFIG === undefined && isPod) return ownPod(host, port);
     if (files.length > 0) return readKubeconfig(files, context);
   } catch (error) {
-    throw new Error(`kubeconfig: ${error instanceof Error ? error.message : String(error)}`, {
-      cause: error,
-    });
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new WrongSetting('kubeconfig', reason, { is: 'usable', reason });
   }
   throw new Error(
     `kubeconfig: there is no way into a cluster: this is no pod with a service account, and ` +

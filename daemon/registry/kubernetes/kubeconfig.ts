@@ -4,34 +4,36 @@
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { readFileSync } from 'node:fs';
-import { parse } from 'yaml';
+import { LineCounter, parseDocument } from 'yaml';
 import * as z from 'zod';
 import { decodeText } from '../../../proto/decode-text.ts';
 import { nearest } from '../../support/nearest.ts';
+import { yamlCause } from '../../support/yaml-cause.ts';
 
-const text = z.string().optional();
-/** The value is `null` if a key has none. */
-const list = <Item extends z.ZodType>(item: Item) =>
-  z
-    .array(item)
-    .nullish()
-    .transform((items) => items ?? []);
+/** YAML reads `name: 2024` and `value: true` as other types. */
+const word = z.union([z.string(), z.number(), z.boolean()], 'expected a text').transform(String);
+const text = word.optional();
+/** An entry that is not used may be incomplete. */
+const name = word.default('');
+/** kubectl reads YAML 1.1, which has more words for true and false. */
+const flag = z.union([z.boolean(), z.stringbool()], 'expected true or false').optional();
+const list = <Item extends z.ZodType>(item: Item) => z.array(item).default([]);
 
 const clusterShape = z.object({
-  server: z.string(),
+  server: name,
   'certificate-authority': text,
   'certificate-authority-data': text,
-  'insecure-skip-tls-verify': z.boolean().optional(),
+  'insecure-skip-tls-verify': flag,
   'tls-server-name': text,
   'proxy-url': text,
 });
 const execShape = z.object({
-  apiVersion: z.string(),
-  command: z.string(),
-  args: list(z.string()),
-  env: list(z.object({ name: z.string(), value: z.string() })),
+  apiVersion: name,
+  command: name,
+  args: list(word),
+  env: list(z.object({ name, value: name })),
   installHint: text,
-  provideClusterInfo: z.boolean().optional(),
+  provideClusterInfo: flag,
 });
 const userShape = z.object({
   token: text,
@@ -43,19 +45,15 @@ const userShape = z.object({
   'client-key': text,
   'client-key-data': text,
   as: text,
-  'auth-provider': z.object({ name: z.string() }).optional(),
+  'auth-provider': z.object({ name }).optional(),
   exec: execShape.optional(),
 });
+const contextShape = z.object({ cluster: name, user: text, namespace: text });
 const fileShape = z.object({
   'current-context': text,
-  clusters: list(z.object({ name: z.string(), cluster: clusterShape })),
-  users: list(z.object({ name: z.string(), user: userShape.nullish() })),
-  contexts: list(
-    z.object({
-      name: z.string(),
-      context: z.object({ cluster: z.string(), user: text, namespace: text }),
-    }),
-  ),
+  clusters: list(z.object({ name, cluster: clusterShape.prefault({}) })),
+  users: list(z.object({ name, user: userShape.optional() })),
+  contexts: list(z.object({ name, context: contextShape.prefault({}) })),
 });
 
 type ExecHelper = z.output<typeof execShape>;
@@ -181,7 +179,7 @@ export function contextOf(
 function readOne(file: string) {
   let content: unknown;
   try {
-    content = parse(decodeText(readFileSync(file), file)) ?? {};
+    content = withoutEmpty(parseYaml(decodeText(readFileSync(file), file))) ?? {};
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     throw new Error(`the kubeconfig ${file} cannot be read: ${reason}`, { cause: error });
@@ -191,6 +189,37 @@ function readOne(file: string) {
   const [issue] = checked.error.issues;
   const place = issue?.path.join('.') ?? '';
   throw new Error(`${file} is no kubeconfig: ${place === '' ? '' : `${place}: `}${issue?.message}`);
+}
+
+/** Throws with the line and the cause of a mistake, but without its text: that may be a token. */
+function parseYaml(source: string): unknown {
+  const lines = new LineCounter();
+  const document = parseDocument(source, { lineCounter: lines, prettyErrors: false, merge: true });
+  const [mistake] = document.errors;
+  if (mistake !== undefined) {
+    // An open quote is only noticed at the end of the file.
+    const start = mistake.message.includes('quote') ? openQuoteAt(source) : undefined;
+    throw new Error(`line ${start ?? lines.linePos(mistake.pos[0]).line}: ${yamlCause(mistake)}`);
+  }
+  try {
+    return document.toJS();
+  } catch (error) {
+    // eslint-disable-next-line preserve-caught-error -- it quotes the file
+    throw new Error(yamlCause(error));
+  }
+}
+
+function openQuoteAt(source: string): number | undefined {
+  const at = source.split('\n').findIndex((line) => /: +(?:"[^"]*|'[^']*)$/.test(line));
+  return at === -1 ? undefined : at + 1;
+}
+
+/** For kubectl, a key with an empty value is the same as none. */
+function withoutEmpty(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutEmpty);
+  if (typeof value !== 'object' || value === null) return value;
+  const entries = Object.entries(value).filter(([, inner]) => inner !== null && inner !== '');
+  return Object.fromEntries(entries.map(([key, inner]) => [key, withoutEmpty(inner)]));
 }
 
 function serverOf(server: string, cluster: string): string {
@@ -209,15 +238,15 @@ function material<Name extends string>(
   folder: string,
 ): Material | undefined {
   const data = from[`${name}-data`];
-  if (typeof data === 'string' && data !== '') {
+  if (typeof data === 'string') {
     return { text: Buffer.from(data, 'base64').toString('utf8') };
   }
   const file = from[name];
-  return typeof file === 'string' && file !== '' ? { file: resolve(folder, file) } : undefined;
+  return typeof file === 'string' ? { file: resolve(folder, file) } : undefined;
 }
 
 function tokenOf(user: z.output<typeof userShape> | object, folder: string): Material | undefined {
   const { token, tokenFile } = user as z.output<typeof userShape>;
-  if (tokenFile !== undefined && tokenFile !== '') return { file: resolve(folder, tokenFile) };
-  return token === undefined || token === '' ? undefined : { text: token };
+  if (tokenFile !== undefined) return { file: resolve(folder, tokenFile) };
+  return token === undefined ? undefined : { text: token };
 }

@@ -120,6 +120,43 @@ it.each([
   expect(() => readKubeconfig([file], context)).toThrow(message);
 });
 
+it('reads empty values and the words for true like kubectl', () => {
+  const text = `clusters:
+  - { name: one, cluster: { server: 'https://10.0.0.1:6443', insecure-skip-tls-verify: yes, proxy-url: } }
+  - { name: unused, cluster: }
+contexts:
+  - { name: 2024, context: { cluster: one, user: "", namespace: } }
+  - { name: unused, context: { cluster: "" } }
+current-context: 2024
+users: null
+`;
+  expect(readKubeconfig([write('config', text)], undefined)).toMatchObject({
+    insecure: true,
+    namespace: undefined,
+    proxy: undefined,
+    token: undefined,
+  });
+});
+
+it.each([
+  [
+    'fails',
+    'console.error("bad", process.argv[2], process.env.API_KEY); process.exit(1)',
+    /failed: bad/,
+  ],
+  ['prints no JSON', 'console.log(process.argv[2])', /did not print an ExecCredential/],
+])('does not repeat the secrets of a helper that %s', async (_what, script, message) => {
+  const exec = JSON.stringify({
+    command: process.execPath,
+    args: ['-e', script, '--', '--client-secret', 'hunter2'],
+    env: [{ name: 'API_KEY', value: 'hunter3' }],
+  });
+  const file = write('config', usual.replace('{ token: secret }', `{ exec: ${exec} }`));
+  const login = createLogins(readKubeconfig([file], undefined), () => 0).now();
+  await expect(login).rejects.toThrow(message);
+  await expect(login).rejects.not.toThrow(/hunter/);
+});
+
 it('reads a token file again after a minute, or if the server refuses the token', async () => {
   mkdirSync(join(folder, 'robot'));
   const token = join('robot', 'token');

@@ -1,11 +1,12 @@
 // The login at the API server: the current content of the files with certificates and tokens, and
 // the results of exec helpers.
 
-import { execFile } from 'node:child_process';
+import { execFile, type ExecFileException } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import * as z from 'zod';
+import { isSecretName, redact } from '../../../proto/redact.ts';
 import { readPem } from '../../support/pem-file.ts';
 import { trustSystemAuthorities } from '../../support/system-authorities.ts';
 import type { KubeContext, Material } from './kubeconfig.ts';
@@ -140,18 +141,48 @@ async function askHelper(
         KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion, kind: 'ExecCredential', spec }),
       },
     });
-    const { status } = helped.parse(JSON.parse(stdout));
-    if (status.token === undefined && status.clientCertificateData === undefined) {
-      throw new Error('it gave neither a token nor a certificate');
-    }
-    return status;
+    return credentialIn(stdout);
   } catch (error) {
-    const reason = error instanceof Error ? error.message.trim().slice(0, 500) : String(error);
+    const reason = redact(helperFailure(error as ExecFileException), secretsOf(args, env));
     const hint = installHint === undefined ? '' : ` (${installHint.trim()})`;
-    throw new Error(`the login helper '${command}' of the kubeconfig failed: ${reason}${hint}`, {
-      cause: error,
-    });
+    // eslint-disable-next-line preserve-caught-error -- it contains the arguments and the output of the helper
+    throw new Error(
+      `the login helper '${command}' of the kubeconfig failed: ${reason.slice(0, 500)}${hint}`,
+    );
   }
+}
+
+/** Throws without quoting the output, as a parser would. */
+function credentialIn(output: string): z.output<typeof helped>['status'] {
+  let status;
+  try {
+    ({ status } = helped.parse(JSON.parse(output)));
+  } catch {
+    throw new Error('it did not print an ExecCredential in JSON');
+  }
+  if (status.token === undefined && status.clientCertificateData === undefined) {
+    throw new Error('it gave neither a token nor a certificate');
+  }
+  return status;
+}
+
+/** Node's own message for a program that failed repeats its arguments. */
+function helperFailure({ message, code, signal, killed, stderr = '' }: ExecFileException): string {
+  if (!message.startsWith('Command failed')) return message;
+  if (killed === true) return `it did not end within ${helperMs / 1_000} s`;
+  return stderr.trim() || `it ended with ${code ?? signal ?? 'an error'}`;
+}
+
+/** Returns the values that a helper is given under the name of a secret. Its usage text may repeat them. */
+function secretsOf(
+  args: readonly string[],
+  env: NonNullable<KubeContext['exec']>['env'],
+): readonly string[] {
+  const flags = args.map((word, at) => {
+    const [name = '', value = args[at + 1] ?? ''] = word.split(/=(.*)/s);
+    return { name: name.startsWith('-') ? name : '', value };
+  });
+  return [...flags, ...env].flatMap(({ name, value }) => (isSecretName(name) ? [value] : []));
 }
 
 function textOf(from: Material | undefined): string | undefined {

@@ -2,6 +2,8 @@
 // that no longer responds.
 
 import { Worker } from 'node:worker_threads';
+import { redact } from '../../../proto/redact.ts';
+import { withoutSecrets } from './secrets.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type {
@@ -72,8 +74,11 @@ export class DriverThread {
       readonly logger: Logger;
       readonly limits: PluginLimits;
       readonly events: ThreadEvents;
+      /** What the driver was given, and must not repeat in its messages. */
+      readonly secrets: readonly string[];
     },
   ) {
+    const { secrets } = parts;
     this.#events = parts.events;
     this.#limits = parts.limits;
     this.#clock = parts.clock;
@@ -86,15 +91,20 @@ export class DriverThread {
       resourceLimits: { maxOldGenerationSizeMb: parts.limits.memoryMb },
     });
     this.#worker.unref();
-    this.#worker.on('message', (message: unknown) => this.#take(message));
-    this.#worker.on('error', (error: unknown) => this.#end('crashed', textOf(error)));
+    this.#worker.on('message', (message: unknown) => this.#take(withoutSecrets(message, secrets)));
+    this.#worker.on('error', (error: unknown) =>
+      this.#end('crashed', redact(textOf(error), secrets)),
+    );
     this.#worker.on('exit', (code) => {
       this.#end('exited', `it ended its thread (process.exit or the like, code ${code})`);
       this.#stopped.resolve(undefined);
     });
     for (const stream of [this.#worker.stdout, this.#worker.stderr]) {
       stream.on('data', (bytes: Buffer) => {
-        this.#logger.debug({ printed: bytes.toString().slice(0, 2_000) }, 'the driver printed');
+        this.#logger.debug(
+          { printed: redact(bytes.toString(), secrets).slice(0, 2_000) },
+          'the driver printed',
+        );
       });
     }
     this.#watch();

@@ -27,6 +27,7 @@ import type { DriverDescription } from './definition.ts';
 import { DriverThread, type DriverFault } from './driver-thread.ts';
 import { usualLimits, type PluginLimits } from './limits.ts';
 import type { DriverLocation } from './locate.ts';
+import { secretsOf } from './secrets.ts';
 import { createViewGuard } from './view-guard.ts';
 
 /** How often to check whether held removals are due. */
@@ -123,6 +124,7 @@ export function createPluginDriver(
       clock,
       logger,
       limits,
+      secrets: secretsOf(description, settings),
       events: {
         made: () => undefined,
         changed(change, whole) {

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { secretsIn } from './secret-arguments.ts';
+
+it.each([
+  ['daemon --encrypt one,two --node a', ['one,two', 'one', 'two']],
+  ['daemon --encrypt one two --node a', ['one', 'two']],
+  ['daemon --notify-url=https://chat/x?a=b', ['https://chat/x?a=b']],
+  ['config set registry.credentials.password=p guard.count=5', ['p']],
+  ['config set registry.options.licence=p', ['p']],
+  ['keys install one', ['one']],
+  ['join 4G51A 0A00A --json', ['4G51A', '0A00A']],
+  ['join --data-dir d 4G51A-0A00A-7ZQY1-X', ['4G51A-0A00A-7ZQY1-X']],
+  ['daemon --join-addr 10.0.0.1:30190 --sc-addr http://sc', []],
+  ['keys list', []],
+])('finds the secrets of “%s”', (line, secrets) => {
+  expect([...new Set(secretsIn(line.split(' ')))]).toEqual(secrets);
+});

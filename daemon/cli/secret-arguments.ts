@@ -1,0 +1,46 @@
+// Keeps the secrets of a command line out of the process list and of error messages.
+
+import { basename } from 'node:path';
+import { isSecretName, redact } from '../../proto/redact.ts';
+import { configKeys, findKey } from '../config/keys.ts';
+
+const secretFlags: ReadonlySet<string> = new Set(
+  configKeys.flatMap(({ flag, secret }) => (secret && flag !== undefined ? [`--${flag}`] : [])),
+);
+
+/** Returns the secrets among the words of a command line (without node and script). */
+export function secretsIn(argv: readonly string[]): readonly string[] {
+  const secrets: string[] = [];
+  let isSecretNext = false;
+  for (const [at, word] of argv.entries()) {
+    const [name = '', value] = word.split(/=(.*)/s);
+    const isFlag = word.startsWith('-');
+    if (!isFlag && isSecretNext) secrets.push(word);
+    else if (value !== undefined && takesSecret(name)) secrets.push(value);
+    // It lasts until the next flag, because a list may have been typed with spaces.
+    if (isFlag) isSecretNext = value === undefined && takesSecret(name);
+    else if (argv[at - 1] === 'keys') isSecretNext = ['install', 'use', 'remove'].includes(word);
+    else if (word === 'join') isSecretNext = true;
+    // An invitation code or a key, wherever it stands among the flags.
+    if (/^(?:\w{5}-){3}|^[\w+/]{22,43}={1,2}$/.test(word)) secrets.push(word);
+  }
+  return secrets.flatMap((secret) => [secret, ...secret.split(',')]);
+}
+
+/** `name` is a flag, or a key of `syncer config set`. */
+function takesSecret(name: string): boolean {
+  const isDriverOption = name.startsWith('registry.options');
+  return (
+    secretFlags.has(name) || findKey(name)?.secret === true || isDriverOption || isSecretName(name)
+  );
+}
+
+/** Overwrites the command line that `ps` shows, if it contains a secret. Windows has no way to do so. */
+export function hideSecretsFromProcessList(): void {
+  if (process.platform === 'win32') return;
+  const words = process.argv.slice(1);
+  const secrets = secretsIn(words.slice(1));
+  const shown = words.map((word) => redact(word, secrets));
+  if (shown.every((word, at) => word === words[at])) return;
+  process.title = [basename(process.argv0), ...shown].join(' ');
+}

@@ -1,0 +1,151 @@
+// Gives the program a secret in right and wrong places, and looks for it in everything that comes out.
+
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { RegistryCondition } from '../../daemon/registry/driver.ts';
+import { createDriver, type GivenSettings } from '../../daemon/registry/drivers.ts';
+import { systemClock } from '../../daemon/support/clock.ts';
+import { silentLogger } from '../../daemon/support/logger.ts';
+import { systemRandom } from '../../daemon/support/random.ts';
+import { startDaemon } from '../support/daemon.ts';
+import { poll } from '../support/poll.ts';
+import { askSyncer } from '../support/run-syncer.ts';
+
+const secret = 'Tr0ub4dor-and-three';
+const gossipKey = Buffer.from('sixteen byte key').toString('base64');
+
+function fileWith(content: string, name = 'file'): string {
+  const folder = mkdtempSync(join(tmpdir(), 'syncer-secrets-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+
+/** Returns all that `config check` prints, as text and as JSON. */
+async function check(...words: string[]): Promise<string> {
+  const dataDir = join(fileWith(''), '..');
+  const runs = await Promise.all(
+    [[], ['--json']].map((more) => askSyncer(dataDir, ['config', 'check', ...words, ...more])),
+  );
+  expect(runs.map(({ code }) => code)).not.toContain(0);
+  return runs.map(({ out, error }) => out + error).join('');
+}
+
+describe('a mistake does not repeat the secret', () => {
+  it.each([
+    `registry:\n  credentials:\n    password: *${secret}`,
+    `registry:\n  credentials:\n    password: >${secret}`,
+    `registry:\n  credentials:\n    password: "a" ${secret}`,
+    `registry:\n  credentials:\n    password: ]${secret}`,
+    `registry:\n  credentials: { account: a, password:${secret} }`,
+    `registry:\n  credentials: admin:${secret}`,
+    `registry:\n  - credentials: { password: ${secret} }`,
+    `registry:\n  addresses: ['http://admin:${secret}/x@sc:30100']`,
+    `registry:\n  addresses: ['http://sc:30100/?token=${secret}']`,
+    `gossip:\n  keys: [*${secret}]`,
+    `notify: https://chat.example/hooks/${secret}`,
+    secret,
+  ])('in the file %j', async (content) => {
+    expect(await check('--config', fileWith(content))).not.toContain(secret);
+  });
+
+  it.each([
+    [`--encript=${secret}`],
+    ['--encrypt', gossipKey, secret],
+    ['--notify-url', `chat.example/${secret}`],
+    ['--url', `http://admin:${secret}@host`],
+  ])('on the command line: %s', async (...words) => {
+    expect(await check(...words)).not.toContain(secret);
+  });
+
+  it.each([
+    ['a tab', `\ttoken: ${secret}`, 4],
+    ['an open quote', `    token: "${secret}\n- name: other`, 4],
+    ['a key that occurs twice', `    token: ${secret}\n    token: ${secret}`, 5],
+  ])('in a kubeconfig with %s', async (_what, lines, line) => {
+    const kubeconfig = fileWith(`users:\n- name: robot\n  user:\n${lines}\n`);
+    const settings = JSON.stringify({ registry: { kind: 'kubernetes', options: { kubeconfig } } });
+    const said = await check('--config', fileWith(settings));
+    expect(said).not.toContain(secret);
+    expect(said).toContain(`line ${line}: `);
+    expect(said).toContain('registry.options.kubeconfig');
+    expect(said).not.toContain('registry.kind');
+  });
+});
+
+/** Starts a server whose error page repeats each request, as a proxy in debug mode does. */
+async function echoServer(): Promise<string> {
+  const server = createServer((request, response) => {
+    void text(request).then((body) => {
+      const { authorization = '', 'x-consul-token': token = '' } = request.headers;
+      const [scheme, value = ''] = authorization.split(' ');
+      const sent = scheme === 'Basic' ? Buffer.from(value, 'base64').toString() : value;
+      const said = `echo ${sent} ${String(token)} ${body.replaceAll(/\W?password\W+/g, ' ')}`;
+      response
+        .writeHead(500)
+        .end(JSON.stringify({ message: said, errorMessage: said, detail: said }));
+    });
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** Returns the first condition of a driver that contains `word`. */
+async function conditionWith(word: string, kind: string, settings: GivenSettings): Promise<string> {
+  const environment = { clock: systemClock, random: systemRandom, logger: silentLogger };
+  const driver = createDriver(kind, settings, environment);
+  onTestFinished(() => driver.stop());
+  const conditions: RegistryCondition[] = [];
+  driver.start({ changed: () => undefined, condition: (one) => conditions.push(one) }, undefined);
+  return poll(
+    () => conditions.map((one) => JSON.stringify(one)).find((one) => one.includes(word)),
+    60_000,
+  );
+}
+
+describe('the status does not repeat the login that', () => {
+  const account = { name: 'admin', password: secret };
+  it.each([
+    ['servicecenter', { token: secret }],
+    ['servicecenter', account],
+    ['eureka', account],
+    ['nacos', account],
+    ['consul', { token: secret }],
+    ['kubernetes', { token: secret }],
+  ])('%s quotes in an error: %j', async (kind, credentials) => {
+    const registry = { addresses: [await echoServer()], cluster: 'a', pollMinMs: 200, credentials };
+    expect(await conditionWith('echo', kind, { registry })).not.toContain(secret);
+  });
+});
+
+it(
+  'a daemon shows no secret of its flags in the process list or the log',
+  { tags: 'linux' },
+  async () => {
+    const server = await echoServer();
+    const daemon = await startDaemon({
+      cluster: 'a',
+      registries: [server],
+      flags: ['--encrypt', gossipKey, `--notify-url=${server}/${secret}`],
+      env: { SYNCER_REGISTRY_CREDENTIALS_TOKEN: secret },
+    });
+    onTestFinished(async () => void (await daemon.stop()));
+    const commandLine = readFileSync(`/proc/${daemon.pid}/cmdline`, 'utf8');
+    expect(commandLine).toContain('daemon --sc-addr');
+    await poll(() => daemon.log.find(({ msg }) => msg.includes('echo')), 60_000);
+    const commands = [['status'], ['status', '--json'], ['doctor', 'registry'], ['config', 'show']];
+    const runs = await Promise.all(commands.map((words) => askSyncer(daemon.dataDir, words)));
+    const all = JSON.stringify([commandLine, daemon.log, runs]);
+    expect(all).not.toContain(secret);
+    expect(all).not.toContain(gossipKey);
+    // The key is in use all the same.
+    expect((await askSyncer(daemon.dataDir, ['keys', 'list'])).out).toContain(gossipKey);
+  },
+);
