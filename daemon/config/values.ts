@@ -135,6 +135,23 @@ export const webhookUrl = readAs('config.expects.webhook-url', (text) => {
   return url?.protocol === 'http:' || url?.protocol === 'https:' ? url.href : undefined;
 });
 
+/** Headers that the HTTP client sets itself. */
+const ownHeaders = /^(content-length|transfer-encoding|connection|keep-alive|upgrade|expect)$/i;
+
+/** Additional headers of a request, by name. */
+export const httpHeaders = z.record(z.string(), z.string()).superRefine((headers, context) => {
+  const isValid = ([name, value]: [string, string]): boolean =>
+    /^[\w.-]+$/.test(name) && !ownHeaders.test(name) && /^[ -~]+$/.test(value);
+  // The name stays out of the message: by mistake, it may be the whole header with its secret.
+  if (Object.entries(headers).every(isValid)) return;
+  context.addIssue({ code: 'custom', params: { expects: 'config.expects.http-headers' } });
+});
+
+/** The part of an e-mail address after the @. */
+export const domainName = readAs('config.expects.domain', (text) =>
+  /^@?([a-z\d-]+(?:\.[a-z\d-]+)*)$/i.exec(text)?.[1]?.toLowerCase(),
+);
+
 export const tenant = readAs('config.expects.tenant', (text): Tenant | undefined => {
   const match = /^([^/\s]+)\/([^/\s]+)$/.exec(text);
   return match?.[1] === undefined || match[2] === undefined

@@ -13,6 +13,8 @@ export interface Bulletin {
   readonly over: readonly Matter[];
   /** Everything that people know about and that still lasts, including what has just begun. */
   readonly standing: readonly Matter[];
+  /** When it was written, if it may be sent later. Milliseconds since 1970. */
+  readonly atMs?: number;
 }
 
 /** Conditions that end without anybody's help. */
@@ -47,7 +49,7 @@ export class Bulletins {
     }
   }
 
-  /** What people were notified of and is not over. It is stored, so that a restart repeats nothing. */
+  /** What has been put into a message and is not over. It is stored, so that a restart repeats nothing. */
   get told(): readonly Matter[] {
     return [...this.#seen.values()].filter(({ told }) => told).map(({ matter }) => matter);
   }
@@ -95,6 +97,6 @@ export class Bulletins {
 }
 
 /** Held removals are one matter, whichever clusters they are of. */
-function identityOf({ code, subject }: Matter): string {
+export function identityOf({ code, subject }: Matter): string {
   return code === 'held-removals' ? code : `${code} ${subject}`;
 }

@@ -44,16 +44,22 @@ const mostMatters = 10;
 /** An alert that is not repeated ends by itself, as Prometheus' own do. */
 const alertLivesMs = 10 * 60_000;
 
-/** Returns the form that an address takes, by the host of the usual services. */
+/** Returns the form that an address takes, by the host or path of the usual services. */
 export function formOf(url: string): Form {
-  const { hostname, pathname } = new URL(url);
+  const { hostname, pathname, searchParams } = new URL(url);
   const ends = (...hosts: string[]): boolean =>
     hosts.some((host) => hostname === host || hostname.endsWith(`.${host}`));
-  if (ends('slack.com')) return 'slack';
-  if (ends('webhook.office.com', 'logic.azure.com', 'powerplatform.com')) return 'teams';
-  if (ends('feishu.cn', 'larksuite.com')) return 'feishu';
-  if (ends('dingtalk.com')) return 'dingtalk';
+  if (ends('slack.com', 'slack-gov.com')) return 'slack';
+  if (ends('webhook.office.com', 'outlook.office.com', 'outlook.office365.com')) return 'teams';
+  if (ends('logic.azure.com', 'logic.azure.cn', 'logic.azure.us', 'powerplatform.com'))
+    return 'teams';
+  if (ends('feishu.cn', 'larksuite.com', 'larkoffice.com')) return 'feishu';
+  if (ends('dingtalk.com', 'dingtalk.io')) return 'dingtalk';
   if (ends('qyapi.weixin.qq.com')) return 'wecom';
+  // Private installations and reverse proxies keep the path.
+  if (pathname.includes('/open-apis/bot/v2/hook/')) return 'feishu';
+  if (pathname.endsWith('/robot/send') && searchParams.has('access_token')) return 'dingtalk';
+  if (pathname.endsWith('/cgi-bin/webhook/send')) return 'wecom';
   return pathname.endsWith('/api/v2/alerts') ? 'alertmanager' : 'json';
 }
 
@@ -70,12 +76,14 @@ export function messageOf(
     headers: { 'content-type': 'application/json; charset=utf-8', ...headers },
     body: JSON.stringify(content),
   });
-  const text = textOf(bulletin, sender, nowMs);
-  const title = titleOf(sender, nowMs);
+  // A late message describes its own time. Only the signature has to be fresh.
+  const { atMs = nowMs } = bulletin;
+  const text = textOf(bulletin, sender, atMs);
+  const title = titleOf(sender, atMs);
   const seconds = Math.floor(nowMs / 1000);
   switch (form) {
     case 'json': {
-      const message = send(plainOf(bulletin, sender, nowMs));
+      const message = send(plainOf(bulletin, sender, atMs));
       if (sender.secret === undefined) return message;
       const signature = hmac(sender.secret, `${seconds}.${message.body}`, 'hex');
       const headers = { ...message.headers, 'x-syncer-signature': `t=${seconds},v1=${signature}` };
@@ -112,20 +120,6 @@ export function messageOf(
     }
     case 'wecom':
       return send({ msgtype: 'text', text: { content: withoutMentions(`${title}\n${text}`) } });
-  }
-}
-
-/** Returns why a receiver rejected a message although it answered 200, which Feishu, DingTalk and WeCom always do. */
-export function refusalOf(form: Form, answer: string): string | undefined {
-  if (form !== 'feishu' && form !== 'dingtalk' && form !== 'wecom') return undefined;
-  try {
-    const { code, errcode, msg, errmsg } = JSON.parse(answer) as Partial<
-      Record<'code' | 'errcode', number> & Record<'msg' | 'errmsg', string>
-    >;
-    const status = errcode ?? code ?? 0;
-    return status === 0 ? undefined : `${status} ${errmsg ?? msg ?? ''}`;
-  } catch {
-    return answer.slice(0, 200);
   }
 }
 
@@ -193,7 +187,8 @@ function plainOf({ begun, over, standing }: Bulletin, sender: Sender, nowMs: num
   };
 }
 
-function alertsOf({ over, standing }: Bulletin, sender: Sender, nowMs: number): unknown {
+function alertsOf(bulletin: Bulletin, sender: Sender, nowMs: number): unknown {
+  const { over, standing, atMs = nowMs } = bulletin;
   const alert = (matter: Matter, endsMs: number) => ({
     labels: {
       alertname: 'Syncer',
@@ -203,11 +198,11 @@ function alertsOf({ over, standing }: Bulletin, sender: Sender, nowMs: number): 
       ...(matter.subject === '' ? {} : { subject: matter.subject }),
     },
     annotations: {
-      summary: renderText(matter.text, sender.say, nowMs),
-      description: renderText(matter.remedy, sender.say, nowMs),
+      summary: renderText(matter.text, sender.say, atMs),
+      description: renderText(matter.remedy, sender.say, atMs),
     },
     // Without a beginning, Alertmanager uses the end, which is in the future. It keeps the earliest one of an alert.
-    startsAt: new Date(matter.sinceMs ?? nowMs).toISOString(),
+    startsAt: new Date(matter.sinceMs ?? atMs).toISOString(),
     endsAt: new Date(endsMs).toISOString(),
   });
   return [
@@ -247,6 +242,6 @@ function withoutMentions(text: string): string {
 }
 
 /** A line end in a name must not begin a line that looks like ours. */
-function oneLine(text: string): string {
+export function oneLine(text: string): string {
   return text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ').trim();
 }

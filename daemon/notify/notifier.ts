@@ -1,114 +1,176 @@
 // Notifies people by webhook when somebody is needed, and when it is over.
 
-import { readFileSync, writeFileSync } from 'node:fs';
-import { createTranslator, type Locale } from '../../proto/translate.ts';
-import { backoff } from '../support/backoff.ts';
-import { sleep, type Clock } from '../support/clock.ts';
+import { createTranslator } from '../../proto/translate.ts';
+import type { FailingWebhook } from '../health/notify-conditions.ts';
+import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
+import type { Delivery } from './answers.ts';
 import { Bulletins, type Bulletin, type Matter } from './bulletins.ts';
-import { deliver, type Delivery } from './deliver.ts';
-import { formOf, messageOf, type Form, type Sender } from './forms.ts';
-
-/** `notify` of the configuration. */
-export interface NotifySettings {
-  readonly urls: readonly string[];
-  readonly form: Form | 'auto';
-  readonly secret?: string;
-  readonly language: Locale;
-  readonly afterSeconds: number;
-}
+import { Channel } from './channel.ts';
+import { deliver } from './deliver.ts';
+import { messageOf, type Sender } from './forms.ts';
+import { readNotified, writeNotified } from './notified-file.ts';
+import { hasNews } from './outbox.ts';
+import { digestOf, type Receipt, type Receipts } from './receipts.ts';
+import { receiversOf, type NotifySettings, type Receiver } from './receivers.ts';
 
 export interface NotifierParts {
   readonly cluster: string;
   readonly node: string;
   readonly version: string;
-  /** Remembers what people have been told, over a restart. */
+  /** Keeps what has been reported and what waits, over a restart. */
   readonly file: string;
   readonly conditions: () => readonly Matter[];
   readonly incident: Sender['incident'];
-  /** Only one replica sends messages. The others keep track, so that its successor repeats nothing. */
+  /** Only one replica sends messages. The others keep theirs until it reports them delivered. */
   readonly speaks: () => boolean;
+  /** Absent for a single syncer. */
+  readonly receipts?: Receipts | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  /** Replaces the HTTP request, in tests on a virtual clock. */
+  readonly deliver?: typeof deliver;
 }
 
 export interface Notifier {
+  failures(): readonly FailingWebhook[];
   stop(): void;
 }
+
+type Identity = Pick<
+  NotifierParts,
+  'cluster' | 'node' | 'version' | 'incident' | 'clock' | 'deliver'
+>;
 
 const lookEveryMs = 5_000;
 /** Alertmanager forgets an alert that nobody repeats. */
 const repeatAlertsMs = 2 * 60_000;
-/** How long an undelivered message is retried, before its news is too old. */
-const triesLastMs = 60 * 60_000;
+const repeatReceiptMs = 60_000;
+/** Replicas notice a problem a few seconds apart, so its receipt may come first. Less than the gap between messages. */
+const receiptLastsMs = 30_000;
 
-/** Starts the notifications. No receiver can affect the rest of the daemon. */
+/** Starts the notifications. No receiver can affect another one, or the rest of the daemon. */
 export function startNotifier(settings: NotifySettings, parts: NotifierParts): Notifier {
-  const { clock, logger } = parts;
-  const bulletins = new Bulletins(settings.afterSeconds * 1000, readTold(parts.file));
-  const sender = senderOf(settings, parts);
+  const { clock, random, logger, speaks } = parts;
+  const kept = readNotified(parts.file);
+  const bulletins = new Bulletins(settings.afterSeconds * 1000, kept.told);
   const ended = new AbortController();
-  const receivers = settings.urls.map((url) => ({
-    url,
-    form: settings.form === 'auto' ? formOf(url) : settings.form,
-    /** The message under way: the next waits for it, so that an end never overtakes its beginning. */
-    last: Promise.resolve(),
-  }));
+  const send = senderOf(settings, parts, ended.signal);
   let alertsMs = Number.NEGATIVE_INFINITY;
+  let reportedMs = Number.NEGATIVE_INFINITY;
+  let heard: { readonly receipt: Receipt; readonly atMs: number } | undefined;
+  let saved = '';
 
-  const tell = (bulletin: Bulletin, to: (form: Form) => boolean): void => {
-    for (const receiver of receivers.filter(({ form }) => to(form))) {
-      const { form, url } = receiver;
-      receiver.last = receiver.last.then(async () => {
-        const wait = backoff({ initialMs: 1_000, maxMs: 5 * 60_000, factor: 3 }, parts.random);
-        const startMs = clock.monotonicMs();
-        while (!ended.signal.aborted) {
-          const message = messageOf(form, url, bulletin, sender, clock.nowMs());
-          const result = await deliver(form, message, ended.signal);
-          if (result.ok) return;
-          const given = !result.retry || clock.monotonicMs() - startMs > triesLastMs;
-          logger.warn(
-            { receiver: new URL(url).host, reason: result.why },
-            given ? 'a notification was not taken' : 'a notification waits: its receiver is away',
-          );
-          if (given) return;
-          await sleep(clock, wait.nextMs(), ended.signal).catch(() => undefined);
-        }
+  const save = (): void => {
+    const waiting = Object.fromEntries(
+      channels.map(({ receiver, outbox }) => [receiver.id, outbox.waiting.filter(hasNews)]),
+    );
+    const state = JSON.stringify([bulletins.told.map(digestOf), waiting]);
+    if (state === saved) return;
+    try {
+      writeNotified(parts.file, { told: bulletins.told, waiting });
+      saved = state;
+    } catch (error) {
+      logger.warn({ error: String(error) }, 'the state of notifications could not be saved');
+    }
+  };
+
+  const report = (): void => {
+    reportedMs = clock.monotonicMs();
+    const done = channels.filter(({ outbox }) => !outbox.waiting.some(hasNews));
+    const receivers = done.map(({ receiver }) => receiver.id);
+    parts.receipts?.send({ receivers, standing: bulletins.told.map(digestOf) });
+  };
+
+  /** Keeps only what would correct the picture that another replica has given a receiver. */
+  const applyReceipt = (): void => {
+    if (heard === undefined || clock.monotonicMs() - heard.atMs > receiptLastsMs) return;
+    const { receivers, standing } = heard.receipt;
+    const lasting = new Set(bulletins.told.map(digestOf));
+    for (const { outbox } of channels.filter(({ receiver }) => receivers.includes(receiver.id))) {
+      outbox.keep((matter, news) => {
+        const lasts = lasting.has(digestOf(matter));
+        return lasts !== standing.includes(digestOf(matter)) && lasts === (news === 'begun');
       });
     }
   };
 
+  const onDone = (): void => {
+    save();
+    report();
+  };
+  const channels = receiversOf(settings).map(
+    (receiver) => new Channel(receiver, { send, maySend: speaks, onDone, clock, random, logger }),
+  );
+  const standing = (): Bulletin => ({
+    ...{ begun: [], over: [], standing: bulletins.told },
+    atMs: clock.nowMs(),
+  });
+  for (const channel of kept.waiting === undefined ? [] : channels) {
+    // A receiver that is new, or whose address was corrected, has heard of nothing.
+    const waiting = kept.waiting?.[channel.receiver.id] ?? [{ ...standing(), begun: kept.told }];
+    for (const bulletin of waiting) enqueue(channel, bulletin);
+  }
+
   const look = (): void => {
     const nowMs = clock.monotonicMs();
-    const bulletin = bulletins.next(parts.conditions(), nowMs);
+    // A failing receiver is reported to the other ones, if there are any.
+    const conditions = parts
+      .conditions()
+      .filter(({ code }) => code !== 'notify-failing' || channels.length > 1);
+    const bulletin = bulletins.next(conditions, nowMs);
     if (bulletin !== undefined) {
-      writeTold(parts, bulletins.told);
-      if (parts.speaks()) tell(bulletin, () => true);
-      alertsMs = nowMs;
-    } else if (nowMs - alertsMs >= repeatAlertsMs && bulletins.told.length > 0) {
-      alertsMs = nowMs;
-      const repeated = { begun: [], over: [], standing: bulletins.told };
-      if (parts.speaks()) tell(repeated, (form) => form === 'alertmanager');
+      for (const channel of channels) enqueue(channel, { ...bulletin, atMs: clock.nowMs() });
+      applyReceipt();
+      save();
     }
+    if (speaks() && nowMs - reportedMs >= repeatReceiptMs) report();
+    if (bulletins.told.length === 0 || bulletin !== undefined) alertsMs = nowMs;
+    else if (speaks() && nowMs - alertsMs >= repeatAlertsMs) {
+      alertsMs = nowMs;
+      for (const { receiver, outbox } of channels) {
+        if (receiver.form === 'alertmanager' && outbox.waiting.every(hasNews))
+          outbox.add(standing());
+      }
+    }
+    for (const channel of channels) channel.flush();
     timer = clock.after(lookEveryMs, look);
   };
   let timer = clock.after(lookEveryMs, look);
+  parts.receipts?.listen((receipt) => {
+    if (ended.signal.aborted) return;
+    heard = { receipt, atMs: clock.monotonicMs() };
+    applyReceipt();
+    save();
+  });
+
   return {
+    failures: () => (speaks() ? channels.flatMap(({ failure }) => failure ?? []) : []),
     stop() {
       timer.cancel();
+      for (const channel of channels) channel.stop();
       ended.abort();
     },
   };
 }
 
-/** Sends a test message to every receiver, and returns the results. */
+/** Adds a message, without the news that this receiver itself is failing. */
+function enqueue({ receiver, outbox }: Channel, bulletin: Bulletin): void {
+  const others = (matters: readonly Matter[]): readonly Matter[] =>
+    matters.filter(({ code, subject }) => code !== 'notify-failing' || subject !== receiver.name);
+  const { begun, over, standing } = bulletin;
+  const own = { ...bulletin, begun: others(begun), over: others(over), standing: others(standing) };
+  if (hasNews(own)) outbox.add(own);
+}
+
+/** Sends a test message to every receiver, once, and returns the results. */
 export async function sendTest(
   settings: NotifySettings,
-  parts: Pick<NotifierParts, 'cluster' | 'node' | 'version' | 'clock'>,
-): Promise<readonly { readonly host: string; readonly form: Form; readonly result: Delivery }[]> {
-  const sender = senderOf(settings, { ...parts, incident: () => [] });
+  parts: Omit<Identity, 'incident'>,
+): Promise<readonly { readonly receiver: Receiver; readonly result: Delivery }[]> {
+  const send = senderOf(settings, { ...parts, incident: () => [] });
   const test: Matter = {
     ...{ code: 'held-removals', severity: 'info', subject: 'test', sinceMs: undefined },
     text: { key: 'notify.test', arguments: [] },
@@ -116,34 +178,25 @@ export async function sendTest(
   };
   const bulletin = { begun: [test], over: [], standing: [test] };
   return Promise.all(
-    settings.urls.map(async (url) => {
-      const form = settings.form === 'auto' ? formOf(url) : settings.form;
-      const message = messageOf(form, url, bulletin, sender, parts.clock.nowMs());
-      return { host: new URL(url).host, form, result: await deliver(form, message) };
-    }),
+    receiversOf(settings).map(async (receiver) => ({
+      receiver,
+      result: await send(receiver, bulletin),
+    })),
   );
 }
 
-function senderOf(
-  { language, secret }: NotifySettings,
-  { cluster, node, version, incident }: Pick<NotifierParts, keyof Sender & keyof NotifierParts>,
-): Sender {
-  return { cluster, node, version, incident, say: createTranslator(language), secret };
-}
-
-function readTold(file: string): readonly Matter[] {
-  try {
-    return (JSON.parse(readFileSync(file, 'utf8')) as { readonly told: readonly Matter[] }).told;
-  } catch {
-    // The first start, or a damaged file. At worst, a message is repeated.
-    return [];
-  }
-}
-
-function writeTold({ file, logger }: NotifierParts, told: readonly Matter[]): void {
-  try {
-    writeFileSync(file, JSON.stringify({ told }), { mode: 0o600 });
-  } catch (error) {
-    logger.warn({ error: String(error) }, 'what people have been told could not be written down');
-  }
+/** Returns a function that words, signs and sends a message. It never rejects. */
+function senderOf({ language }: NotifySettings, parts: Identity, signal?: AbortSignal) {
+  const { cluster, node, version, incident, clock, deliver: post = deliver } = parts;
+  const say = createTranslator(language);
+  return async (receiver: Receiver, bulletin: Bulletin): Promise<Delivery> => {
+    const { form, url, secret } = receiver;
+    const sender = { cluster, node, version, incident, say, secret };
+    try {
+      return await post(receiver, messageOf(form, url, bulletin, sender, clock.nowMs()), signal);
+    } catch (error) {
+      // A message stored by another version may not fit the texts of this one.
+      return { ok: false, why: String(error), retry: false };
+    }
+  };
 }

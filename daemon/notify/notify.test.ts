@@ -12,7 +12,7 @@ import { systemRandom } from '../support/random.ts';
 import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { Bulletins, type Matter } from './bulletins.ts';
-import { forms, formOf, messageOf, refusalOf, type Form } from './forms.ts';
+import { forms, formOf, messageOf, type Form } from './forms.ts';
 import { startNotifier } from './notifier.ts';
 
 const silent = (subject: string): Matter =>
@@ -111,6 +111,19 @@ describe('forms', () => {
     ]);
   });
 
+  it.each([
+    ['https://oapi.dingtalk.io/robot/send?access_token=x', 'dingtalk'],
+    ['https://open.larksuite.com/open-apis/bot/v2/hook/x', 'feishu'],
+    ['https://open.larkoffice.com/open-apis/bot/v2/hook/x', 'feishu'],
+    ['https://outlook.office.com/webhook/x', 'teams'],
+    ['https://chat.example.com/open-apis/bot/v2/hook/x', 'feishu'],
+    ['https://chat.example.com/robot/send?access_token=x', 'dingtalk'],
+    ['https://chat.example.com/cgi-bin/webhook/send?key=x', 'wecom'],
+    ['https://chat.example.com/robot/send', 'json'],
+  ])('%s takes %s', (url, form) => {
+    expect(formOf(url)).toBe(form);
+  });
+
   it.each(forms)('%s: text from a registry mentions nobody and begins no line', (form) => {
     const body = bodyOf(form);
     expect(() => JSON.parse(body) as unknown).not.toThrow();
@@ -171,12 +184,6 @@ describe('forms', () => {
     const { url } = messageOf('dingtalk', 'http://x/?access_token=1', bulletin, sender, nowMs);
     const sign = createHmac('sha256', 'shh').update(`${nowMs}\nshh`).digest('base64');
     expect(new URL(url).searchParams.get('sign')).toBe(sign);
-  });
-
-  it('recognise a refusal in a successful answer', () => {
-    expect(refusalOf('dingtalk', '{"errcode":0,"errmsg":"ok"}')).toBeUndefined();
-    expect(refusalOf('feishu', '{"code":19021,"msg":"sign match fail"}')).toContain('sign match');
-    expect(refusalOf('slack', 'ok')).toBeUndefined();
   });
 });
 

@@ -3,7 +3,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { bearerOf } from '../../proto/control/caller.ts';
-import { asSyncerError, describeError, SyncerError } from '../../proto/errors.ts';
+import { asSyncerError, SyncerError } from '../../proto/errors.ts';
 import type { Person } from '../../proto/gen/syncer/control/v1/control.ts';
 import { createTranslator, pickLocale } from '../../proto/translate.ts';
 import type { People } from '../people/people.ts';
@@ -13,7 +13,7 @@ import type { KnownGuest } from './api.ts';
 import { readBody } from './body.ts';
 import { checkOrigin, type Ground } from './origin.ts';
 import type { Guest, OpenedSession, Sessions } from './sessions.ts';
-import { signInPage, signInPolicy } from './sign-in-page.ts';
+import { signInPage, signInPolicy, type SignInPage } from './sign-in-page.ts';
 
 export interface EntranceParts {
   readonly people: People;
@@ -74,12 +74,12 @@ export class Entrance {
     } else if (path === '/sign-out' && method === 'POST') {
       checkOrigin(this.#ground, request);
       const { person } = this.guestOf(request);
-      for (const secret of cookiesOf(request.headers.cookie, this.#ground.cookie)) {
-        this.#parts.sessions.end(secret);
-      }
+      const idToken = [...cookiesOf(request.headers.cookie, this.#ground.cookie)]
+        .map((secret) => this.#parts.sessions.end(secret))
+        .find((token) => token !== undefined);
       this.#parts.people.lives.look();
       response.setHeader('set-cookie', this.#cookie('', 0));
-      const provider = person.via === 'sign-in' ? await this.#providerSignOutUrl() : null;
+      const provider = person.via === 'sign-in' ? await this.#providerSignOutUrl(idToken) : null;
       sendJson(response, 200, { provider });
     } else return false;
     return true;
@@ -87,10 +87,18 @@ export class Entrance {
 
   /** Sends the sign-in page with an explanation of the error. */
   explain(request: IncomingMessage, response: ServerResponse, thrown: unknown): void {
+    this.#sendPage(request, response, statusOf(thrown), { trouble: asSyncerError(thrown) });
+  }
+
+  #sendPage(
+    request: IncomingMessage,
+    response: ServerResponse,
+    status: number,
+    content: Pick<SignInPage, 'trouble' | 'role'>,
+  ): void {
     const language = (request.headers['accept-language'] ?? '').split(',')[0]?.trim();
     const locale = pickLocale(language, {});
     const say = createTranslator(locale);
-    const trouble = describeError(asSyncerError(thrown), say);
     const { base } = this.#ground;
     const issuer = this.#parts.signIn?.issuer;
     const headers = {
@@ -99,7 +107,7 @@ export class Entrance {
       // With `no-referrer`, the browser would send the form with `Origin: null`.
       'referrer-policy': 'same-origin',
     };
-    send(response, statusOf(thrown), headers, signInPage({ say, locale, base, issuer, trouble }));
+    send(response, status, headers, signInPage({ say, locale, base, issuer, ...content }));
   }
 
   async #signInWithToken(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -122,12 +130,18 @@ export class Entrance {
   async #finishSignIn(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const [pending = ''] = cookiesOf(request.headers.cookie, `${this.#ground.cookie}-way`);
     const query = new URL(request.url ?? '', 'http://here').searchParams;
-    const { name, groups, role } = await this.#provider().finish(query, pending);
-    const person = { name, via: 'sign-in', role };
-    this.#sendSession(
-      response,
-      this.#parts.sessions.begin({ ...this.#guest(person), groups: [...groups] }),
+    const { name, groups, role, notice, policyId, idToken } = await this.#provider().finish(
+      query,
+      pending,
     );
+    const person = { name, via: 'sign-in', role };
+    const guest = { ...this.#guest(person), groups: [...groups], policyId };
+    const session = this.#parts.sessions.begin(guest, idToken);
+    if (notice === undefined) this.#sendSession(response, session);
+    else {
+      response.setHeader('set-cookie', this.#cookie(session.secret, session.lifeMs / 1_000));
+      this.#sendPage(request, response, 200, { trouble: notice, role });
+    }
     this.#parts.onSignIn(person);
   }
 
@@ -143,9 +157,9 @@ export class Entrance {
   }
 
   /** Returns the URL where the provider ends its own session, or null if there is none. */
-  async #providerSignOutUrl(): Promise<string | null> {
+  async #providerSignOutUrl(idToken: string | undefined): Promise<string | null> {
     try {
-      return (await this.#parts.signIn?.endUrl()) ?? null;
+      return (await this.#parts.signIn?.endUrl(idToken)) ?? null;
     } catch {
       // The provider cannot be reached. The sign-out from the page still works.
       return null;

@@ -2,10 +2,11 @@
 // cookie. Both secrets have 256 random bits. Only their hashes are stored, so that a memory dump or
 // the sessions file is of no use to an attacker. Sessions survive a restart, so open pages keep working.
 
-import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { createHash, createHmac, randomBytes } from 'node:crypto';
+import { readFileSync, rmSync } from 'node:fs';
 import * as z from 'zod';
 import { replaceFile } from '../../proto/replace-file.ts';
+import { createSealing, type Sealing } from '../config/sealing.ts';
 import type { Access } from '../people/people.ts';
 import type { Clock } from '../support/clock.ts';
 
@@ -21,6 +22,9 @@ const keptGuest = z.object({
   person,
   sinceMs: z.number(),
   groups: z.array(z.string()).exactOptional(),
+  policyId: z.string().exactOptional(),
+  /** The provider's ID token, encrypted with the secret of the session. */
+  sealedToken: z.string().exactOptional(),
 });
 
 /** The person of a link or session. */
@@ -45,10 +49,11 @@ export interface Sessions {
   /** Starts a session with the secret of a link. Returns undefined if it is used, expired or wrong. */
   open(linkSecret: string): OpenedSession | undefined;
   /** Starts a session for a person whose identity was checked. */
-  begin(guest: Guest): OpenedSession;
+  begin(guest: Guest, idToken?: string): OpenedSession;
   /** Returns the person and a unique name for the session, or undefined if there is no such session. */
   find(secret: string): (Access & { readonly name: string }) | undefined;
-  end(secret: string): void;
+  /** Ends a session, and returns the ID token that it began with, if any. */
+  end(secret: string): string | undefined;
 }
 
 /**
@@ -63,14 +68,13 @@ export function createSessions(
   /** Maps the hash of each secret to its link. The oldest is first. */
   const links = new Map<string, Kept>();
   const sessions = new Map<string, Kept>(file === undefined ? [] : readSessions(file));
-  const save = (): void => {
-    if (file !== undefined) writeSessions(file, sessions);
-  };
+  const save = (): boolean => file === undefined || writeSessions(file, sessions);
 
-  const issue = (kept: Map<string, Kept>, guest: Guest, lifeMs: number) => {
+  const issue = (kept: Map<string, Kept>, guest: Guest, lifeMs: number, idToken?: string) => {
     const secret = randomBytes(32).toString('base64url');
+    const token = idToken === undefined ? {} : { sealedToken: sealingOf(secret).seal(idToken) };
     const expiresMs = clock.nowMs() + lifeMs;
-    kept.set(hashOf(secret), { ...guest, endMs: expiresMs });
+    kept.set(hashOf(secret), { ...guest, ...token, endMs: expiresMs });
     for (const [hash, { endMs }] of kept) {
       if (endMs > clock.nowMs() && kept.size <= maxCount) break;
       kept.delete(hash);
@@ -83,8 +87,8 @@ export function createSessions(
       ? found
       : undefined;
   };
-  const begin = (guest: Guest): OpenedSession => {
-    const { secret } = issue(sessions, guest, sessionLifeMs);
+  const begin = (guest: Guest, idToken?: string): OpenedSession => {
+    const { secret } = issue(sessions, guest, sessionLifeMs, idToken);
     save();
     return { secret, lifeMs: sessionLifeMs };
   };
@@ -105,8 +109,11 @@ export function createSessions(
       return { name, person: found.person, isLive: () => findValid(sessions, name) !== undefined };
     },
     end(secret) {
+      const { sealedToken } = sessions.get(hashOf(secret)) ?? {};
       sessions.delete(hashOf(secret));
-      save();
+      // A restart must not bring the session back. Removing a file works even on a full disk.
+      if (!save() && file !== undefined) rmSync(file, { force: true });
+      return sealedToken === undefined ? undefined : sealingOf(secret).open(sealedToken);
     },
   };
 }
@@ -114,6 +121,11 @@ export function createSessions(
 /** Returns the hash of a secret. Lookups by hash do not leak the secret through their timing. */
 function hashOf(secret: string): string {
   return createHash('sha256').update(secret).digest('base64url');
+}
+
+/** The key differs from the stored hash, so only the browser's cookie opens what it encrypts. */
+function sealingOf(secret: string): Sealing {
+  return createSealing(createHmac('sha256', secret).update('id-token').digest());
 }
 
 /** Returns the stored sessions, or none if the file cannot be read. People can then sign in again. */
@@ -129,10 +141,12 @@ function readSessions(file: string): readonly (readonly [string, Kept])[] {
   }
 }
 
-function writeSessions(file: string, sessions: ReadonlyMap<string, Kept>): void {
+function writeSessions(file: string, sessions: ReadonlyMap<string, Kept>): boolean {
   try {
     replaceFile(file, JSON.stringify(Object.fromEntries(sessions)));
+    return true;
   } catch {
     // For example a full disk. The sessions still work, but end when the daemon stops.
+    return false;
   }
 }

@@ -2,6 +2,8 @@
 // files need a session.
 
 import { createHash } from 'node:crypto';
+import type { Role } from '../../proto/control/roles.ts';
+import { describeError, type SyncerError } from '../../proto/errors.ts';
 import type { Translate } from '../../proto/translate.ts';
 
 const style = `
@@ -34,25 +36,34 @@ export interface SignInPage {
   readonly base: string;
   /** URL of the sign-in provider. Undefined if none is configured. */
   readonly issuer: string | undefined;
-  /** What went wrong, and what to do. */
-  readonly trouble: { readonly text: string; readonly remedy: string };
+  readonly trouble: SyncerError;
+  /** Set if the person has signed in despite the trouble, with this role. */
+  readonly role?: Role;
 }
 
 /** Returns the page as HTML. */
-export function signInPage({ say, locale, base, issuer, trouble }: SignInPage): string {
-  const provider =
-    issuer === undefined
-      ? ''
-      : `<a class="main" href="${base}sign-in">${escaped(say('ui.sign-in.with', { provider: new URL(issuer).host }))}</a>`;
-  const form = `<form method="post" action="${base}sign-in">
-<label>${escaped(say('ui.sign-in.token'))}<input name="token" type="password" autocomplete="current-password" required></label>
-<button>${escaped(say('ui.sign-in.do'))}</button></form>`;
+export function signInPage(page: SignInPage): string {
+  const { say, locale, base, trouble, role } = page;
+  const { text, remedy } = describeError(trouble, say);
+  const actions =
+    role === undefined
+      ? waysToSignIn(page)
+      : `<a class="main" href="${base}">${escaped(say('ui.sign-in.continue', { role }))}</a>`;
   return `<!doctype html><html lang="${locale}"><meta charset="utf-8">
 <meta name="viewport" content="width=device-width,initial-scale=1"><title>ServiceCenter Syncer</title>
 <style>${style}</style><main><h1>ServiceCenter Syncer</h1>
-<p class="trouble">${escaped(trouble.text)}</p><p>${escaped(trouble.remedy)}</p>
-${provider}${issuer === undefined ? form : `<details><summary>${escaped(say('ui.sign-in.by-token'))}</summary>${form}</details>`}
+<p class="trouble">${escaped(text)}</p><p>${escaped(remedy)}</p>
+${actions}
 </main></html>`;
+}
+
+function waysToSignIn({ say, base, issuer }: SignInPage): string {
+  const form = `<form method="post" action="${base}sign-in">
+<label>${escaped(say('ui.sign-in.token'))}<input name="token" type="password" autocomplete="current-password" required></label>
+<button>${escaped(say('ui.sign-in.do'))}</button></form>`;
+  if (issuer === undefined) return form;
+  return `<a class="main" href="${base}sign-in">${escaped(say('ui.sign-in.with', { provider: new URL(issuer).host }))}</a>
+<details><summary>${escaped(say('ui.sign-in.by-token'))}</summary>${form}</details>`;
 }
 
 const entities: Readonly<Record<string, string>> = {

@@ -94,9 +94,9 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
   const { people, signIn, onSignIn, publicUrl, logger } = settings;
   const sessions = createSessions(
     clock,
-    ({ person, sinceMs, groups = [] }) =>
+    ({ person, sinceMs, groups = [], policyId }) =>
       person.via === 'sign-in'
-        ? suffices(signIn?.roleOf(groups) ?? '', person.role as Role)
+        ? suffices(signIn?.roleOf(groups, policyId) ?? '', person.role as Role)
         : people.mayStill(person, sinceMs),
     settings.sessionsFile,
   );

@@ -1,6 +1,7 @@
-// `syncer notify`: sends a test message to the webhook. Needs no daemon.
+// `syncer notify`: sends a test message to every webhook. Needs no daemon.
 
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import { receiversOf } from '../../notify/receivers.ts';
 import type { CommandSpec } from '../command.ts';
 import { configOptions, loadFrom, orOfService } from '../config-options.ts';
 import { refused } from '../problem-list.ts';
@@ -26,16 +27,22 @@ export const notifyCommand: CommandSpec = {
     const { config, problems } = loadFrom(options, session.io);
     if (config === undefined) throw refused(session, problems);
     const { clusterName: cluster, node, notify } = config;
-    if (notify.urls.length === 0) throw new SyncerError('notify.no-receiver');
+    if (receiversOf(notify).length === 0) throw new SyncerError('notify.no-receiver');
     const { version } = session;
     // Loaded here, because it is large and no other command needs it.
     const { sendTest } = await import('../../notify/notifier.ts');
     const results = await sendTest(notify, { cluster, node, version, clock: session.io.clock });
     if (session.json) {
-      const rows = results.map(({ host, form, result }) => ({ host, form, ...result }));
+      const rows = results.map(({ receiver: { host, form, key }, result }) => ({
+        host,
+        form,
+        key,
+        ...result,
+      }));
       session.printJson({ receivers: rows });
     }
-    for (const { host, form, result } of session.json ? [] : results) {
+    for (const { receiver, result } of session.json ? [] : results) {
+      const { name: host, form, key } = receiver;
       const { mark, tone } = markOf(result.ok ? 'ok' : 'fail');
       const text = result.ok
         ? session.say('cli.say.notified', { host, form })
@@ -45,6 +52,9 @@ export const notifyCommand: CommandSpec = {
             why: result.why === 'timeout' ? 'ETIMEDOUT' : result.why,
           });
       session.paragraph(text, '  ', `${session.style.paint(mark, tone)} `);
+      if (result.ok) continue;
+      const refused = result.retry ? 'no' : 'yes';
+      session.paragraph(session.say('cli.say.notify-remedy', { key, refused }), '  ', '  ');
     }
     return results.every(({ result }) => result.ok) ? exitCodes.ok : exitCodes.unavailable;
   },

@@ -1,9 +1,9 @@
-// Checks that people can sign in: the provider answers under its configured name, and accepts this client and
-// its secret.
+// Checks that people can sign in: the provider answers under its configured name, and accepts this client, its
+// secret and its authorization request.
 
 import { errorMessageKeys, SyncerError } from '../../../proto/errors.ts';
 import type { TextValue } from '../../../proto/health.ts';
-import { fail, ok, skipped, warn, type Check } from '../check.ts';
+import { fail, ok, skipped, warn, type Check, type CheckFinding } from '../check.ts';
 
 /** Sign-ins allow for the difference, but logs and the expiry of tokens do not. */
 const toleranceMs = 30_000;
@@ -14,7 +14,8 @@ export const signIn: Check = {
     if (provider === undefined) return skipped('doctor.text.sign-in-none');
     const { issuer } = provider;
     try {
-      const { clockOffsetMs = 0 } = await provider.probe();
+      const { clockOffsetMs = 0, warning } = await provider.probe();
+      if (warning !== undefined) return findingOf(warning, warn);
       const offset = { durationMs: Math.abs(clockOffsetMs) };
       if (offset.durationMs < toleranceMs) return ok('doctor.text.sign-in', { issuer });
       const direction = clockOffsetMs > 0 ? 'behind' : 'ahead';
@@ -23,8 +24,12 @@ export const signIn: Check = {
       });
     } catch (error) {
       if (!(error instanceof SyncerError)) throw error;
-      const { text, remedy } = errorMessageKeys(error.code);
-      return fail(text, remedy, error.parameters as Readonly<Record<string, TextValue>>);
+      return findingOf(error, fail);
     }
   },
 };
+
+function findingOf({ code, parameters }: SyncerError, report: typeof fail): CheckFinding {
+  const { text, remedy } = errorMessageKeys(code);
+  return report(text, remedy, parameters as Readonly<Record<string, TextValue>>);
+}
