@@ -4,9 +4,11 @@
 import { mount } from 'svelte';
 import App from './App.svelte';
 import { findHost } from './lib/host.ts';
+import { showInvisibleCharacters } from './lib/invisible-characters.ts';
 import './styles/tokens.css';
 import './styles/base.css';
 
 const target = document.getElementById('app');
 if (target === null) throw new Error('index.html has no element with the id "app"');
+showInvisibleCharacters(document.body);
 mount(App, { target, props: { host: findHost() } });

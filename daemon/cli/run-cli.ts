@@ -1,6 +1,7 @@
 // Runs a command line and returns its exit code. All errors are printed here.
 
 import { readFileSync } from 'node:fs';
+import { harmless } from '../../proto/harmless.ts';
 import { asSyncerError, describeError, SyncerError } from '../../proto/errors.ts';
 import { redact, redactValues } from '../../proto/redact.ts';
 import { createTranslator, pickLocale, type Translate } from '../../proto/translate.ts';
@@ -8,7 +9,6 @@ import { commands } from './commands.ts';
 import { processIo, type CliIo } from './io.ts';
 import { runProgram } from './program.ts';
 import { secretsIn } from './secret-arguments.ts';
-import { harmless } from './width.ts';
 
 /** Runs a command line (without node and script) and returns the exit code. Never throws. */
 export async function runCli(typed: readonly string[], io: CliIo = processIo()): Promise<number> {

@@ -1,6 +1,7 @@
 // One run of a command: its output, language, format and connection.
 
 import { readdir } from 'node:fs/promises';
+import { harmless } from '../../proto/harmless.ts';
 import { thisAccount } from '../../proto/control/caller.ts';
 import { connectControl, connectOver, type ControlClient } from '../../proto/control/client.ts';
 import { isDenial } from '../../proto/control/probe.ts';
@@ -13,7 +14,7 @@ import type { CliIo } from './io.ts';
 import { locateDaemon, type DaemonWish } from './locate.ts';
 import { createStyle, type Style } from './style.ts';
 import { renderTable, type Column } from './table.ts';
-import { harmless, wrap } from './width.ts';
+import { wrap } from './width.ts';
 import { createWords, type Words } from './words.ts';
 
 export interface Session {

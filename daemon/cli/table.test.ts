@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { harmless } from '../../proto/harmless.ts';
 import { createStyle } from './style.ts';
 import { renderTable } from './table.ts';
-import { displayWidth, harmless, pad, truncate, truncateMiddle, wrap } from './width.ts';
+import { displayWidth, pad, truncate, truncateMiddle, wrap } from './width.ts';
 
 const style = createStyle({ isTerminal: false, environment: {} });
 const text = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '注', '册', '，', 'é', '👩‍💻') });

@@ -1,8 +1,9 @@
 // Tables that fit the terminal. Columns are as wide as their content. If they do not fit, the widest
 // ones are cut.
 
+import { harmless } from '../../proto/harmless.ts';
 import type { Style, Tone } from './style.ts';
-import { displayWidth, harmless, pad, truncate, truncateMiddle } from './width.ts';
+import { displayWidth, pad, truncate, truncateMiddle } from './width.ts';
 
 export interface Cell {
   readonly text: string;

@@ -106,15 +106,6 @@ function isClosing(segment: string): boolean {
   return '，。；：！？）”’、》'.includes(segment);
 }
 
-/** Invisible characters, which can reverse a line or make two names look alike. Emoji need two of them. */
-const invisible =
-  /(?!\u200D|\uFE0F)\p{Default_Ignorable_Code_Point}|(?:\u200D|\uFE0F)(?<!(?:\p{Extended_Pictographic}\uFE0F?|\p{Emoji_Modifier}).)/gu;
-
-/** Replaces characters that control the terminal, and shows invisible ones: names come from other machines. */
-export function harmless(text: string): string {
-  return text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ' ').replaceAll(invisible, '�');
-}
-
 function widthOf(segment: string): number {
   const point = segment.codePointAt(0) ?? 0;
   if (/^\p{Mark}|^\p{Cf}/u.test(segment)) return 0;

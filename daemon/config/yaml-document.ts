@@ -33,7 +33,7 @@ export type YamlReading =
 /** Reads the text of `file`. Never throws. */
 export function readYamlText(text: string, file: string): YamlReading {
   const lines = new LineCounter();
-  const plain = withPlainBlanks(text);
+  const plain = withoutExcessKeys(withPlainBlanks(text));
   let document: Document;
   try {
     document = parseDocument(plain, {
@@ -55,7 +55,11 @@ export function readYamlText(text: string, file: string): YamlReading {
         ]
       : [colon];
   if (problems.length > 0) return { ok: false, problems: capped(problems) };
-  mergeKeys(document);
+  try {
+    mergeKeys(document);
+  } catch (thrown) {
+    return { ok: false, problems: [syntaxProblem(thrown, file)] };
+  }
   asTyped(document);
 
   const lineOf = (node: unknown): ValueSource => {
@@ -76,6 +80,21 @@ export function readYamlText(text: string, file: string): YamlReading {
     toPlain: (node): unknown =>
       (node as YamlNode | null)?.toJS(document, { maxAliasCount: 100 }) ?? null,
   };
+}
+
+/** Far more keys than the top level of a configuration can have, so their mistakes are enough to refuse it. */
+const maxTopLevelKeys = 500;
+
+/** Cuts off the rest of a file that is of another kind, because parsing it would take seconds. */
+function withoutExcessKeys(text: string): string {
+  // The lines of JSON need not be indented.
+  if (/^(?:--- +)?[[{]/m.test(text)) return text;
+  let count = 0;
+  for (const { index } of text.matchAll(/^(?!x-)\w[\w.-]*:\s/gm)) {
+    count += 1;
+    if (count > maxTopLevelKeys) return text.slice(0, index);
+  }
+  return text;
 }
 
 /** Returns the problem for an error of the parser. */
@@ -246,10 +265,25 @@ function holdsSecret(ancestors: readonly unknown[]): boolean {
   return names.some(isSecretName) || names.some(isSecretKey);
 }
 
-/** Replaces `<<: *name` by its contents. Keys that are written out take precedence. */
+/** Merges of merges can multiply a few lines without end. */
+const maxMergedKeys = 200_000;
+
+/** Replaces `<<: *name` by its contents. Keys that are written out take precedence. Throws if they are too many. */
 function mergeKeys(document: Document): void {
+  // `Alias.resolve` would search the whole document each time.
+  const [anchors, targets] = [new Map<string, YamlNode>(), new Map<YamlNode, unknown>()];
+  let keysLeft = maxMergedKeys;
+  visit(document, {
+    Node(_, node) {
+      if (isAlias(node)) targets.set(node, anchors.get(node.source));
+      else if (node.anchor !== undefined) anchors.set(node.anchor, node);
+      if (isMap(node)) keysLeft += node.items.length;
+    },
+  });
   visit(document, {
     Map(_, node) {
+      keysLeft -= node.items.length;
+      if (keysLeft < 0) throw new Error(`its aliases add more than ${maxMergedKeys} keys`);
       const isMerge = (key: unknown): boolean => isScalar(key) && key.value === '<<';
       const merged = node.items.filter(({ key }) => isMerge(key));
       if (merged.length === 0) return;
@@ -258,7 +292,7 @@ function mergeKeys(document: Document): void {
       const nameOf = ({ key }: Pair): unknown => (isScalar(key) ? key.value : key);
       const present = new Set(node.items.map(nameOf));
       for (const part of parts) {
-        const map = isAlias(part) ? part.resolve(document) : part;
+        const map = isAlias(part) ? targets.get(part) : part;
         if (!isMap(map)) continue;
         for (const pair of map.items) {
           if (!present.has(nameOf(pair))) node.items.push(pair);

@@ -146,6 +146,13 @@ describe('requests', () => {
     );
   });
 
+  it('names the limit for a request that is too large', async () => {
+    await expect(client.call('plan', { rules: '#'.repeat(5_000_000) })).rejects.toMatchObject({
+      code: 'request.too-large',
+      parameters: { limit: 4 * 1024 * 1024 },
+    });
+  });
+
   it('refuses a text that is too long to search for', async () => {
     await expect(
       client.call('why', { subject: `a${' '.repeat(1_000_000)}b` }),

@@ -37,12 +37,17 @@ export function fromServiceError(failure: ServiceError, place: CallPlace): Synce
   return new SyncerError(codeOf(failure), parametersFor(failure, place), failure);
 }
 
+/** What grpc-js says about a message past the receiver's limit. */
+const tooLarge = /larger than max \(\d+ vs (\d+)\)/;
+
 function codeOf(failure: ServiceError): ErrorCode {
   switch (failure.code) {
     case status.UNIMPLEMENTED:
       return 'control.unsupported';
     case status.DEADLINE_EXCEEDED:
       return 'control.no-answer';
+    case status.RESOURCE_EXHAUSTED:
+      return tooLarge.test(failure.details) ? 'request.too-large' : 'internal.bug';
     case status.CANCELLED:
       return 'request.cancelled';
     case status.UNAVAILABLE:
@@ -53,10 +58,12 @@ function codeOf(failure: ServiceError): ErrorCode {
 }
 
 function parametersFor(failure: ServiceError, place: CallPlace): MessageParameters {
+  const limit = tooLarge.exec(failure.details)?.[1];
   return {
     address: place.address,
     seconds: place.timeoutMs / 1_000,
     detail: failure.details,
+    ...(limit === undefined ? {} : { limit: Number(limit) }),
   };
 }
 

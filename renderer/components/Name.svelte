@@ -1,11 +1,14 @@
 <!-- A name that is shortened in the middle if needed, because similar names usually differ at the end. -->
 <script lang="ts">
+  import { harmless } from '../../proto/harmless.ts';
+
   interface Props {
     text: string;
     /** Follows the name and is never shortened, for example a version. Hidden on phones. */
     after?: string;
   }
-  const { text, after = '' }: Props = $props();
+  const { text: given, after = '' }: Props = $props();
+  const text = $derived(harmless(given));
   /** Width of the end that is always shown, in digits: enough for `-01` and a little more. */
   const endMost = 7;
   /** Names up to this width, in digits, fit into every column. */

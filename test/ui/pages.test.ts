@@ -61,6 +61,25 @@ it('shows the end of long names, which is where they differ', async ({ open }) =
   expect(await origin.first().getAttribute('title')).toBe('华东大区生产环境上海浦东数据中心-01');
 });
 
+it('shows a name with a reversing character and a line end as the command line does', async ({
+  open,
+}) => {
+  const { page, visit } = await open('calm');
+  await page.route('**/api/{services,instances}', async (route) => {
+    const response = await route.fetch();
+    const body = (await response.text()).replaceAll('"name":"', '"name":"a\\u202Egfe\\nb-');
+    await route.fulfill({ response, body });
+  });
+  for (const address of ['services', 'instances']) {
+    await visit(address);
+    const row = page.locator('[role=row][data-index="0"]');
+    await eventually(() => row.textContent()).toContain('a�gfe b-');
+    await row.click();
+    await page.getByRole('complementary').waitFor();
+    expect(await page.locator('body').textContent(), address).not.toContain('\u202E');
+  }
+});
+
 // One test for each page, because axe needs up to three seconds of processor time for one.
 for (const address of addresses) {
   it(`has no serious finding of axe in either theme: ${address.replace(minutesAgo, '…')}`, async ({

@@ -1,12 +1,12 @@
 // `syncer logs`: the recent log of the daemon, and with `--follow` what comes next.
 
+import { harmless } from '../../../proto/harmless.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import type { LogLine } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { numberOption } from '../paging.ts';
 import type { Session } from '../session.ts';
 import type { Tone } from '../style.ts';
-import { harmless } from '../width.ts';
 
 export const logsCommand: CommandSpec = {
   name: 'logs',
