@@ -36,9 +36,11 @@ import { createSyncEngine } from './sync/sync-engine.ts';
 import { closings } from './wiring/closings.ts';
 import { controlBackend } from './wiring/control-backend.ts';
 import { gossipAddressClient, ownGossipAddress } from './wiring/gossip-address.ts';
+import type { Notifier } from './notify/notifier.ts';
 import type { WebServer } from './web/web-server.ts';
 import { lookupSource } from './wiring/look-up.ts';
-import { notifyPeople, servePage, servePrometheus } from './wiring/outlets.ts';
+import { notifyPeople } from './wiring/notify-people.ts';
+import { servePage, servePrometheus } from './wiring/outlets.ts';
 import { openDesk } from './wiring/pool-desk.ts';
 import { guardConnector } from './wiring/pool-guard.ts';
 import { findPlace } from './wiring/pool-place.ts';
@@ -293,8 +295,8 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     });
     undo.push({ name: 'pool', run: () => poolDesk.stop() });
 
-    /** The page starts last. The backend asks it for links. */
-    const page: { web: WebServer | undefined } = { web: undefined };
+    /** These start last. The backend asks them for links and failed deliveries. */
+    const outlets: { web?: WebServer | undefined; notifier?: Notifier | undefined } = {};
     const backend = controlBackend({
       identity: {
         cluster,
@@ -317,10 +319,11 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       logger: log('control'),
       people,
       uiLink(person) {
-        if (page.web === undefined) throw new SyncerError('ui.not-served');
-        return page.web.link(person);
+        if (outlets.web === undefined) throw new SyncerError('ui.not-served');
+        return outlets.web.link(person);
       },
       closeSite,
+      failingWebhooks: () => outlets.notifier?.failures() ?? [],
       shutdown: () => ask('shutdown'),
       restart: () => ask('restart'),
       async leave(forMs) {
@@ -338,12 +341,12 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     undo.push({ name: 'control', run: () => control.stop() });
 
     const web = await servePage(config, backend, control.address, log('web'));
-    page.web = web;
+    outlets.web = web;
     undo.push({ name: 'web', run: () => web?.stop() });
     const metrics = await servePrometheus(config, backend);
     undo.push({ name: 'metrics', run: () => metrics?.close() });
-    const stopNotices = notifyPeople(config, backend, { random, logger: log('notify') });
-    undo.push({ name: 'notifications', run: stopNotices });
+    outlets.notifier = notifyPeople(config, backend, { random, logger: log('notify') });
+    undo.push({ name: 'notifications', run: () => outlets.notifier?.stop() });
 
     return {
       gossip: hostPort(gossip.host, gossip.port),

@@ -75,6 +75,7 @@ export const healthTable = {
   'certificate-ending': 'warning',
   'certificate-ended': 'error',
   'certificate-early': 'error',
+  'notify-failing': 'warning',
   'config-mistake': 'warning',
   'config-waits': 'warning',
   'config-restart': 'info',

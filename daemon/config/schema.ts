@@ -7,8 +7,10 @@ import { exportRule, importRule, unreachablePolicy } from './rule-schema.ts';
 import {
   absencePolicy,
   baseUrl,
+  domainName,
   filePath,
   gossipKey,
+  httpHeaders,
   issuerUrl,
   joinAddress,
   listenAddress,
@@ -48,6 +50,14 @@ export const rulesSchema = z.strictObject({
 const sitePeers = z
   .array(z.strictObject({ cluster: poolName, address: peerAddress(30_191) }))
   .max(1000);
+
+const form = z.enum(['auto', ...forms]);
+const receiver = z.strictObject({
+  url: webhookUrl,
+  form: form.exactOptional(),
+  secret: text.exactOptional(),
+  headers: httpHeaders.exactOptional(),
+});
 
 export const configSchema = z.strictObject({
   mode: z
@@ -170,10 +180,8 @@ export const configSchema = z.strictObject({
       // The address of a chat tool's webhook is enough to write there, so it is a secret.
       secret: true,
     }),
-    form: z
-      .enum(['auto', ...forms])
-      .prefault('auto')
-      .register(keyFacts, {}),
+    receivers: z.array(receiver).max(16).prefault([]).register(keyFacts, { secret: true }),
+    form: form.prefault('auto').register(keyFacts, {}),
     secret: text.exactOptional().register(keyFacts, { secret: true }),
     language: z.enum(['en', 'zh-CN']).prefault('en').register(keyFacts, {}),
     afterSeconds: z.int().min(0).max(86_400).prefault(60).register(keyFacts, {}),
@@ -191,6 +199,9 @@ export const configSchema = z.strictObject({
       secretFile: filePath.exactOptional().register(keyFacts, {}),
       ca: filePath.exactOptional().register(keyFacts, {}),
       claim: text.prefault('groups').register(keyFacts, {}),
+      scopes: signInValues.prefault([]).register(keyFacts, {}),
+      domains: z.array(domainName).max(1000).prefault([]).register(keyFacts, {}),
+      trustEmail: z.boolean().prefault(false).register(keyFacts, {}),
       administrators: signInValues.prefault([]).register(keyFacts, {}),
       operators: signInValues.prefault([]).register(keyFacts, {}),
       viewers: signInValues.prefault([]).register(keyFacts, {}),

@@ -128,6 +128,7 @@ export function fixtureBackend(
     troubles: () => [],
     peerRegistryKinds: () => new Map([['shanghai', 'eureka']]),
     certificates: () => [],
+    failingWebhooks: () => [],
     exportLinks: () => [
       {
         cluster: 'shanghai',

@@ -6,6 +6,7 @@ import type { ClusterOperations } from '../cluster/operations.ts';
 import type { ConfigProblem } from '../config/problems.ts';
 import type { CheckContext } from '../diagnostics/check.ts';
 import type { CertificateLife } from '../health/certificate-conditions.ts';
+import type { FailingWebhook } from '../health/notify-conditions.ts';
 import type { JoinState } from '../membership/join-keeper.ts';
 import type { PoolView } from '../membership/peers.ts';
 import type { ImportReport } from '../model/import-report.ts';
@@ -228,6 +229,7 @@ export interface ControlBackend {
   troubles(): readonly RecentTrouble[];
   /** Our own certificates, if they could be read. */
   certificates(): readonly CertificateLife[];
+  failingWebhooks(): readonly FailingWebhook[];
   exportLinks(): readonly ExportLink[];
   /** The kinds of the peers' registries by cluster, if known. */
   peerRegistryKinds(): ReadonlyMap<string, string>;

@@ -67,6 +67,7 @@ export function conditionsOf(
     certificates: backend.certificates(),
     pool: backend.poolDesk.view(),
     troubles: backend.troubles(),
+    webhooks: backend.failingWebhooks(),
     config: backend.config.standing(),
   });
 }

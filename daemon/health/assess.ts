@@ -14,6 +14,7 @@ import { shellWord } from '../../proto/typed-text.ts';
 import { certificateConditions, type CertificateLife } from './certificate-conditions.ts';
 import { leadConditions, type LeadView } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
+import { notifyConditions, type FailingWebhook } from './notify-conditions.ts';
 import { pauseFacts, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
 
@@ -40,6 +41,7 @@ export interface HealthInput {
   /** Who may take part in the pool, if known. */
   readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'>;
   readonly storage?: StorageState;
+  readonly webhooks?: readonly FailingWebhook[];
   /** Problems of the pool in the last minutes. */
   readonly troubles: readonly (PoolTrouble & { readonly lastMs: number })[];
 }
@@ -72,6 +74,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...syncConditions(input.sync, (input.view?.doubles ?? []).length > 0),
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),
+    ...notifyConditions(input.webhooks ?? []),
   ].sort(worstFirst);
 }
 

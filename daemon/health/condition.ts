@@ -110,6 +110,7 @@ const clauseCodes = [
   'unreachable-copies',
   'store-trouble',
   'state-lost',
+  'notify-failing',
   'certificate-ending',
   'certificate-ended',
   'certificate-early',

@@ -45,6 +45,7 @@ export interface ControlParts {
   shutdown(reason: string): void;
   restart(): void;
   closeSite: ControlBackend['closeSite'];
+  failingWebhooks: ControlBackend['failingWebhooks'];
   leave(forMs: number | undefined): Promise<number>;
 }
 
@@ -77,6 +78,7 @@ export function controlBackend(parts: ControlParts): ControlBackend {
     poolView: () => membership.view,
     troubles: () => membership.troubles(),
     certificates: certificateLives(config, parts.clock),
+    failingWebhooks: parts.failingWebhooks,
     exportLinks: () => exportLinks(identity.cluster, replication.links()),
     peerRegistryKinds: () =>
       new Map(
