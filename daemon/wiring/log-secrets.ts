@@ -3,6 +3,7 @@
 import { isSecretName } from '../../proto/redact.ts';
 import { findKey } from '../config/keys.ts';
 import type { Config } from '../config/schema.ts';
+import { receiversOf } from '../notify/receivers.ts';
 
 /**
  * Returns what the log has to hide. A password like `nacos` that is also the account or part of an address is none of
@@ -12,19 +13,19 @@ export function secretsOf(config: Config): readonly string[] {
   const { registry, cluster } = config;
   const accounts = [registry.credentials.account ?? '', cluster.etcdCredentials.user ?? ''];
   const open = [...accounts, registry.kind, ...registry.addresses, ...cluster.etcd];
-  return secretsBelow(config, '', false).filter(
+  const ofWebhooks = receiversOf(config.notify).flatMap(({ url, secrets }) => [url, ...secrets]);
+  return [...secretsBelow(config, '', false), ...ofWebhooks].filter(
     (secret) => !open.some((text) => text.includes(secret)),
   );
 }
 
-/** Inside a secret structure, such as a list of webhooks, only addresses and values with a secret's name count. */
+/** Inside a structure, such as the options of a driver, the values with the name of a secret count. */
 function secretsBelow(value: unknown, path: string, isSecret: boolean): readonly string[] {
   if (typeof value === 'string') return isSecret ? [value] : [];
   if (Array.isArray(value)) return value.flatMap((item) => secretsBelow(item, path, isSecret));
   if (typeof value !== 'object' || value === null || path === 'rules') return [];
   return Object.entries(value).flatMap(([name, inner]) => {
     const key = path === '' ? name : `${path}.${name}`;
-    const isAddress = isSecret && name === 'url';
-    return secretsBelow(inner, key, findKey(key)?.secret ?? (isSecretName(name) || isAddress));
+    return secretsBelow(inner, key, findKey(key)?.secret ?? isSecretName(name));
   });
 }
