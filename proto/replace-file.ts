@@ -1,6 +1,7 @@
 // Replaces a file atomically: after a crash there is the old content or the new one, never a mix.
 
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 
 /** The errors with which Windows refuses to rename a file that is open, or to rename over one. */
 const sharingViolations = new Set(['EPERM', 'EACCES', 'EBUSY']);
@@ -12,8 +13,27 @@ export function replaceFile(file: string, content: string): void {
   const draft = `${file}.new`;
   // A leftover would keep its mode.
   rmSync(draft, { force: true });
-  writeFileSync(draft, content, { mode: 0o600, flush: true });
-  renameWithRetry(draft, file);
+  try {
+    writeFileSync(draft, content, { mode: 0o600, flush: true });
+    renameWithRetry(draft, file);
+  } catch (error) {
+    rmSync(draft, { force: true });
+    throw error;
+  }
+  syncDirectory(dirname(file));
+}
+
+/** Without this, a power failure can undo the rename. */
+function syncDirectory(directory: string): void {
+  let handle: number | undefined;
+  try {
+    handle = openSync(directory, 'r');
+    fsyncSync(handle);
+  } catch {
+    // Windows and some network file systems cannot do it. The file is replaced all the same.
+  } finally {
+    if (handle !== undefined) closeSync(handle);
+  }
 }
 
 /** `renameSync`, which on Windows waits for other programs to close the files. The caller must have closed both. */

@@ -8,6 +8,15 @@ import { condition, type Condition } from './condition.ts';
 /** Returns the conditions of the pool; none when the daemon runs without one. */
 export function poolConditions(input: HealthInput): readonly Condition[] {
   if (input.members === undefined) return [];
+  // It is meant to reach nobody, so failed joins say nothing.
+  if (input.pool?.standing === 'waiting') {
+    return [
+      condition('pool-waiting', {
+        subject: '',
+        values: waitingFacts(input.storage?.markers ?? []),
+      }),
+    ];
+  }
   return [
     ...joinConditions(input),
     ...(input.view?.conflicts ?? []).map(nameConflict),
@@ -25,6 +34,11 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
         }),
       ),
   ];
+}
+
+/** Returns the values for the texts of `pool-waiting`. Without markers, the reason is the setting `pool.closed`. */
+export function waitingFacts(markers: readonly string[]): Readonly<Record<string, string>> {
+  return { why: markers.length > 0 ? 'lost' : 'setting', files: markers.join(', ') };
 }
 
 function expulsion({ pool }: HealthInput): readonly Condition[] {

@@ -6,10 +6,12 @@ import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { isRole, roles, type Role } from '../../proto/control/roles.ts';
 import { SyncerError, wrongArgument } from '../../proto/errors.ts';
-import { renameWithRetry, replaceFile } from '../../proto/replace-file.ts';
+import { renameWithRetry } from '../../proto/replace-file.ts';
 import type { Person } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Clock } from '../support/clock.ts';
+import { Expiry } from '../support/expiry.ts';
 import type { Logger } from '../support/logger.ts';
+import { StoredFile } from '../support/stored-file.ts';
 
 export interface Token {
   /** A unique name for people. */
@@ -18,6 +20,8 @@ export interface Token {
   readonly createdMs: number;
   /** If missing, it never expires. */
   readonly expiresMs?: number;
+  /** It was seen to have expired, so no clock revives it. */
+  readonly isOver?: boolean;
   /** Exact to a minute; missing if it was never used. */
   readonly usedMs?: number;
   /** Who made it. */
@@ -37,11 +41,12 @@ const keptTokens = z.object({
       role: z.enum(roles),
       createdMs: z.number(),
       expiresMs: z.number().exactOptional(),
+      isOver: z.boolean().exactOptional(),
       usedMs: z.number().exactOptional(),
       by: person,
     }),
   ),
-  /** Kept until they expire, because another syncer of this site may still have them. */
+  /** Kept because another syncer of this site may still have them. */
   withdrawn: z
     .array(z.object({ hash: z.string(), expiresMs: z.number().exactOptional() }))
     .default([]),
@@ -53,22 +58,45 @@ const largestCount = 1_000;
 const mostWithdrawn = 10_000;
 /** How exactly the last use is known. A lower value writes the file more often. */
 const usedWithinMs = 60_000;
+/** How far the clock may be behind that of the syncer that made a token. */
+const clockToleranceMs = 86_400_000;
+
+type TokenMap = ReadonlyMap<string, Token>;
+type Withdrawals = ReadonlyMap<string, Pick<Token, 'expiresMs'>>;
 
 export class Tokens {
-  readonly #file: string;
+  readonly #file: StoredFile;
+  readonly #expiry: Expiry;
   readonly #clock: Clock;
   readonly #listeners = new Set<() => void>();
   /** By the hash of their secret. */
-  #tokens: ReadonlyMap<string, Token>;
-  #withdrawn: ReadonlyMap<string, Pick<Token, 'expiresMs'>>;
+  #tokens: TokenMap;
+  #withdrawn: Withdrawals;
+  /** Names whose withdrawal the disk refused at first. A person repeats the command until it is stored. */
+  readonly #unreported = new Set<string>();
 
   /** Throws `store.unreadable` or `store.newer-version`. */
   constructor(file: string, clock: Clock, logger: Logger) {
-    this.#file = file;
+    this.#file = new StoredFile(file);
+    this.#expiry = new Expiry(clock, clockToleranceMs);
     this.#clock = clock;
     const { tokens, withdrawn } = readTokens(file, clock, logger);
     this.#tokens = byHash(tokens);
     this.#withdrawn = byHash(withdrawn);
+    this.upkeep();
+  }
+
+  /** Why a withdrawal is not stored, if that is so. */
+  get trouble(): string | undefined {
+    return this.#file.trouble;
+  }
+
+  /** Stores which tokens have expired, and what the disk has refused. Call it every few seconds. */
+  upkeep(): void {
+    const due = [...this.#tokens].filter(([, one]) => one.isOver !== true && this.#isOver(one));
+    const marked = due.map(([hash, token]) => [hash, { ...token, isOver: true }] as const);
+    if (due.length > 0) this.#save(new Map([...this.#tokens, ...marked]));
+    else this.#file.retry();
   }
 
   /** Called when one was made or withdrawn, here or at another syncer of this site. */
@@ -79,7 +107,13 @@ export class Tokens {
 
   /** All tokens. An expired one is listed until another takes its name. */
   get all(): readonly Token[] {
-    return [...this.#tokens.values()];
+    const nowMs = this.#clock.nowMs();
+    // Readers compare the end with the clock, which may have been set back since.
+    return [...this.#tokens.values()].map((token) =>
+      token.isOver === true
+        ? { ...token, expiresMs: Math.min(token.expiresMs ?? 0, nowMs) }
+        : token,
+    );
   }
 
   /**
@@ -108,28 +142,38 @@ export class Tokens {
     const secret = secretPrefix + randomBytes(32).toString('base64url');
     const end = forMs === undefined ? {} : { expiresMs: nowMs + forMs };
     const token: Token = { name, role, createdMs: nowMs, ...end, by };
-    this.#keep(new Map([...others, [hashOf(secret), token]]));
+    const tokens = new Map([...others, [hashOf(secret), token]]);
+    this.#file.write(textOf(tokens, this.#withdrawn));
+    this.#tokens = tokens;
+    this.upkeep();
     this.#tell();
     return { token, secret };
   }
 
-  /** Withdraws a token. Throws `token.unknown`, or `store.unwritable`, after which it is still valid. */
+  /** Withdraws a token at once. Throws `token.unknown`, or `store.not-durable`, after which it is withdrawn, too. */
   withdraw(name: string): void {
-    const left = [...this.#tokens].filter(([, token]) => token.name !== name);
-    if (left.length === this.#tokens.size) throw new SyncerError('token.unknown', { name });
     const gone = [...this.#tokens].filter(([, token]) => token.name === name);
-    this.#keep(new Map(left), new Map([...this.#withdrawn, ...gone]));
+    if (gone.length === 0 && !this.#unreported.has(name)) {
+      throw new SyncerError('token.unknown', { name });
+    }
+    const left = [...this.#tokens].filter(([, token]) => token.name !== name);
+    this.#save(new Map(left), new Map([...this.#withdrawn, ...gone]));
     this.#tell();
+    this.#unreported.add(name);
+    this.#file.confirm();
+    this.#unreported.delete(name);
   }
 
   /** All valid tokens and withdrawals. Syncers that know the same have the same text. */
   get list(): string {
     const tokens = rowsOf(this.#tokens).filter((one) => this.counts(one));
-    const withdrawn = rowsOf(this.#withdrawn).filter((one) => this.counts(one));
+    const withdrawn = rowsOf(this.#withdrawn).filter(
+      ({ expiresMs = Infinity }) => this.#clock.nowMs() < expiresMs,
+    );
     return JSON.stringify(keptTokens.parse({ format: formatVersion, tokens, withdrawn }));
   }
 
-  /** Takes in the list of another syncer of this site. Throws `store.unwritable`. */
+  /** Takes in the list of another syncer of this site. */
   learn(list: string): void {
     const told = keptTokens.safeParse(parsed(list));
     if (!told.success || told.data.format > formatVersion) return;
@@ -137,13 +181,13 @@ export class Tokens {
     const tokens = new Map(this.#tokens);
     for (const [hash, token] of byHash(told.data.tokens)) {
       const own = tokens.get(hash);
-      const isNews =
-        own === undefined ? this.counts(token) : (token.usedMs ?? 0) > (own.usedMs ?? 0);
-      if (isNews) tokens.set(hash, token);
+      const { usedMs = 0 } = token;
+      if (own === undefined && this.counts(token)) tokens.set(hash, token);
+      if (own !== undefined && usedMs > (own.usedMs ?? 0)) tokens.set(hash, { ...own, usedMs });
     }
     for (const hash of withdrawn.keys()) tokens.delete(hash);
     const before = [...this.#tokens.keys()].sort().join();
-    this.#keep(tokens, withdrawn);
+    this.#save(tokens, withdrawn);
     if ([...tokens.keys()].sort().join() !== before) this.#tell();
   }
 
@@ -154,13 +198,7 @@ export class Tokens {
     if (token === undefined) return undefined;
     const usedMs = this.#clock.nowMs();
     if (usedMs - (token.usedMs ?? 0) > usedWithinMs) {
-      const used = new Map(this.#tokens).set(id, { ...token, usedMs });
-      try {
-        this.#keep(used);
-      } catch {
-        // A full disk must not lock anybody out.
-        this.#tokens = used;
-      }
+      this.#save(new Map(this.#tokens).set(id, { ...token, usedMs }));
     }
     return id;
   }
@@ -175,30 +213,39 @@ export class Tokens {
     return this.all.some((token) => token.name === name && this.counts(token));
   }
 
-  counts({ expiresMs }: { readonly expiresMs?: number | undefined }): boolean {
-    return expiresMs === undefined || this.#clock.nowMs() < expiresMs;
+  /** Whether a token is within its lifetime. */
+  counts(token: Token): boolean {
+    const { createdMs: fromMs, expiresMs: untilMs } = token;
+    if (untilMs === undefined) return true;
+    return !this.#isOver(token) && !this.#expiry.isEarly({ fromMs, untilMs });
+  }
+
+  #isOver({ name, createdMs: fromMs, expiresMs: untilMs, isOver = false }: Token): boolean {
+    if (untilMs === undefined) return false;
+    return isOver || this.#expiry.isOver(`${name} ${fromMs} ${untilMs}`, { fromMs, untilMs });
   }
 
   #tell(): void {
     for (const listener of this.#listeners) listener();
   }
 
-  /** Stored before it takes effect: after a crash no withdrawn token works again. */
-  #keep(tokens: ReadonlyMap<string, Token>, gone = this.#withdrawn): void {
-    const running = [...gone].filter(([, token]) => this.counts(token));
-    const withdrawn = new Map(running.slice(-mostWithdrawn));
-    const rows = { tokens: rowsOf(tokens), withdrawn: rowsOf(withdrawn) };
-    const kept = { format: formatVersion, ...rows };
-    const text = `${JSON.stringify(keptTokens.parse(kept), undefined, 2)}\n`;
-    try {
-      replaceFile(this.#file, text);
-    } catch (thrown) {
-      const reason = thrown instanceof Error ? thrown.message : String(thrown);
-      throw new SyncerError('store.unwritable', { file: this.#file, reason }, thrown);
-    }
+  /** Takes effect even on a full disk, which must neither delay a withdrawal nor lock anybody out. */
+  #save(tokens: TokenMap, withdrawn = this.#withdrawn): void {
     this.#tokens = tokens;
-    this.#withdrawn = withdrawn;
+    // Not by their expiry: a clock that is ahead would drop them too early.
+    this.#withdrawn = new Map([...withdrawn].slice(-mostWithdrawn));
+    this.#file.save(textOf(this.#tokens, this.#withdrawn));
   }
+}
+
+function textOf(tokens: TokenMap, withdrawn: Withdrawals): string {
+  const kept = {
+    format: formatVersion,
+    tokens: rowsOf(tokens),
+    // The oldest first, which is the next to be forgotten.
+    withdrawn: [...withdrawn].map(([hash, row]) => ({ ...row, hash })),
+  };
+  return `${JSON.stringify(keptTokens.parse(kept), undefined, 2)}\n`;
 }
 
 function byHash<Row extends { readonly hash: string }>(

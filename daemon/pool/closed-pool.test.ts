@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { VirtualClock } from '../support/virtual-clock.ts';
-import { ClosedPool, foundPool } from './closed-pool.ts';
+import { foundPool } from './begin.ts';
+import { ClosedPool } from './closed-pool.ts';
 
 it('goes on while its disk is full, and stores what it has learned as soon as that is possible', () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'syncer-pool-'));
@@ -21,11 +22,10 @@ it('goes on while its disk is full, and stores what it has learned as soon as th
   const key = { number: 9, key: Buffer.alloc(32, 1).toString('base64') };
   pool.learn({ statements: [], keys: [key] });
   expect(changes).toBe(1);
-  // A person must learn that the invitation may be lost.
-  expect(() => pool.invite(['10.0.0.1:2'], 60_000)).toThrow();
+  expect(() => pool.invite(['10.0.0.1:2'], 60_000)).toThrow('cannot be written');
 
   rmSync(obstacle, { recursive: true });
-  pool.see(neighbours, undefined);
+  pool.upkeep();
   const next = new ClosedPool(dataDir, clock);
   expect(next.neighbours).toEqual(neighbours);
   expect(next.keys[0]).toEqual(key);

@@ -1,25 +1,26 @@
 // This syncer as a member of a closed pool: its key and certificate, the other members, and its statements to them. No
 // networking here: that is in `gate.ts` and `exchange.ts`.
 
-import { hash, randomBytes } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import { SyncerError } from '../../proto/errors.ts';
 import type { JoinRequest, JoinResponse, Knowledge } from '../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../support/clock.ts';
+import type { StoredFile } from '../support/stored-file.ts';
 import { writeCode } from './code.ts';
 import { Invitations } from './invitations.ts';
 import {
-  beginPool,
+  poolText,
   readPool,
-  writePool,
   type Neighbour,
   type PoolContent,
   type PoolKey,
+  type StoredPool,
 } from './pool-file.ts';
-import { Roster } from './roster.ts';
+import { newestOf, rotated } from './pool-keys.ts';
+import type { Roster } from './roster.ts';
 import {
   hasSigned,
-  makeSiteKey,
   pemOf,
   readRoot,
   type IssuedCertificate,
@@ -27,21 +28,21 @@ import {
   type SiteKey,
 } from './site-key.ts';
 import {
+  admission,
   consentText,
   longestName,
+  readStatement,
   say,
   type Admission,
   type Expulsion,
+  type SignedText,
   type Statement,
 } from './statement.ts';
 
-/** How many gossip keys are kept: the one in use, and older ones that absent members may still have. */
-const keysKept = 3;
 /** A certificate is renewed at this age, or if it is from the future, because the clock was corrected since. */
 const renewAfterMs = 86_400_000;
 /** Leaves room for a number within the longest name that gossip accepts. */
 const longestNode = 120;
-const keyLengths: readonly number[] = [16, 24, 32];
 
 export interface PoolChange {
   /** What was just learned. */
@@ -60,29 +61,34 @@ export class ClosedPool {
   readonly roster: Roster;
   /** The statements that were not yet stored when this syncer started. */
   readonly sinceStart: Statement[] = [];
-  readonly #dataDir: string;
   readonly #names: Pick<PoolContent, 'node' | 'asked'>;
   readonly #key: SiteKey;
   readonly #clock: Clock;
   readonly #invitations: Invitations;
   readonly #listeners = new Set<(change: PoolChange) => void>();
+  readonly #located = Promise.withResolvers<void>();
+  /** Stored invitations that may have been used since, if the data directory is from a backup. */
+  readonly #unconfirmed: Set<string>;
+  /** Expulsions that the disk refused at first, with the sites that each had invited. */
+  readonly #unreported = new Map<string, readonly string[]>();
+  #file: StoredFile | undefined;
   #keys: readonly PoolKey[];
   #neighbours: readonly Neighbour[];
   #certificate: IssuedCertificate;
   #own: Neighbour | undefined;
-  #hasEnded = false;
-  #isSaved = true;
 
-  /** Throws `pool.damaged`. */
-  constructor(dataDir: string, clock: Clock) {
-    const { content, key } = readPool(dataDir);
+  /** `source` is a data directory, or a pool that was read already. Throws `pool.damaged`. */
+  constructor(source: string | StoredPool, clock: Clock) {
+    const { content, key, roster, file } = typeof source === 'string' ? readPool(source) : source;
     this.site = content.site;
-    this.roster = new Roster(content.founder, content.statements);
-    this.#dataDir = dataDir;
+    this.roster = roster;
+    this.#file = file;
     this.#names = { node: content.node, asked: content.asked };
     this.#key = key;
     this.#clock = clock;
-    this.#invitations = new Invitations(content.invitations);
+    this.#invitations = new Invitations(content.invitations, clock);
+    const hasWitness = roster.sites.flatMap(({ members }) => members).length > 1;
+    this.#unconfirmed = new Set(hasWitness ? content.invitations.map((one) => one.hash) : []);
     this.#keys = content.keys;
     this.#neighbours = content.neighbours;
     this.#certificate = key.issue(clock.nowMs());
@@ -115,6 +121,16 @@ export class ClosedPool {
 
   get neighbours(): readonly Neighbour[] {
     return this.#neighbours;
+  }
+
+  /** Resolves once this member knows its own addresses, which a syncer that joins needs. */
+  get located(): Promise<void> {
+    return this.#located.promise;
+  }
+
+  /** Why something that is in force is not stored, if that is so. */
+  get trouble(): string | undefined {
+    return this.#file?.trouble;
   }
 
   /** Always a valid one: it is renewed in time. */
@@ -159,13 +175,29 @@ export class ClosedPool {
     if (news.length > 0 || JSON.stringify(this.#keys) !== before) this.#changed(news, false);
   }
 
-  /** Throws `invite.no-address`. */
+  /**
+   * Takes in admissions that we signed ourselves, and have lost with a restored backup. Anybody may bring them, but no
+   * other statements: an expelled site could sign those.
+   */
+  recall(texts: readonly SignedText[]): void {
+    const isOurs = (one: Statement | undefined): boolean =>
+      one?.kind === 'admit' && one.by === this.root;
+    this.learn({ statements: texts.filter((text) => isOurs(readStatement(text))), keys: [] });
+  }
+
+  /** Called when we know everything that another member knows. */
+  caughtUp(): void {
+    this.#unconfirmed.clear();
+  }
+
+  /** Throws `invite.no-address` or `store.unwritable`. */
   invite(addresses: readonly string[], forMs: number): Invited {
     if (addresses.length === 0) throw new SyncerError('invite.no-address');
-    const nowMs = this.#clock.nowMs();
-    const expiresMs = nowMs + forMs;
-    const secret = this.#invitations.make(expiresMs, nowMs);
-    this.#write();
+    const expiresMs = this.#clock.nowMs() + forMs;
+    const { secret, kept } = this.#invitations.make(expiresMs);
+    this.#file?.write(this.#text({ invitations: [...kept] }));
+    this.#invitations.kept = kept;
+    this.upkeep();
     return { code: writeCode({ addresses, root: this.root, secret }), expiresMs };
   }
 
@@ -178,19 +210,29 @@ export class ClosedPool {
     if (root === undefined || !isNamed || !hasSigned(root, consentText(site), request.consent)) {
       throw new SyncerError('invite.unknown');
     }
-    const invitation = this.#invitations.find(request.secret, root.id, address, nowMs);
+    const invitation = this.#invitations.find(request.secret, root.id, address);
+    if (this.roster.expelled.has(root.id)) throw new SyncerError('invite.used', { site });
     // Cloned machines have the same name.
     const names = this.roster.sites.flatMap(({ members }) => members.map((one) => one.node));
     const free = names.includes(node) ? freeName(`${node}-${site}`, names) : node;
     const statement = admission(this.#key, {
       ...{ site, node: free, root: root.bytes, atMs: nowMs, consent: request.consent },
+      invitation: invitation.hash,
     });
     if (this.roster.siteOf(root.id) === undefined) {
       if (site === this.site && !replica) throw new SyncerError('invite.own-name', { site });
       if (site !== this.site && this.roster.rootsOf(site).length > 0) {
         throw new SyncerError('invite.name-taken', { site });
       }
-      this.#invitations.use(invitation, site, root.id);
+      if (this.#unconfirmed.has(invitation.hash)) throw new SyncerError('invite.unconfirmed');
+      const invitations = [...this.#invitations.usedBy(invitation.hash, site, root.id)];
+      const statements = [...this.roster.texts, statement.signed];
+      try {
+        this.#file?.write(this.#text({ invitations, statements }));
+      } catch (error) {
+        // The caller is a stranger, so it learns no path.
+        throw new SyncerError('invite.not-stored', {}, error);
+      }
       this.#say(statement);
     }
     return {
@@ -202,13 +244,16 @@ export class ClosedPool {
   }
 
   /**
-   * Expels all syncers of a site, and changes the gossip key. Returns the sites that it had invited. Throws
-   * `request.not-found` or `pool.expel-itself`.
+   * Expels all syncers of a site, and changes the gossip key. That takes effect even if the disk refuses it: see
+   * `confirm`. Returns the sites that it had invited. Throws `request.not-found` or `pool.expel-itself`.
    */
   expel(site: string, removesCopies: boolean): readonly string[] {
     if (site === this.site) throw new SyncerError('pool.expel-itself', { site });
     const { sites } = this.roster;
     const roots = sites.find(({ name }) => name === site)?.members.flatMap(idOf) ?? [];
+    // A person repeats the command until it is stored.
+    const repeated = this.#unreported.get(site);
+    if (roots.length === 0 && repeated !== undefined) return repeated;
     if (roots.length === 0)
       throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
     const atMs = this.#clock.nowMs();
@@ -218,12 +263,14 @@ export class ClosedPool {
         known: [...this.roster.saidBy(root)],
       }),
     );
-    this.#keys = newestOf([...this.#keys, newKey((this.#keys[0]?.number ?? 0) + 1)]);
+    this.#keys = rotated(this.#keys);
     this.#say(...expulsions);
-    return sites
+    const invited = sites
       .filter(({ name }) => name !== site && name !== this.site)
       .filter(({ members }) => members.some(({ by }) => roots.includes(by)))
       .map(({ name }) => name);
+    if (this.trouble !== undefined) this.#unreported.set(site, invited);
+    return invited;
   }
 
   /**
@@ -231,20 +278,21 @@ export class ClosedPool {
    * heard the old one.
    */
   close(): void {
-    this.#keys = newestOf([...this.#keys, newKey((this.#keys[0]?.number ?? 0) + 1)]);
+    this.#keys = rotated(this.#keys);
     this.#say(say<'close'>(this.#key, { kind: 'close', atMs: this.#clock.nowMs() }));
   }
 
   /** Remembers where the others are, and how they reach this one. */
   see(neighbours: readonly Neighbour[], own: Neighbour | undefined): void {
     this.#own = own;
+    if (own !== undefined) this.#located.resolve();
     const seen = new Set(neighbours.map(({ site }) => site));
     const { expelledSites } = this.roster;
     const away = this.#neighbours.filter(
       ({ site, rpc }) => !seen.has(site) && !expelledSites.includes(site) && rpc !== own?.rpc,
     );
     const known = [...neighbours, ...away];
-    if (this.#isSaved && JSON.stringify(known) === JSON.stringify(this.#neighbours)) return;
+    if (JSON.stringify(known) === JSON.stringify(this.#neighbours)) return;
     this.#neighbours = known;
     this.#save();
   }
@@ -268,6 +316,11 @@ export class ClosedPool {
   }
 
   #changed(news: readonly Statement[], isOurs: boolean): void {
+    for (const one of news) {
+      if (one.kind !== 'admit' || one.by !== this.root) continue;
+      const { invitation = '', site, admits } = one;
+      this.#invitations.kept = this.#invitations.usedBy(invitation, site, admits?.id ?? '');
+    }
     this.#save();
     this.sinceStart.push(...news);
     for (const listener of this.#listeners) listener({ news, isOurs });
@@ -275,92 +328,34 @@ export class ClosedPool {
 
   /** This syncer has joined another pool: the files are no longer ours. */
   end(): void {
-    this.#hasEnded = true;
+    this.#file = undefined;
   }
 
-  /** Stores everything. If the disk is full, the pool goes on without, and the next `see` tries again. */
+  /** Throws `store.not-durable` if something that is in force is not stored. */
+  confirm(): void {
+    this.#file?.confirm();
+  }
+
+  /** Stores which invitations have expired, and what the disk has refused. Call it every few seconds. */
+  upkeep(): void {
+    if (this.#invitations.expire()) this.#save();
+    else this.#file?.retry();
+  }
+
   #save(): void {
-    try {
-      this.#write();
-      this.#isSaved = true;
-    } catch {
-      this.#isSaved = false;
-    }
+    this.#file?.save(this.#text());
   }
 
-  #write(): void {
-    if (this.#hasEnded) return;
-    writePool(this.#dataDir, {
+  #text(changes: Partial<PoolContent> = {}): string {
+    return poolText({
       ...{ ...this.#names, site: this.site, founder: this.roster.founder },
       statements: [...this.roster.texts],
       keys: [...this.#keys],
-      invitations: this.#invitations.kept,
+      invitations: [...this.#invitations.kept],
       neighbours: [...this.#neighbours],
+      ...changes,
     });
   }
-}
-
-export interface Place {
-  readonly dataDir: string;
-  readonly site: string;
-  readonly node: string;
-}
-
-export interface Beginning {
-  readonly isClosed: boolean;
-  /** The gossip key that the members of an open pool already use. */
-  readonly gossipKey?: string | undefined;
-  /** Of the open pool. */
-  readonly neighbours: readonly Neighbour[];
-}
-
-/** Founds a pool with this syncer as its only member. */
-export function foundPool(
-  { dataDir, site, node }: Place,
-  { isClosed, gossipKey, neighbours }: Beginning,
-  atMs: number,
-): void {
-  const key = makeSiteKey();
-  const consent = key.sign(consentText(site));
-  const first = admission(key, { site, node, root: key.root, atMs, consent });
-  const closing = isClosed ? [say<'close'>(key, { kind: 'close', atMs })] : [];
-  const keys = [gossipKey === undefined ? newKey(0) : { number: 0, key: gossipKey }];
-  const statements = [first, ...closing].map(({ signed }) => signed);
-  const content: PoolContent = {
-    ...{ site, node, asked: node, founder: key.id, statements, keys, invitations: [] },
-    neighbours: [...neighbours],
-  };
-  beginPool(dataDir, content, key);
-}
-
-/**
- * Takes up the membership that a pool has given to the owner of `key`; returns all sites. Throws `invite.unknown` if
- * the answer contains none.
- */
-export function enterPool(
-  { dataDir, site, node }: Place,
-  key: SiteKey,
-  answer: JoinResponse,
-): readonly string[] {
-  const { founder, knowledge, neighbours } = answer;
-  const roster = new Roster(founder, knowledge?.statements ?? []);
-  const keys = newestOf(knowledge?.keys ?? []);
-  if (roster.siteOf(key.id) !== site || keys.length === 0) throw new SyncerError('invite.unknown');
-  const statements = [...roster.texts];
-  const content: PoolContent = {
-    ...{ site, asked: node, node: roster.admissionOf(key.id)?.node ?? node },
-    ...{ founder, statements, keys: [...keys] },
-    ...{ invitations: [], neighbours: [...neighbours] },
-  };
-  beginPool(dataDir, content, key);
-  return roster.sites.map(({ name }) => name);
-}
-
-function admission(
-  key: SiteKey,
-  { root, ...about }: Pick<Admission, 'site' | 'node' | 'atMs' | 'consent'> & { root: Uint8Array },
-): Statement {
-  return say<'admit'>(key, { kind: 'admit', ...about, root: Buffer.from(root).toString('base64') });
 }
 
 /** Returns `wanted`, followed by a number if it is taken. */
@@ -372,20 +367,4 @@ function freeName(wanted: string, taken: readonly string[]): string {
 
 function idOf({ admits }: Admission): readonly RootId[] {
   return admits === undefined ? [] : [admits.id];
-}
-
-function newKey(number: number): PoolKey {
-  return { number, key: randomBytes(32).toString('base64') };
-}
-
-/** The highest number first; if two have the same number, every member chooses the same one. */
-function newestOf(keys: readonly PoolKey[]): readonly PoolKey[] {
-  const known = new Map(
-    keys
-      .filter(({ key }) => keyLengths.includes(Buffer.from(key, 'base64').length))
-      .map((one) => [`${one.number} ${one.key}`, { number: one.number, key: one.key }]),
-  );
-  return [...known.values()]
-    .sort((a, b) => b.number - a.number || (a.key < b.key ? -1 : 1))
-    .slice(0, keysKept);
 }

@@ -2,6 +2,7 @@
 // were away or cannot be dialled learn it within seconds.
 
 import { Metadata } from '@grpc/grpc-js';
+import type { Knowledge } from '../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
@@ -30,6 +31,45 @@ const timeoutMs = 5_000;
 /** How many members we pass news on to, so that the number of those who know it multiplies at each step. */
 const passedOnTo = 3;
 
+/** How many members are asked at a start, and how long one that does not answer delays it. */
+const witnesses = 8;
+export const catchUpMs = 5_000;
+
+/**
+ * Asks other members what has happened, before this one opens its ports: it may have been away during an expulsion, or
+ * be restored from a backup. Ends when two sites have answered, because one may be the expelled one.
+ */
+export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
+  const members = pool.neighbours.filter(({ site }) => pool.roster.rootsOf(site).length > 0);
+  // The only other member would not report its own expulsion.
+  if (members.length < 2) return;
+  const answers: Knowledge[] = [];
+  const answered = new Set<string>();
+  const enough = Promise.withResolvers<void>();
+  const asking = members.slice(0, witnesses).map(async ({ site, rpc: address }) => {
+    const to = { address, credentials: credentialsFor(pool, site), timeoutMs: catchUpMs };
+    answers.push(await callPool('exchange', inquiry(pool), to));
+    if (answered.add(site).size === 2) enough.resolve();
+  });
+  await Promise.race([enough.promise, Promise.allSettled(asking)]);
+  if (answers.length === 0) {
+    logger.info({}, 'no other member answers: starting with the stored list of members');
+    return;
+  }
+  // All at once, so that no statement of an expelled site counts even for a moment.
+  pool.learn({
+    statements: answers.flatMap(({ statements }) => statements),
+    keys: answers.flatMap(({ keys }) => keys),
+  });
+  pool.caughtUp();
+}
+
+/** Asks for news. Our admission is for an inviter that has forgotten it (`ClosedPool.recall`). */
+function inquiry({ roster, root, digest }: ClosedPool): Knowledge {
+  const admission = roster.admissionOf(root);
+  return { statements: admission === undefined ? [] : [admission.signed], keys: [], digest };
+}
+
 export function startExchange(
   pool: ClosedPool,
   acquaintances: () => readonly Acquaintance[],
@@ -42,12 +82,17 @@ export function startExchange(
   /** `isNews` is true if the member does not know everything that we know. */
   const ask = async ({ site, address }: Acquaintance, isNews: boolean): Promise<boolean> => {
     try {
-      const to = { address, credentials: credentialsFor(pool, site), timeoutMs };
-      const question = isNews ? pool.knowledge : { statements: [], keys: [], digest: pool.digest };
-      const answer = await callPool('exchange', question, to);
+      const call = (question: Knowledge): Promise<Knowledge> =>
+        callPool('exchange', question, {
+          address,
+          credentials: credentialsFor(pool, site),
+          timeoutMs,
+        });
+      const answer = await call(isNews ? pool.knowledge : inquiry(pool));
       pool.learn(answer);
-      // It does not know yet what only we know.
-      if (answer.digest !== pool.digest) await callPool('exchange', pool.knowledge, to);
+      pool.caughtUp();
+      // It does not know yet what only we know. The credentials are made anew, in case it was just expelled.
+      if (answer.digest !== pool.digest) await call(pool.knowledge);
       return true;
     } catch (error) {
       const [proof] =

@@ -13,7 +13,8 @@ import { systemClock } from '../support/clock.ts';
 import { silentLogger } from '../support/logger.ts';
 import { callPool } from './call.ts';
 import { credentialsFor } from './certificates.ts';
-import { ClosedPool, foundPool } from './closed-pool.ts';
+import { foundPool } from './begin.ts';
+import { ClosedPool } from './closed-pool.ts';
 import { createGate } from './gate.ts';
 import { joinPool } from './join.ts';
 import { shareTokens, type TokenList } from './shared-tokens.ts';
@@ -62,6 +63,7 @@ function tokensOf(...all: string[]): TokenList & { tell(name: string): void } {
 beforeAll(async () => {
   const clock = { ...systemClock, nowMs: () => systemClock.nowMs() + aheadMs };
   pool = new ClosedPool(newPool('beijing'), clock);
+  pool.see([], { site: 'beijing', gossip: '127.0.0.1:1', rpc: '127.0.0.1:2' });
   gate = createGate(pool, { clock, logger: silentLogger, greets: false, tokens: ours });
   address = `127.0.0.1:${await gate.listen(server, { host: '127.0.0.1', port: 0 })}`;
 });

@@ -93,15 +93,20 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
 
   door.addService(PoolServiceService, {
     join: ((call, callback) => {
-      try {
-        const answer = pool.admit(call.request, hostOf(call.getPeer()));
-        logger.info({ site: call.request.site }, `${call.request.site} has joined the pool`);
-        callback(null, answer);
-      } catch (error) {
-        callback(toServiceError(error));
-      }
+      const { site } = call.request;
+      // The port opens before gossip has started, and without its address the new site would never find us.
+      pool.located
+        .then(() => pool.admit(call.request, hostOf(call.getPeer())))
+        .then(
+          (answer) => {
+            logger.info({ site }, `${site} has joined the pool`);
+            callback(null, answer);
+          },
+          (error: unknown) => callback(toServiceError(error)),
+        );
     }) satisfies handleUnaryCall<JoinRequest, JoinResponse>,
     exchange: ((call, callback) => {
+      pool.recall(call.request.statements.slice(0, 1));
       callback(refusal(pool, callers.get(call.getPeer())));
     }) satisfies handleUnaryCall<Knowledge, Knowledge>,
     shareTokens: ((call, callback) => {
@@ -148,6 +153,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
           pool.learn(request);
           const { digest } = pool;
           const isSame = request.digest === digest;
+          if (isSame) pool.caughtUp();
           callback(null, isSame ? { statements: [], keys: [], digest } : pool.knowledge);
         }) satisfies handleUnaryCall<Knowledge, Knowledge>,
         shareTokens: ((call, callback) => {

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
-import { ClosedPool, foundPool } from './closed-pool.ts';
+import { foundPool } from './begin.ts';
+import { ClosedPool } from './closed-pool.ts';
 import { firstRing, keepRing } from './gossip-keys.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'syncer-keys-'));

@@ -2,6 +2,8 @@
 
 import { hash, randomBytes } from 'node:crypto';
 import { SyncerError } from '../../proto/errors.ts';
+import type { Clock } from '../support/clock.ts';
+import { Expiry, type Lifetime } from '../support/expiry.ts';
 import { putNewest } from '../support/newest.ts';
 import { secretBytes } from './code.ts';
 import type { KeptInvitation } from './pool-file.ts';
@@ -13,61 +15,81 @@ const mostKept = 1_000;
 /** Wrong tries per address and minute; after that its invitations are no longer checked. */
 const wrongTries = 10;
 const triesWindowMs = 60_000;
+/** A clock may be corrected by this much without suspending the invitations. */
+const clockToleranceMs = 600_000;
 
 export class Invitations {
+  /** As they are stored. */
+  kept: readonly KeptInvitation[];
+  readonly #clock: Clock;
+  readonly #expiry: Expiry;
   readonly #tries = new Map<string, { count: number; readonly untilMs: number }>();
-  #kept: readonly KeptInvitation[];
 
-  constructor(kept: readonly KeptInvitation[]) {
-    this.#kept = kept;
+  constructor(kept: readonly KeptInvitation[], clock: Clock) {
+    this.kept = kept;
+    this.#clock = clock;
+    this.#expiry = new Expiry(clock, clockToleranceMs);
   }
 
-  get kept(): KeptInvitation[] {
-    return [...this.#kept];
-  }
-
-  /** Makes an invitation. Returns its secret, which is not stored. */
-  make(endsMs: number, nowMs: number): Uint8Array {
+  /** Returns a secret, which is not stored, and the list with its invitation. It works once that list is `kept`. */
+  make(endsMs: number): { readonly secret: Uint8Array; readonly kept: readonly KeptInvitation[] } {
+    const madeMs = this.#clock.nowMs();
     const secret = randomBytes(secretBytes);
-    const known = this.#kept.filter((one) => one.endsMs + rememberedMs > nowMs);
-    this.#kept = [...known.slice(1 - mostKept), { hash: hashOf(secret), endsMs }];
-    return secret;
+    const known = this.kept.filter((one) => one.endsMs + rememberedMs > madeMs);
+    const made = { hash: hashOf(secret), madeMs, endsMs };
+    return { secret, kept: [...known.slice(1 - mostKept), made] };
   }
 
   /**
    * Returns the invitation of a secret that `root` brings from `address`. The same root may come again: the answer
    * may have been lost. Throws `invite.…`.
    */
-  find(secret: Uint8Array, root: RootId, address: string, nowMs: number): KeptInvitation {
+  find(secret: Uint8Array, root: RootId, address: string): KeptInvitation {
+    const nowMs = this.#clock.monotonicMs();
     const tries = this.#tries.get(address);
     const isRecent = tries !== undefined && tries.untilMs > nowMs;
     if (isRecent && tries.count >= wrongTries) throw new SyncerError('invite.too-many-tries');
-    const found = this.#kept.find((one) => one.hash === hashOf(secret));
+    const found = this.kept.find((one) => one.hash === hashOf(secret));
     if (found === undefined) {
       if (isRecent) tries.count += 1;
-      else this.#remember(address, nowMs);
+      else putNewest(this.#tries, address, { count: 1, untilMs: nowMs + triesWindowMs }, mostKept);
       throw new SyncerError('invite.unknown');
     }
     if (found.usedBy !== undefined && found.usedBy.root !== root) {
       throw new SyncerError('invite.used', { site: found.usedBy.site });
     }
-    if (found.endsMs <= nowMs) {
+    if (this.#isOver(found)) {
       throw new SyncerError('invite.ended', { at: new Date(found.endsMs).toISOString() });
     }
+    if (this.#expiry.isEarly(lifetimeOf(found))) throw new SyncerError('invite.unconfirmed');
     return found;
   }
 
-  use(invitation: KeptInvitation, site: string, root: RootId): void {
-    this.#kept = this.#kept.map((one) =>
-      one.hash === invitation.hash ? { ...one, usedBy: { site, root } } : one,
+  /** Returns the list in which an invitation is used. */
+  usedBy(invitation: string, site: string, root: RootId): readonly KeptInvitation[] {
+    return this.kept.map((one) =>
+      one.hash === invitation ? { ...one, usedBy: { site, root } } : one,
     );
   }
 
-  #remember(address: string, nowMs: number): void {
-    putNewest(this.#tries, address, { count: 1, untilMs: nowMs + triesWindowMs }, mostKept);
+  /** Marks those that have expired, so that no clock revives them. Returns whether there were any. */
+  expire(): boolean {
+    const due = this.kept.filter((one) => one.isOver !== true && this.#isOver(one));
+    this.kept = this.kept.map((one) => (due.includes(one) ? { ...one, isOver: true } : one));
+    return due.length > 0;
+  }
+
+  #isOver(invitation: KeptInvitation): boolean {
+    return (
+      invitation.isOver === true || this.#expiry.isOver(invitation.hash, lifetimeOf(invitation))
+    );
   }
 }
 
-function hashOf(secret: Uint8Array): string {
+function lifetimeOf({ madeMs, endsMs }: KeptInvitation): Lifetime {
+  return { fromMs: madeMs, untilMs: endsMs };
+}
+
+export function hashOf(secret: Uint8Array): string {
   return hash('sha256', secret, 'hex');
 }

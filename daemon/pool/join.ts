@@ -7,25 +7,27 @@ import { fromServiceError } from '../../proto/control/error-transport.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { JoinResponse } from '../../proto/gen/syncer/pool/v1/pool.ts';
 import { readAddress } from '../support/address.ts';
+import { enterPool, type Place } from './begin.ts';
 import { callPool } from './call.ts';
-import { enterPool, type Place } from './closed-pool.ts';
 import { readCode, type Invitation } from './code.ts';
+import { hashOf } from './invitations.ts';
+import { joiningKey } from './pool-file.ts';
 import { consentText } from './statement.ts';
-import { makeSiteKey, pemOf, readRoot, type Root } from './site-key.ts';
+import { pemOf, readRoot, type Root } from './site-key.ts';
 
 const timeoutMs = 5_000;
 /** The inviter may be restarting just now. */
 const patienceMs = 15_000;
 const againMs = 500;
 
-/** Joins, and stores the membership. Returns the inviting site, and all sites. Throws `invite.…`. */
+/** Joins, and stores the membership. Returns the inviting site, and all sites. Throws `invite.…` or `store.unwritable`. */
 export async function joinPool(
   typed: string,
   place: Place & { readonly isReplica: boolean },
   nowMs: number,
 ): Promise<{ readonly site: string; readonly sites: readonly string[] }> {
   const invitation = readCode(typed);
-  const key = makeSiteKey();
+  const key = joiningKey(place.dataDir, hashOf(invitation.secret));
   const { address, root } = await findInviter(invitation, nowMs);
   const { site, node, isReplica: replica } = place;
   const request = {
@@ -38,9 +40,9 @@ export async function joinPool(
   });
   let answer: JoinResponse;
   try {
-    answer = await callPool('join', request, { address, credentials, timeoutMs });
+    answer = await callPool('join', request, { address, credentials, timeoutMs: patienceMs });
   } catch (error) {
-    throw fromServiceError(error as ServiceError, { address, timeoutMs });
+    throw fromServiceError(error as ServiceError, { address, timeoutMs: patienceMs });
   }
   // We can reach the address that answered, whatever address the other side knows of itself.
   const reached = answer.neighbours.flatMap(({ site: name, gossip }) =>

@@ -97,9 +97,12 @@ export class Roster {
       .filter(({ text }) => !known.has(text))
       .map(readStatement)
       .filter((one) => one !== undefined);
-    // A root is identified by its key, no matter who delivers it.
-    for (const { admits } of fresh) if (admits !== undefined) this.#roots.set(admits.id, admits);
-    const taken = fresh.filter((statement) => this.#take(statement));
+    const taken: Statement[] = [];
+    // A statement may come before the admission of its signer.
+    for (let before = -1; taken.length > before;) {
+      before = taken.length;
+      taken.push(...fresh.filter((statement) => this.#take(statement)));
+    }
     if (taken.length === 0) return taken;
     this.#verdict = judge(this.founder, [...this.#heard.values()]);
     this.#sites = this.#namesOf();
@@ -107,10 +110,12 @@ export class Roster {
   }
 
   #take(statement: Statement): boolean {
-    const root = this.#roots.get(statement.by);
+    const { by, admits } = statement;
+    const root = admits?.id === by ? admits : this.#roots.get(by);
     if (root === undefined || this.#heard.has(statement.id)) return false;
     if (!isGenuine(statement, root) || this.saidBy(statement.by).length >= mostOfOne) return false;
     this.#heard.set(statement.id, statement);
+    if (admits !== undefined) this.#roots.set(admits.id, admits);
     return true;
   }
 

@@ -31,6 +31,27 @@ export function answerTokens(tokens: TokenList, asked: SiteTokens): SiteTokens {
   return { list: digest === asked.digest ? '' : list, digest };
 }
 
+/** Compares the tokens with those of another syncer of this site, so that both end with the same. Never rejects. */
+export async function compareTokens(
+  pool: ClosedPool,
+  tokens: TokenList,
+  mate: { readonly address: string; readonly timeoutMs: number },
+  logger: Logger,
+): Promise<void> {
+  try {
+    const to = { ...mate, credentials: credentialsFor(pool, pool.site) };
+    const digest = digestOf(tokens.list);
+    const answer = await callPool('shareTokens', { list: '', digest }, to);
+    if (answer.digest === digest) return;
+    tokens.learn(answer.list);
+    const { list } = tokens;
+    if (digestOf(list) === answer.digest) return;
+    await callPool('shareTokens', { list, digest: digestOf(list) }, to);
+  } catch (error) {
+    logger.debug({ address: mate.address, error: String(error) }, 'tokens could not be shared');
+  }
+}
+
 /** Shares them with the syncers at `mates()`, `host:port` each; returns a function to stop. */
 export function shareTokens(
   pool: ClosedPool,
@@ -39,22 +60,8 @@ export function shareTokens(
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): () => void {
   let timer: Timer | undefined;
-  const ask = async (address: string): Promise<void> => {
-    try {
-      const to = { address, credentials: credentialsFor(pool, pool.site), timeoutMs };
-      const digest = digestOf(tokens.list);
-      const answer = await callPool('shareTokens', { list: '', digest }, to);
-      if (answer.digest === digest) return;
-      tokens.learn(answer.list);
-      const { list } = tokens;
-      if (digestOf(list) === answer.digest) return;
-      await callPool('shareTokens', { list, digest: digestOf(list) }, to);
-    } catch (error) {
-      logger.debug({ address, error: String(error) }, 'tokens could not be shared');
-    }
-  };
   const askAll = (): void => {
-    for (const address of mates()) void ask(address);
+    for (const address of mates()) void compareTokens(pool, tokens, { address, timeoutMs }, logger);
   };
   const keepAsking = (): void => {
     timer = clock.after(everyMs, keepAsking);

@@ -16,6 +16,8 @@ const wordsSchema = z.discriminatedUnion('kind', [
     ...{ kind: z.literal('admit'), ...common, site: name, node: name, root: z.base64() },
     /** The root's own signature under the name of the site: nobody else can give it another one. */
     consent: z.string().max(200),
+    /** The hash of the invitation, from which an inviter that was restored from a backup learns that it is used. */
+    invitation: z.string().max(64).optional(),
   }),
   /**
    * This root no longer belongs to the pool. Of its own statements only those in `known` still count, whatever date
@@ -75,6 +77,14 @@ export function say<Kind extends Words['kind']>(key: SiteKey, words: Unsigned<Ki
   const statement = readStatement({ text, signature: key.sign(text) });
   if (statement === undefined) throw new Error(`no statement: ${text.slice(0, 200)}`);
   return statement;
+}
+
+/** Returns the admission of `root`, which is given in binary form. */
+export function admission(
+  key: SiteKey,
+  { root, ...about }: Omit<Unsigned<'admit'>, 'kind' | 'root'> & { root: Uint8Array },
+): Statement {
+  return say<'admit'>(key, { kind: 'admit', ...about, root: Buffer.from(root).toString('base64') });
 }
 
 /** Reads a statement; `undefined` if it is invalid. `isGenuine` checks its signature. */

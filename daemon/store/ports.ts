@@ -163,8 +163,13 @@ export interface AuditFilter {
 /** Everything that a syncer stores. */
 export interface Store extends MappingStore, ExportStateStore, HeldStore, StateStore {
   readonly audit: AuditLog;
-  /** The state at the start. `rebuilt` means that a broken file was set aside. */
-  readonly origin: { readonly kind: 'fresh' | 'opened' | 'rebuilt'; readonly detail: string };
+  /** The state at the start. `rebuilt` means that the file was broken or lost. */
+  readonly origin: {
+    readonly kind: 'fresh' | 'opened' | 'rebuilt';
+    readonly detail: string;
+    /** Whether a rebuilt file got the orders back from their second copy. */
+    readonly hasOrders?: boolean;
+  };
   /** Why the disk refuses writes, if it does. They wait in memory meanwhile. */
   readonly trouble: string | undefined;
   flush(): Promise<void>;

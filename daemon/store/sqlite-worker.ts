@@ -2,9 +2,13 @@
 // the main thread, both would block everything else.
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { sqliteCode, type Database } from '../support/sqlite.ts';
+import { pragma, sqliteCode, type Database } from '../support/sqlite.ts';
 import { NewerVersionError } from './migrations.ts';
 import { openDatabase } from './open-database.ts';
+import type { Operation } from './operations.ts';
+import { OrderCopy } from './order-copy.ts';
+import { isOrder } from './orders.ts';
+import type { Store } from './ports.ts';
 import { auditBound, operationWriter, readAudit, readExportHead } from './rows.ts';
 import { readExportKeys, readHeld, readMappingRows, readState } from './rows.ts';
 import type { OperationWriter } from './rows.ts';
@@ -20,13 +24,18 @@ const settings = workerData as WorkerSettings;
 const say = (reply: Reply): void => port.postMessage(reply);
 
 try {
-  const { database, origin } = openDatabase({ ...settings, nowMs: Date.now() });
-  const writer = operationWriter(database);
-  const bound = auditBound(database, settings.maxAuditEntries);
+  const opened = openDatabase({ ...settings, nowMs: Date.now() });
+  const { database } = opened;
+  const hands = {
+    writer: operationWriter(database),
+    bound: auditBound(database, settings.maxAuditEntries),
+    orders: new OrderCopy(settings.file),
+  };
+  const origin = recoverOrders(database, hands, opened.origin);
   port.on('message', (request: Request) => {
     try {
       if (request.type === 'close') database.close();
-      else sendParts(answer(database, { writer, bound }, request));
+      else sendParts(answer(database, hands, request));
       say({ type: 'done' });
       // After the answer, because a closed port delivers nothing.
       if (request.type === 'close') port.close();
@@ -42,6 +51,18 @@ try {
 interface Hands {
   readonly writer: OperationWriter;
   readonly bound: ReturnType<typeof auditBound>;
+  readonly orders: OrderCopy;
+}
+
+/** Gives a new file the orders of the one that it replaces, and returns its origin. */
+function recoverOrders(database: Database, hands: Hands, origin: Store['origin']): Store['origin'] {
+  const { found } = hands.orders;
+  const isReplaced = origin.kind !== 'opened' && found !== undefined;
+  if (isReplaced) write(database, hands, { puts: [], operations: found });
+  hands.orders.update(database);
+  if (!isReplaced) return origin;
+  const detail = origin.kind === 'fresh' ? 'the file was missing' : origin.detail;
+  return { kind: 'rebuilt', detail, hasOrders: true };
 }
 
 function answer(
@@ -51,7 +72,7 @@ function answer(
 ): Iterable<unknown> {
   switch (request.type) {
     case 'write':
-      return write(database, hands, request);
+      return write(database, hands, JSON.parse(request.batch) as Batch);
     case 'read-mappings':
       return readMappingRows(database);
     case 'read-export-head': {
@@ -72,10 +93,13 @@ function answer(
 /** Writes a batch in one transaction. Returns the operations that SQLite will never accept, which are left out. */
 function write(
   database: Database,
-  { writer, bound }: Hands,
-  { batch }: Extract<Request, { readonly type: 'write' }>,
+  { writer, bound, orders }: Hands,
+  { puts, operations }: Batch,
 ): readonly string[] {
-  const { puts, operations } = JSON.parse(batch) as Batch;
+  const hasOrder = operations.some(isOrderChange);
+  // A person is told that a decision is stored, so it has to survive a power failure.
+  const isDecided = hasOrder || operations.some(isHeldDecision);
+  pragma(database, `synchronous = ${isDecided ? 'FULL' : 'NORMAL'}`);
   const rejected: string[] = [];
   const all = database.transaction((take: (type: string, step: () => void) => void) => {
     for (const row of puts) take('put-mapping', () => writer.putMapping(row));
@@ -98,7 +122,19 @@ function write(
       }
     });
   }
+  if (hasOrder) orders.update(database);
+  else orders.retry();
   return rejected;
+}
+
+function isOrderChange(operation: Operation): boolean {
+  return (
+    (operation.type === 'put-state' || operation.type === 'delete-state') && isOrder(operation.key)
+  );
+}
+
+function isHeldDecision(operation: Operation): boolean {
+  return operation.type === 'put-held' && operation.held.decision !== 'waiting';
 }
 
 function sendParts(rows: Iterable<unknown>): void {

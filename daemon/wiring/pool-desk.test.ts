@@ -8,8 +8,8 @@ import { VirtualClock } from '../support/virtual-clock.ts';
 import { openDesk } from './pool-desk.ts';
 import { placeWith, tokens } from './pool-place.fixture.ts';
 
-it('applies an expulsion that became known while gossip was starting', () => {
-  const place = placeWith({ 'cluster-name': 'a' }, 'pool.json');
+it('applies an expulsion that became known while gossip was starting', async () => {
+  const place = await placeWith({ 'cluster-name': 'a' }, 'pool.json');
   const pool = place.pool!;
   const key = makeSiteKey();
   const secret = Buffer.from(readCode(pool.invite(['10.0.0.1:2'], 60_000).code).secret);

@@ -7,7 +7,8 @@ import type { PoolDesk } from '../control/ports.ts';
 import type { GossipPool, PoolMember } from '../gossip/pool.ts';
 import { hostPort, isWildcard } from '../support/address.ts';
 import { readTags } from '../membership/tags.ts';
-import { ClosedPool, foundPool } from '../pool/closed-pool.ts';
+import { foundPool } from '../pool/begin.ts';
+import { ClosedPool } from '../pool/closed-pool.ts';
 import { startExchange, type Acquaintance, type Exchange } from '../pool/exchange.ts';
 import { keepRing } from '../pool/gossip-keys.ts';
 import { joinPool } from '../pool/join.ts';
@@ -195,7 +196,9 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
         throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
       }
       const mates = pool?.roster.sites.map(({ name }) => name).filter((name) => name !== self.site);
-      if (mates !== undefined && mates.length > 0 && pool?.expulsion === undefined) {
+      // Without a place in the roster, it was expelled, or an earlier join was interrupted.
+      const isMember = pool?.roster.siteOf(pool.root) !== undefined;
+      if (mates !== undefined && mates.length > 0 && isMember) {
         throw new SyncerError('pool.in-another', { sites: mates.join(', ') });
       }
       const isReplica = config.mode === 'cluster';
@@ -211,13 +214,16 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
         throw new SyncerError('pool.not-closed');
       }
       const invited = known.expel(site, removeCopies);
-      return { invited: [...invited], ...(await exchange.tellAll()) };
+      const told = await exchange.tellAll();
+      known.confirm();
+      return { invited: [...invited], ...told };
     },
     async secure({ finish }) {
       const places = await codeAddresses([]);
       const known = current();
       const now = known ?? found(neighbours().length === 0 && others().length === 0);
       if (finish && !now.roster.isClosed) now.close();
+      now.confirm();
       const left = now.roster.isClosed ? [] : waiting();
       const invited = new Set<string>();
       const invitations = left.flatMap(({ name: node, tags }) => {

@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest';
 import { loadConfig } from '../config/load.ts';
 import { thisMachine } from '../config/machine.ts';
 import type { Config } from '../config/schema.ts';
-import { foundPool } from '../pool/closed-pool.ts';
+import { foundPool } from '../pool/begin.ts';
 import type { TokenList } from '../pool/shared-tokens.ts';
 import { systemClock } from '../support/clock.ts';
 import { silentLogger } from '../support/logger.ts';
@@ -21,12 +21,13 @@ export const tokens: TokenList = {
 };
 
 /** Returns the place of a daemon with these flags, and with this file in its data directory. */
-export function placeWith(
+export async function placeWith(
   flags: Readonly<Record<string, string>>,
   found?: string,
-): PoolPlace & { readonly config: Config } {
-  const dataDir = mkdtempSync(join(tmpdir(), 'syncer-place-'));
-  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+): Promise<PoolPlace & { readonly config: Config }> {
+  const machine = mkdtempSync(join(tmpdir(), 'syncer-place-'));
+  onTestFinished(() => rmSync(machine, { recursive: true }));
+  const dataDir = mkdtempSync(join(machine, 'data-'));
   if (found === 'pool.json') {
     foundPool({ dataDir, site: 'a', node: 'a' }, { isClosed: true, neighbours: [] }, Date.now());
   } else if (found !== undefined) writeFileSync(join(dataDir, found), '');
@@ -38,5 +39,5 @@ export function placeWith(
   if (loaded.config === undefined) throw new Error(JSON.stringify(loaded.problems));
   const access = createConfigAccess({ input, loaded, onApplied: () => undefined });
   const parts = { clock: systemClock, logger: silentLogger, tokens };
-  return { ...findPlace(loaded.config, access, parts), config: loaded.config };
+  return { ...(await findPlace(loaded.config, access, parts)), config: loaded.config };
 }

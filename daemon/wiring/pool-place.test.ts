@@ -13,6 +13,7 @@ it.each([
   ['somebody to join', 'open', { 'join-addr': '10.0.0.11:30190' }, undefined],
   ['a key', 'open', { encrypt: 'AAAAAAAAAAAAAAAAAAAAAA==' }, undefined],
   ['replicas', 'open', { mode: 'cluster' }, undefined],
+  ['a key of a closed pool, and no list of members', 'waiting', {}, 'pool.key'],
   ['a data directory that has been in a pool', 'open', {}, 'gossip.snapshot'],
   [
     'a place in a closed pool, and addresses',
@@ -20,8 +21,8 @@ it.each([
     { 'bind-addr': '10.0.0.10:1' },
     'pool.json',
   ],
-])('a syncer with %s is %s', (_, standing, flags, found) => {
-  const place = placeWith(flags, found);
+])('a syncer with %s is %s', async (_, standing, flags, found) => {
+  const place = await placeWith(flags, found);
   expect(place.standing).toBe(standing);
   const { host } = place.listen({ host: '0.0.0.0', port: 30_190 });
   expect(host).toBe(standing === 'local' ? '127.0.0.1' : '0.0.0.0');

@@ -1,17 +1,23 @@
 // Whether a syncer starts in a closed pool, in an open one, or alone. That follows from its configuration and its
 // data directory.
 
+import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { stateRoot } from '../../proto/control/state-root.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import type { Config } from '../config/schema.ts';
 import type { ConfigAccess } from '../control/ports.ts';
 import type { PoolSettings } from '../gossip/pool.ts';
+import { waitingFacts } from '../health/pool-conditions.ts';
+import { newPool } from '../pool/begin.ts';
 import { poolCertificates } from '../pool/certificates.ts';
+import { findMarkers, markClosed } from '../pool/closed-marker.ts';
 import { ClosedPool } from '../pool/closed-pool.ts';
+import { catchUp, catchUpMs } from '../pool/exchange.ts';
 import { createGate } from '../pool/gate.ts';
 import { firstRing, type Ring } from '../pool/gossip-keys.ts';
-import { hasPool } from '../pool/pool-file.ts';
-import type { TokenList } from '../pool/shared-tokens.ts';
+import { findOrphanedKey, hasPool } from '../pool/pool-file.ts';
+import { compareTokens, type TokenList } from '../pool/shared-tokens.ts';
 import type { Certificates, TlsFiles } from '../replication/certificates.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -19,13 +25,16 @@ import { isLoopbackOnly, onLoopback, snapshotName } from './loopback-only.ts';
 
 /**
  * `local`: nothing beyond this machine; `open`: everybody who reaches the ports takes part; `own`: everybody with a
- * certificate of the configured authority; `closed`: the pool is closed, or is being closed.
+ * certificate of the configured authority; `closed`: the pool is closed, or is being closed; `waiting`: the site may only
+ * be in a closed pool, and waits for an invitation to one.
  */
-export type Standing = 'local' | 'open' | 'own' | 'closed';
+export type Standing = 'local' | 'open' | 'own' | 'closed' | 'waiting';
 
 export interface PoolPlace {
   readonly standing: Standing;
   readonly pool: ClosedPool | undefined;
+  /** The files that say that a `waiting` site was in a closed pool. */
+  readonly markers?: readonly string[];
   /** The keys of `pool` that gossip begins with. */
   readonly ring?: Ring;
   /** For connections with other sites; one of the two, or none. */
@@ -38,37 +47,36 @@ export interface PoolPlace {
 
 const english = createTranslator('en');
 
-/** Throws `pool.damaged`. */
-export function findPlace(
+interface PlaceParts {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly tokens: TokenList;
+}
+
+/** Rejects with `pool.damaged`. */
+export async function findPlace(
   config: Config,
   configAccess: ConfigAccess,
-  parts: { readonly clock: Clock; readonly logger: Logger; readonly tokens: TokenList },
-): PoolPlace {
+  parts: PlaceParts,
+): Promise<PoolPlace> {
   const { dataDir, gossip, tls } = config;
-  const files = {
-    keyringFile: join(dataDir, 'keyring.json'),
-    snapshotFile: join(dataDir, snapshotName),
+  const outside = {
+    dataDir,
+    configFile: configAccess.view().file,
+    stateRoot: stateRoot(process.platform, homedir(), process.env),
   };
   if (hasPool(dataDir) && tls.cert === undefined) {
-    const pool = new ClosedPool(dataDir, parts.clock);
-    const ring = firstRing(pool, gossip.keys.length > 0);
-    if (pool.site !== config.clusterName) {
-      const about = { site: pool.site, clusterName: config.clusterName };
-      const text = `the pool knows this site as ${pool.site}, and refuses it as ${config.clusterName}`;
-      parts.logger.error(
-        about,
-        `${text}: restore the old name, or expel it at another site and join again`,
-      );
+    if (!markClosed(outside) && !config.pool.closed) {
+      const text =
+        'nothing outside the data directory is writable, so this site would open if it lost that directory';
+      parts.logger.warn({}, `${text}: set pool.closed to true`);
     }
-    return {
-      ...{ standing: 'closed', pool, ring, listen: (configured) => configured },
-      certificates: poolCertificates(
-        pool,
-        createGate(pool, { ...parts, greets: config.mode === 'cluster' }),
-      ),
-      // The pool stores its keys in a file of its own.
-      gossip: { ...files, ...ring, keyringFile: undefined },
-    };
+    return closedPlace(config, parts);
+  }
+  const markers = [...findMarkers(outside), ...findOrphanedKey(dataDir)];
+  const hasOwnCertificates = tls.ca !== undefined || tls.cert !== undefined;
+  if ((markers.length > 0 || config.pool.closed) && !hasOwnCertificates) {
+    return waitingPlace(config, markers, parts);
   }
   const set = configAccess
     .view()
@@ -90,12 +98,63 @@ export function findPlace(
     ...{ standing, pool: undefined, tls: tlsFiles(tls) },
     listen: (configured) => (isLocal ? onLoopback(configured) : configured),
     gossip: {
-      ...files,
+      keyringFile: join(dataDir, 'keyring.json'),
       keys: gossip.keys,
       // With this file, the next start would listen on all addresses.
-      ...(isLocal ? { snapshotFile: undefined } : {}),
+      snapshotFile: isLocal ? undefined : join(dataDir, snapshotName),
     },
   };
+}
+
+async function closedPlace(config: Config, parts: PlaceParts): Promise<PoolPlace> {
+  const { clock, logger, tokens } = parts;
+  const pool = new ClosedPool(config.dataDir, clock);
+  const mates = pool.neighbours.filter(({ site }) => site === pool.site);
+  await Promise.all([
+    catchUp(pool, logger),
+    ...mates.map(({ rpc: address }) =>
+      compareTokens(pool, tokens, { address, timeoutMs: catchUpMs }, logger),
+    ),
+  ]);
+  if (pool.site !== config.clusterName) {
+    const about = { site: pool.site, clusterName: config.clusterName };
+    const text = `the pool knows this site as ${pool.site}, and refuses it as ${config.clusterName}`;
+    logger.error(
+      about,
+      `${text}: restore the old name, or expel it at another site and join again`,
+    );
+  }
+  const ring = firstRing(pool, config.gossip.keys.length > 0);
+  return {
+    ...{ standing: 'closed', pool, ring, listen: (configured) => configured },
+    certificates: certificatesOf(pool, config, parts),
+    // The pool stores its keys in a file of its own.
+    gossip: { ...ring, keyringFile: undefined, snapshotFile: join(config.dataDir, snapshotName) },
+  };
+}
+
+/** Its ports are those of a closed pool without other members, which exists only in memory. */
+function waitingPlace(config: Config, markers: readonly string[], parts: PlaceParts): PoolPlace {
+  const { clock, logger } = parts;
+  const self = { site: config.clusterName, node: config.node };
+  const alone = new ClosedPool(
+    newPool(self, { isClosed: true, neighbours: [] }, clock.nowMs()),
+    clock,
+  );
+  const values = waitingFacts(markers);
+  logger.error(
+    {},
+    `${english('health.text.pool-waiting', values)} ${english('health.remedy.pool-waiting', values)}`,
+  );
+  return {
+    ...{ standing: 'waiting', pool: undefined, markers, listen: (configured) => configured },
+    certificates: certificatesOf(alone, config, parts),
+    gossip: { ...firstRing(alone, true), keyringFile: undefined, snapshotFile: undefined },
+  };
+}
+
+function certificatesOf(pool: ClosedPool, { mode }: Config, parts: PlaceParts): Certificates {
+  return poolCertificates(pool, createGate(pool, { ...parts, greets: mode === 'cluster' }));
 }
 
 /** The files that the configuration names. */

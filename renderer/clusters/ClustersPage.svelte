@@ -78,6 +78,7 @@
     pool !== undefined &&
       (pool.expelledBy !== '' ||
         pool.standing === 'local' ||
+        pool.standing === 'waiting' ||
         (pool.standing === 'open' && !hasCompany)),
   );
   const node = $derived(state_?.identity?.node ?? '');

@@ -22,6 +22,7 @@ const places: readonly (readonly [string, Section])[] = [
   ['registry.', 'registry'],
   ['gossip.keys', 'security'],
   ['tls.', 'security'],
+  ['pool.', 'security'],
   ['gossip.', 'pool'],
   ['rpc.', 'pool'],
   ['peers.', 'pool'],

@@ -1,0 +1,113 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { backUp, blockWrites, empty, lose } from './disk.ts';
+import { closedPool, hourMs, outcomeOf, type Machine } from './machine.ts';
+import { row } from './table.ts';
+
+/** Returns a site, and the one that it has just expelled. */
+async function afterExpulsion(): Promise<readonly [Machine, Machine]> {
+  const [a, stolen] = await closedPool('a', 'stolen');
+  expect(await a.admits(stolen)).toBe(true);
+  a.pool.expel('stolen', false);
+  a.pool.confirm();
+  return [a, stolen];
+}
+
+row('expulsions', {
+  'kill -9': [
+    'is kept',
+    async () => {
+      const [a, stolen] = await afterExpulsion();
+      expect(await (await a.start()).admits(stolen)).toBe(false);
+    },
+  ],
+  'full disk': [
+    'holds at once, is reported as not stored, and is stored when there is space',
+    async () => {
+      const [a, stolen] = await closedPool('a', 'stolen');
+      const expel = (): void => {
+        a.pool.expel('stolen', false);
+        a.pool.confirm();
+      };
+      const free = blockWrites(a.file('pool.json'));
+      expect(await outcomeOf(expel)).toBe('store.not-durable');
+      expect(await a.admits(stolen)).toBe(false);
+      expect(await outcomeOf(expel)).toBe('store.not-durable');
+      free();
+      a.pool.upkeep();
+      expect(await (await a.clone()).admits(stolen)).toBe(false);
+      expect(await outcomeOf(expel)).toBe('ok');
+    },
+  ],
+  'empty file': [
+    'the daemon refuses to start',
+    async () => {
+      const [a] = await afterExpulsion();
+      empty(a.file('pool.json'));
+      expect(await outcomeOf(() => a.start())).toBe('pool.damaged');
+    },
+  ],
+  'damaged file': [
+    'the daemon refuses to start, even if only one letter of the expulsion is wrong',
+    async () => {
+      const [a] = await afterExpulsion();
+      const file = a.file('pool.json');
+      writeFileSync(file, readFileSync(file, 'utf8').replace('removesCopies', 'removesCopiez'));
+      expect(await outcomeOf(() => a.start())).toBe('pool.damaged');
+    },
+  ],
+  'lost directory': [
+    'the site admits nobody',
+    async () => {
+      const [a, stolen] = await afterExpulsion();
+      lose(a.dataDir);
+      expect((await a.start()).place.standing).toBe('waiting');
+      expect(await a.admits(stolen)).toBe(false);
+    },
+  ],
+  'restored backup': [
+    'is learned from the other members before the ports open',
+    async () => {
+      const [a, stolen, c] = await closedPool('a', 'stolen', 'c');
+      const restore = backUp(a.dataDir);
+      a.pool.expel('stolen', false);
+      await a.exchangeWith(c);
+      restore();
+      await a.start();
+      expect(await a.admits(stolen)).toBe(false);
+      expect(a.place.gossip.keys).toEqual([c.pool.keys[0]?.key]);
+    },
+  ],
+  clone: [
+    'holds for every clone of the expelled machine',
+    async () => {
+      const [a, stolen] = await afterExpulsion();
+      expect(await a.admits(await stolen.clone())).toBe(false);
+    },
+  ],
+  'network split': [
+    'holds on this side at once, and on the other side at the first contact',
+    async () => {
+      const [a, stolen, c] = await closedPool('a', 'stolen', 'c');
+      a.pool.expel('stolen', false);
+      expect([await a.admits(stolen), await c.admits(stolen)]).toEqual([false, true]);
+      await c.exchangeWith(a);
+      expect(await c.admits(stolen)).toBe(false);
+    },
+  ],
+  'wrong clock': [
+    'holds, whatever its date',
+    async () => {
+      const [a, stolen] = await afterExpulsion();
+      a.clock.jumpWallClock(-12 * hourMs);
+      expect(await (await a.start()).admits(stolen)).toBe(false);
+    },
+  ],
+});
+
+it('an expelled site cannot bring statements of its own to a member', async () => {
+  const [a, stolen] = await afterExpulsion();
+  stolen.pool.expel('a', false);
+  a.pool.recall(stolen.pool.knowledge.statements);
+  expect(a.pool.expulsion).toBeUndefined();
+});

@@ -1,0 +1,119 @@
+import { expect, it } from 'vitest';
+import { readCode, writeCode } from '../../daemon/pool/code.ts';
+import { backUp, blockWrites, damage, empty, lose } from './disk.ts';
+import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';
+import { row } from './table.ts';
+
+const present = (code: string, site = 'late'): Promise<string> =>
+  outcomeOf(() => new Machine(site).join(code));
+
+const refusesToStart = (accident: (file: string) => void) => async () => {
+  const [a] = await closedPool('a');
+  a.invite();
+  accident(a.file('pool.json'));
+  expect(await outcomeOf(() => a.start())).toBe('pool.damaged');
+};
+
+row('invitations', {
+  'kill -9': [
+    'an open one stays open, a used one stays used',
+    async () => {
+      const [a] = await closedPool('a');
+      const code = a.invite();
+      await a.start();
+      expect(await present(code, 'b')).toBe('ok');
+      await a.start();
+      expect(await present(code)).toBe('invite.used');
+    },
+  ],
+  'full disk': [
+    'none is made',
+    async () => {
+      const [a] = await closedPool('a');
+      blockWrites(a.file('pool.json'));
+      expect(await outcomeOf(() => a.invite())).toBe('store.unwritable');
+    },
+  ],
+  'empty file': ['the daemon refuses to start', refusesToStart(empty)],
+  'damaged file': ['the daemon refuses to start', refusesToStart(damage)],
+  'lost directory': [
+    'none works',
+    async () => {
+      const [a] = await closedPool('a');
+      const code = a.invite();
+      lose(a.dataDir);
+      await a.start();
+      expect(await present(code)).toBe('invite.other-site');
+    },
+  ],
+  'restored backup': [
+    'none works until another member has said which were used',
+    async () => {
+      const [a, b] = await closedPool('a', 'b');
+      const [used, open] = [a.invite(), a.invite()];
+      const restore = backUp(a.dataDir);
+      await present(used, 'c');
+      await a.exchangeWith(b);
+      restore();
+      await a.start();
+      expect(await present(used)).toBe('invite.unconfirmed');
+      await a.exchangeWith(b);
+      expect(await present(used)).toBe('invite.used');
+      expect(await present(open)).toBe('ok');
+    },
+  ],
+  clone: [
+    'one that was used at the original is used at the clone',
+    async () => {
+      const [a, b, c] = await closedPool('a', 'b', 'c');
+      const code = a.invite();
+      const clone = await a.clone();
+      await present(code, 'd');
+      for (const other of [b, c]) await a.exchangeWith(other);
+      await clone.exchangeWith(b);
+      const atClone = writeCode({ ...readCode(code), addresses: [clone.address.rpc] });
+      expect(await present(atClone)).toBe('invite.used');
+    },
+  ],
+  'network split': [
+    'after a restart without other members, only new ones work',
+    async () => {
+      const [a, b] = await closedPool('a', 'b');
+      const old = a.invite();
+      b.kill();
+      await (await a.start()).exchangeWith(b);
+      expect(await present(old)).toBe('invite.unconfirmed');
+      expect(await present(a.invite())).toBe('ok');
+    },
+  ],
+  'wrong clock': [
+    'setting it back neither extends nor revives one',
+    async () => {
+      const [a] = await closedPool('a');
+      const code = a.invite();
+      a.clock.advance(0.9 * hourMs);
+      a.clock.jumpWallClock(-0.9 * hourMs);
+      a.clock.advance(0.2 * hourMs);
+      expect(await present(code)).toBe('invite.ended');
+      a.pool.upkeep();
+      const second = a.invite();
+      await a.start();
+      expect(await present(code)).toBe('invite.ended');
+      a.clock.jumpWallClock(-5 * hourMs);
+      await a.start();
+      expect(await present(second)).toBe('invite.unconfirmed');
+    },
+  ],
+});
+
+it('a founder that is restored from before its first guest learns from that guest', async () => {
+  const [a] = await closedPool('a');
+  const code = a.invite();
+  const restore = backUp(a.dataDir);
+  const b = await new Machine('b').join(code);
+  restore();
+  await a.start();
+  await b.exchangeWith(a);
+  await expect.poll(() => a.admits(b), { timeout: 30_000 }).toBe(true);
+  expect(await present(code)).toBe('invite.used');
+});

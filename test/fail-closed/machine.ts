@@ -1,0 +1,163 @@
+// The parts of a syncer that decide who may take part, in this process: real files, real TLS on loopback, and a virtual
+// clock. Stopping one writes nothing, so every stop is a `kill -9`.
+
+import { Server } from '@grpc/grpc-js';
+import { dirname, join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { loadConfig } from '../../daemon/config/load.ts';
+import { thisMachine } from '../../daemon/config/machine.ts';
+import { Tokens } from '../../daemon/people/tokens.ts';
+import { foundPool } from '../../daemon/pool/begin.ts';
+import { callPool } from '../../daemon/pool/call.ts';
+import { credentialsFor } from '../../daemon/pool/certificates.ts';
+import type { ClosedPool } from '../../daemon/pool/closed-pool.ts';
+import { startExchange } from '../../daemon/pool/exchange.ts';
+import { joinPool } from '../../daemon/pool/join.ts';
+import type { Neighbour } from '../../daemon/pool/pool-file.ts';
+import { silentLogger as logger } from '../../daemon/support/logger.ts';
+import { seededRandom } from '../../daemon/support/random.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { createConfigAccess } from '../../daemon/wiring/config-access.ts';
+import { findPlace, type PoolPlace } from '../../daemon/wiring/pool-place.ts';
+import { SyncerError } from '../../proto/errors.ts';
+import { freePort } from '../support/free-port.ts';
+import { copyOf, newDataDir } from './disk.ts';
+
+export const hourMs = 3_600_000;
+
+export class Machine {
+  readonly site: string;
+  readonly dataDir: string;
+  readonly clock = new VirtualClock(Date.now());
+  /** The text of its configuration file, which is outside the data directory. */
+  settings = '';
+  #port = 0;
+  #run: { place: PoolPlace; tokens: Tokens; server: Server } | undefined;
+
+  constructor(site: string, dataDir = newDataDir()) {
+    this.site = site;
+    this.dataDir = dataDir;
+    onTestFinished(() => this.kill());
+  }
+
+  get place(): PoolPlace {
+    return this.#run!.place;
+  }
+
+  get pool(): ClosedPool {
+    return this.place.pool!;
+  }
+
+  get tokens(): Tokens {
+    return this.#run!.tokens;
+  }
+
+  get address(): Neighbour {
+    return { site: this.site, rpc: `127.0.0.1:${this.#port}`, gossip: '127.0.0.1:1' };
+  }
+
+  file(name: string): string {
+    return join(this.dataDir, name);
+  }
+
+  /** Starts or restarts it. Without `isLocated`, it is as if gossip were still starting. */
+  async start(isLocated = true): Promise<this> {
+    this.kill();
+    const { clock, dataDir } = this;
+    const flags = {
+      ...{ 'cluster-name': this.site, 'data-dir': dataDir, 'bind-addr': '127.0.0.1:1' },
+      ...(this.settings === '' ? {} : { config: join(dirname(dataDir), 'syncer.yaml') }),
+    };
+    const input = {
+      flags,
+      environment: {},
+      readFile: () => this.settings,
+      machine: thisMachine({}),
+    };
+    const loaded = loadConfig(input);
+    const access = createConfigAccess({ input, loaded, onApplied: () => undefined });
+    const tokens = new Tokens(this.file('tokens.json'), clock, logger);
+    const place = await findPlace(loaded.config!, access, { clock, logger, tokens });
+    const server = new Server();
+    this.#run = { place, tokens, server };
+    this.#port ||= await freePort();
+    await place.certificates?.gate?.listen(server, { host: '127.0.0.1', port: this.#port });
+    if (isLocated) place.pool?.see([], this.address);
+    return this;
+  }
+
+  /** Others can no longer reach it, which is also what they see of a network split. */
+  kill(): void {
+    this.#run?.place.certificates?.close();
+    this.#run?.server.forceShutdown();
+  }
+
+  /** Starts a copy of its disk on another machine. */
+  clone(): Promise<Machine> {
+    return new Machine(this.site, copyOf(this.dataDir)).start();
+  }
+
+  invite(): string {
+    return this.pool.invite([this.address.rpc], hourMs).code;
+  }
+
+  async join(code: string, isReplica = false): Promise<this> {
+    const { dataDir, site } = this;
+    await joinPool(code, { dataDir, site, node: site, isReplica }, this.clock.nowMs());
+    return this.start();
+  }
+
+  /** One round of the exchange that members run every few seconds. */
+  async exchangeWith(other: Machine): Promise<void> {
+    const peers = () => [{ site: other.site, address: other.address.rpc }];
+    const exchange = startExchange(this.pool, peers, {
+      clock: this.clock,
+      random: seededRandom(1),
+      logger,
+    });
+    await exchange.tellAll();
+    exchange.stop();
+  }
+
+  /** Whether its port lets `caller` in as a member. */
+  admits({ pool }: Machine): Promise<boolean> {
+    const to = {
+      address: this.address.rpc,
+      credentials: credentialsFor(pool, this.site),
+      timeoutMs: 30_000,
+    };
+    return callPool('exchange', { statements: [], keys: [], digest: '' }, to).then(
+      () => true,
+      () => false,
+    );
+  }
+}
+
+/** Returns the running members of a closed pool, who know each other. A repeated name is a replica. */
+export async function closedPool<const Sites extends readonly string[]>(
+  ...sites: Sites
+): Promise<{ [At in keyof Sites]: Machine }> {
+  const all = sites.map((site) => new Machine(site));
+  const [first, ...others] = all as [Machine, ...Machine[]];
+  const { dataDir, site } = first;
+  foundPool({ dataDir, site, node: site }, { isClosed: true, neighbours: [] }, Date.now());
+  await first.start();
+  for (const other of others) await other.join(first.invite(), other.site === site);
+  for (const one of all) {
+    one.pool.learn(first.pool.knowledge);
+    const neighbours = all.filter((other) => other !== one).map(({ address }) => address);
+    one.pool.see(neighbours, one.address);
+  }
+  return all as { [At in keyof Sites]: Machine };
+}
+
+/** Returns the code of the error that an action ends with, or `ok`. */
+export async function outcomeOf(action: () => unknown): Promise<string> {
+  try {
+    await action();
+    return 'ok';
+  } catch (error) {
+    if (error instanceof SyncerError) return error.code;
+    throw error;
+  }
+}

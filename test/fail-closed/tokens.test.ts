@@ -1,0 +1,111 @@
+import { expect } from 'vitest';
+import { compareTokens } from '../../daemon/pool/shared-tokens.ts';
+import { silentLogger } from '../../daemon/support/logger.ts';
+import { backUp, blockWrites, damage, empty, lose } from './disk.ts';
+import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';
+import { row } from './table.ts';
+
+const by = { name: 'root', via: 'socket', role: 'administrator' };
+const create = ({ tokens }: Machine, name: string, forMs?: number): string =>
+  tokens.create({ name, role: 'viewer', forMs, by }).secret;
+const accepts = ({ tokens }: Machine, secret: string): boolean => tokens.idOf(secret) !== undefined;
+const share = ({ pool, tokens }: Machine, { address }: Machine): Promise<void> =>
+  compareTokens(pool, tokens, { address: address.rpc, timeoutMs: 30_000 }, silentLogger);
+
+const noneWorks = (accident: (machine: Machine) => void) => async () => {
+  const a = await new Machine('a').start();
+  const secret = create(a, 'script');
+  accident(a);
+  expect(accepts(await a.start(), secret)).toBe(false);
+};
+
+/** Returns two replicas that know a token, and its secret. */
+async function replicas(): Promise<readonly [Machine, Machine, string]> {
+  const [first, second] = await closedPool('a', 'a');
+  const secret = create(first, 'script');
+  await share(first, second);
+  expect(accepts(second, secret)).toBe(true);
+  return [first, second, secret];
+}
+
+row('tokens', {
+  'kill -9': [
+    'tokens and withdrawals are kept',
+    async () => {
+      const a = await new Machine('a').start();
+      const secrets = [create(a, 'kept'), create(a, 'withdrawn')];
+      a.tokens.withdraw('withdrawn');
+      await a.start();
+      expect(secrets.map((secret) => accepts(a, secret))).toEqual([true, false]);
+    },
+  ],
+  'full disk': [
+    'none is made; a withdrawal holds at once, is reported as not stored, and is stored when there is space',
+    async () => {
+      const a = await new Machine('a').start();
+      const secret = create(a, 'script');
+      const free = blockWrites(a.file('tokens.json'));
+      expect(await outcomeOf(() => create(a, 'new'))).toBe('store.unwritable');
+      expect(await outcomeOf(() => a.tokens.withdraw('script'))).toBe('store.not-durable');
+      expect([accepts(a, secret), a.tokens.all]).toEqual([false, []]);
+      free();
+      a.tokens.upkeep();
+      expect(accepts(await a.clone(), secret)).toBe(false);
+      expect(await outcomeOf(() => a.tokens.withdraw('script'))).toBe('ok');
+    },
+  ],
+  'empty file': ['none works', noneWorks((a) => empty(a.file('tokens.json')))],
+  'damaged file': ['none works', noneWorks((a) => damage(a.file('tokens.json')))],
+  'lost directory': ['none works', noneWorks((a) => lose(a.dataDir))],
+  'restored backup': [
+    'withdrawals are learned from the other replicas before the ports open; a single syncer cannot know them',
+    async () => {
+      const [first, second, secret] = await replicas();
+      const restore = backUp(second.dataDir);
+      first.tokens.withdraw('script');
+      await share(first, second);
+      restore();
+      expect(accepts(await second.start(), secret)).toBe(false);
+      first.kill();
+      restore();
+      expect(accepts(await second.start(), secret)).toBe(true);
+    },
+  ],
+  clone: [
+    'it has the tokens that were valid when it was made',
+    async () => {
+      const a = await new Machine('a').start();
+      const secrets = [create(a, 'kept'), create(a, 'withdrawn')];
+      a.tokens.withdraw('withdrawn');
+      const clone = await a.clone();
+      secrets.push(create(a, 'later'));
+      expect(secrets.map((secret) => accepts(clone, secret))).toEqual([true, false, false]);
+    },
+  ],
+  'network split': [
+    'a withdrawal wins at the first contact, even at a replica whose disk is full',
+    async () => {
+      const [first, second, secret] = await replicas();
+      first.tokens.withdraw('script');
+      blockWrites(second.file('tokens.json'));
+      await share(second, first);
+      expect([accepts(first, secret), accepts(second, secret)]).toEqual([false, false]);
+    },
+  ],
+  'wrong clock': [
+    'setting it back neither extends nor revives one',
+    async () => {
+      const a = await new Machine('a').start();
+      const [short, long] = [create(a, 'short', hourMs), create(a, 'long', 100 * hourMs)];
+      a.clock.jumpWallClock(-2 * hourMs);
+      a.clock.advance(hourMs);
+      expect([accepts(a, short), accepts(a, long)]).toEqual([false, true]);
+      a.tokens.upkeep();
+      expect(accepts(await a.start(), short)).toBe(false);
+      a.clock.jumpWallClock(-48 * hourMs);
+      expect(accepts(await a.start(), long)).toBe(false);
+      a.clock.jumpWallClock(48 * hourMs);
+      expect(accepts(a, long)).toBe(true);
+    },
+  ],
+});
