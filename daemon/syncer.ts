@@ -44,6 +44,7 @@ import { servePage, servePrometheus } from './wiring/outlets.ts';
 import { openDesk } from './wiring/pool-desk.ts';
 import { guardConnector } from './wiring/pool-guard.ts';
 import { findPlace } from './wiring/pool-place.ts';
+import { watchStorage } from './wiring/storage.ts';
 import { etcdAccess, registryAccess } from './wiring/access.ts';
 import { isMassLoss, knowsLosses, lossesUnder } from './wiring/rules-change.ts';
 
@@ -146,6 +147,11 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     if (replica === undefined) forgetEtcd(sqlite);
     const store = replica?.store ?? sqlite;
     undo.push({ name: 'store', run: () => store.close() });
+    const storage = watchStorage({
+      ...{ store: sqlite, sharedOrders: replica?.orders, markers: place.markers, clock },
+      files: place.pool === undefined ? [tokens] : [place.pool, tokens],
+    });
+    undo.push({ name: 'storage', run: () => storage.stop() });
 
     let syncersOf = (_peer: string): readonly string[] => [];
     const bare = createDriver(
@@ -313,6 +319,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       store,
       replicas,
       poolDesk,
+      storage,
       logs: parts.logs,
       configAccess: parts.configAccess,
       clock,

@@ -52,6 +52,11 @@ export function fixtureBackend(
     identity: { cluster: 'beijing', node: 'bj-1', version: '9.9.9', startedMs, dataDirectory },
     engine: engineOf(() => backend, order, listen, more.engine),
     pool: poolOf(() => backend, order, more.pool),
+    storage: {
+      state: () => ({}),
+      confirmOrders: async () => undefined,
+      flush: async () => undefined,
+    },
     poolDesk: {
       view: () => ({ standing: 'open', sites: [], waiting: [], expelledBy: '', expelled: [] }),
       invite: async () => ({ code: 'ABCDE', expiresMs: 1, addresses: [], restarts: false }),

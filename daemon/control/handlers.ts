@@ -51,12 +51,26 @@ const largestActivityLimit = 1_000;
 
 /** Returns the handlers of one daemon. */
 export function createHandlers(backend: ControlBackend, serve: Serve): ControlServiceServer {
-  const { engine, people } = backend;
+  const { engine, people, storage } = backend;
   const plan = createPlanner(backend);
   /** Records an order that sync does not record itself. */
   const note = (by: Person, action: string, reason: Reason): void => {
     const about = { cluster: '', service: '', instance: '' };
     backend.audit.append({ timeMs: backend.clock.nowMs(), action, ...about, reason, by });
+  };
+  /** Records a restriction, which is in force even if it could not be stored. */
+  const restrict = async <Outcome>(
+    act: () => Outcome | Promise<Outcome>,
+    record: () => void,
+  ): Promise<Outcome> => {
+    try {
+      const outcome = await act();
+      record();
+      return outcome;
+    } catch (error) {
+      if (error instanceof SyncerError && error.code === 'store.not-durable') record();
+      throw error;
+    }
   };
   return {
     getVersion: serve.unary((request) => ({
@@ -113,18 +127,22 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     keep: serve.unary(async ({ selection, untilMs }, _signal, by) => ({
       count: await engine.keep(selectionOf(selection), untilMs, by),
     })),
-    pause: serve.unary(({ cluster, untilMs }, _signal, by) => {
+    pause: serve.unary(async ({ cluster, untilMs }, _signal, by) => {
       engine.pause(knownPeer(backend, cluster), endOfPause(untilMs, backend.clock.nowMs()), by);
+      await storage.confirmOrders();
       return pausedNow(backend);
     }),
-    resume: serve.unary(({ cluster }, _signal, by) => {
+    resume: serve.unary(async ({ cluster }, _signal, by) => {
       engine.resume(knownPeer(backend, cluster), by);
+      await storage.confirmOrders();
       return pausedNow(backend);
     }),
 
-    closeSite: serve.unary(({ cluster, action }, _signal, by) =>
-      closeSite(backend, cluster, action, by),
-    ),
+    closeSite: serve.unary(async ({ cluster, action }, _signal, by) => {
+      const outcome = closeSite(backend, cluster, action, by);
+      if (action === 'close' || action === 'reopen') await storage.confirmOrders();
+      return outcome;
+    }),
 
     listMembers: serve.unary(({ status, cluster }) => ({
       members: listMembers(backend).filter(
@@ -138,7 +156,10 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
       poolOf(backend);
       const absence = absenceOf(forMs);
       note(by, 'left-pool', because('left-pool'));
-      return { shortLeases: await backend.leave(absence) };
+      const shortLeases = await backend.leave(absence);
+      const reason = await storage.flush();
+      if (reason !== undefined) throw new SyncerError('store.left-unsaved', { reason });
+      return { shortLeases };
     }),
     forceLeave: serve.unary(async ({ node, prune }, _signal, by) => {
       const pool = poolOf(backend);
@@ -176,15 +197,19 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     }),
     expel: serve.unary(async (request, _signal, by) => {
       requireText('site', request.site);
-      const outcome = await backend.poolDesk.expel(request);
-      note(by, 'expelled', because('expelled', { site: request.site }));
+      const outcome = await restrict(
+        () => backend.poolDesk.expel(request),
+        () => note(by, 'expelled', because('expelled', { site: request.site })),
+      );
+      if (request.removeCopies) await storage.confirmOrders();
       return outcome;
     }),
-    secure: serve.unary(async (request, _signal, by) => {
-      const outcome = await backend.poolDesk.secure(request);
-      note(by, 'secured', because('secured'));
-      return outcome;
-    }),
+    secure: serve.unary((request, _signal, by) =>
+      restrict(
+        () => backend.poolDesk.secure(request),
+        () => note(by, 'secured', because('secured')),
+      ),
+    ),
 
     getCluster: serve.unary(() => viewCluster(backend)),
     transferLeader: serve.unary(async (_request, _signal, by) => {
@@ -247,9 +272,11 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
       note(by, 'token-made', because('token-made', { name: token.name, role }));
       return { token: viewToken(token), secret };
     }),
-    withdrawToken: serve.unary(({ name }, _signal, by) => {
-      people.tokens.withdraw(name);
-      note(by, 'token-withdrawn', because('token-withdrawn', { name }));
+    withdrawToken: serve.unary(async ({ name }, _signal, by) => {
+      await restrict(
+        () => people.tokens.withdraw(name),
+        () => note(by, 'token-withdrawn', because('token-withdrawn', { name })),
+      );
       return {};
     }),
 
@@ -262,10 +289,12 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
       return { ...found, detail: textArguments(detail) };
     }),
 
-    restart: serve.unary((_request, _signal, by) => {
+    restart: serve.unary(async (_request, _signal, by) => {
       // Refuse a configuration that cannot start now, while the person can still read the reason.
       const [mistake] = backend.config.validate([]).problems;
       if (mistake !== undefined) throw errorOf(mistake);
+      const reason = await storage.flush();
+      if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });
       note(by, 'restart', because('restart-ordered'));
       setImmediate(() => backend.restart());
       return {};

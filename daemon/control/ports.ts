@@ -215,6 +215,7 @@ export interface ControlBackend {
   /** `undefined` if the daemon runs without a pool. */
   readonly pool: GossipPool | undefined;
   readonly poolDesk: PoolDesk;
+  readonly storage: Storage;
   readonly audit: AuditLog;
   readonly people: People;
   readonly logs: LogSource;

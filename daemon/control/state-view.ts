@@ -66,6 +66,7 @@ export function conditionsOf(
     lead: leadOf(backend),
     certificates: backend.certificates(),
     pool: backend.poolDesk.view(),
+    storage: backend.storage.state(),
     troubles: backend.troubles(),
     webhooks: backend.failingWebhooks(),
     config: backend.config.standing(),

@@ -17,6 +17,7 @@ import { condition, type Condition } from './condition.ts';
 import { notifyConditions, type FailingWebhook } from './notify-conditions.ts';
 import { pauseFacts, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
+import { storageConditions } from './storage-conditions.ts';
 
 /** The input of the assessment. */
 export interface HealthInput {
@@ -72,6 +73,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...poolConditions(input),
     ...(input.lead === undefined ? [] : leadConditions(input.lead, input.nowMs)),
     ...syncConditions(input.sync, (input.view?.doubles ?? []).length > 0),
+    ...storageConditions(input.storage ?? {}, input.sync.storeTrouble, input.nowMs),
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),
     ...notifyConditions(input.webhooks ?? []),

@@ -7,6 +7,7 @@ import type {
   DaemonIdentity,
   LogSource,
   PoolDesk,
+  Storage,
   UiLink,
 } from '../control/ports.ts';
 import type { ClusterOperations } from '../cluster/operations.ts';
@@ -36,6 +37,7 @@ export interface ControlParts {
   readonly store: Store;
   readonly replicas: ClusterOperations | undefined;
   readonly poolDesk: PoolDesk;
+  readonly storage: Storage;
   readonly logs: LogSource;
   readonly configAccess: ConfigAccess;
   readonly clock: Clock;
@@ -68,6 +70,7 @@ export function controlBackend(parts: ControlParts): ControlBackend {
     engine,
     pool,
     poolDesk: parts.poolDesk,
+    storage: parts.storage,
     audit: parts.store.audit,
     logs: parts.logs,
     config: parts.configAccess,
