@@ -75,6 +75,7 @@ export const errorTable = {
   'config.changed-meanwhile': { grpc: 'ABORTED', exit: 'temporary' },
   'config.too-many-mistakes': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.unusable-file': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'config.damaged': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
 
   'data-dir.held': { grpc: 'ALREADY_EXISTS', exit: 'temporary' },
   'data-dir.unusable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
@@ -111,6 +112,7 @@ export const errorTable = {
   'cluster.leads': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'cluster.two-writers': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'cluster.upgrade-needs-shell': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'cluster.rules-unshared': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
 
   'runtime.too-old': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
   'runtime.no-sqlite': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
