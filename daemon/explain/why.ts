@@ -31,6 +31,7 @@ function registryTrouble({ registry }: Facts): Answer | undefined {
     case 'server-error':
     case 'bad-answer':
     case 'driver-fault':
+    case 'replaced':
       return answer('registry-away', { address, since: { elapsedSinceMs: sinceMs } }, 'check');
     case 'waiting-for-owners':
     case 'suspicious-loss':

@@ -77,6 +77,12 @@ export interface JoinFailure {
   readonly detail: string;
 }
 
+/** Whether a member has answered a ping over each protocol. */
+export interface PingResult {
+  readonly udp: boolean;
+  readonly tcp: boolean;
+}
+
 export interface UserEvent {
   readonly name: string;
   readonly payload: Uint8Array;
@@ -130,6 +136,8 @@ export type PoolEvent =
    * rate-limited.
    */
   | { readonly type: 'trouble'; readonly trouble: PoolTrouble }
+  /** A member at another address has our name, or had it before it crashed. `members()` does not list it. */
+  | { readonly type: 'namesake'; readonly other: PoolMember }
   /** Another member with our name won the vote, so this one has shut down. */
   | { readonly type: 'evicted'; readonly detail: string };
 
@@ -169,6 +177,12 @@ export interface GossipPool {
   close(): Promise<void>;
   /** Marks a failed member as left. `prune` removes it from the list at once. */
   forceLeave(node: string, prune: boolean): Promise<void>;
+  /** Pings the member with this name at this address, whether or not it is listed. */
+  ping(
+    node: string,
+    address: { readonly host: string; readonly port: number },
+    timeoutMs: number,
+  ): Promise<PingResult>;
   setTags(tags: Readonly<Record<string, string>>): Promise<void>;
   /** Rejects if name and payload together exceed 512 bytes. */
   sendEvent(name: string, payload: Uint8Array, coalesce: boolean): Promise<void>;

@@ -6,8 +6,17 @@ import { VirtualClock } from '../support/virtual-clock.ts';
 import { createMembership } from './membership.ts';
 import { writeTags, type SyncerTags } from './tags.ts';
 
+const claim = { tag: { rank: 2, startedMs: 1 }, start: () => undefined, stop: () => undefined };
 const tagsOf = (name: string): SyncerTags => {
-  return { cluster: name, registry: name, rpcPort: 1, tls: false, clusterPort: 0, api: 1 };
+  return {
+    cluster: name,
+    registry: name,
+    rpcPort: 1,
+    tls: false,
+    clusterPort: 0,
+    api: 1,
+    claim: claim.tag,
+  };
 };
 const member = (name: string, status: PoolMember['status']): PoolMember => ({
   ...{ name, address: '10.0.0.1', port: 2, status, roundTripMs: undefined, sinceMs: 0 },
@@ -34,6 +43,7 @@ it('publishes no sample of a registry that does not answer: its replicas would s
     source: { cluster: 'a', revision: 0, onChange: () => () => undefined } as never,
     connector: { connect: () => undefined, disconnect: () => undefined },
     isLeader: () => true,
+    claim,
     ...{ clock, random: seededRandom(1), logger: silentLogger },
   });
   membership.start();
@@ -67,6 +77,7 @@ it('stays connected to a site that gossip has not heard for a day, but not to on
       disconnect: (cluster) => ended.push(cluster),
     },
     isLeader: () => true,
+    claim,
     ...{ clock: new VirtualClock(), random: seededRandom(1), logger: silentLogger },
   });
   membership.start();

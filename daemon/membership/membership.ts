@@ -3,12 +3,13 @@
 
 import type { GossipPool, PoolEvent, PoolTrouble } from '../gossip/pool.ts';
 import type { ExportSource } from '../model/records.ts';
-import { hasDrifted } from '../model/registry-sample.ts';
+import { hasDrifted, hashesIn } from '../model/registry-sample.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import { putNewest } from '../support/newest.ts';
 import type { Random } from '../support/random.ts';
 import { createAnnouncer } from './announcer.ts';
+import type { Claim } from './claim.ts';
 import { createJoinKeeper, type JoinState } from './join-keeper.ts';
 import { viewPool, type Doubles, type IdentityConflict, type PoolView } from './peers.ts';
 import { RegistryLikeness } from './registry-likeness.ts';
@@ -33,6 +34,7 @@ export interface MembershipOptions {
   readonly own: SyncerTags;
   /** A sample of what our registry holds. Empty while unknown. */
   readonly registrySample: () => string;
+  readonly claim: Pick<Claim, 'tag' | 'start' | 'stop'>;
   readonly joinAddresses: readonly string[];
   readonly askGossipAddress: AskGossipAddress;
   readonly source: ExportSource;
@@ -67,7 +69,7 @@ const sampleEveryMs = 5_000;
 
 /** Returns the membership of one started pool. */
 export function createMembership(options: MembershipOptions): Membership {
-  const { pool, own, connector, clock, logger } = options;
+  const { pool, own, claim, connector, clock, logger } = options;
   const pins = new Map<string, string>();
   const listeners = new Set<() => void>();
   /** The clusters that replication connects to, with the names of their syncers. */
@@ -78,6 +80,7 @@ export function createMembership(options: MembershipOptions): Membership {
   const self = { cluster: own.cluster, registry: own.registry, node: pool.node };
   /** Our published sample. */
   let holds = '';
+  let published = JSON.stringify(writeTags(own));
   /** The address of each member at the last look. */
   let lastAddresses = new Map<string, string>();
   let sampleTimer: Timer | undefined;
@@ -130,7 +133,7 @@ export function createMembership(options: MembershipOptions): Membership {
     logger.error(
       { ...conflict },
       `two sites use the name '${conflict.cluster}': ${conflict.refusedMembers.join(', ')} ` +
-        `is refused; give each site its own --cluster-name`,
+        `is refused; give each site its own --cluster-name, or see “syncer status”`,
     );
   };
 
@@ -145,26 +148,33 @@ export function createMembership(options: MembershipOptions): Membership {
     );
   };
 
+  /** Publishes our tags if they have changed. A failure is tried again with the next call. */
+  const publish = (): void => {
+    // A clone recognises itself by our sample, so the first one does not wait for `sample`.
+    if (hashesIn(holds).length === 0) holds = options.registrySample();
+    const tags = writeTags({ ...own, claim: claim.tag, ...(holds === '' ? {} : { holds }) });
+    if (JSON.stringify(tags) === published) return;
+    published = JSON.stringify(tags);
+    pool.setTags(tags).catch((error: unknown) => {
+      published = '';
+      logger.debug({ error: String(error) }, 'the tags could not be renewed');
+    });
+  };
+
   /** Publishes the sample of our registry, and compares again once the others' samples have settled. */
   const sample = (): void => {
     sampleTimer = clock.after(sampleEveryMs, sample);
     const now = options.registrySample();
-    const before = holds;
     // While our registry is unknown, an outdated sample would look like that of another one.
-    if (hasDrifted(before, now)) {
-      holds = now;
-      const tags = writeTags({ ...own, ...(now === '' ? {} : { holds: now }) });
-      pool.setTags(tags).catch((error: unknown) => {
-        holds = before;
-        logger.debug({ error: String(error) }, 'the tags could not be renewed');
-      });
-    }
+    if (hasDrifted(holds, now)) holds = now;
+    publish();
     if (likeness.isDue) look();
   };
 
   const take = (event: PoolEvent): void => {
     switch (event.type) {
       case 'user-event':
+      case 'namesake':
         return;
       case 'trouble':
         remember(event.trouble);
@@ -218,11 +228,13 @@ export function createMembership(options: MembershipOptions): Membership {
       joinKeeper.start();
       announcer.start();
       sample();
+      claim.start(pool, publish);
     },
     stop() {
       stopListening?.();
       joinKeeper.stop();
       announcer.stop();
+      claim.stop();
       sampleTimer?.cancel();
     },
     onChange(listener) {

@@ -2,6 +2,7 @@
 
 import type { PoolMember } from '../gossip/pool.ts';
 import { hostPort } from '../support/address.ts';
+import { describeMember } from './claim.ts';
 import type { RegistryLikeness } from './registry-likeness.ts';
 import { readTags, type SyncerTags } from './tags.ts';
 import { compareText } from '../support/compare-text.ts';
@@ -61,7 +62,7 @@ const neverCompared: CompareRegistries = { compare: () => undefined, akin: () =>
 /**
  * Groups the pool by cluster. `pins` keeps the registry identity that each cluster name was first seen with. A member
  * that comes later with another registry is refused and reported. The contents of two registries count more than their
- * addresses.
+ * addresses. A member that calls itself a duplicate (claim.ts) is refused even if it is the only one.
  */
 export function viewPool(
   members: readonly PoolMember[],
@@ -83,9 +84,13 @@ export function viewPool(
   const isAlone = byCluster
     .get(own.cluster)
     ?.some(({ member, tags }) => member.name === own.node && tags.clusterPort === 0);
+  const isDuplicate = members.some(
+    (member) => member.name === own.node && readTags(member)?.claim === 'duplicate',
+  );
   let replicas: readonly PoolMember[] = [];
-  for (const [cluster, candidates] of byCluster) {
-    // We never give up our own name. Others that use it are refused.
+  for (const [cluster, all] of byCluster) {
+    const candidates = all.filter(({ tags }) => tags.claim !== 'duplicate');
+    // Others that use our name are refused, unless we are the duplicate.
     const kept = cluster === own.cluster ? own.registry : pinFor(cluster, candidates, pins);
     const keeper = cluster === own.cluster ? own.node : keeperOf(cluster, kept, candidates, pins);
     const belongs = ({ member, tags }: Candidate): boolean => {
@@ -96,9 +101,10 @@ export function viewPool(
       if (likeness === 'other' && areLive) return false;
       return likeness === 'same' || agrees(tags, kept);
     };
-    const accepted = candidates.filter(belongs);
+    const accepted =
+      isDuplicate && cluster === own.cluster ? candidates : candidates.filter(belongs);
     // Only live members can be in conflict.
-    const refused = candidates.filter((one) => isLive(one.member) && !accepted.includes(one));
+    const refused = all.filter((one) => isLive(one.member) && !accepted.includes(one));
     if (refused.length > 0) {
       conflicts.push({
         cluster,
@@ -108,7 +114,7 @@ export function viewPool(
         own: cluster === own.cluster,
       });
     }
-    if (cluster === own.cluster) replicas = accepted.map(({ member }) => member);
+    if (cluster === own.cluster) replicas = isDuplicate ? [] : accepted.map(({ member }) => member);
     else if (accepted.length > 0) peers.push(peerOf(cluster, kept, accepted));
     const { node } = own;
     const beside = accepted.filter(({ member, tags }) => {
@@ -218,5 +224,5 @@ function isNamed({ member }: Candidate, name: string | undefined): boolean {
 }
 
 function nameOf({ member }: Candidate): string {
-  return `${member.name} (${hostPort(member.address, member.port)})`;
+  return describeMember(member);
 }

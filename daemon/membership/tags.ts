@@ -22,7 +22,12 @@ const keys = {
   etcdTls: 'syncer-etcd-tls',
   /** The version of the syncer. */
   version: 'syncer-version',
+  /** Its claim to the cluster name (claim.ts). */
+  claim: 'syncer-claim',
 } as const;
+
+/** `duplicate`: it has given way to another syncer with its cluster name, and nobody may follow it. */
+export type ClaimTag = 'duplicate' | { readonly rank: number; readonly startedMs: number };
 
 /** What a syncer publishes about itself in the pool. */
 export interface SyncerTags {
@@ -42,6 +47,8 @@ export interface SyncerTags {
   readonly etcdTls?: boolean;
   /** Missing if it is older than this tag. */
   readonly version?: string;
+  /** Missing if it is older than this tag. */
+  readonly claim?: ClaimTag;
   /** Random for each start. Only gossip reads it. */
   readonly runId?: string;
 }
@@ -59,6 +66,7 @@ export function writeTags(tags: SyncerTags): Readonly<Record<string, string>> {
     ...(tags.etcd === undefined ? {} : { [keys.etcd]: tags.etcd }),
     ...(tags.etcdTls === true ? { [keys.etcdTls]: 'true' } : {}),
     ...(tags.version === undefined ? {} : { [keys.version]: tags.version }),
+    ...(tags.claim === undefined ? {} : { [keys.claim]: claimText(tags.claim) }),
     ...(tags.runId === undefined ? {} : { [runIdTag]: tags.runId }),
   };
 }
@@ -81,7 +89,21 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
     ...(etcd === undefined ? {} : { etcd }),
     ...(tags[keys.etcdTls] === 'true' ? { etcdTls: true } : {}),
     ...(version === undefined ? {} : { version }),
+    ...claimOf(tags[keys.claim] ?? ''),
   };
+}
+
+function claimText(claim: ClaimTag): string {
+  return claim === 'duplicate'
+    ? claim
+    : `${claim.rank}.${Math.round(claim.startedMs).toString(36)}`;
+}
+
+function claimOf(text: string): Pick<SyncerTags, 'claim'> {
+  if (text === 'duplicate') return { claim: text };
+  const [, rank, started] = /^(\d)\.([\da-z]+)$/.exec(text) ?? [];
+  if (started === undefined) return {};
+  return { claim: { rank: Number(rank), startedMs: Number.parseInt(started, 36) } };
 }
 
 function portOf(text: string | undefined): number {

@@ -60,7 +60,9 @@ export type UnknownReason =
   | 'suspicious-loss'
   | 'differing-nodes'
   /** An external driver had a fault and is restarting. */
-  | 'driver-fault';
+  | 'driver-fault'
+  /** The same settings lead to another registry than before (same-registry.ts). */
+  | 'replaced';
 
 /** Two moments, milliseconds since 1970. */
 export interface Span {
@@ -154,6 +156,12 @@ export interface RegistryFacts {
   readonly kind: string;
   /** The address in use. */
   readonly address: string;
+  /**
+   * Tells this registry from others that the same settings may lead to, in words for people. It must stay the same
+   * when the registry restarts or loses its data, and be known before the first change is reported. Missing if the
+   * driver cannot tell.
+   */
+  readonly identity?: string | undefined;
   /** What the server calls itself; `unknown` where it does not say. */
   readonly version: string;
   /** Behaviours found by asking, name → value (`batch-heartbeat: 1.x`). */

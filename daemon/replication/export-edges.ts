@@ -25,6 +25,8 @@ export interface ExportEdgesOptions {
   readonly versions?: VersionRange;
   /** Returns the error if the caller at an address may not speak for a cluster. */
   impostor?(address: string, cluster: string): StreamEnd | undefined;
+  /** False while another syncer may own our cluster name. Default: true. */
+  readonly mayExport?: (() => boolean) | undefined;
   /** How many streams share the heartbeats of this syncer. */
   readonly streams: () => number;
   /** Set if other sites can be followed through us. */
@@ -146,6 +148,10 @@ export class ExportEdges {
 
   #judge(hello: ImporterHello): StreamEnd | undefined {
     const { source, node, registry } = this.#options;
+    if (this.#options.mayExport?.() === false) {
+      const reason = `'${node}' does not speak for '${source.cluster}': another syncer has that name`;
+      return { code: 'wrong-cluster', reason };
+    }
     if (hello.cluster !== source.cluster) return undefined;
     if (hello.node === node) {
       const reason = `'${node}' of cluster '${source.cluster}' has reached itself`;

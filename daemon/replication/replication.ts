@@ -46,6 +46,8 @@ export interface ReplicationOptions {
   /** The kind of that registry, shown to people at the peers. Empty if not given. */
   readonly registryKind?: string;
   readonly source: ExportSource;
+  /** False while another syncer may own our cluster name. Default: true. */
+  readonly mayExport?: () => boolean;
   /** Returns the sink for a peer. Called once per new peer. */
   sinkFor(cluster: string): ImportSink;
   /** Returns the export of a peer as we pass it on. Missing if other sites cannot be followed through us. */
@@ -140,13 +142,13 @@ export function createReplication(options: ReplicationOptions): Replication {
   const versions = options.versions === undefined ? {} : { versions: options.versions };
   const streams = (): number => Math.max(peers.size, exports.openStreams);
   const common = { node, registry, registryKind, clock, limits, streams, onChange, ...versions };
-  const { relayed, through = [] } = options;
+  const { relayed, mayExport, through = [] } = options;
   const relay = relayed && new Relay({ ...common, followed: (name) => followed(name) });
   const onImporter = (name: string): void => {
     const known = peers.get(name);
     if (known?.edge.isConnected === false) known.puller.hurry();
   };
-  const exports = new ExportEdges({ ...common, source, impostor, relay, onImporter });
+  const exports = new ExportEdges({ ...common, source, mayExport, impostor, relay, onImporter });
   const peers = new Map<string, Peer>();
   let server: Server | undefined;
   let unlisten = (): void => undefined;
@@ -213,6 +215,7 @@ export function createReplication(options: ReplicationOptions): Replication {
   };
 
   const bring = async (peer: ReplicationPeer, address: string): Promise<StreamEnd> => {
+    if (mayExport?.() === false) return { code: 'duplicate', reason: 'we export nothing' };
     if (exports.isImportedBy(peer.cluster)) {
       return { code: 'duplicate', reason: 'the export is pulled from us' };
     }

@@ -8,6 +8,7 @@ import type { Config } from '../config/schema.ts';
 import type { CheckContext, RegistryLook } from '../diagnostics/check.ts';
 import type { RegistryCondition } from '../registry/driver.ts';
 import { createDriver } from '../registry/drivers.ts';
+import { requireSameRegistry } from '../registry/same-registry.ts';
 import { hasPool } from '../pool/pool-file.ts';
 import type { Clock } from '../support/clock.ts';
 import { silentLogger } from '../support/logger.ts';
@@ -50,7 +51,7 @@ export function checkContextOf(
     askDriver:
       config.registry.kind === 'servicecenter'
         ? undefined
-        : (signal) => lookAt(config.registry, config.clusterName, clock, signal),
+        : (signal) => lookAt(config, clock, signal),
     etcd: config.mode === 'single' ? undefined : etcdOf(config.cluster),
     ...signInPart(config, clock),
     running,
@@ -74,16 +75,20 @@ const answering: ReadonlySet<string> = new Set(['waiting-for-owners', 'suspiciou
 
 /** Starts a driver, and stops it as soon as it knows the condition of its registry. */
 async function lookAt(
-  registry: Config['registry'],
-  cluster: string,
+  { registry, clusterName: cluster, dataDir }: Config,
   clock: Clock,
   signal: AbortSignal,
 ): Promise<RegistryLook> {
-  const driver = createDriver(
+  const bare = createDriver(
     registry.kind,
     { registry: registryAccess(registry, cluster), options: registry.options },
     { clock, random: systemRandom, logger: silentLogger },
   );
+  const { driver } = requireSameRegistry(bare, registry, {
+    dataDir,
+    logger: silentLogger,
+    readOnly: true,
+  });
   const beganMs = clock.monotonicMs();
   try {
     const condition = await new Promise<RegistryCondition>((resolve, reject) => {

@@ -56,6 +56,7 @@
     'joined-pool',
     'expelled',
     'secured',
+    'accepted',
     'member-removed',
     'lead-moved',
     'left-pool',

@@ -2,7 +2,7 @@
 
 import type { Clock } from '../../support/clock.ts';
 import type { Random } from '../../support/random.ts';
-import type { JoinResult } from '../pool.ts';
+import type { JoinResult, PingResult } from '../pool.ts';
 import type { Address, OpenTransport } from '../transport/transport.ts';
 import { encodeCompounds } from '../wire/compound.ts';
 import type { Envelope } from '../wire/datagram.ts';
@@ -17,6 +17,7 @@ import type { Core } from './core.ts';
 import { Counters } from './counters.ts';
 import { DatagramHandler } from './datagram-handler.ts';
 import type { Delegates } from './delegate.ts';
+import { directPing } from './direct-ping.ts';
 import { Gossiper } from './gossip.ts';
 import { joinAll } from './join.ts';
 import { Keyring } from './keyring.ts';
@@ -70,6 +71,7 @@ export interface MemberlistPort {
   updateNode(timeoutMs: number): Promise<void>;
   /** Advertises another address from now on, with the same port. */
   advertise(host: string): void;
+  ping(name: string, to: Address, timeoutMs: number): Promise<PingResult>;
   /** Sends a user message in one datagram. Throws if it is too long for one. */
   sendUser(to: Address, bytes: Uint8Array): void;
   /** Sends a user message over a stream. Rejects if the peer does not accept it. */
@@ -219,6 +221,10 @@ export class Memberlist implements MemberlistPort {
       if (node.name === this.#config.name) continue;
       for (const datagram of datagrams) packets.send(socketAddress(node), datagram, node);
     }
+  }
+
+  async ping(name: string, to: Address, timeoutMs: number): Promise<PingResult> {
+    return directPing(this.#started(), name, to, timeoutMs);
   }
 
   sendUser(to: Address, bytes: Uint8Array): void {

@@ -82,7 +82,13 @@ export class Prober {
       direct = false;
       nacks.expected = this.#askOthers(target, seqNo);
       if (config.tcpPings && target.versions.pMax >= streamPingProtocol) {
-        streamAnswer = streamPing(this.#core, target, seqNo, startMs + intervalMs);
+        streamAnswer = streamPing(
+          this.#core,
+          target.name,
+          socketAddress(target),
+          seqNo,
+          startMs + intervalMs,
+        );
       }
     });
     this.#decideAfter(intervalMs, () => {

@@ -4,7 +4,7 @@
 import { sleep, type Clock } from '../../support/clock.ts';
 import { putNewest } from '../../support/newest.ts';
 import { formatAddress, socketAddress, type Node } from '../memberlist/node.ts';
-import { runIdTag, type MemberStatus, type PoolTrouble } from '../pool.ts';
+import { runIdTag, type MemberStatus, type PoolMember, type PoolTrouble } from '../pool.ts';
 import type { Address } from '../transport/transport.ts';
 import { decodeText } from '../wire/text.ts';
 import type { Member } from './members.ts';
@@ -52,6 +52,7 @@ interface ConflictPort {
   memberOf(name: string): Member | undefined;
   isRunning(): boolean;
   report(trouble: PoolTrouble): void;
+  namesake(other: PoolMember): void;
   /** Called if the majority knows another holder of our name. */
   lost(detail: string): void;
 }
@@ -74,6 +75,15 @@ export class NameConflicts {
     const { name } = existing;
     const holder = formatAddress(socketAddress(existing));
     const rival = formatAddress(socketAddress(other));
+    if (name === this.#port.self) {
+      const { host: address, port } = socketAddress(other);
+      const seen = {
+        status: 'alive',
+        roundTripMs: undefined,
+        sinceMs: this.#port.clock.nowMs(),
+      } as const;
+      this.#port.namesake({ name, address, port, tags: decodeTags(other.meta), ...seen });
+    }
     if (this.#open.has(name) || this.#open.size >= maxNames) return;
     this.#open.add(name);
     const resolving =

@@ -45,6 +45,7 @@ export class EventCoalescer {
         this.#addUserEvent(event);
         break;
       case 'trouble':
+      case 'namesake':
       case 'evicted': {
         this.#emit(event);
         return;

@@ -11,6 +11,7 @@ import type { Delegates } from '../memberlist/delegate.ts';
 import type { MemberlistOptions, MemberlistPort } from '../memberlist/memberlist.ts';
 import { formatAddress, socketAddress } from '../memberlist/node.ts';
 import type {
+  GossipPool,
   JoinResult,
   Plain,
   PoolEvent,
@@ -160,6 +161,7 @@ export class Serf {
       memberOf: (name) => this.#members.get(name),
       isRunning: () => this.#phase === 'running',
       report: (trouble) => this.#emit({ type: 'trouble', trouble }),
+      namesake: (other) => this.#emit({ type: 'namesake', other }),
       lost: (detail) => void this.#evict(detail),
     });
     this.#delegate = new SerfDelegate({
@@ -276,6 +278,8 @@ export class Serf {
     await this.#memberlist?.shutdown();
     await this.#snapshot?.close();
   }
+
+  readonly ping: GossipPool['ping'] = async (...args) => this.#requireRunning().ping(...args);
 
   /**
    * Makes all members treat a failed one as left, and with `prune` remove it at once. A live member

@@ -78,6 +78,8 @@ class InProcessPool implements MovablePool {
   forceLeave: GossipPool['forceLeave'] = async (node, prune) =>
     this.#started().forceLeave(node, prune);
 
+  ping: GossipPool['ping'] = async (...args) => this.#started().ping(...args);
+
   setTags: GossipPool['setTags'] = async (tags) => this.#started().setTags(tags);
 
   advertise: MovablePool['advertise'] = async (host) => this.#started().advertise(host);

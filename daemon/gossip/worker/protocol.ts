@@ -1,6 +1,7 @@
 // The messages between the two threads: plain values that a message port can copy.
 
 import type {
+  GossipPool,
   IncomingQuery,
   KeyOperation,
   Plain,
@@ -18,6 +19,7 @@ export type Call =
   | { readonly op: 'leave' }
   | { readonly op: 'close' }
   | { readonly op: 'forceLeave'; readonly node: string; readonly prune: boolean }
+  | { readonly op: 'ping'; readonly args: Parameters<GossipPool['ping']> }
   | { readonly op: 'setTags'; readonly tags: Readonly<Record<string, string>> }
   | {
       readonly op: 'sendEvent';

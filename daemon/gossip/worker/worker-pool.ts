@@ -97,6 +97,8 @@ class WorkerPool implements GossipPool {
   forceLeave: GossipPool['forceLeave'] = (node, prune) =>
     this.#call({ op: 'forceLeave', node, prune });
 
+  ping: GossipPool['ping'] = (...args) => this.#call({ op: 'ping', args });
+
   setTags: GossipPool['setTags'] = async (tags) => {
     await this.#call({ op: 'setTags', tags });
     this.#settings = { ...this.#settings, tags };

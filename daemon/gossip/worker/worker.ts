@@ -109,6 +109,8 @@ function run(wanted: Call): Promise<unknown> {
       return pool.close();
     case 'forceLeave':
       return pool.forceLeave(wanted.node, wanted.prune);
+    case 'ping':
+      return pool.ping(...wanted.args);
     case 'setTags':
       return pool.setTags(wanted.tags);
     case 'sendEvent':

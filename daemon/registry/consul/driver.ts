@@ -35,6 +35,11 @@ export const driver = defineDriver({
   create,
 });
 
+/** A token may lack the right to see the datacenter. */
+function identityOf(datacenter = 'not shown'): string | undefined {
+  return datacenter === 'not shown' ? undefined : `datacenter ${datacenter}`;
+}
+
 function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = consulSettings({ ...options, ...environment.registry });
   const { clock, logger } = environment;
@@ -85,6 +90,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     facts: () => ({
       kind: 'consul',
       address: http.address,
+      identity: identityOf(audit.findings.datacenter),
       version: audit.version,
       findings: feed.whole
         ? {

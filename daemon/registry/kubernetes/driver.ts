@@ -103,6 +103,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     facts: () => ({
       kind: 'kubernetes',
       address: settings.context.server,
+      identity: settings.context.server,
       version: reader.version,
       findings: {
         login: settings.context.source,
