@@ -3,6 +3,7 @@
 
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
+import { freePort } from '../../support/free-port.ts';
 
 export interface CutLine {
   readonly port: number;
@@ -41,7 +42,8 @@ export async function layLine(targetPort: number, host = '127.0.0.1'): Promise<C
     const address = server.address();
     return typeof address === 'object' && address !== null ? address.port : 0;
   };
-  const port = await listen(0);
+  // Not port 0: the system could give that to another program while the line is cut.
+  const port = await listen(await freePort(host));
   const cut = async (): Promise<void> => {
     if (!server.listening) return;
     const closed = once(server, 'close');

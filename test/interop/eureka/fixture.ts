@@ -2,28 +2,31 @@
 // that keeps them, the connection is cut instead.
 
 import { setTimeout as wait } from 'node:timers/promises';
+import type { RegistryCondition, RegistryDriver } from '../../../daemon/registry/driver.ts';
 import { driver as eureka } from '../../../daemon/registry/eureka/driver.ts';
 import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';
 import type { RegistryFixture } from '../../contract/registry-driver.ts';
+import { poll } from '../../support/poll.ts';
 import { layLine } from './cut-line.ts';
 import { eurekaNative } from './eureka-native.ts';
 import { startEureka } from './eureka-server.ts';
-
-/** How long a restart that keeps the data takes. */
-const cutMs = 1_000;
 
 /** Returns a fixture with its own server. */
 export async function eurekaFixture(): Promise<RegistryFixture> {
   const server = await startEureka();
   const line = await layLine(server.port);
+  /** The last condition of each driver that runs. */
+  const conditions = new Map<RegistryDriver, RegistryCondition>();
+  const isCutOff = (condition: RegistryCondition): boolean =>
+    condition.state === 'unknown' && condition.reason === 'unreachable';
   return {
     servicesNeedInstances: true,
     refusedService: { name: 'a/b' },
-    createDriver: (options = {}) =>
-      runInProcess(eureka)(
+    createDriver(options = {}) {
+      const driver = runInProcess(eureka)(
         {
           addresses: [`http://127.0.0.1:${line.port}/eureka`],
           requestTimeoutMs: 2_000,
@@ -31,13 +34,25 @@ export async function eurekaFixture(): Promise<RegistryFixture> {
           ...options,
         },
         { clock: systemClock, random: systemRandom, logger: silentLogger },
-      ),
+      );
+      const [start, stop] = [driver.start.bind(driver), driver.stop.bind(driver)];
+      driver.start = (observer, memory) => {
+        const condition = (told: RegistryCondition): void => {
+          conditions.set(driver, told);
+          observer.condition(told);
+        };
+        start({ changed: (change) => observer.changed(change), condition }, memory);
+      };
+      driver.stop = () => stop().finally(() => conditions.delete(driver));
+      return driver;
+    },
     // Applications connect directly, and are never cut off.
     native: eurekaNative(server.url),
     async restart(data) {
       await line.cut();
       if (data === 'lose') await server.restart();
-      else await wait(cutMs);
+      // Like a real restart, it lasts long enough to be noticed, even on a busy machine.
+      else await poll(() => [...conditions.values()].every(isCutOff) || undefined, 60_000);
       await line.mend();
     },
     async outage(meanwhile) {
