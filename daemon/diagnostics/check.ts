@@ -6,6 +6,7 @@ import type { RegistryAccess } from '../registry/access.ts';
 import type { UnknownReason } from '../registry/driver.ts';
 import type { SyncStatus } from '../sync/engine.ts';
 import type { Clock } from '../support/clock.ts';
+import type { SyncerError } from '../../proto/errors.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../proto/health.ts';
 import type { MessageKey } from '../../proto/translate.ts';
@@ -72,7 +73,10 @@ export interface CheckContext {
   readonly signIn?: {
     readonly issuer: string;
     /** Rejects with the problem. `clockOffsetMs` is its clock minus ours. */
-    probe(): Promise<{ readonly clockOffsetMs: number | undefined }>;
+    probe(): Promise<{
+      readonly clockOffsetMs: number | undefined;
+      readonly warning?: SyncerError | undefined;
+    }>;
   };
   /** What the running daemon knows, or `undefined` if no daemon uses this data directory. */
   readonly running:

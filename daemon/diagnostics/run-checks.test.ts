@@ -123,7 +123,7 @@ describe('the self-checks', () => {
     expect(await keyFor(rpc)).toBe('errors.join.rpc-port.text');
     expect(await keyFor(registry)).toBe('errors.join.http-port.text');
     expect(await keyFor(quiet)).toBe('doctor.text.join-ports');
-    const port = portOf(quiet);
+    const port = 1;
     for (const server of [rpc, quiet]) server.close();
     const gone = await check('join-ports', { joinAddresses: [`127.0.0.1:${port}`] });
     expect(gone.text.key).toBe('errors.join.unreachable.text');

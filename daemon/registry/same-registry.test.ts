@@ -32,7 +32,8 @@ async function runAt(current: 'lab' | 'prod', more: object = {}) {
   const content = {
     'current-context': current,
     clusters: entries.map(([name, server]) => ({ name, cluster: { server: urlOf(server) } })),
-    contexts: entries.map(([name]) => ({ name, context: { cluster: name } })),
+    contexts: entries.map(([name]) => ({ name, context: { cluster: name, user: name } })),
+    users: entries.map(([name, { token }]) => ({ name, user: { token } })),
   };
   writeFileSync(kubeconfig, JSON.stringify(content));
   const addresses = ['https://kubernetes.default.svc'];

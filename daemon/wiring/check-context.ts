@@ -61,12 +61,8 @@ export function checkContextOf(
 function signInPart({ ui }: Config, clock: Clock): Pick<CheckContext, 'signIn'> {
   const { issuer } = ui.signIn;
   if (issuer === undefined) return {};
-  const probe = async () => {
-    // Loaded only here: few sites use sign-in, and the start should be fast.
-    const { signInOf } = await import('./sign-in-of.ts');
-    const found = await signInOf(ui, clock)?.probe(`${ui.url ?? 'https://localhost/'}sign-in/done`);
-    return { clockOffsetMs: found?.clockOffsetMs };
-  };
+  // Loaded only here: few sites use sign-in, and the start should be fast.
+  const probe = async () => (await import('./sign-in-of.ts')).probeSignIn(ui, clock);
   return { signIn: { issuer, probe } };
 }
 
