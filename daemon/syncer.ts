@@ -13,12 +13,15 @@ import { answerLookup, lookupQuery } from './control/lookup.ts';
 import type { ConfigAccess, LogSource, RuleLoss } from './control/ports.ts';
 import { startControlServer } from './control/server.ts';
 import { createGossipPool } from './gossip/worker/worker-pool.ts';
+import { Claim } from './membership/claim.ts';
+import { openClaimFile } from './membership/claim-file.ts';
 import { createMembership } from './membership/membership.ts';
 import { hostPort, isWildcard } from './support/address.ts';
 import { createSyncerHosts } from './membership/syncer-hosts.ts';
 import { registryIdentity, writeTags, type SyncerTags } from './membership/tags.ts';
 import { createPeople } from './people/people.ts';
 import { createDriver } from './registry/drivers.ts';
+import { requireSameRegistry } from './registry/same-registry.ts';
 import { createReplication } from './replication/replication.ts';
 import { forgetEtcd } from './store/etcd-store.ts';
 import { openSqliteStore } from './store/sqlite-store.ts';
@@ -33,6 +36,7 @@ import { mayTry } from './sync/places.ts';
 import { capacityOf } from './sync/capacity.ts';
 import { RelayedExports } from './sync/relayed-exports.ts';
 import { createSyncEngine } from './sync/sync-engine.ts';
+import { accept } from './wiring/accept.ts';
 import { closings } from './wiring/closings.ts';
 import { controlBackend } from './wiring/control-backend.ts';
 import { gossipAddressClient, ownGossipAddress } from './wiring/gossip-address.ts';
@@ -116,7 +120,13 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       logger: log('pool'),
       tokens,
     });
-    const node = place.pool?.nodeName(config.node) ?? config.node;
+    const usualNode = place.pool?.nodeName(config.node) ?? config.node;
+    const claimStore = openClaimFile(config.dataDir, {
+      cluster,
+      node: usualNode,
+      hostname: hostname(),
+    });
+    const node = claimStore.nodeName;
     rememberName(config.dataDir, cluster);
     const { addresses } = config.registry;
     const registry = keptIdentity(
@@ -159,7 +169,11 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       { registry: registryAccess(config.registry, cluster), options: config.registry.options },
       surroundings,
     );
-    const driver = replica?.fence(bare) ?? bare;
+    const sameRegistry = requireSameRegistry(bare, config.registry, {
+      dataDir: config.dataDir,
+      logger: log('registry'),
+    });
+    const driver = replica?.fence(sameRegistry.driver) ?? sameRegistry.driver;
     const { through } = config.peers;
     const isRelay = through.includes(cluster);
     const engine = createSyncEngine({
@@ -192,7 +206,17 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       return relayed?.keep(sink) ?? sink;
     };
     const gossipAddress = Promise.withResolvers<GossipAddress>();
+    const clusterPort = replica === undefined ? 0 : config.cluster.port;
+    const claim = new Claim({
+      own: { cluster, registry, clusterPort },
+      store: claimStore,
+      registrySample: () => engine.registrySample,
+      verdictChanged: () => ask('restart'),
+      clock,
+      logger: log('membership'),
+    });
     const replication = createReplication({
+      mayExport: () => claim.mayExport(),
       cluster,
       node,
       registry,
@@ -223,7 +247,8 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       rpcPort: rpc.port,
       tls: config.tls.cert !== undefined || place.pool?.roster.isClosed === true,
       // 0 says that this syncer is alone, and replicas of its cluster wait for it (cluster/replica.ts).
-      clusterPort: replica === undefined ? 0 : config.cluster.port,
+      clusterPort,
+      claim: claim.tag,
       api: replicationApi,
       ...(replica?.etcdVersion === undefined ? {} : { etcd: replica.etcdVersion }),
       version: parts.version,
@@ -245,10 +270,13 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       },
       { clock, logger: log('gossip') },
     );
-    pool.answer(lookupQuery, (query) => answerLookup(engine, query));
+    pool.answer(lookupQuery, (query) =>
+      claim.mayExport() ? answerLookup(engine, query) : undefined,
+    );
     const gossip = await pool.start();
     gossipAddress.resolve(ownGossipAddress(config.gossip, gossip));
-    undo.push({ name: 'gossip', run: () => pool.leave() });
+    // A clone would announce the departure of the original, whose node name it has.
+    undo.push({ name: 'gossip', run: () => (claim.hasNamesake ? pool.close() : pool.leave()) });
     syncersOf = createSyncerHosts(pool, config.peers.static);
     // Tell the peers before the pool announces that we left, because then nobody listens to us any more.
     undo.push({ name: 'replication', run: sayGoodbye });
@@ -256,6 +284,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     const membership = createMembership({
       pool,
       own: tags,
+      claim,
       registrySample: () => engine.registrySample,
       joinAddresses: config.gossip.join,
       askGossipAddress: gossipAddressClient((host) => replication.credentials(host, tags.tls)),
@@ -280,7 +309,9 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       const addresses = [hostPort(address.host, address.port)];
       replication.connect({ cluster: peer, addresses, tls: config.tls.cert !== undefined });
     }
-    const replicas = replica?.begin({ pool, membership, replication, engine });
+    const replicas = claimStore.isDuplicate
+      ? undefined
+      : replica?.begin({ pool, membership, replication, engine });
     undo.push({ name: 'cluster', run: () => replica?.stop() });
     pool.onEvent((event) => {
       if (event.type !== 'evicted') return;
@@ -310,6 +341,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
         version: parts.version,
         startedMs: clock.nowMs(),
         dataDirectory: config.dataDir,
+        poolSite: place.pool?.site,
       },
       config,
       engine,
@@ -331,6 +363,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       },
       closeSite,
       failingWebhooks: () => outlets.notifier?.failures() ?? [],
+      accept: (dryRun) => accept({ cluster, claim, claimStore, sameRegistry }, dryRun),
       shutdown: () => ask('shutdown'),
       restart: () => ask('restart'),
       async leave(forMs) {

@@ -18,6 +18,7 @@ export const healthTable = {
   'registry-suspicious-loss': 'error',
   'registry-differing-nodes': 'error',
   'registry-driver-fault': 'error',
+  'registry-replaced': 'error',
 
   'peer-silent': 'warning',
   'peer-connecting': 'warning',
@@ -50,6 +51,8 @@ export const healthTable = {
   'no-leader': 'error',
   'etcd-away': 'error',
   'waits-for-single': 'info',
+  'name-refused': 'error',
+  'peer-name-refused': 'error',
   'name-taken': 'error',
   'name-shared': 'error',
   'same-registry': 'error',

@@ -1,6 +1,7 @@
 // Every command, in the order of `--help`.
 
 import type { CommandSpec } from './command.ts';
+import { acceptCommand } from './commands/accept.ts';
 import { activityCommand } from './commands/activity.ts';
 import { clusterCommand } from './commands/cluster.ts';
 import { clustersCommand } from './commands/clusters.ts';
@@ -57,6 +58,7 @@ export const commands: readonly CommandSpec[] = [
   queryCommand,
   leaveCommand,
   forceLeaveCommand,
+  acceptCommand,
   retireCommand,
   withdrawCommand,
   keysCommand,

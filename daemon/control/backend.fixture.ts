@@ -169,6 +169,7 @@ export function fixtureBackend(
     uiLink: () => ({ url: 'http://127.0.0.1:30193/open/once', expiresMs: startedMs + 300_000 }),
     shutdown: (reason) => order(`shutdown ${reason}`),
     restart: () => order('restart'),
+    accept: () => ({ site: '', registry: '' }),
     closeSite: (cluster, isOpen) => order(`${isOpen ? 'reopen' : 'close'} ${cluster ?? 'all'}`),
     leave: async (forMs) => {
       order(forMs === undefined ? 'leave' : `leave ${forMs}`);
@@ -324,6 +325,7 @@ function poolOf(
     join: never,
     leave: never,
     close: never,
+    ping: never,
     setTags: never,
     setKeys: never,
     sendEvent: never,

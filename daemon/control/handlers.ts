@@ -299,6 +299,14 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
       setImmediate(() => backend.restart());
       return {};
     }),
+    accept: serve.unary(({ dryRun }, _signal, by) => {
+      const accepted = backend.accept(dryRun);
+      const what = [accepted.site, accepted.registry].filter((text) => text !== '').join(', ');
+      if (dryRun || what === '') return accepted;
+      note(by, 'accepted', because('accepted', { what }));
+      setImmediate(() => backend.restart());
+      return accepted;
+    }),
     shutdown: serve.unary(({ reason }, _signal, by) => {
       note(by, 'stop', because('stop-ordered'));
       // The answer must be sent first, because the server waits for open calls when it stops.

@@ -23,6 +23,7 @@ import type {
   LookupResponse,
 } from '../../proto/gen/syncer/replication/v1/replication.ts';
 import type {
+  AcceptResponse,
   ExpelRequest,
   ExpelResponse,
   InviteRequest,
@@ -44,6 +45,8 @@ export interface DaemonIdentity {
   /** Milliseconds since 1970. */
   readonly startedMs: number;
   readonly dataDirectory: string;
+  /** The name by which a closed pool knows this site. */
+  readonly poolSite?: string | undefined;
 }
 
 /** A link on which a peer reads our export. */
@@ -252,6 +255,8 @@ export interface ControlBackend {
   closeSite(cluster: string | undefined, isOpen: boolean, by: Person): void;
   /** Ends the daemon gracefully after the answer was sent. */
   shutdown(reason: string): void;
+  /** Stores that a person accepts this machine or its registry (wiring/accept.ts). */
+  accept(dryRun: boolean): AcceptResponse;
   /** Restarts the daemon with the current configuration file. */
   restart(): void;
   /**

@@ -67,6 +67,7 @@ export function conditionsOf(
     certificates: backend.certificates(),
     pool: backend.poolDesk.view(),
     storage: backend.storage.state(),
+    poolSite: backend.identity.poolSite,
     troubles: backend.troubles(),
     webhooks: backend.failingWebhooks(),
     config: backend.config.standing(),

@@ -15,6 +15,7 @@ import { certificateConditions, type CertificateLife } from './certificate-condi
 import { leadConditions, type LeadView } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
 import { notifyConditions, type FailingWebhook } from './notify-conditions.ts';
+import { ownNameRefused, refusedPeerNames } from './name-conditions.ts';
 import { pauseFacts, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
 import { storageConditions } from './storage-conditions.ts';
@@ -40,9 +41,11 @@ export interface HealthInput {
   /** The state of the configuration file, if it has changed since the start. */
   readonly config?: ConfigStanding;
   /** Who may take part in the pool, if known. */
-  readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'>;
+  readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'> & Partial<Pick<Pool, 'sites'>>;
   readonly storage?: StorageState;
   readonly webhooks?: readonly FailingWebhook[];
+  /** The name by which a closed pool knows this site. */
+  readonly poolSite?: string | undefined;
   /** Problems of the pool in the last minutes. */
   readonly troubles: readonly (PoolTrouble & { readonly lastMs: number })[];
 }
@@ -56,8 +59,10 @@ const leasesInTimeShare = 0.99;
 
 /** Returns all conditions, the worst first, then the oldest. */
 export function assess(input: HealthInput): readonly Condition[] {
-  // The others do not answer a site that they have expelled. That is no trouble of their own.
-  const peers = (input.pool?.expelledBy ?? '') === '' ? input.sync.peers : [];
+  const refusedName = ownNameRefused(input);
+  // The others do not answer a site that they have expelled, or whose name they refuse. That is no trouble of their own.
+  const peers =
+    (input.pool?.expelledBy ?? '') === '' && refusedName === undefined ? input.sync.peers : [];
   return [
     ...registryConditions(input.sync),
     ...peers
@@ -71,6 +76,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     }),
     ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
     ...poolConditions(input),
+    ...(refusedName === undefined ? refusedPeerNames(input) : [refusedName]),
     ...(input.lead === undefined ? [] : leadConditions(input.lead, input.nowMs)),
     ...syncConditions(input.sync, (input.view?.doubles ?? []).length > 0),
     ...storageConditions(input.storage ?? {}, input.sync.storeTrouble, input.nowMs),

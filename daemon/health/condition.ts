@@ -96,6 +96,8 @@ const clauseCodes = [
   'paused-there',
   'refused-there',
   'clock-skew',
+  'name-refused',
+  'peer-name-refused',
   'name-taken',
   'name-shared',
   'same-registry',

@@ -46,6 +46,7 @@ export interface ControlParts {
   uiLink(person: Person): UiLink;
   shutdown(reason: string): void;
   restart(): void;
+  accept: ControlBackend['accept'];
   closeSite: ControlBackend['closeSite'];
   failingWebhooks: ControlBackend['failingWebhooks'];
   leave(forMs: number | undefined): Promise<number>;
@@ -111,6 +112,7 @@ export function controlBackend(parts: ControlParts): ControlBackend {
     uiLink: (person) => parts.uiLink(person),
     shutdown: (reason) => parts.shutdown(reason),
     restart: () => parts.restart(),
+    accept: parts.accept,
     closeSite: (cluster, isOpen, by) => parts.closeSite(cluster, isOpen, by),
     leave: (forMs) => parts.leave(forMs),
   };

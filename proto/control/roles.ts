@@ -61,6 +61,7 @@ export const neededRoles: Readonly<Record<ControlMethod, Role>> = {
   makeUiLink: 'viewer',
   shutdown: 'administrator',
   restart: 'administrator',
+  accept: 'administrator',
   probeAddress: 'administrator',
 };
 

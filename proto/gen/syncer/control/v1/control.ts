@@ -1135,6 +1135,19 @@ export interface RestartRequest {}
 
 export interface RestartResponse {}
 
+export interface AcceptRequest {
+  /** Only asks what would be accepted. */
+  dryRun: boolean;
+}
+
+/** Each field is empty if there is nothing of its kind to accept. */
+export interface AcceptResponse {
+  /** The site that this machine takes over. */
+  site: string;
+  /** The identity of the new registry. */
+  registry: string;
+}
+
 export interface ProbeAddressRequest {
   /** `registry`, `join`, `listen`. */
   kind: string;
@@ -13710,6 +13723,128 @@ export const RestartResponse: MessageFns<RestartResponse> = {
   },
 };
 
+function createBaseAcceptRequest(): AcceptRequest {
+  return { dryRun: false };
+}
+
+export const AcceptRequest: MessageFns<AcceptRequest> = {
+  encode(message: AcceptRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.dryRun !== false) {
+      writer.uint32(8).bool(message.dryRun);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AcceptRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAcceptRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.dryRun = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<AcceptRequest>): AcceptRequest {
+    return AcceptRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AcceptRequest>): AcceptRequest {
+    const message = createBaseAcceptRequest();
+    message.dryRun = object.dryRun ?? false;
+    return message;
+  },
+};
+
+function createBaseAcceptResponse(): AcceptResponse {
+  return { site: '', registry: '' };
+}
+
+export const AcceptResponse: MessageFns<AcceptResponse> = {
+  encode(message: AcceptResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== '') {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.registry !== '') {
+      writer.uint32(18).string(message.registry);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AcceptResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAcceptResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.registry = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<AcceptResponse>): AcceptResponse {
+    return AcceptResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AcceptResponse>): AcceptResponse {
+    const message = createBaseAcceptResponse();
+    message.site = object.site ?? '';
+    message.registry = object.registry ?? '';
+    return message;
+  },
+};
+
 function createBaseProbeAddressRequest(): ProbeAddressRequest {
   return { kind: '', address: '' };
 }
@@ -15180,6 +15315,21 @@ export const ControlServiceService = {
       Buffer.from(RestartResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): RestartResponse => RestartResponse.decode(value),
   },
+  /**
+   * Confirms that this machine is the site although it was refused as a duplicate, or that the registry is the right
+   * one although it is another one than before. The daemon restarts if there was anything to accept.
+   */
+  accept: {
+    path: '/syncer.control.v1.ControlService/Accept' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: AcceptRequest): Buffer =>
+      Buffer.from(AcceptRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AcceptRequest => AcceptRequest.decode(value),
+    responseSerialize: (value: AcceptResponse): Buffer =>
+      Buffer.from(AcceptResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): AcceptResponse => AcceptResponse.decode(value),
+  },
   /** Tries an address as a person has typed it, before it is written anywhere. */
   probeAddress: {
     path: '/syncer.control.v1.ControlService/ProbeAddress' as const,
@@ -15268,6 +15418,11 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   shutdown: handleUnaryCall<ShutdownRequest, ShutdownResponse>;
   /** Starts the daemon anew with the configuration as it is written now. */
   restart: handleUnaryCall<RestartRequest, RestartResponse>;
+  /**
+   * Confirms that this machine is the site although it was refused as a duplicate, or that the registry is the right
+   * one although it is another one than before. The daemon restarts if there was anything to accept.
+   */
+  accept: handleUnaryCall<AcceptRequest, AcceptResponse>;
   /** Tries an address as a person has typed it, before it is written anywhere. */
   probeAddress: handleUnaryCall<ProbeAddressRequest, ProbeAddressResponse>;
 }
@@ -15956,6 +16111,25 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: RestartResponse) => void,
+  ): ClientUnaryCall;
+  /**
+   * Confirms that this machine is the site although it was refused as a duplicate, or that the registry is the right
+   * one although it is another one than before. The daemon restarts if there was anything to accept.
+   */
+  accept(
+    request: AcceptRequest,
+    callback: (error: ServiceError | null, response: AcceptResponse) => void,
+  ): ClientUnaryCall;
+  accept(
+    request: AcceptRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: AcceptResponse) => void,
+  ): ClientUnaryCall;
+  accept(
+    request: AcceptRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: AcceptResponse) => void,
   ): ClientUnaryCall;
   /** Tries an address as a person has typed it, before it is written anywhere. */
   probeAddress(
