@@ -2,9 +2,10 @@
 // in its registry; the change travels like any other and is read back here. The canary has no endpoints, so no
 // application can call it, and `sift` removes it from everything that is counted, shown and exported.
 
+import { canaryKey, isCanary, isCanaryService } from '../model/canary.ts';
 import type { CanaryChange } from '../model/records.ts';
-import { serviceKeyText, type Instance, type Service, type ServiceKey } from '../model/service.ts';
-import { readInstanceStamp, readServiceStamp, stampInstance, stampKeys } from '../model/stamp.ts';
+import type { Instance, Service, ServiceKey } from '../model/service.ts';
+import { readInstanceStamp, stampInstance, stampKeys } from '../model/stamp.ts';
 import type { InstanceRef, RegistryChange, RegistryDriver } from '../registry/driver.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -16,7 +17,7 @@ import type { ReadBack } from './read-back.ts';
 import { refOf } from './service-writer.ts';
 import type { WriterEpoch } from './writer-epoch.ts';
 
-const canaryName = 'syncer-canary';
+const canaryName = canaryKey.name;
 /** As long as the lease of ordinary copies, so that a killed syncer leaves the canary no longer than those. */
 const leaseSeconds = 86_400;
 /** A registry that has not shown a canary after this time has lost it. */
@@ -315,8 +316,8 @@ export class Canary {
 }
 
 export const canaryService: Service = {
-  ...{ domain: 'default', project: 'default', environment: '', app: 'syncer' },
-  ...{ name: canaryName, version: '1.0.0', serviceId: '', alias: '', level: 'BACK', status: 'UP' },
+  ...{ domain: 'default', project: 'default', ...canaryKey },
+  ...{ serviceId: '', alias: '', level: 'BACK', status: 'UP' },
   description: 'ServiceCenter Syncer measures by it how fast changes get to other sites.',
   ...{ registerBy: '', framework: undefined, properties: {}, tags: {}, schemas: [], paths: [] },
 };
@@ -343,20 +344,6 @@ export function canaryOf(of: {
     dataCenterInfo: undefined,
     version: canaryService.version,
   };
-}
-
-function isCanary({ properties }: Instance): boolean {
-  return properties[stampKeys.canary] !== undefined && readInstanceStamp(properties) !== undefined;
-}
-
-function isCanaryService(service: Service): boolean {
-  const { domain, project } = service;
-  const own = serviceKeyText({ ...canaryService, domain, project });
-  return (
-    service.name === canaryName &&
-    serviceKeyText(service) === own &&
-    readServiceStamp(service.properties) !== undefined
-  );
 }
 
 function keyOf({ serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>): string {

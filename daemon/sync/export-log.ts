@@ -151,6 +151,11 @@ export class ExportLog implements ExportSource {
     return [...this.#ghosts.keys()];
   }
 
+  /** Returns the keys of `ghostKeys` that were exported or changed after `revision`. */
+  ghostKeysAfter(revision: number): readonly string[] {
+    return [...this.#ghosts].flatMap(([key, ghost]) => (ghost.revision > revision ? [key] : []));
+  }
+
   has(key: string): boolean {
     return this.#records.has(key) || this.#ghosts.has(key);
   }

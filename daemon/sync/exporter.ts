@@ -18,8 +18,8 @@ export class Exporter {
   #condition: RegistryCondition | undefined;
   /** Whether the registry provably kept its content while we were away. */
   #kept = false;
-  /** Instances whose absence proves nothing nevertheless. */
-  #doubted: ReadonlySet<string> = new Set();
+  /** Records whose absence proves nothing nevertheless, because a restored backup may lack them. */
+  readonly #doubted = new Set<string>();
   /** False in a follower: its log is the leader's (`export-mirror.ts`). */
   #writes: boolean;
 
@@ -28,6 +28,11 @@ export class Exporter {
     this.#view = view;
     this.#rules = rules;
     this.#writes = writes;
+  }
+
+  /** Call it after loading the log, with the revision that it had when the witnesses were last stored. */
+  witnessedUpTo(revision: number): void {
+    for (const key of this.#log.ghostKeysAfter(revision)) this.#doubted.add(key);
   }
 
   /** Stops writing: from now on the log mirrors the leader's. */
@@ -67,9 +72,7 @@ export class Exporter {
     if (!this.#writes) return;
     const nowMs = change.seenAtMs;
     this.#kept ||= change.kept === true;
-    if (change.doubted !== undefined) {
-      this.#doubted = new Set(change.doubted.map((key) => `i/${key}`));
-    }
+    for (const key of change.doubted ?? []) this.#doubted.add(`i/${key}`);
     let wrote = false;
     for (const serviceId of this.#servicesOf(change)) {
       const local = this.#view.byId(serviceId);
@@ -159,6 +162,7 @@ export class Exporter {
       const isProven = this.#kept && !this.#doubted.has(key);
       this.#log.remove(key, isProven ? 'tombstone' : 'absence', nowMs, this.#audienceOf(key));
     }
+    this.#doubted.clear();
     return ghosts.length > 0;
   }
 

@@ -92,6 +92,8 @@ export interface ReplicaEngine extends SyncEngine {
 
 /** Interval of the periodic work. */
 const housekeepingMs = 5_000;
+/** State key: the revision of the export when the registry's witnesses were last stored. */
+const witnessedKey = 'export/witnessed';
 
 /** Creates the engine; nothing happens before `start`. */
 export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
@@ -202,7 +204,16 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     ...{ readBack, objectives, contests, decisions, epoch, reach },
   };
 
-  const noteRegistry = registryMemory(driver, store);
+  const noteWitnesses = registryMemory(driver, store);
+  let witnessed: number | undefined;
+  const noteRegistry = (): void => {
+    if (!known.isAnswering) return;
+    noteWitnesses();
+    // The log of a follower may be ahead of its view.
+    if (!known.leads || log.revision === witnessed || driver.witnesses?.() === undefined) return;
+    witnessed = log.revision;
+    store.putState(witnessedKey, String(witnessed));
+  };
   let housekeeping: Timer | undefined;
   const keepHouse = (): void => {
     peers.keepHeard();
@@ -211,7 +222,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     const seen = objectives.observed(peers, readBack, known.isAnswering);
     objectives.look(known.leads ? seen : undefined);
     canary.look();
-    if (known.isAnswering) noteRegistry();
+    noteRegistry();
     housekeeping = clock.after(housekeepingMs, keepHouse);
   };
   const stopListening: (() => void)[] = [];
@@ -246,6 +257,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       await decisions.load(state);
       objectives.load(state);
       await log.load(state, random, role !== undefined);
+      exporter.witnessedUpTo(Number(state.get(witnessedKey) ?? 0));
       const heldList = options.held ?? (await openHeldList(store));
       stopListening.push(held.use(heldList, heldChanged));
       peers.load(state);
@@ -272,6 +284,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       readBack.stop();
       shown.stop();
       reach.stop();
+      noteRegistry();
       await driver.stop();
       peers.keepHeard();
       decisions.stop();

@@ -1,6 +1,7 @@
 // Reports changes and the condition of a registry to the observer. For that it remembers whether the whole view was
 // reported, the gaps between answers, what an earlier run knew, and whether owners may still come back.
 
+import { isCanary, isCanaryService } from '../../model/canary.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type {
@@ -80,8 +81,8 @@ export class ChangeTeller {
     this.#continuity = interrupted(this.#continuity);
   }
   /**
-   * Call this after everything was read since an interruption. `isSame` means that something from before still exists.
-   * This kind of registry loses either everything or nothing, so it has kept its data.
+   * Call this after everything was read since an interruption. `isSame` means that the registry has
+   * provably neither lost its data nor returned to a backup.
    */
   readAfterGaps(isSame: boolean): void {
     if (isSame) this.#continuity = kept(this.#continuity, this.#judgedMs);
@@ -98,12 +99,11 @@ export class ChangeTeller {
   }
 
   /**
-   * Reports changes. The first call reports the whole view, even if it is empty. `size` is the number of entries in the
-   * view. `hasKept` returns whether one of these registrations still exists.
+   * Reports changes. The first call reports the whole view, even if it is empty. `hasKept` returns whether
+   * one of these registrations still exists.
    */
   tellChange(
     change: Omit<RegistryChange, 'seenAtMs' | 'kept' | 'doubted'>,
-    size: number,
     hasKept: (witnesses: readonly string[]) => boolean = () => false,
   ): void {
     const { clock, ownersWaitMs } = this.#parts;
@@ -124,8 +124,14 @@ export class ChangeTeller {
     }
     // Most of what an earlier run knew is missing: owners may still be coming back.
     const known = this.#memory?.known;
-    const isRobbed = known !== undefined && isSuspiciousLoss(known - size, known);
-    if (isFirst && !hasStayed && isRobbed) this.#ownersUntilMs = clock.monotonicMs() + ownersWaitMs;
+    if (isFirst && !hasStayed && known !== undefined) {
+      const present =
+        services.filter((each) => !isCanaryService(each)).length +
+        instances.filter((each) => !isCanary(each)).length;
+      if (isSuspiciousLoss(known - present, known)) {
+        this.#ownersUntilMs = clock.monotonicMs() + ownersWaitMs;
+      }
+    }
     this.#whole = true;
   }
 

@@ -1,6 +1,7 @@
 // The view of a registry that only knows instances. Services are derived from them. An instance that is no longer
 // listed stays in the view until its removal is proven. Only hashes of instances are kept, because there may be 50,000.
 
+import { isCanary } from '../../model/canary.ts';
 import {
   serviceKeyText,
   leaseSecondsOf,
@@ -69,6 +70,8 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
   readonly #services = new Map<string, Known<I>>();
   /** The id of the service that has this key. */
   readonly #byKey = new Map<string, string>();
+  /** The keys of the entries that are canaries. */
+  readonly #canaries = new Set<string>();
   #listed = 0;
   readonly #newest = new NewestRegistrations(() => this.#registrations());
 
@@ -76,9 +79,10 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
   get size(): number {
     return this.#entries.size;
   }
-  /** Number of instances of the view that the registry lists. */
+  /** Number of instances of the view that the registry lists, without canaries. */
   get listed(): number {
-    return this.#listed;
+    const canaries = [...this.#canaries].filter((key) => this.#entries.get(key)?.listed === true);
+    return this.#listed - canaries.length;
   }
   entries(): IterableIterator<E> {
     return this.#entries.values();
@@ -100,7 +104,7 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
   hasKept(witnesses: readonly string[]): boolean {
     return hasKept(witnesses, (key) => {
       const entry = this.#entries.get(key);
-      return entry?.listed === true ? entry.registered : undefined;
+      return entry?.listed === true ? this.#registrationOf(entry) : undefined;
     });
   }
   /** Entries that are not listed any more. */
@@ -123,6 +127,7 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
     if (there === undefined) return;
     this.unlist(key);
     this.#entries.delete(key);
+    this.#canaries.delete(key);
     this.#newest.changed(key, undefined);
     this.#services.get(there.serviceId)?.members.delete(key);
   }
@@ -183,7 +188,11 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
       const same = before?.serviceId === serviceId && before.hash === entry.hash;
       this.unlist(key);
       this.#entries.set(key, entry);
-      if (before?.registered !== entry.registered) this.#newest.changed(key, entry.registered);
+      if (isCanary(instance)) this.#canaries.add(key);
+      else this.#canaries.delete(key);
+      if (before?.registered !== entry.registered) {
+        this.#newest.changed(key, this.#registrationOf(entry));
+      }
       if (entry.listed) this.#listed += 1;
       if (!same) instances.push(instance);
       const serviceSame = same && before.from === entry.from && before.content === entry.content;
@@ -203,9 +212,14 @@ export class ListedView<E extends ListedEntry, I extends { readonly key: Service
   }
 
   *#registrations(): Generator<readonly [string, string]> {
-    for (const { key, registered } of this.#entries.values()) {
-      if (registered !== undefined) yield [key, registered];
+    for (const entry of this.#entries.values()) {
+      const registered = this.#registrationOf(entry);
+      if (registered !== undefined) yield [entry.key, registered];
     }
+  }
+
+  #registrationOf({ key, registered }: E): string | undefined {
+    return this.#canaries.has(key) ? undefined : registered;
   }
 
   #membersOf(serviceId: string, reading: Listed<E, I>): Set<string> {

@@ -3,6 +3,7 @@
 // each poll. If a watch is lost, the next reading repairs everything.
 
 import { isDeepStrictEqual } from 'node:util';
+import { isCanary, isCanaryService } from '../../model/canary.ts';
 import { leaseSecondsOf, type Instance, type Service } from '../../model/service.ts';
 import { readInstanceStamp, readServiceStamp } from '../../model/stamp.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -13,7 +14,7 @@ import { Absences, type Gone, type Leaver } from './absences.ts';
 import { heldTogether } from './condition.ts';
 import { instanceKey } from './instance-texts.ts';
 import type { Circumstances } from './trust.ts';
-import { hasKept, newestOf } from './witnesses.ts';
+import { hasKept, hasKeptNewest, newestOf } from './witnesses.ts';
 
 /** Everything that a registry holds, at one moment. */
 export interface Snapshot {
@@ -81,9 +82,15 @@ class Shelf<T> {
   readonly absences = new Absences<Entry<T>>();
   readonly #leaseMs: (item: T) => number;
   readonly #from: (item: T) => string | undefined;
+  readonly #isCanary: (item: T) => boolean;
 
   /** `from`: the cluster that one was copied from; `undefined`: an application's own. */
-  constructor(leaseMs: (item: T) => number, from: (item: T) => string | undefined) {
+  constructor(
+    leaseMs: (item: T) => number,
+    from: (item: T) => string | undefined,
+    isCanary: (item: T) => boolean,
+  ) {
+    this.#isCanary = isCanary;
     this.#leaseMs = leaseMs;
     this.#from = from;
   }
@@ -105,7 +112,9 @@ class Shelf<T> {
   } {
     const { absences, items } = this;
     const changed: T[] = [];
+    let counted = 0;
     for (const [key, item] of read) {
+      if (!this.#isCanary(item)) counted += 1;
       const known = items.get(key);
       if (known !== item && !isDeepStrictEqual(known, item)) changed.push(item);
       items.set(key, item);
@@ -116,7 +125,7 @@ class Shelf<T> {
         : [{ key, item, lossless, leaseMs: this.#leaseMs(item), from: this.#from(item) }],
     );
     absences.keepOnly(missing);
-    absences.listed = read.size;
+    absences.listed = counted;
     const { gone, matured } = absences.judge(() => around);
     const fresh = missing.filter((entry) => absences.of(entry) === undefined);
     // A registry that was replaced between two readings is empty, too.
@@ -137,10 +146,12 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
   const services = new Shelf<Service>(
     () => serviceLeaseMs,
     ({ properties }) => readServiceStamp(properties),
+    isCanaryService,
   );
   const instances = new Shelf<Instance>(
     (instance) => leaseSecondsOf(instance) * 1_000,
     ({ properties }) => readInstanceStamp(properties)?.originCluster,
+    isCanary,
   );
   const teller = new ChangeTeller(parts);
   let isStarted = false;
@@ -153,7 +164,7 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
 
   const registered = (key: string): string | undefined => {
     const instance = instances.absences.of({ key }) ? undefined : instances.items.get(key);
-    return instance && lastSnapshot?.registered?.(instance);
+    return registrationIn(lastSnapshot, instance);
   };
   let noted: { readonly of: Snapshot | undefined; readonly witnesses: readonly string[] } = {
     ...{ of: undefined, witnesses: [] },
@@ -193,7 +204,7 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
       if (!isStarted) return;
       const nowMs = clock.monotonicMs();
       teller.answered();
-      const empty = snapshot.services.length + snapshot.instances.length === 0;
+      const empty = snapshot.services.every(isCanaryService) && snapshot.instances.every(isCanary);
       if (empty) lastEmptyMs = nowMs;
       else neverNamed = false;
       // The same object says the same: there is nothing to compare, and nothing waits to be decided.
@@ -203,11 +214,8 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
       }
       const read = new Map(snapshot.instances.map((instance) => [instanceKey(instance), instance]));
       if (isAfterGap) {
-        const now = (key: string): string | undefined => {
-          const instance = read.get(key);
-          return instance && snapshot.registered?.(instance);
-        };
-        teller.readAfterGaps(hasKept(witnesses(), now));
+        const now = (key: string): string | undefined => registrationIn(snapshot, read.get(key));
+        teller.readAfterGaps(hasKeptNewest(witnesses(), (one) => hasKept([one], now)));
         isAfterGap = false;
       }
       lastSnapshot = snapshot;
@@ -240,7 +248,6 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
           removedInstances,
           removedServices,
         },
-        services.items.size + instances.items.size,
         (witnesses) => hasKept(witnesses, registered),
       );
       if (ofServices.unconfirmed || ofInstances.unconfirmed) parts.again();
@@ -263,6 +270,15 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
       teller.stop();
     },
   };
+}
+
+function registrationIn(
+  snapshot: Snapshot | undefined,
+  instance: Instance | undefined,
+): string | undefined {
+  return instance === undefined || isCanary(instance)
+    ? undefined
+    : snapshot?.registered?.(instance);
 }
 
 function refOf(service: Service | undefined): ServiceRef | undefined {

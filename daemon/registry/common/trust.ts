@@ -36,6 +36,11 @@ const maxGaps = 16;
 export const settleMs = 3_000;
 /** A lease ends up to 0.5 s after its time (§5); and clocks of timers are not exact. */
 const leaseSlackMs = 2_000;
+/**
+ * How long a missing copy is waited for at most. Its lease may be a day, but its owner is this syncer, which has either
+ * written it again by then, or no longer wants it.
+ */
+export const copyWaitMs = 30_000;
 /** Losses below this are never "too much at once". A higher value lets larger losses pass unasked. */
 const smallLoss = 5;
 

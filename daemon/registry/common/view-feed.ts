@@ -17,7 +17,7 @@ export interface ViewFeedParts<E extends ListedEntry> extends ChangeTellerParts 
   readonly pollMinMs: number;
   readonly view: Pick<
     ListedView<E, never>,
-    'listed' | 'size' | 'missing' | 'refOf' | 'remove' | 'settle' | 'hasKept'
+    'listed' | 'missing' | 'refOf' | 'remove' | 'settle' | 'hasKept'
   >;
   readonly look: Look<E>;
   /** Reads, and says `took`, `settle`, and `readWhole` or `failed`. */
@@ -150,7 +150,6 @@ export class ViewFeed<E extends ListedEntry> extends ChangeTeller {
         ],
         removedServices: emptied.map((ref) => ({ ...ref, proof })),
       },
-      view.size,
       (witnesses) => view.hasKept(witnesses),
     );
     if (changed.length + emptied.length > 0) this.#parts.servicesChanged?.();

@@ -75,3 +75,8 @@ it('does not read all instances again while new ones are added', () => {
   }
   expect(all).toHaveBeenCalledOnce();
 });
+
+it('doubts what is missing of the same second as the newest registration that is still there', () => {
+  const sameSecond = ['99 s/old', '100 s/a', '100 s/b'];
+  expect(newerThanKept(sameSecond, (one) => one === '100 s/a')).toEqual(['s/b']);
+});

@@ -2,8 +2,8 @@
 // Each write names the index of the entry that it replaces, so that Consul refuses it if somebody
 // else wrote first.
 
+import { isCanary } from '../../model/canary.ts';
 import type { Instance } from '../../model/service.ts';
-import { stampKeys } from '../../model/stamp.ts';
 import { hash52 } from '../../support/hash.ts';
 import {
   createCopyWriter,
@@ -133,7 +133,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): RewritingWrite
         ownWrites.wrote(copy, index);
         // A canary measures how long the feed takes to find a change by itself, so the feed gets no
         // hint.
-        if (copy.properties[stampKeys.canary] === undefined) parts.wrote(identity.name);
+        if (!isCanary(copy)) parts.wrote(identity.name);
         return done;
       };
     },

@@ -202,6 +202,7 @@ export function createReader(parts: ReaderParts): Reader {
       }
       return undefined;
     }
+    sameData.saw(names.value.index);
     // `moved` matters, because instances without their own address have that of their node.
     if (doubt || moved) suspects.raise(Math.max(names.value.index, nodes));
     const trouble = await readServices(changed, false);

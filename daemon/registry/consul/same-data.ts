@@ -8,6 +8,11 @@ export class SameData {
   #index = 0;
   #servers: ReadonlySet<string> = new Set();
 
+  /** Call this with every index of the catalog that was read: a snapshot may be newer than the last comparison. */
+  saw(index: number): void {
+    this.#index = Math.max(this.#index, index);
+  }
+
   /**
    * Returns true if the data is the same as in the previous call. `index` is that of the catalog,
    * `instances` are Consul's servers.

@@ -2,11 +2,13 @@
 // restart, or reports that most of them left at once, it may be wrong. Such instances stay for a lease and are then
 // read.
 
+import { isCanary, isCanaryService } from '../../model/canary.ts';
 import { leaseSecondsOf, type Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
 import { heldTogether, type Held, type Hold } from '../common/condition.ts';
 import { instanceKey } from '../common/instance-texts.ts';
 import { isMassLoss, lossWindow } from '../common/loss-window.ts';
+import { copyWaitMs } from '../common/trust.ts';
 import type { InstanceRef, RegistryChange, ServiceRef, UnknownReason } from '../driver.ts';
 
 /** A registry removes an instance a little later than its lease ends. */
@@ -53,6 +55,8 @@ export interface ViewGuard {
   /** Call this for one that still exists. */
   refuted(ref: InstanceRef): void;
   held(): Held | undefined;
+  /** Makes everything that is held due. */
+  stopWaiting(nowMs: number): void;
   /** Number of services and instances. */
   readonly size: number;
 }
@@ -64,6 +68,8 @@ export function createViewGuard(): ViewGuard {
   const heldInstances = new Map<string, Hold & { readonly loss?: Loss | undefined }>();
   const heldServices = new Map<string, Hold>();
   const losses = lossWindow();
+  /** The ids of canaries and of their services. They pass unguarded. */
+  const canaries = new Set<string>();
 
   const count = (serviceId: string, step: number): void => {
     const next = (counts.get(serviceId) ?? 0) + step;
@@ -71,6 +77,10 @@ export function createViewGuard(): ViewGuard {
     else counts.set(serviceId, next);
   };
   const put = (instance: Instance): void => {
+    if (isCanary(instance)) {
+      canaries.add(instanceKey(instance));
+      return;
+    }
     const service = services.get(instance.serviceId);
     if (service === undefined) {
       throw new Error(`instance ${instance.instanceId} belongs to a service that was not reported`);
@@ -79,7 +89,8 @@ export function createViewGuard(): ViewGuard {
     const key = instanceKey(ref);
     if (!instances.has(key)) count(ref.serviceId, 1);
     const isCopy = readInstanceStamp(instance.properties) !== undefined;
-    instances.set(key, { ref, leaseMs: leaseSecondsOf(instance) * 1_000, isCopy });
+    const leaseMs = Math.min(leaseSecondsOf(instance) * 1_000, isCopy ? copyWaitMs : Infinity);
+    instances.set(key, { ref, leaseMs, isCopy });
     heldInstances.delete(key);
   };
   const drop = (key: string): void => {
@@ -109,7 +120,7 @@ export function createViewGuard(): ViewGuard {
     for (const key of instances.keys()) if (!named.has(key)) hold(key, 'waiting-for-owners', nowMs);
     const namedServices = new Set(change.services.map(({ serviceId }) => serviceId));
     for (const serviceId of services.keys()) {
-      if (namedServices.has(serviceId) || heldServices.has(serviceId)) continue;
+      if ([namedServices, heldServices, canaries].some((ids) => ids.has(serviceId))) continue;
       const untilMs = nowMs + serviceLeaseMs + leaseSlackMs;
       heldServices.set(serviceId, { reason: 'waiting-for-owners', untilMs });
     }
@@ -138,7 +149,10 @@ export function createViewGuard(): ViewGuard {
     take(change, around) {
       const { nowMs } = around;
       const before = instances.size;
-      for (const { domain, project, serviceId } of change.services) {
+      for (const service of change.services) {
+        const { domain, project, serviceId } = service;
+        if (isCanaryService(service)) canaries.add(serviceId);
+        else canaries.delete(serviceId);
         services.set(serviceId, { domain, project, serviceId });
         heldServices.delete(serviceId);
       }
@@ -175,9 +189,10 @@ export function createViewGuard(): ViewGuard {
         heldServices.delete(serviceId);
         return true;
       });
+      const ofCanaries = change.removedInstances.filter((ref) => canaries.delete(instanceKey(ref)));
       return {
         ...change,
-        removedInstances: [...restarted, ...told],
+        removedInstances: [...restarted, ...told, ...ofCanaries],
         removedServices: toldServices,
       };
     },
@@ -204,8 +219,14 @@ export function createViewGuard(): ViewGuard {
 
     held: () => heldTogether([...heldInstances.values()], [...heldServices.values()]),
 
+    stopWaiting(nowMs) {
+      for (const held of [heldInstances, heldServices]) {
+        for (const [key, each] of held) held.set(key, { ...each, untilMs: nowMs });
+      }
+    },
+
     get size() {
-      return services.size + instances.size;
+      return [...services.keys()].filter((id) => !canaries.has(id)).length + instances.size;
     },
   };
 }

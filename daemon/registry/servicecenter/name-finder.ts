@@ -1,8 +1,8 @@
 // Finds the instances of one tenant by name and revision (servicecenter.md §7, §11). It also knows
 // which names should be read early, and which have cost enough for now.
 
+import { isCanary } from '../../model/canary.ts';
 import type { Instance } from '../../model/service.ts';
-import { stampKeys } from '../../model/stamp.ts';
 import { decoded } from '../common/answers.ts';
 import { inBatches } from '../common/batches.ts';
 import { badAnswer, type Trouble } from '../common/trouble.ts';
@@ -115,7 +115,7 @@ export function createNameFinder(
     for (const id of applied.value.opened) opened.add(id);
     missing(entry, left);
     // Ignore canaries, because they measure how long unexpected changes take.
-    const others = changed.filter(({ properties }) => properties[stampKeys.canary] === undefined);
+    const others = changed.filter((instance) => !isCanary(instance));
     if (!isKnown || others.length + left.length === 0) return { unknownServices };
     entry.changedAtMs = now();
     // Nobody waits for us to read our new copies, and an import would crowd out the names of applications.

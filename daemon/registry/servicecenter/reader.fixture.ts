@@ -108,7 +108,12 @@ export class Scene {
   /** Registers a copy of ours that is removed before anybody reads it. */
   comeAndGo(serviceId: string): number {
     const healthCheck = { mode: 'push', port: 0, interval: 30, times: 3, url: '' } as const;
-    const instance = { serviceId, instanceId: 'copy', healthCheck } as unknown as Instance;
+    const instance = {
+      serviceId,
+      instanceId: 'copy',
+      healthCheck,
+      properties: {},
+    } as unknown as Instance;
     this.#reader.registered(tenant, instance);
     return this.clock.monotonicMs();
   }

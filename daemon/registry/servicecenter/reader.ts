@@ -109,8 +109,7 @@ export function createReader(
       if (span === undefined || span.fromMs === -Infinity) return undefined;
       return { fromMs: span.fromMs + offsetMs, toMs: span.toMs + offsetMs };
     };
-    const size = change.services.length + change.instances.length;
-    teller.tellChange({ ...change, since }, size, (witnesses) =>
+    teller.tellChange({ ...change, since }, (witnesses) =>
       readers.some(({ view }) => view.hasKept(witnesses)),
     );
     spans.clear();
@@ -195,7 +194,9 @@ export function createReader(
     if (listDue) lack = await rights.check();
 
     if (witnesses !== undefined && seen === interruptions) {
-      teller.readAfterGaps([...witnesses].every(([reader, before]) => reader.hasKept(before)));
+      teller.readAfterGaps(
+        [...witnesses].every(([reader, before]) => reader.hasKeptNewest(before)),
+      );
       witnesses = undefined;
     }
 
@@ -282,10 +283,17 @@ export function createReader(
       neverNamed: readers.every((reader) => reader.emptyFromStart),
     });
 
+  const interrupted = (): void => {
+    teller.interrupted();
+    interruptions += 1;
+    witnesses ??= new Map(readers.map((reader) => [reader, reader.view.witnesses()]));
+    revisionsForgotten = true;
+  };
+
   const failed = (trouble: Trouble): void => {
     timetable.failed();
-    // Another server may answer at this address next time.
-    if (trouble.kind === 'failed') revisionsForgotten = true;
+    // Another server may answer at this address next time, or its database may be back with older data.
+    if (trouble.kind === 'failed' || trouble.status >= 500) interrupted();
     if (isAway(trouble)) capabilities = undefined;
     judge(trouble);
   };
@@ -333,12 +341,7 @@ export function createReader(
     },
     stopWaiting: () => teller.stopWaiting(),
     witnesses: () => readers.flatMap(({ view }) => view.witnesses()),
-    interrupted() {
-      teller.interrupted();
-      interruptions += 1;
-      witnesses ??= new Map(readers.map((reader) => [reader, reader.view.newest()]));
-      revisionsForgotten = true;
-    },
+    interrupted,
     answered: () => teller.answered(),
     written: (tenant, serviceId) => readerOf(tenant)?.written(serviceId),
     registered: (tenant, copy) => readerOf(tenant)?.view.registered(copy, now()),

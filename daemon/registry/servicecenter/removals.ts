@@ -2,6 +2,8 @@
 // reading confirms each absence, and trust.ts judges it. If it is not proven yet, it is held and
 // judged again in each round.
 
+import { isCanaryService } from '../../model/canary.ts';
+import { readServiceStamp } from '../../model/stamp.ts';
 import type { InstanceRef, RegistryChange, ServiceRef } from '../driver.ts';
 import { Absences, type Leaver } from '../common/absences.ts';
 import { heldTogether, type Held } from '../common/condition.ts';
@@ -11,7 +13,7 @@ import { instanceKey } from '../common/instance-texts.ts';
 import type { Trouble } from '../common/trouble.ts';
 import type { ServiceCenterApi } from './api.ts';
 import type { NameEntry, TenantView } from './tenant-view.ts';
-import type { Circumstances } from '../common/trust.ts';
+import { copyWaitMs, type Circumstances } from '../common/trust.ts';
 
 /** Lease of a service whose instances are not known. This is the longest usual one. */
 const defaultLeaseMs = 120_000;
@@ -72,6 +74,13 @@ export function createRemovals(
   const refused = new Map<string, { readonly atMs: number; readonly trouble: Trouble }>();
   /** Our own removals and their times, until a reading lacks the entry. */
   const ours = new Map<string, number>();
+
+  /** The instances in the view that count in decisions, and are not held. */
+  const present = (): number => view.size - view.canaries.size - instances.size;
+  const isOfCanary = (serviceId: string): boolean => {
+    const known = view.services.get(serviceId);
+    return known !== undefined && isCanaryService(known.service);
+  };
 
   /** Returns those `refs` that a reading past the cache does not contain either. */
   const confirmed = async (
@@ -136,18 +145,21 @@ export function createRemovals(
       const isYoung = nowMs < bornAfterMs + leaseMs;
       return [{ ref, key, leaseMs, lastPresentMs: name.lastReadMs, isYoung }];
     });
-    instances.listed = view.size - instances.size - refs.length;
+    instances.listed = present() - refs.length;
     instances.noteLost(entries, 'absent', { nowMs, lastWholeMs: nowMs });
   };
 
   const noteServices = (refs: readonly ServiceRef[], nowMs: number): void => {
     const entries = refs.flatMap((ref): readonly Entry<ServiceRef>[] => {
       const known = view.services.get(ref.serviceId);
-      if (known === undefined) return [];
-      const { lastPresentMs } = known;
-      return [{ ref, key: ref.serviceId, leaseMs: defaultLeaseMs, lastPresentMs }];
+      if (known === undefined || isCanaryService(known.service)) return [];
+      const { lastPresentMs, service } = known;
+      const isCopy = readServiceStamp(service.properties) !== undefined;
+      const leaseMs = isCopy ? copyWaitMs : defaultLeaseMs;
+      return [{ ref, key: ref.serviceId, leaseMs, lastPresentMs }];
     });
-    services.listed = view.services.size - services.size - refs.length;
+    const counted = [...view.services.keys()].filter((serviceId) => !isOfCanary(serviceId));
+    services.listed = counted.length - services.size - entries.length;
     services.noteLost(entries, 'absent', { nowMs, lastWholeMs: nowMs });
   };
 
@@ -187,20 +199,22 @@ export function createRemovals(
       newInstances = new Map();
       newServices = [];
       for (const [key, atMs] of ours) if (atMs < around.nowMs - noticedWithinMs) ours.delete(key);
-      const [ownInstances, lostInstances] = split(absentInstances, (ref) =>
-        ours.delete(instanceKey(ref)),
+      const [ownInstances, lostInstances] = split(
+        absentInstances,
+        (ref) => ours.delete(instanceKey(ref)) || view.canaries.has(instanceKey(ref)),
       );
       for (const ref of ownInstances) view.removeInstance(ref);
       const [ownServices, lostServices] = split(
         absentServices,
-        ({ serviceId }) => isEmptied(view, serviceId) && ours.delete(serviceId),
+        ({ serviceId }) =>
+          isEmptied(view, serviceId) && (ours.delete(serviceId) || isOfCanary(serviceId)),
       );
       for (const ref of ownServices) view.removeService(ref);
       if (lostInstances.length > 0) noteInstances(lostInstances, around.nowMs);
       if (lostServices.length > 0) noteServices(lostServices, around.nowMs);
 
       // A registry that fills up again while it answers has not lost its data.
-      instances.listed = around.totalsAgree ? view.size - instances.size : 0;
+      instances.listed = around.totalsAgree ? present() : 0;
       const ofInstances = instances.judge(() => around);
       const waited = await confirmed(
         ofInstances.matured.map(({ ref }) => ref),

@@ -2,6 +2,7 @@
 // (servicecenter.md §8, §11). These are read if a service is new or has changed, if a dump or our
 // own write shows that they may have changed, and by a slow sweep.
 
+import { isCanaryService } from '../../model/canary.ts';
 import type { Service } from '../../model/service.ts';
 import { eachLimited, untilTrouble } from '../common/each-limited.ts';
 import type { Trouble } from '../common/trouble.ts';
@@ -87,7 +88,7 @@ export function createServiceReader(
       const list = await api.listAgain(tenant, isListed);
       if (!list.ok) return list.trouble;
       if (list.value === undefined) view.listedAgain(askedMs);
-      else empty = list.value.length === 0;
+      else empty = list.value.every(isCanaryService);
       if (empty) lastEmptyMs = now();
       else neverNamed = false;
       if (list.value === undefined) return undefined;

@@ -5,6 +5,7 @@ import type { Held } from '../common/condition.ts';
 import { instanceKey } from '../common/instance-texts.ts';
 import type { Trouble } from '../common/trouble.ts';
 import type { Circumstances, Continuity } from '../common/trust.ts';
+import { hasKeptNewest } from '../common/witnesses.ts';
 import type { RegistryChange } from '../driver.ts';
 import type { ServiceCenterApi } from './api.ts';
 import { readDump } from './details.ts';
@@ -67,8 +68,8 @@ export interface TenantReader {
    * suitable.
    */
   comparable(): { readonly serviceId: string; readonly revision: string } | undefined;
-  /** Returns whether one of these registrations still exists, or whether there were none. */
-  hasKept(witnesses: readonly string[]): boolean;
+  /** Returns whether the newest of these registrations still exist, or whether there were none. */
+  hasKeptNewest(witnesses: readonly string[]): boolean;
   forgetRevisions(): void;
   /** Call this after we wrote tags or schemas, which no list shows. */
   written(serviceId: string): void;
@@ -279,8 +280,9 @@ export function createTenantReader(
       return undefined;
     },
 
-    hasKept: (witnesses) =>
-      witnesses.length === 0 || view.hasKept(witnesses, (key) => removals.holds(key)),
+    hasKeptNewest: (witnesses) =>
+      witnesses.length === 0 ||
+      hasKeptNewest(witnesses, (one) => view.hasKept([one], (key) => removals.holds(key))),
     forgetRevisions: () => view.forgetRevisions(),
     written: (serviceId) => services.changed(serviceId),
     takenOut(serviceId, instanceId, nowMs) {

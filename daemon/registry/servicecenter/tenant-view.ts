@@ -2,6 +2,7 @@
 // hash and the lease, because there may be 150,000. They are grouped by service name, because the
 // change feed reads by name.
 
+import { isCanary } from '../../model/canary.ts';
 import { leaseSecondsOf, type Instance, type Service } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
 import { hash52 } from '../../support/hash.ts';
@@ -11,11 +12,13 @@ import { detailsHash, listedServiceHash } from './content.ts';
 import type { LeaseHabits } from './habits.ts';
 import type { Tenant } from './options.ts';
 import { contentText, instanceKey } from '../common/instance-texts.ts';
-import { hasKept, newestOf, NewestRegistrations } from '../common/witnesses.ts';
+import { copyWaitMs } from '../common/trust.ts';
+import { hasKept, NewestRegistrations } from '../common/witnesses.ts';
 import { decodeInstance, registeredIn, type ListedService } from './wire.ts';
 
 interface SeenInstance {
   readonly hash: number;
+  /** How long its owner may take to register it again. */
   readonly leaseMs: number;
   /**
    * The instance was registered after this time, so its lease cannot have ended before `bornAfterMs
@@ -74,8 +77,6 @@ interface FoundChange {
   readonly unknownServices: readonly string[];
 }
 
-/** How many of the latest registrations show that an interruption lost nothing. With fewer, the proof is stronger. */
-const newestKept = 8;
 /** No content has this hash, so the first reading reports a copy with it as new. */
 const neverRead = -1;
 
@@ -85,6 +86,8 @@ export interface TenantView {
   readonly names: ReadonlyMap<string, NameEntry>;
   /** Number of instances, including those that are held. */
   readonly size: number;
+  /** The keys of the instances that are canaries. */
+  readonly canaries: ReadonlySet<string>;
   /**
    * Applies a list. Returns the services that are new or differ, whose details have to be read, and
    * those that are missing.
@@ -125,8 +128,6 @@ export interface TenantView {
   forgetRevisions(): void;
   /** Returns the latest registrations, for a later run. */
   witnesses(): readonly string[];
-  /** Returns only the very latest ones. */
-  newest(): readonly string[];
   /** Returns whether one of these registrations still exists and is not among the missing ones. */
   hasKept(witnesses: readonly string[], isMissing?: (key: string) => boolean): boolean;
 }
@@ -147,6 +148,7 @@ export function createTenantView(
   const services = new Map<string, KnownService>();
   const names = new Map<string, NameEntry>();
   let size = 0;
+  const canaries = new Set<string>();
   /** Copies that we registered in services that no list has contained yet, by service. */
   const early = new Map<string, { readonly copy: Instance; readonly atMs: number }[]>();
   /**
@@ -163,14 +165,18 @@ export function createTenantView(
   };
   const nameOf = ({ environment, app, name }: NameKey): NameKey => ({ environment, app, name });
 
-  const leaseMsOf = (instance: Instance): number =>
+  const leaseMsOf = (instance: Instance): number => {
     // A lease is at least 2 s (§5).
-    Math.max(2, leaseSeconds(instance)) * 1_000;
+    const leaseMs = Math.max(2, leaseSeconds(instance)) * 1_000;
+    const isCopy = readInstanceStamp(instance.properties) !== undefined;
+    return isCopy ? Math.min(leaseMs, copyWaitMs) : leaseMs;
+  };
 
   const note = (entry: NameEntry, copy: Instance, atMs: number): void => {
     const key = instanceKey(copy);
     (entry.unread ??= new Map()).set(key, atMs);
     if (entry.instances.has(key)) return;
+    if (isCanary(copy)) canaries.add(key);
     const leaseMs = leaseMsOf(copy);
     const seen = { hash: neverRead, leaseMs, bornAfterMs: atMs, registered: undefined };
     entry.instances.set(key, seen);
@@ -192,6 +198,7 @@ export function createTenantView(
     tenant,
     services,
     names,
+    canaries,
     get size() {
       return size;
     },
@@ -284,7 +291,8 @@ export function createTenantView(
         const hash = hash52(contentText(instance));
         const known = entry.instances.get(key);
         if (known !== undefined) stays.add(instance.serviceId);
-        const registered = registeredIn(value);
+        if (isCanary(instance)) canaries.add(key);
+        const registered = canaries.has(key) ? undefined : registeredIn(value);
         if (known?.registered !== registered) newest.changed(key, registered);
         if (known?.hash === hash) {
           known.registered = registered;
@@ -336,6 +344,7 @@ export function createTenantView(
       const entry = view.entryOf(ref.serviceId);
       const key = instanceKey(ref);
       newest.changed(key, undefined);
+      canaries.delete(key);
       entry?.unread?.delete(key);
       if (entry?.instances.delete(key) === true) size -= 1;
     },
@@ -355,7 +364,6 @@ export function createTenantView(
     },
 
     witnesses: () => newest.witnesses,
-    newest: () => newestOf(registrations(), newestKept),
     hasKept: (earlier, isMissing = () => false) =>
       hasKept(earlier, (key) => (isMissing(key) ? undefined : registered(key))),
   };

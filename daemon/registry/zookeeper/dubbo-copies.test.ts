@@ -87,10 +87,10 @@ describe('a Dubbo provider', () => {
       registrations.start(known);
       await registrations.compare();
       if (known.length === 0) {
-        expect(registrations.witnesses()).toEqual([]);
+        expect(registrations.witnesses()).toBeUndefined();
         await registrations.readSome();
       }
-      return registrations.witnesses();
+      return registrations.witnesses() ?? [];
     };
     const witnesses = await witnessesAfter();
     expect(witnesses.every((witness) => /^\d+ /.test(witness))).toBe(true);

@@ -20,8 +20,8 @@ export interface Registrations {
   compare(): Promise<void>;
   /** Reads some of the others. */
   readSome(): Promise<void>;
-  /** Returns the present witnesses, or the last ones while something is still to be read. */
-  witnesses(): readonly string[];
+  /** Returns the present witnesses, or `undefined` while newer registrations may still have to be read. */
+  witnesses(): readonly string[] | undefined;
 }
 
 export function createRegistrations(
@@ -54,9 +54,6 @@ export function createRegistrations(
       isCompared = true;
     },
     readSome: () => read([...view.undated].slice(0, perRound)),
-    witnesses() {
-      if (view.undated.size === 0) known = present();
-      return known;
-    },
+    witnesses: () => (view.undated.size === 0 ? present() : undefined),
   };
 }

@@ -1,0 +1,27 @@
+// Recognises the canary (sync/canary.ts), whichever site wrote it. Drivers report it, because it measures how fast they
+// notice changes. But no decision may wait for it, count it, or take it as proof that a registry has kept its data.
+
+import type { Instance, Service, ServiceKey } from './service.ts';
+import { readInstanceStamp, readServiceStamp, stampKeys } from './stamp.ts';
+
+/** The key of its service, in any domain and project. */
+export const canaryKey = {
+  environment: '',
+  app: 'syncer',
+  name: 'syncer-canary',
+  version: '1.0.0',
+} as const;
+
+export function isCanary({ properties }: Pick<Instance, 'properties'>): boolean {
+  return properties[stampKeys.canary] !== undefined && readInstanceStamp(properties) !== undefined;
+}
+
+export function isCanaryService(service: ServiceKey & Pick<Service, 'properties'>): boolean {
+  return (
+    service.name === canaryKey.name &&
+    service.app === canaryKey.app &&
+    service.version === canaryKey.version &&
+    service.environment === canaryKey.environment &&
+    readServiceStamp(service.properties) !== undefined
+  );
+}

@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { SameData } from './same-data.ts';
+import type { ConsulInstance } from './wire.ts';
+
+const servers = [{ registered: 'server@5' } as ConsulInstance];
+
+it.each([
+  [170, true],
+  [110, false],
+])('compares the index %i with the highest one, also of partial readings', (index, isSame) => {
+  const data = new SameData();
+  data.compare(100, servers);
+  data.saw(170);
+  expect(data.compare(index, servers)).toBe(isSame);
+});
