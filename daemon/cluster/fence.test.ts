@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { stampKeys } from '../model/stamp.ts';
+import { BackgroundWrites } from '../registry/common/background-writes.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
+import { systemClock } from '../support/clock.ts';
 import { fenceDriver } from './fence.ts';
+import { WritePermits } from './permits.ts';
 
 const { signal } = new AbortController();
 const epoch = 7;
@@ -135,5 +138,49 @@ describe('the fence', () => {
       'longestLeaseSeconds',
     ];
     expect(Object.keys(place({ write: true, renew: true }).fenced).sort()).toEqual(known.sort());
+  });
+});
+
+describe('a background write of a driver', () => {
+  function replica() {
+    const state = { leads: true, hasEtcd: true };
+    const permits = new WritePermits({
+      term: () => (state.leads ? { epoch, lease: 'lease' } : undefined),
+      mayBegin: () => state.hasEtcd,
+      mayGoOn: () => state.leads,
+      clock: systemClock,
+    });
+    const background = new BackgroundWrites();
+    fenceDriver({ background } as RegistryDriver, {
+      begin: (asking) => permits.begin(asking),
+      mayRenew: () => state.leads,
+    });
+    return { state, permits, background };
+  }
+
+  it('runs in the leader, with the epoch of its term, and delays a hand-over', async () => {
+    const { permits, background } = replica();
+    const seen = await background.run(async (permit) => [permit.epoch, await permits.drained(0)]);
+    expect(seen).toEqual([epoch, false]);
+    expect(await permits.drained(0)).toBe(true);
+  });
+
+  it.each([
+    ['in a former leader', { leads: false }, false],
+    ['without etcd', { hasEtcd: false }, true],
+  ])('is refused %s', async (_, change, mayRenew) => {
+    const { state, background } = replica();
+    Object.assign(state, change);
+    expect(await background.run(async () => 'written')).toBe('fenced');
+    expect(background.mayRenew()).toBe(mayRenew);
+  });
+
+  it('sends no further request when the term has ended', async () => {
+    const { state, background } = replica();
+    const result = await background.run(async (permit) => {
+      state.leads = false;
+      return permit.signal.aborted ? Promise.reject(permit.signal.reason as Error) : 'written';
+    });
+    expect(result).toBe('fenced');
   });
 });

@@ -1,6 +1,6 @@
 // A registry driver that writes only while this replica may. It asks before every call and before
 // every request of a call, so that a paused leader writes nothing when it wakes. Copies must have
-// the epoch of the current term.
+// the epoch of the current term. The writes that a driver starts by itself pass the same fence.
 
 import { readInstanceStamp } from '../model/stamp.ts';
 import type { RegistryDriver, WriteResult } from '../registry/driver.ts';
@@ -20,7 +20,22 @@ const fenced: WriteResult<never> = {
   failure: { code: 'timeout', retry: true, detail: 'this replica may not write now' },
 };
 
+/** Returns a permit only if it is given at once: the reason for a background write may not outlast a wait. */
+async function permitNow(fence: Fence, signal: AbortSignal): Promise<WritePermit | undefined> {
+  const waiting = new AbortController();
+  const timer = setImmediate(() => waiting.abort());
+  const permit = await fence.begin(AbortSignal.any([signal, waiting.signal]));
+  clearImmediate(timer);
+  if (permit?.isLate !== true) return permit;
+  permit.end();
+  return undefined;
+}
+
 export function fenceDriver(driver: RegistryDriver, fence: Fence): RegistryDriver {
+  driver.background?.fenceWith({
+    permit: (signal) => permitNow(fence, signal),
+    mayRenew: () => fence.mayRenew(),
+  });
   const guarded = async <T>(
     signal: AbortSignal,
     write: (permit: WritePermit) => Promise<WriteResult<T>>,

@@ -189,7 +189,7 @@ export class AbsenceGuard {
     const there = new Set(known.lost.ids());
     for (const { copies } of known.view.services()) for (const id of copies.keys()) there.add(id);
     for (const { id, cluster, originServiceId, originInstanceId } of held.list()) {
-      if (present.has(id)) continue;
+      if (present.has(id) || (known.isBehind && held.isKept(id))) continue;
       // What we know of a silent peer may be older than the question, which another replica may have asked.
       const peer = known.peers.all.get(cluster);
       const source = peer?.isCurrent === true ? peer.service(originServiceId) : undefined;

@@ -143,7 +143,8 @@ export class HeldRemovals {
 
   #settle(list: HeldList): void {
     for (const [id, held] of this.#over) {
-      if (isSameRemoval(list.all.get(id), held)) list.delete(id);
+      // A follower's knowledge may be older than a person's decision. If that is moot, the guard releases it.
+      if (isSameRemoval(list.all.get(id), held) && !this.isKept(id)) list.delete(id);
     }
     this.#over.clear();
   }

@@ -7,7 +7,7 @@
 
 import type { Objective } from '../model/objective.ts';
 import type { ImportSink } from '../model/records.ts';
-import type { GuardLimits, Rules } from '../model/rules.ts';
+import type { GuardLimits, Rule, Rules } from '../model/rules.ts';
 import type { RegistryCondition, RegistryDriver } from '../registry/driver.ts';
 import { sampleOf } from '../model/registry-sample.ts';
 import { openHeldList } from '../store/held-list.ts';
@@ -44,6 +44,7 @@ import type { Knock } from './refused-endpoints.ts';
 import { recallRegistry, registryMemory } from './registry-memory.ts';
 import { Shown } from './shown.ts';
 import { isLeftToItsLease } from './strangers.ts';
+import { withheldRules } from './withheld.ts';
 import { WriteQueue } from './write-queue.ts';
 import { WriterEpoch, type SyncRole } from './writer-epoch.ts';
 import { Writer } from './writer.ts';
@@ -88,6 +89,8 @@ export interface ReplicaEngine extends SyncEngine {
   readonly newestEpoch: number;
   /** A sample of the registry's content (model/registry-sample.ts); empty while that is unknown. */
   readonly registrySample: string;
+  /** Export rules that withhold what the former leader withheld (withheld.ts). */
+  withheldRules(): readonly Rule[];
 }
 
 /** Interval of the periodic work. */
@@ -233,6 +236,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     ...orders,
     exportSource: log,
     exportMirror: mirror,
+    withheldRules: () => withheldRules(known, log),
     get incidents() {
       return decisions.incidents;
     },

@@ -120,6 +120,8 @@ export function createCopyWriter<Identity extends { readonly key: ServiceKey | u
       const again = attempt > 0;
       const found = await calls.find(ref, identity, { to, again }, signal);
       if (!found.ok) return failed(found.trouble, `read ${ref.instanceId}`);
+      // The term may have ended meanwhile, and not every kind passes the signal on.
+      signal.throwIfAborted();
       const isSure = again || calls.remembers !== true;
       const written = await write([found.value ?? []].flat() as There[], isSure);
       if (written !== 'overtaken') return written;

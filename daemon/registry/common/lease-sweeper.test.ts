@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
+import { fenced } from './background-writes.fixture.ts';
 import { createLeaseSweeper, type Leased } from './lease-sweeper.ts';
 
 /** Copies with a lease of 20 s. */
@@ -11,8 +12,10 @@ function world(ids: readonly string[]) {
   );
   const state = { answering: true, keeper: true };
   const removed: string[] = [];
+  const { background, term } = fenced();
   const sweeper = createLeaseSweeper<Leased>({
     copies: () => copies.values(),
+    background,
     clock,
     logger: silentLogger,
     isAnswering: () => state.answering,
@@ -27,7 +30,7 @@ function world(ids: readonly string[]) {
   });
   const kept = (instanceId: string): void =>
     sweeper.kept({ serviceId: 'orders', instanceId }, 20_000);
-  return { clock, state, removed, kept };
+  return { clock, state, term, removed, kept };
 }
 
 describe('leases', () => {
@@ -86,6 +89,27 @@ describe('leases', () => {
     state.keeper = true;
     kept('a');
     await clock.advanceAsync(30_000);
+    expect(removed).toEqual(['a']);
+  });
+});
+
+describe('a former leader', () => {
+  it('removes nothing, even before its successor has marked the copies as its own', async () => {
+    const { clock, term, removed, kept } = world(['a']);
+    kept('a');
+    term.leads = false;
+    await clock.advanceAsync(120_000);
+    expect(removed).toEqual([]);
+  });
+
+  it('gives every copy a whole lease in its next term', async () => {
+    const { clock, term, removed, kept } = world(['a']);
+    kept('a');
+    await clock.advanceAsync(18_000);
+    term.epoch = 3;
+    await clock.advanceAsync(18_000);
+    expect(removed).toEqual([]);
+    await clock.advanceAsync(10_000);
     expect(removed).toEqual(['a']);
   });
 });

@@ -4,6 +4,7 @@
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { InstanceRef } from '../driver.ts';
+import type { BackgroundPermit, BackgroundWrites } from './background-writes.ts';
 import { instanceKey } from './instance-texts.ts';
 import type { Outcome } from './trouble.ts';
 
@@ -28,6 +29,7 @@ export interface LeaseSweeper {
 export interface LeaseSweeperParts<Copy extends Leased> {
   /** Every copy of ours that is there, whoever wrote it. */
   copies(): Iterable<Copy>;
+  readonly background: BackgroundWrites;
   readonly clock: Clock;
   readonly logger: Logger;
   /** The registry answers, and its view is whole. */
@@ -51,6 +53,8 @@ export function createLeaseSweeper<Copy extends Leased>(
    */
   let livedMs = 0;
   let lastBeatMs = 0;
+  /** The term of the last sweep. */
+  let sweptIn: number | undefined;
   let timer: Timer | undefined;
   let beating: Promise<void> | undefined;
   const stopping = new AbortController();
@@ -58,11 +62,25 @@ export function createLeaseSweeper<Copy extends Leased>(
   /** Adds one beat, because the clock may be that far behind. */
   const endOf = (leaseMs: number): number => livedMs + leaseMs + beatMs;
 
+  /** Stops until this process writes or renews again. */
+  const suspend = (): void => {
+    timer?.cancel();
+    timer = undefined;
+    ends = new Map();
+  };
+
   const beat = async (): Promise<void> => {
     const nowMs = clock.monotonicMs();
     if (parts.isAnswering()) livedMs += Math.min(nowMs - lastBeatMs, 2 * beatMs);
     lastBeatMs = nowMs;
     if (!parts.isAnswering()) return;
+    if ((await parts.background.run(sweep, stopping.signal)) === 'fenced') suspend();
+  };
+
+  const sweep = async ({ epoch, signal }: BackgroundPermit): Promise<void> => {
+    // Another leader has renewed the leases between two terms of ours.
+    if (epoch !== (sweptIn ?? epoch)) ends = new Map();
+    sweptIn = epoch;
     const next = new Map<string, number>();
     const due: Copy[] = [];
     for (const copy of parts.copies()) {
@@ -74,18 +92,16 @@ export function createLeaseSweeper<Copy extends Leased>(
     }
     ends = next;
     if (due.length === 0) return;
-    const keeper = await parts.isKeeper(stopping.signal);
+    const keeper = await parts.isKeeper(signal);
     if (!keeper.ok) return;
     if (!keeper.value) {
       logger.info({}, 'another process keeps the leases of the copies from now on');
-      timer?.cancel();
-      timer = undefined;
-      ends = new Map();
+      suspend();
       return;
     }
     // Renewed while we asked.
     const still = due.filter((copy) => (ends.get(instanceKey(copy)) ?? Infinity) <= livedMs);
-    const count = await parts.remove(still, stopping.signal);
+    const count = await parts.remove(still, signal);
     if (count > 0) logger.info({ count }, 'copies that nobody renewed any more were taken out');
   };
 

@@ -60,13 +60,21 @@ export function refusalOfOwner(
   return isOurs ? undefined : notOurs(`${instanceId} ${foreign(stamp)}`);
 }
 
+/** Whether a later leader, or a later run of this syncer, has written the copy since `epoch`. */
+export function isWrittenAfter(
+  stamp: InstanceStamp | undefined,
+  epoch: number,
+): stamp is InstanceStamp {
+  return stamp !== undefined && stamp.epoch > epoch;
+}
+
 /** Why a copy of ours is not to be replaced by this writer any more. */
 export function refusalOfEpoch(
   { instanceId, stamp }: Standing,
   ours: Pick<InstanceStamp, 'epoch'>,
   { newer } = usualWords,
 ): Failed | undefined {
-  if (stamp === undefined || stamp.epoch <= ours.epoch) return undefined;
+  if (!isWrittenAfter(stamp, ours.epoch)) return undefined;
   return failedAs('fenced', `${instanceId} ${newer(stamp.epoch, ours.epoch)}`);
 }
 

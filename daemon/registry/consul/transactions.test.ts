@@ -114,3 +114,13 @@ describe('transactions', () => {
     await expect(transactions.submit([deletion('a')], aborted)).rejects.toThrow('not any more');
   });
 });
+
+it('does not send a write whose term has ended while it waited', async () => {
+  const { transactions, sent } = consul();
+  const term = new AbortController();
+  const late = transactions.submit([deletion('late')], term.signal);
+  term.abort(new Error('the term is over'));
+  await expect(late).rejects.toThrow('the term is over');
+  await transactions.submit([deletion('next')], never);
+  expect(sent.flat()).toEqual([nodeFirst, deletion('next')]);
+});

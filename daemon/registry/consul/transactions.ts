@@ -43,6 +43,7 @@ export interface Transactions {
 interface Group {
   readonly operations: readonly OperationText[];
   readonly bytes: number;
+  readonly signal: AbortSignal;
   readonly settle: (outcome: Outcome<Submitted>) => void;
 }
 
@@ -63,6 +64,8 @@ export function createTransactions(
     // Wait for the end of this turn, so that everything submitted in it is sent together.
     setImmediate(() => {
       scheduled = false;
+      // The term of a write may have ended while it waited.
+      waiting = waiting.filter(({ signal }) => !signal.aborted);
       while (waiting.length > 0 && underWay < mostUnderWay) {
         const batch = takeBatch();
         underWay += 1;
@@ -142,6 +145,7 @@ export function createTransactions(
         signal.addEventListener('abort', onAbort, { once: true });
         waiting.push({
           operations,
+          signal,
           bytes: operations.reduce((sum, text) => sum + Buffer.byteLength(text) + 1, 0),
           settle(outcome) {
             signal.removeEventListener('abort', onAbort);

@@ -47,6 +47,8 @@ export interface InstanceWriterParts {
 
 export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
   const { api, mirror, catalogue, pacer, leftBehind } = parts;
+  /** The newest epoch of the copies that we wrote or removed. A later leader writes with a higher one. */
+  let epoch = 0;
 
   const write = async (
     copy: Instance,
@@ -100,6 +102,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
 
     writeOf(copy, identity) {
       const { instanceId: id, serviceId } = copy;
+      epoch = Math.max(epoch, stampOf(copy).epoch);
       leftBehind.written(identity.app, id);
       return async (there, signal) => {
         const isSame =
@@ -117,7 +120,8 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
       };
     },
 
-    async remove({ app, id }, _ref, signal) {
+    async remove({ app, id, metadata }, _ref, signal) {
+      epoch = Math.max(epoch, readInstanceStamp(metadata)?.epoch ?? 0);
       const cancelled = await api.cancel(app, id, signal);
       return cancelled.ok ? done : failedBy(cancelled.trouble, `remove ${id}`);
     },
@@ -138,7 +142,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     lost: (ref) => pacer.forget(ref),
     removed(ref, { app }, originCluster) {
       pacer.forget(ref);
-      leftBehind.removed(app, ref.instanceId, originCluster);
+      leftBehind.removed(app, ref.instanceId, originCluster, epoch);
     },
   });
 }

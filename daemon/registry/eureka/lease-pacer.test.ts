@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../support/virtual-clock.ts';
+import { fenced } from '../common/background-writes.fixture.ts';
 import type { InstanceRef } from '../driver.ts';
 import { createLeasePacer } from './lease-pacer.ts';
 
@@ -8,8 +9,10 @@ const ref: InstanceRef = { domain: 'd', project: 'p', serviceId: 'A', instanceId
 function pacerAt(clock: VirtualClock, missing: readonly InstanceRef[] = []) {
   const renewedAtMs: number[] = [];
   const lost: InstanceRef[] = [];
+  const { background, term } = fenced();
   const pacer = createLeasePacer({
     everyMs: 25_000,
+    background,
     clock,
     registeredMs: () => 86_400_000,
     async renew() {
@@ -18,7 +21,7 @@ function pacerAt(clock: VirtualClock, missing: readonly InstanceRef[] = []) {
     },
     lost: (each) => lost.push(each),
   });
-  return { pacer, renewedAtMs, lost };
+  return { pacer, renewedAtMs, lost, term };
 }
 
 describe('the lease pacer', () => {
@@ -67,4 +70,13 @@ describe('the lease pacer', () => {
     expect(lost).toEqual([ref]);
     expect(renewedAtMs).toHaveLength(1);
   });
+});
+
+it('renews nothing in a former leader', async () => {
+  const clock = new VirtualClock();
+  const { pacer, renewedAtMs, term } = pacerAt(clock);
+  pacer.kept(ref, 600_000);
+  term.leads = false;
+  await clock.advanceAsync(120_000);
+  expect(renewedAtMs).toEqual([]);
 });

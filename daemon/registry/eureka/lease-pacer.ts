@@ -4,6 +4,7 @@
 // copy that the caller has not renewed for one lease.
 
 import type { Clock, Timer } from '../../support/clock.ts';
+import type { BackgroundWrites } from '../common/background-writes.ts';
 import { instanceKey } from '../common/instance-texts.ts';
 import type { InstanceRef } from '../driver.ts';
 
@@ -33,6 +34,7 @@ export interface LeasePacerOptions {
   /** May change. */
   readonly everyMs: number;
   readonly clock: Clock;
+  readonly background: Pick<BackgroundWrites, 'mayRenew'>;
   /**
    * Returns the lease with which a copy is registered, for those that an earlier run wrote.
    * `undefined` if it is not in the view.
@@ -68,7 +70,7 @@ export function createLeasePacer(options: LeasePacerOptions): LeasePacer {
       if (kept.untilMs <= nowMs) drop(key);
       else if (nowMs - kept.renewedMs >= options.everyMs) due.push(kept);
     }
-    if (due.length === 0) return;
+    if (due.length === 0 || !options.background.mayRenew()) return;
     for (const kept of due) kept.renewedMs = nowMs;
     const missing = await options.renew(due.map(({ ref }) => ref));
     for (const ref of missing) {

@@ -8,8 +8,10 @@
 
 import { readInstanceStamp } from '../../model/stamp.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
+import type { BackgroundPermit, BackgroundWrites } from '../common/background-writes.ts';
 import { eachLimited } from '../common/each-limited.ts';
 import type { KeyedLock } from '../common/keyed-lock.ts';
+import { isWrittenAfter } from '../common/ownership.ts';
 import type { EurekaApi } from './api.ts';
 import type { EurekaAddress } from './options.ts';
 
@@ -36,6 +38,8 @@ interface Removed {
   readonly app: string;
   readonly id: string;
   readonly originCluster: string;
+  /** The epoch in which it was removed. */
+  readonly epoch: number;
   readonly atMs: number;
 }
 
@@ -45,6 +49,7 @@ export interface LeftBehindOptions {
   readonly others: () => readonly EurekaAddress[];
   /** The lock of all writes, by `app/id`. */
   readonly lock: KeyedLock;
+  readonly background: BackgroundWrites;
   readonly clock: Clock;
 }
 
@@ -68,11 +73,11 @@ export class LeftBehind {
     this.#timer = this.#options.clock.after(roundMs, () => void this.#round());
   }
 
-  removed(app: string, id: string, originCluster: string): void {
+  removed(app: string, id: string, originCluster: string, epoch: number): void {
     if (this.#removed.size >= keptAtMost || this.#options.others().length === 0) return;
     const key = `${app}/${id}`;
     this.#removed.delete(key);
-    const removed = { app, id, originCluster, atMs: this.#options.clock.monotonicMs() };
+    const removed = { app, id, originCluster, epoch, atMs: this.#options.clock.monotonicMs() };
     this.#removed.set(key, removed);
     this.#soon(async () => {
       for (const address of this.#options.others()) await this.#isGoneAt(address, removed);
@@ -81,10 +86,14 @@ export class LeftBehind {
 
   /** Call this when the copy is written again. */
   written(app: string, id: string): void {
-    const { api, lock } = this.#options;
+    const { api, lock, background } = this.#options;
     const key = `${app}/${id}`;
     if (!this.#removed.delete(key)) return;
-    this.#soon(() => lock.run(key, () => api.renew(app, id, this.#abort.signal)));
+    this.#soon(() =>
+      lock.run(key, async () => {
+        if (background.mayRenew()) await api.renew(app, id, this.#abort.signal);
+      }),
+    );
   }
 
   stop(): void {
@@ -153,19 +162,20 @@ export class LeftBehind {
     return areGone;
   }
 
-  /** Removes a copy at this server, too. Returns false if the server had it, or does not answer. */
-  #isGoneAt(address: EurekaAddress, removed: Removed): Promise<boolean> {
-    const { api, lock } = this.#options;
-    const { signal } = this.#abort;
-    const { app, id, originCluster } = removed;
-    return lock.run(`${app}/${id}`, async () => {
+  /** Removes a copy at this server, too. Returns false if the server had it, or could not be asked. */
+  async #isGoneAt(address: EurekaAddress, removed: Removed): Promise<boolean> {
+    const { api, lock, background } = this.#options;
+    const { app, id, originCluster, epoch } = removed;
+    const remove = async ({ signal }: BackgroundPermit): Promise<boolean> => {
       if (!this.#isNewest(removed)) return true;
       const there = await api.instance(app, id, { signal, address });
       if (!there.ok) return false;
       const stamp = there.value && readInstanceStamp(there.value.metadata);
-      if (stamp?.originCluster !== originCluster) return true;
+      if (stamp?.originCluster !== originCluster || isWrittenAfter(stamp, epoch)) return true;
       await api.cancel(app, id, signal, address);
       return false;
-    });
+    };
+    const isGone = await lock.run(`${app}/${id}`, () => background.run(remove, this.#abort.signal));
+    return isGone === true;
   }
 }

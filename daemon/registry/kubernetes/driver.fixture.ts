@@ -13,6 +13,7 @@ import { systemClock } from '../../support/clock.ts';
 import { useDns } from '../../support/dns.fixture.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { systemRandom } from '../../support/random.ts';
+import { fenced } from '../common/background-writes.fixture.ts';
 import type { RegistryDriver, RegistryMemory } from '../driver.ts';
 import { completeOptions } from '../plugin/option-values.ts';
 import { driver } from './driver.ts';
@@ -26,6 +27,7 @@ export const world = { address: '10.0.0.1', aheadMs: 0, speed: 1 };
 
 export const never = new AbortController().signal;
 export let server: FakeApiServer;
+export let fence: ReturnType<typeof fenced>;
 let folder: string;
 let observed: ObservedDriver | undefined;
 
@@ -60,6 +62,7 @@ export function start(
     contexts: [{ name: 'here', context: { cluster: 'c', user: 'u', namespace: 'apps' } }],
   };
   writeFileSync(kubeconfig, JSON.stringify(content));
+  const { background } = (fence = fenced());
   const made = driver.create(
     completeOptions(driver, {
       kubeconfig,
@@ -74,6 +77,7 @@ export function start(
         monotonicMs: () => systemClock.monotonicMs() * world.speed + world.aheadMs,
         after: (delayMs, run) => systemClock.after(delayMs / world.speed, run),
       },
+      background,
       random: systemRandom,
       logger: silentLogger,
       errorText: (code, detail) => `${code}: ${detail}`,

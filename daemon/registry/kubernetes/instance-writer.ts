@@ -4,6 +4,7 @@
 
 import { leaseSecondsOf, type Instance } from '../../model/service.ts';
 import { readInstanceStamp, type InstanceStamp } from '../../model/stamp.ts';
+import type { BackgroundWrites } from '../common/background-writes.ts';
 import {
   createCopyWriter,
   refusalOfHostName,
@@ -51,11 +52,12 @@ interface InstanceWriterParts {
   readonly lock: KeyedLock;
   readonly sweeper: LeaseSweeper;
   readonly life: SignOfLife;
+  readonly background: BackgroundWrites;
 }
 
 export type InstanceWriter = RewritingWriter & {
   /** Removes a copy, unless it has changed. Returns false if it was not removed. */
-  readonly expire: (slice: SliceObject, signal?: AbortSignal) => Promise<boolean>;
+  readonly expire: (slice: SliceObject, signal: AbortSignal) => Promise<boolean>;
   /** Adapts a copy of this site to the current state of its Service. */
   readonly restand: (slice: SliceObject) => Promise<void>;
 };
@@ -194,8 +196,10 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
       const now = known(identity, instance.instanceId);
       const copy = now && toldBy(now);
       if (now === undefined || copy?.from === undefined || !settings.isOwn(now)) return;
-      const signal = AbortSignal.timeout(2 * settings.options.requestTimeoutMs);
-      await writeOver(identity, copy.instance, now, signal);
+      await parts.background.run(
+        ({ signal }) => writeOver(identity, copy.instance, now, signal),
+        AbortSignal.timeout(2 * settings.options.requestTimeoutMs),
+      );
     });
   };
 

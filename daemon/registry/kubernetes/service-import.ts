@@ -25,7 +25,7 @@ interface ServiceImports {
    * Creates or updates the ServiceImport of one of our Services. Kubernetes removes it with the
    * Service.
    */
-  tell(service: ServiceObject): Promise<void>;
+  tell(service: ServiceObject, signal: AbortSignal): Promise<void>;
 }
 
 interface Import {
@@ -37,7 +37,7 @@ export function createServiceImports(client: Client, nowMs: () => number): Servi
   let absentUntilMs = -Infinity;
   const told = new Map<string, string>();
   return {
-    async tell({ metadata, spec }) {
+    async tell({ metadata, spec }, signal) {
       if (api === undefined) {
         if (nowMs() < absentUntilMs) return;
         const found = await findMultiCluster(client);
@@ -77,8 +77,8 @@ export function createServiceImports(client: Client, nowMs: () => number): Servi
       };
       const written =
         there === undefined
-          ? await client.call('POST', folder, body)
-          : await client.call('PUT', `${folder}/${name}`, body);
+          ? await client.call('POST', folder, body, signal)
+          : await client.call('PUT', `${folder}/${name}`, body, signal);
       if (written.ok) told.set(key, text);
     },
   };

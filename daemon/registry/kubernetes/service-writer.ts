@@ -137,7 +137,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
       const identity = parseServiceId(ref.serviceId);
       if (!removed.ok || identity === undefined) return removed;
       claims.delete(placeText(identity.place));
-      await parts.stands.clear(identity.place);
+      await parts.stands.clear(identity.place, signal);
       return removed;
     },
   };

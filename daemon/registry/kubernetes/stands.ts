@@ -8,7 +8,7 @@ import { createKeyedLock } from '../common/keyed-lock.ts';
 import type { Outcome } from '../common/trouble.ts';
 import { failedAs, failedBy, type Failed } from '../common/write-failure.ts';
 import type { WriteResult } from '../driver.ts';
-import type { PluginEnvironment } from '../plugin/definition.ts';
+import type { BuiltInEnvironment } from '../plugin/definition.ts';
 import type { Client } from './client.ts';
 import { isOurs, prefixed, toldBy } from './codec.ts';
 import {
@@ -64,7 +64,7 @@ export interface Stands {
    * Removes the Service at once, if it is ours and empty, because nothing needs this place any
    * more.
    */
-  clear(place: Place): Promise<void>;
+  clear(place: Place, signal: AbortSignal): Promise<void>;
   /** This process writes copies from now on, so it also maintains the Services. */
   begin(): void;
   stop(): void;
@@ -74,7 +74,7 @@ export function createStands(
   client: Client,
   reader: () => Reader,
   settings: Settings,
-  { clock, logger }: PluginEnvironment,
+  { clock, logger, background }: BuiltInEnvironment,
   restand: (copy: SliceObject) => Promise<void>,
 ): Stands {
   const lock = createKeyedLock();
@@ -101,23 +101,33 @@ export function createStands(
   const make = async (
     identity: Identity,
     ports: readonly NamedPort[],
+    signal: AbortSignal,
   ): Promise<Outcome<unknown>> => {
     const { namespace, name } = identity.place;
     const { version: _, ...family } = identityAnnotations(identity);
-    return client.call('POST', `/api/v1/namespaces/${namespace}/services`, {
-      metadata: { name, namespace, labels: { [manager]: owner }, annotations: prefixed(family) },
-      spec: {
-        ...(settings.options.headless ? { clusterIP: 'None' } : {}),
-        ports: portsIn(ports),
+    return client.call(
+      'POST',
+      `/api/v1/namespaces/${namespace}/services`,
+      {
+        metadata: { name, namespace, labels: { [manager]: owner }, annotations: prefixed(family) },
+        spec: {
+          ...(settings.options.headless ? { clusterIP: 'None' } : {}),
+          ports: portsIn(ports),
+        },
       },
-    });
+      signal,
+    );
   };
 
   /**
    * Adapts the Service and its `Endpoints` to the copies there. Returns the copies that have to be
    * adapted to the Service.
    */
-  const settle = async (place: Place, key: string): Promise<readonly SliceObject[]> => {
+  const settle = async (
+    place: Place,
+    key: string,
+    signal: AbortSignal,
+  ): Promise<readonly SliceObject[]> => {
     const group = reader().view.group(key);
     const copies = [...(group?.slices.values() ?? [])].filter(
       ({ metadata }) => metadata.labels[sliceManager] === owner,
@@ -128,7 +138,7 @@ export function createStands(
     if (service !== undefined && !isOurs(service)) return copies;
     const [first] = copies;
     if (first === undefined) {
-      if (service !== undefined) await removeEmpty(place, service);
+      if (service !== undefined) await removeEmpty(place, service, signal);
       return [];
     }
     if (service === undefined) {
@@ -146,18 +156,19 @@ export function createStands(
     }, service?.spec.ports ?? []);
     const settled =
       service === undefined
-        ? take(await make(identityOf(place, first.metadata.annotations), ports), place)
+        ? take(await make(identityOf(place, first.metadata.annotations), ports, signal), place)
         : ports.length > service.spec.ports.length
-          ? await widen(place, ports)
+          ? await widen(place, ports, signal)
           : service;
     if (settled === undefined) return [];
-    await imports.tell(settled);
-    if (settings.options.endpoints) await tellEndpoints(settled, place, key, copies);
+    await imports.tell(settled, signal);
+    if (settings.options.endpoints) await tellEndpoints(settled, place, key, copies, signal);
     return copies.filter((slice) => stoodBy(slice, settled));
   };
   const widen = async (
     place: Place,
     ports: readonly NamedPort[],
+    signal: AbortSignal,
   ): Promise<ServiceObject | undefined> => {
     const found = await client.call('GET', pathOf('services', place));
     if (!found.ok) return undefined;
@@ -168,9 +179,16 @@ export function createStands(
     const more = joinPorts(there.data.spec.ports, ports).slice(there.data.spec.ports.length);
     const old = (whole.spec as { readonly ports?: readonly object[] }).ports ?? [];
     const spec = { ...whole.spec, ports: [...old, ...portsIn(more)] };
-    return take(await client.call('PUT', pathOf('services', place), { ...whole, spec }), place);
+    return take(
+      await client.call('PUT', pathOf('services', place), { ...whole, spec }, signal),
+      place,
+    );
   };
-  const removeEmpty = async (place: Place, service: ServiceObject): Promise<void> => {
+  const removeEmpty = async (
+    place: Place,
+    service: ServiceObject,
+    signal: AbortSignal,
+  ): Promise<void> => {
     const { uid, resourceVersion } = service.metadata;
     const slices = `/apis/discovery.k8s.io/v1/namespaces/${place.namespace}/endpointslices`;
     const selector = encodeURIComponent(`kubernetes.io/service-name=${place.name}`);
@@ -179,7 +197,7 @@ export function createStands(
     if (items?.length !== 0) return;
     // The server refuses the removal if somebody has changed the Service meanwhile.
     const preconditions = { uid, resourceVersion };
-    const gone = await client.call('DELETE', pathOf('services', place), { preconditions });
+    const gone = await client.call('DELETE', pathOf('services', place), { preconditions }, signal);
     if (gone.ok) reader().services(place.namespace)?.removed(service);
     told.delete(placeText(place));
   };
@@ -188,6 +206,7 @@ export function createStands(
     place: Place,
     key: string,
     copies: readonly SliceObject[],
+    signal: AbortSignal,
   ): Promise<void> => {
     const subsets = subsetsOf(copies);
     // Kubernetes removes the `Endpoints` of a Service with it.
@@ -211,8 +230,13 @@ export function createStands(
       ...(resourceVersion === undefined ? {} : { resourceVersion }),
     };
     const answer = found.ok
-      ? await client.call('PUT', path, { metadata, subsets })
-      : await client.call('POST', path.slice(0, path.lastIndexOf('/')), { metadata, subsets });
+      ? await client.call('PUT', path, { metadata, subsets }, signal)
+      : await client.call(
+          'POST',
+          path.slice(0, path.lastIndexOf('/')),
+          { metadata, subsets },
+          signal,
+        );
     if (answer.ok) told.set(key, text);
     else touched(key);
   };
@@ -231,7 +255,14 @@ export function createStands(
       const [namespace = '', name = ''] = key.split('/');
       const settleAll = async (): Promise<void> => {
         const beganMs = clock.monotonicMs();
-        const copies = await lock.run(key, () => settle({ namespace, name }, key));
+        const copies = await lock.run(key, () =>
+          background.run(({ signal }) => settle({ namespace, name }, key, signal)),
+        );
+        if (copies === 'fenced') {
+          // The next write or renewal of this process calls `begin`, which checks all places.
+          keeps = false;
+          return;
+        }
         // Without the lock, because whoever writes one of them may be waiting for it.
         for (const slice of copies) await restand(slice);
         const tookMs = clock.monotonicMs() - beganMs;
@@ -266,7 +297,7 @@ export function createStands(
         signal.throwIfAborted();
         const made = reader().view.group(key)?.service;
         if (made !== undefined) return judged(made);
-        let answer = await make(identity, ports);
+        let answer = await make(identity, ports, signal);
         const isTaken =
           !answer.ok && answer.trouble.kind === 'refused' && answer.trouble.status === 409;
         if (isTaken) answer = await client.call('GET', pathOf('services', place));
@@ -276,16 +307,18 @@ export function createStands(
         return failedAs('server-error', `the Service ${key} cannot be read`);
       });
     },
-    async clear(place) {
+    async clear(place, signal) {
       const key = placeText(place);
       await lock.run(key, async () => {
         const service = reader().view.group(key)?.service;
-        if (service !== undefined && isOurs(service)) await removeEmpty(place, service);
+        if (service !== undefined && isOurs(service)) await removeEmpty(place, service, signal);
       });
     },
     begin() {
       if (keeps) return;
       keeps = true;
+      // Another process may have written them meanwhile.
+      told.clear();
       // Complete what an earlier run has left unfinished.
       for (const [key] of reader().view.groups()) touched(key);
     },

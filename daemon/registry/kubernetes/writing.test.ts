@@ -1,11 +1,12 @@
 // Tests what the driver writes.
 
 import { domainToASCII } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { sampleService, value } from '../../driver-kit/conformance/native-application.ts';
 import { sleep, systemClock } from '../../support/clock.ts';
 import {
   copyOf,
+  fence,
   never,
   put,
   putPods,
@@ -170,6 +171,26 @@ it('creates a Service again that somebody deletes, with its Endpoints, which Kub
   server.remove('services', 'apps/orders');
   server.remove('endpoints', 'apps/orders');
   await seen.until(() => server.get('services', 'apps/orders'));
+  await seen.until(() => server.get('endpoints', 'apps/orders'));
+});
+
+it('leaves the Services alone while this replica does not lead', async () => {
+  world.speed = 20;
+  const seen = start({ everyMs: 1_000 });
+  await seen.untilCondition('answering');
+  const write = () =>
+    put(sampleService({ name: 'orders' }), { endpoints: ['rest://10.0.0.5:9090'] });
+  await write();
+  await seen.until(() => server.get('endpoints', 'apps/orders'));
+  const run = vi.spyOn(fence.background, 'run');
+  fence.term.leads = false;
+  server.remove('services', 'apps/orders');
+  server.remove('endpoints', 'apps/orders');
+  const results = () => run.mock.settledResults.map(({ value }): unknown => value);
+  await expect.poll(results, { timeout: 20_000 }).toContain('fenced');
+  expect(server.get('services', 'apps/orders')).toBeUndefined();
+  fence.term.leads = true;
+  await write();
   await seen.until(() => server.get('endpoints', 'apps/orders'));
 });
 

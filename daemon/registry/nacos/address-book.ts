@@ -4,6 +4,7 @@
 // its own. Otherwise it is put aside, at an address that nobody calls.
 
 import { sleep, type Clock } from '../../support/clock.ts';
+import type { BackgroundWrites } from '../common/background-writes.ts';
 import type { KeyedLock } from '../common/keyed-lock.ts';
 import type { Outcome, Trouble } from '../common/trouble.ts';
 import {
@@ -28,6 +29,7 @@ import {
 import { isAside, sameAddress } from './endpoints.ts';
 import type { Mirror } from './mirror.ts';
 import type { RecentWrites } from './recent-writes.ts';
+import { createServiceLists } from './service-lists.ts';
 import type { NacosInstance, ServicePlace } from './wire.ts';
 import type { Held } from './writes.ts';
 
@@ -47,8 +49,12 @@ interface Settlement {
 export interface AddressBook {
   /** Returns the instances of the service: the server's list, updated with our recent writes. */
   list(place: ServicePlace, signal: AbortSignal): Promise<Outcome<readonly NacosInstance[]>>;
-  /** Returns only the server's list, as soon as it contains all our writes. */
-  shown(place: ServicePlace, signal: AbortSignal): Promise<Outcome<readonly NacosInstance[]>>;
+  /** Returns only the server's list, as soon as it contains our writes of the copies `ids`. */
+  shown(
+    place: ServicePlace,
+    ids: ReadonlySet<string>,
+    signal: AbortSignal,
+  ): Promise<Outcome<readonly NacosInstance[]>>;
   /**
    * Registers a copy at its own address, or aside if that is taken, and removes it from its
    * previous address.
@@ -80,14 +86,13 @@ const heardMs = 5_000;
 const learningMs = 3_000;
 /** The most entries of `strangerSince`. Some are never looked up again. */
 const mostStrangers = 10_000;
-/** For calls that nobody waits for. They end with their time limit. */
-const never = new AbortController().signal;
 
 export interface AddressBookParts {
   readonly api: NacosApi;
   readonly mirror: Pick<Mirror, 'hasNativeAt'>;
   readonly recent: RecentWrites;
   readonly lock: KeyedLock;
+  readonly background: BackgroundWrites;
   readonly clock: Clock;
   /** Called when all servers should know that this copy was removed. */
   readonly heard: (copy: NacosInstance) => void;
@@ -95,6 +100,15 @@ export interface AddressBookParts {
 
 export function createAddressBook(parts: AddressBookParts): AddressBook {
   const { api, mirror, recent, lock, clock } = parts;
+  const serviceList = createServiceLists(api);
+  /** A write that the fence refuses is no failure: the leader will find the same reason for it. */
+  const inBackground = async (
+    write: (signal: AbortSignal) => Promise<WriteResult<void>>,
+    asking?: AbortSignal,
+  ): Promise<WriteResult<void>> => {
+    const result = await parts.background.run(({ signal }) => write(signal), asking);
+    return result === 'fenced' ? done : result;
+  };
   /** When we first noticed that a copy is listed although its own server does not know it. */
   const strangerSince = new Map<string, number>();
   /** Runs `work` with the locks of these copies. They are taken in order, because two copies may swap addresses. */
@@ -107,7 +121,7 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     isAside(copy) ? (recent.byId(copy, idOf(copy)) ?? copy) : copy;
 
   const list: AddressBook['list'] = async (place, signal) => {
-    const listed = await api.service(place, { signal });
+    const listed = await serviceList(place, signal);
     return listed.ok ? { ok: true, value: recent.over(place, listed.value) } : listed;
   };
 
@@ -151,7 +165,7 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     const held = await api.renew(copy, signal);
     if (!held.ok || held.value === undefined || held.value.intervalMs !== undefined) return held;
     for (;;) {
-      const listed = await api.service(copy, { signal });
+      const listed = await serviceList(copy, signal);
       if (!listed.ok) return listed;
       const isOurs = listed.value.some(
         (each) => sameAddress(each, copy) && idOf(each) === idOf(copy),
@@ -274,29 +288,33 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     leave: (copy, all, signal) => alone([copy], () => vacate(present(copy), all, signal)),
     removeAgain: (copy) =>
       alone([copy], async () =>
-        recent.isAt(copy) || recent.isOurs(copy) ? done : withdraw(copy, undefined, never),
+        recent.isAt(copy) || recent.isOurs(copy)
+          ? done
+          : inBackground((signal) => withdraw(copy, undefined, signal)),
       ),
 
-    async shown(place, signal) {
+    async shown(place, ids, signal) {
       for (;;) {
-        const listed = await api.service(place, { signal });
-        if (!listed.ok || recent.shownBy(place, listed.value)) return listed;
+        const listed = await serviceList(place, signal);
+        if (!listed.ok || recent.shownBy(place, ids, listed.value)) return listed;
         await sleep(clock, lookAgainMs, signal);
       }
     },
 
-    async advance(place, id, signal) {
-      const all = await list(place, signal);
+    async advance(place, id, asking) {
+      const all = await list(place, asking);
       if (!all.ok) return failedBy(all.trouble, `read ${place.name}`);
       const there = all.value.find((each) => idOf(each) === id);
       if (there === undefined || !standsAside(there)) return done;
-      return alone([there], async () => {
+      const move = async (signal: AbortSignal): Promise<WriteResult<void>> => {
         // It may have been written or removed while it waited for the lock.
         if (!recent.over(place, [there]).includes(there)) return done;
         const stands = await occupy(comeForward(there), undefined, signal);
         if (!stands.ok) return stands;
         return stands.value ? deregister(there, signal) : done;
-      });
+      };
+      // This happens during renewals, which need no permit.
+      return alone([there], () => inBackground(move, asking));
     },
   };
 }

@@ -110,7 +110,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
 
     // Returns what was just written, as soon as the list contains it.
     async read({ instanceId }, { place }, signal) {
-      const list = await book.shown(place, signal);
+      const list = await book.shown(place, new Set([instanceId]), signal);
       if (!list.ok) return list;
       const [found] = allOf(list.value, instanceId);
       return { ok: true, value: found && decodeInstance(found) };

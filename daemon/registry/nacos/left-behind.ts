@@ -2,6 +2,7 @@
 // others, and misses what is removed meanwhile. It would keep that for minutes.
 
 import type { Clock } from '../../support/clock.ts';
+import { isWrittenAfter } from '../common/ownership.ts';
 import type { AddressBook } from './address-book.ts';
 import { keyOf, stampIn } from './codec.ts';
 import type { NacosInstance, ServicePlace } from './wire.ts';
@@ -27,7 +28,7 @@ export interface LeftBehindParts {
 export function createLeftBehind(parts: LeftBehindParts): LeftBehind {
   const { book, clock, silenceMs } = parts;
   /** Oldest first. */
-  const removals = new Map<string, { readonly epoch: number | undefined; readonly atMs: number }>();
+  const removals = new Map<string, { readonly epoch: number; readonly atMs: number }>();
   return {
     removed(copy) {
       const atMs = clock.monotonicMs();
@@ -36,13 +37,14 @@ export function createLeftBehind(parts: LeftBehindParts): LeftBehind {
         removals.delete(key);
       }
       removals.delete(keyOf(copy));
-      removals.set(keyOf(copy), { epoch: stampIn(copy)?.epoch, atMs });
+      removals.set(keyOf(copy), { epoch: stampIn(copy)?.epoch ?? 0, atMs });
       parts.readAgain(copy);
     },
     found(copy) {
       const removal = removals.get(keyOf(copy));
-      // With another epoch, another syncer of this site has written it since.
-      if (removal === undefined || removal.epoch !== stampIn(copy)?.epoch) return;
+      const stamp = stampIn(copy);
+      if (removal === undefined || stamp === undefined || isWrittenAfter(stamp, removal.epoch))
+        return;
       void book.removeAgain(copy).then(({ ok }) => {
         if (!ok) clock.after(againMs, () => parts.readAgain(copy));
       });

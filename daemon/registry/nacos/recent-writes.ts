@@ -25,8 +25,11 @@ export interface RecentWrites {
   removed(target: ServicePlace & Address): void;
   /** Returns the list of a service, updated with recent writes. */
   over(place: ServicePlace, listed: readonly NacosInstance[]): readonly NacosInstance[];
-  /** Returns whether the list contains all recent writes to this service. */
-  shownBy(place: ServicePlace, listed: readonly NacosInstance[]): boolean;
+  /**
+   * Returns whether the list contains all recent writes that concern the copies `ids`. It would never contain all writes to a
+   * service that keeps changing.
+   */
+  shownBy(place: ServicePlace, ids: ReadonlySet<string>, listed: readonly NacosInstance[]): boolean;
   /**
    * Returns whether the registry shows something older at this address than we have written. An
    * operator has then edited a copy there, and Nacos shows that metadata whoever has the address.
@@ -103,9 +106,11 @@ export function createRecentWrites(clock: Clock): RecentWrites {
       );
       return [...rest, ...recent.flatMap(({ instance }) => instance ?? [])];
     },
-    shownBy(place, listed) {
+    shownBy(place, ids, listed) {
       return inService(place).every(({ address, instance }) => {
         const found = listed.find((each) => sameAddress(each, address));
+        if (![instance, found].some((each) => each !== undefined && ids.has(idOf(each))))
+          return true;
         if (instance === undefined) return found === undefined;
         return found !== undefined && sameRegistration(found, instance);
       });

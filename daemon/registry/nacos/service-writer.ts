@@ -73,7 +73,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
       );
       if (failed !== undefined) return failed;
       // Wait until readers see the change.
-      const shown = await book.shown(identity.place, signal);
+      const shown = await book.shown(identity.place, new Set(instances.map(idOf)), signal);
       return shown.ok ? done : failedBy(shown.trouble, `read service ${serviceId}`);
     },
   });

@@ -39,6 +39,7 @@ export function runInProcess(
     });
     return Object.assign(driver, {
       kind,
+      background,
       renewBatchSize,
       normalise: driver.normalise ?? ((instance) => applyContentRules(instance, content)),
       losses: driver.losses ?? ((copy) => lossesByRules(copy, content)),

@@ -6,6 +6,7 @@ import type { Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
+import type { BackgroundWrites } from '../common/background-writes.ts';
 import { Cost } from '../common/cost.ts';
 import { eachLimited } from '../common/each-limited.ts';
 import { ZooKeeperError, type Write } from './client/protocol.ts';
@@ -32,6 +33,7 @@ const perCall = { writes: 64, bytes: 512 * 1_024 };
 const foldersAtOnce = 16;
 
 export interface CaretakerParts extends Parts {
+  readonly background: BackgroundWrites;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -72,7 +74,8 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
    * Returns how many writes succeeded. If others change the same nodes at the same time, the next
    * round checks them again. A quota, or a folder of another user, may refuse a write.
    */
-  const attempt = async (writes: readonly Write[]): Promise<number> => {
+  const attempt = async (writes: readonly Write[], signal: AbortSignal): Promise<number> => {
+    signal.throwIfAborted();
     try {
       await store.write(writes);
       return writes.length;
@@ -82,16 +85,17 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
     }
     // One of them makes the whole call fail, so they are tried one by one.
     let count = 0;
-    if (writes.length > 1) for (const write of writes) count += await attempt([write]);
+    if (writes.length > 1) for (const write of writes) count += await attempt([write], signal);
     return count;
   };
 
-  const keepFolders = async (): Promise<void> => {
+  const keepFolders = async (signal: AbortSignal): Promise<void> => {
     const empty = [...tree.children(roots.dubbo)].flatMap(({ path }) => {
       const folder = tree.get(`${path}/providers`);
       return folder?.children.size === 0 && !keptFolders.has(folder.path) ? [folder.path] : [];
     });
     await eachLimited(empty, foldersAtOnce, async (path) => {
+      signal.throwIfAborted();
       keptFolders.add(path);
       await store.keepFolder(path).catch((error: unknown) => {
         if (isRefused(error)) return;
@@ -115,7 +119,7 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
     return data === undefined || 'ok' in data ? undefined : { kind: 'create', path, data };
   };
 
-  const align = async (): Promise<void> => {
+  const align = async (signal: AbortSignal): Promise<void> => {
     const wanted = new Map<string, Projected>();
     const notes = new Set<string>();
     const copies = new Set<string>();
@@ -153,13 +157,14 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
     }
     // Remove what could mislead consumers before writing anything.
     let count = 0;
-    for (const writes of callsOf(surplus)) count += await attempt(writes);
+    for (const writes of callsOf(surplus)) count += await attempt(writes, signal);
     const missing = [...wanted.values()].flatMap((each) =>
       each.shared === true ? [] : writeOf(tree, each),
     );
     missing.push(...serviceNotes.values());
+    signal.throwIfAborted();
     await writeShared(store, tree, roots, [...wanted.values()]);
-    for (const writes of callsOf(missing)) count += await attempt(writes);
+    for (const writes of callsOf(missing)) count += await attempt(writes, signal);
     if (count > 0) logger.info({ count }, 'copies were brought in line with the applications here');
   };
 
@@ -171,8 +176,11 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
       const startedMs = clock.monotonicMs();
       lookedAt = tree.changes;
       try {
-        await align();
-        await keepFolders();
+        const result = await parts.background.run(async ({ signal }) => {
+          await align(signal);
+          await keepFolders(signal);
+        });
+        if (result === 'fenced') lookedAt = -1;
       } catch (error) {
         // A refused write shows nothing about the readings. The next change leads to another attempt.
         if (!(error instanceof ZooKeeperError)) throw error;

@@ -2,6 +2,7 @@
 
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../model/service.ts';
+import { fenced } from '../common/background-writes.fixture.ts';
 import { instanceKey } from '../common/instance-texts.ts';
 import { Memory } from './memory.fixture.ts';
 import { createRegistrations } from './registrations.ts';
@@ -115,6 +116,20 @@ describe('a Dubbo provider', () => {
       ['-member', ':1.0.0:member'],
       ['-vip', ':1.0.0:vip'],
     ]);
+  });
+
+  it('is only adapted to the applications here by the leader', async () => {
+    const { service, instance } = await foreignProvider();
+    const { term } = fenced(syncer.background);
+    await syncer.put(service, instance);
+    const [name = ''] = memory.below(providers);
+    memory.remove(`${providers}/${name}`);
+    term.leads = false;
+    await syncer.look();
+    expect(memory.below(providers)).toEqual([]);
+    term.leads = true;
+    await syncer.look();
+    expect(memory.below(providers)).toEqual([name]);
   });
 
   it('is copied at application level only while all natives of its interface are there', async () => {

@@ -4,6 +4,7 @@ import type { Instance, Service } from '../../model/service.ts';
 import { stampInstance } from '../../model/stamp.ts';
 import { systemClock } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
+import { BackgroundWrites } from '../common/background-writes.ts';
 import { createKeyedLock } from '../common/keyed-lock.ts';
 import { createCaretaker } from './caretaker.ts';
 import { createContents, type Content } from './content.ts';
@@ -48,16 +49,17 @@ export function syncerAt(memory: Memory, wanted: readonly LayoutName[] = []) {
   const keeper = createKeeper({
     ...{ path: `${roots.own}/keeper`, tree, client: memory, store },
   });
+  const background = new BackgroundWrites();
   const parts = {
     ...{ tree, view, roots, store, projector, keeper, lock: createKeyedLock() },
-    ...{ clock, logger: silentLogger },
+    ...{ clock, logger: silentLogger, background },
     sweeper: () => ({ kept: () => undefined }),
     failed: (error: unknown) => failureOf(error, 'rights'),
   };
   const caretaker = createCaretaker(parts);
   const writer = { ...createServiceWriter(parts), ...createCopyWriter(parts) };
   return {
-    ...{ view, tree, wall },
+    ...{ view, tree, wall, background },
     ...writer,
     /** Registers a copy like the engine. */
     async put(service: Service, instance: Instance) {
