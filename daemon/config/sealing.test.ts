@@ -39,6 +39,13 @@ describe('a sealed secret', () => {
   });
 });
 
+it('seals the secrets inside the receivers of notifications', () => {
+  const receivers = [{ url: 'https://x.test/hunter2', headers: { 'x-key': 'hunter2' } }];
+  const hidden = sealed(receivers, sealing);
+  expect(JSON.stringify(hidden)).not.toContain('hunter2');
+  expect(opened(hidden, sealing)).toEqual(receivers);
+});
+
 describe('a configuration with sealed secrets', () => {
   const key = randomBytes(32).toString('base64');
   const text = [

@@ -41,8 +41,12 @@ export function createSealing(key: Uint8Array): Sealing {
 
 /** Whether a value is encrypted, or contains such a value (in a list of keys, or the options of a driver). */
 export function isSealed(value: unknown): boolean {
-  const parts = typeof value === 'object' && value !== null ? Object.values(value) : [value];
-  return parts.some((part) => typeof part === 'string' && part.startsWith(prefix));
+  let found = false;
+  eachText(value, (text) => {
+    found ||= text.startsWith(prefix);
+    return text;
+  });
+  return found;
 }
 
 /** Decrypts the texts in a value, as far as possible. */
@@ -56,10 +60,11 @@ export function sealed(value: unknown, sealing: Sealing): unknown {
   return eachText(value, (text) => (isSealed(text) ? text : sealing.seal(text)));
 }
 
-/** Goes only one level deep, because a YAML value may contain itself. */
-function eachText(value: unknown, change: (text: string) => string): unknown {
-  const one = (part: unknown): unknown => (typeof part === 'string' ? change(part) : part);
-  if (Array.isArray(value)) return value.map(one);
-  if (typeof value !== 'object' || value === null) return one(value);
-  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, one(part)]));
+/** The depth is limited, because a YAML value may contain itself. Three levels reach the headers of a webhook. */
+function eachText(value: unknown, change: (text: string) => string, depth = 3): unknown {
+  if (typeof value === 'string') return change(value);
+  if (typeof value !== 'object' || value === null || depth === 0) return value;
+  const inner = (part: unknown): unknown => eachText(part, change, depth - 1);
+  if (Array.isArray(value)) return value.map(inner);
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, inner(part)]));
 }

@@ -17,7 +17,7 @@ export type Delivery =
 /** "Too fast" and "busy" of DingTalk, WeCom and Feishu. */
 const busyCodes = new Set([-1, 130_101, 410_100, 45_009, 45_033, 11_232, 11_233, 99_991_400]);
 const busyWords = /too (fast|many)|frequen|rate.?limit|busy|try again|繁忙|频繁|限流/i;
-const successWords = /^$|\bok\b|success|accepted|queued|received|sent|成功/i;
+const successWords = /^$|\bok\b|(?<!not )\b(success|accepted|queued|received|sent\b)|成功/i;
 
 const lenient = <T extends z.ZodType>(schema: T) => schema.optional().catch(undefined);
 const code = lenient(
@@ -83,7 +83,7 @@ function errorIn(
   const isErrorCode =
     isRobot || body.errcode !== undefined || number < 0 || (number >= 400 && number < 600)
       ? number !== 0
-      : number !== 0 && (number < 200 || number >= 300) && !successWords.test(words);
+      : number > 1 && (number < 200 || number >= 300) && !successWords.test(words);
   if (isErrorCode) {
     const isBusy = busyCodes.has(number) || isBusyStatus(number) || busyWords.test(words);
     return { why: `${number} ${words}`.trim(), isBusy };
@@ -91,7 +91,8 @@ function errorIn(
   const isError =
     (body.ok ?? body.success) === false ||
     /^(error|fail)/i.test(body.status ?? '') ||
-    (typeof body.error === 'string' && !successWords.test(body.error));
+    (typeof body.error === 'string' && !successWords.test(body.error)) ||
+    (typeof body.error === 'object' && Object.keys(body.error ?? {}).length > 0);
   return isError ? { why: text, isBusy: busyWords.test(text) } : undefined;
 }
 

@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { createSessions } from './sessions.ts';
 
@@ -25,4 +25,27 @@ it('keeps a session over a restart until it expires, without its secret in the f
   } finally {
     rmSync(folder, { recursive: true });
   }
+});
+
+function storedSession() {
+  const folder = mkdtempSync(join(tmpdir(), 'syncer-sessions-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'page-sessions.json');
+  const restart = () => createSessions(new VirtualClock(), () => true, file);
+  const guest = { person: { name: 'li', via: 'sign-in', role: 'viewer' }, sinceMs: 0 };
+  return { file, restart, secret: restart().begin(guest, 'the.id.token').secret };
+}
+
+it('keeps the ID token for the sign-out, encrypted', () => {
+  const { file, restart, secret } = storedSession();
+  expect(readFileSync(file, 'utf8')).not.toContain('the.id.token');
+  expect(restart().end(secret)).toBe('the.id.token');
+});
+
+it('does not bring a session back whose end could not be written', () => {
+  const { file, restart, secret } = storedSession();
+  // Nothing can be written where the draft of the file belongs.
+  mkdirSync(`${file}.new`);
+  restart().end(secret);
+  expect(restart().find(secret)).toBeUndefined();
 });

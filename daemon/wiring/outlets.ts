@@ -1,18 +1,13 @@
-// What a running syncer offers beside the control API, if it is configured: the page, metrics for Prometheus, and
-// notifications.
+// What a running syncer offers beside the control API, if it is configured: the page, and metrics for Prometheus.
 
 import { join } from 'node:path';
 import type { ControlAddress } from '../../proto/control/address.ts';
 import type { Config } from '../config/schema.ts';
 import type { ControlBackend } from '../control/ports.ts';
 import { conditionsOf } from '../control/state-view.ts';
-import { incidentOf } from '../health/incident-of.ts';
 import { because } from '../model/reason.ts';
-import { startNotifier } from '../notify/notifier.ts';
 import { serveMetrics } from '../observability/metrics-server.ts';
 import type { Logger } from '../support/logger.ts';
-import type { Random } from '../support/random.ts';
-import { incidentText } from '../sync/incident-text.ts';
 import { startWebServer, type WebServer } from '../web/web-server.ts';
 
 /** Serves the page at `ui.bind`. */
@@ -66,32 +61,4 @@ export async function servePrometheus(
       return { ready: false, reason };
     },
   });
-}
-
-/** Notifies the receivers in `notify.urls`; returns the function that stops it. */
-export function notifyPeople(
-  { notify, dataDir }: Config,
-  backend: ControlBackend,
-  parts: { readonly random: Random; readonly logger: Logger },
-): () => void {
-  if (notify.urls.length === 0) return () => undefined;
-  const { identity, engine, replicas, clock } = backend;
-  const { cluster, node, version } = identity;
-  /** While no replica leads, one of them still has to report that. */
-  const isFirstOfLeaderless = (): boolean => {
-    if (replicas === undefined || replicas.view().leader !== undefined) return false;
-    const alive = (backend.poolView()?.replicas ?? []).filter(({ status }) => status === 'alive');
-    return alive.every(({ name }) => node <= name);
-  };
-  const notifier = startNotifier(notify, {
-    ...{ cluster, node, version, clock, ...parts },
-    file: join(dataDir, 'notified.json'),
-    conditions: () => conditionsOf(backend),
-    incident: (matter) => {
-      const incident = incidentOf(matter, engine.incidents);
-      return incident === undefined ? [] : incidentText(incident);
-    },
-    speaks: () => engine.status().role === 'leader' || isFirstOfLeaderless(),
-  });
-  return () => notifier.stop();
 }

@@ -66,6 +66,14 @@ groups:
           summary: Synchronisation has been paused at {{ $labels.instance }} for 8 hours
           description: '`syncer resume` ends the pause.'
 
+      - alert: SyncerWebhookFailing
+        expr: syncer_condition{code="notify-failing"} == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Notifications of {{ $labels.instance }} do not reach {{ $labels.subject }}'
+          description: '`syncer status` says why, and `syncer notify` sends a test message.'
+
       - alert: SyncerCertificateEnds
         expr: syncer_condition{code="certificate-ending"} == 1
         labels: { severity: warning }

@@ -110,7 +110,7 @@ it('a group gives the role; the page is at the path that people type', async () 
 
   const out = await ask(origin, '/sign-out', { method: 'POST', headers: session });
   expect(JSON.parse(out.body)).toEqual({
-    provider: expect.stringContaining(provider.issuer) as unknown,
+    provider: expect.stringMatching(`^${provider.issuer}.*id_token_hint=`) as unknown,
   });
   expect((await post(origin, 'whoAmI', {}, session)).status).toBe(401);
 });
