@@ -196,8 +196,10 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
         throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
       }
       const mates = pool?.roster.sites.map(({ name }) => name).filter((name) => name !== self.site);
-      // Without a place in the roster, it was expelled, or an earlier join was interrupted.
-      const isMember = pool?.roster.siteOf(pool.root) !== undefined;
+      // It may have been expelled a moment ago.
+      await exchange?.tellAll();
+      // Otherwise it was expelled or renamed, or an earlier join was interrupted.
+      const isMember = pool?.roster.siteOf(pool.root) === self.site;
       if (mates !== undefined && mates.length > 0 && isMember) {
         throw new SyncerError('pool.in-another', { sites: mates.join(', ') });
       }

@@ -50,7 +50,7 @@ const choices: Readonly<Record<string, readonly string[]>> = {
   'log.format': ['auto', 'pretty', 'json'],
 };
 const structures = new Set([
-  ...['rules.export', 'rules.import', 'peers.static'],
+  ...['rules.export', 'rules.import', 'peers.static', 'notify.receivers'],
   ...['registry.options', 'objectives'],
 ]);
 const hidden = '"(hidden)"';

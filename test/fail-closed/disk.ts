@@ -43,7 +43,8 @@ export function lose(dataDir: string): void {
 /** Returns a copy on another machine. Of a running syncer, that is also what `kill -9` would leave. */
 export function copyOf(dataDir: string): string {
   const copy = newDataDir();
-  cpSync(dataDir, copy, { recursive: true });
+  // Windows locks SQLite's shared memory, which is rebuilt anyway.
+  cpSync(dataDir, copy, { recursive: true, filter: (file) => !file.endsWith('-shm') });
   return copy;
 }
 

@@ -1,0 +1,92 @@
+// A sync engine with its real state file, beside a simulated registry. It imports from a simulated site `b`.
+
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import type { Storage } from '../../daemon/control/ports.ts';
+import { storageConditions } from '../../daemon/health/storage-conditions.ts';
+import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
+import type { Store } from '../../daemon/store/ports.ts';
+import { openSqliteStore } from '../../daemon/store/sqlite-store.ts';
+import { silentLogger as logger } from '../../daemon/support/logger.ts';
+import { seededRandom } from '../../daemon/support/random.ts';
+import type { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import type { SyncEngine } from '../../daemon/sync/engine.ts';
+import { incidentText } from '../../daemon/sync/incident-text.ts';
+import { createSyncEngine } from '../../daemon/sync/sync-engine.ts';
+import { watchStorage } from '../../daemon/wiring/storage.ts';
+import { renderSentence, renderText } from '../../proto/health.ts';
+import { createTranslator } from '../../proto/translate.ts';
+import { ModelDriver } from '../simulation/model-driver.ts';
+import { setUp } from '../simulation/one-engine.ts';
+import { newDataDir } from './disk.ts';
+
+const english = createTranslator('en');
+/** 400 KiB. */
+const maxPages = 100;
+
+export interface Importer {
+  readonly dataDir: string;
+  readonly stateFile: string;
+  readonly clock: VirtualClock;
+  readonly engine: SyncEngine;
+  readonly storage: Storage;
+  readonly store: Store;
+  /** Stops it, lets `accident` happen, and starts the next run in `directory`. */
+  restart(accident?: () => void, directory?: string): Promise<Importer>;
+  /** `b` lists this many instances, without proof for missing ones. Returns the number of copies afterwards. */
+  offer(count: number): Promise<number>;
+  /** Returns a function that frees the space. */
+  fillDisk(): () => void;
+  /** What the status and the list of incidents say about lost state. */
+  reports(): readonly string[];
+}
+
+export async function startImporter(dataDir = newDataDir(), world = setUp()): Promise<Importer> {
+  const { clock, registry, copies } = world;
+  const parts = { clock, random: seededRandom(1), logger };
+  const store = await openSqliteStore({ directory: dataDir, maxPages }, parts);
+  const storage = watchStorage({ store, sharedOrders: undefined, files: [], markers: [], clock });
+  const driver = new ModelDriver({ registry, clock, writer: 1, windowMs: 500 });
+  const engine = createSyncEngine({
+    ...{ cluster: 'a', driver, store, rules: defaultRules, limits: defaultGuardLimits, ...parts },
+  });
+  await engine.start();
+  await clock.advanceAsync(35_000);
+  let stopping: Promise<void> | undefined;
+  const stop = async (): Promise<void> => {
+    storage.stop();
+    const stopped = engine.stop(0).catch(() => undefined);
+    await clock.advanceAsync(1_000);
+    await stopped;
+    await store.close();
+  };
+  onTestFinished(() => (stopping ??= stop()));
+
+  return {
+    ...{ dataDir, clock, engine, storage, store },
+    stateFile: join(dataDir, 'state.db'),
+    async restart(accident, directory = dataDir) {
+      await (stopping ??= stop());
+      accident?.();
+      return startImporter(directory, world);
+    },
+    async offer(count) {
+      world.snapshot(engine, count, String(clock.monotonicMs()));
+      await clock.advanceAsync(5_000);
+      await store.flush().catch(() => undefined);
+      return copies();
+    },
+    fillDisk() {
+      store.putState('filler', 'x'.repeat(maxPages * 4_096));
+      return () => store.deleteState('filler');
+    },
+    reports() {
+      const nowMs = clock.nowMs();
+      const conditions = storageConditions(storage.state(), store.trouble, nowMs);
+      return [
+        ...conditions.map(({ text }) => renderText(text, english, nowMs)),
+        ...engine.incidents.map((one) => renderSentence(incidentText(one), english, nowMs)),
+      ].filter((text) => text.includes('state was lost'));
+    },
+  };
+}
