@@ -168,6 +168,7 @@ export const errorTable = {
   'registry.differing-nodes': { grpc: 'FAILED_PRECONDITION', exit: 'unavailable' },
   'registry.driver-fault': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
   'registry.replaced': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
+  'registry.still-waiting': { grpc: 'FAILED_PRECONDITION', exit: 'temporary' },
 
   // The control API and the commands on it.
   'control.not-running': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
