@@ -60,8 +60,15 @@ export function sealed(value: unknown, sealing: Sealing): unknown {
   return eachText(value, (text) => (isSealed(text) ? text : sealing.seal(text)));
 }
 
-/** The depth is limited, because a YAML value may contain itself. Three levels reach the headers of a webhook. */
-function eachText(value: unknown, change: (text: string) => string, depth = 3): unknown {
+/**
+ * The depth is limited, because a YAML value may contain itself. In a list, it reaches the headers of a webhook. In a
+ * driver's options it leaves out `addresses`, which are read before secrets are opened.
+ */
+function eachText(
+  value: unknown,
+  change: (text: string) => string,
+  depth = Array.isArray(value) ? 3 : 1,
+): unknown {
   if (typeof value === 'string') return change(value);
   if (typeof value !== 'object' || value === null || depth === 0) return value;
   const inner = (part: unknown): unknown => eachText(part, change, depth - 1);
