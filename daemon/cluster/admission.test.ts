@@ -7,9 +7,9 @@ import type { EtcdMemberEntry } from '../support/etcd/client.ts';
 
 const joiner = { name: 'three', peerUrl: 'http://three:1', incarnation: 'a' };
 
-function place(names: readonly string[]) {
+function place(names: readonly string[], scheme = 'http') {
   let members: EtcdMemberEntry[] = names.map((name) => ({
-    ...{ id: `id-${name}`, name, peerUrls: [`http://${name}:1`] },
+    ...{ id: `id-${name}`, name, peerUrls: [`${scheme}://${name}:1`] },
   }));
   const values = new Map<string, string>();
   const removed: string[] = [];
@@ -79,5 +79,10 @@ describe('admission', () => {
     const { ask, removed } = place(['one', 'two', 'four']);
     expect(await ask('a')).toEqual({ type: 'refused', members: 'one, two, four' });
     expect(removed).toEqual([]);
+  });
+
+  it('never lets encrypted members dial a new one in plain text', async () => {
+    const admission = await place(['one', 'two'], 'https').ask('a');
+    expect(admission).toHaveProperty('initialCluster.2.peerUrl', 'https://three:1');
   });
 });

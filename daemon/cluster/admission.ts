@@ -4,6 +4,7 @@
 import { ownPrefix } from '../store/etcd-mapping.ts';
 import type { Logger } from '../support/logger.ts';
 import type { EtcdClient, EtcdMemberEntry } from '../support/etcd/client.ts';
+import { isTlsMember, withScheme } from './etcd-neighbours.ts';
 import type { FoundingPlan } from './founding.ts';
 
 export interface Joiner {
@@ -26,7 +27,7 @@ interface Taken {
   readonly memberId: string;
 }
 
-const maxMembers = 3;
+export const maxMembers = 3;
 const takenPrefix = `${ownPrefix}members/`;
 
 /** Decides what to do with a joiner. */
@@ -59,13 +60,17 @@ function judgeJoiner(
 /** Admits the joiner or refuses it. Rejects if etcd does not answer. */
 export async function admit(
   etcd: Pick<EtcdClient, 'members' | 'addMember' | 'removeMember' | 'get' | 'commit'>,
-  joiner: Joiner,
+  asking: Joiner,
   logger: Logger,
 ): Promise<Admission> {
-  const key = takenPrefix + joiner.name;
+  const key = takenPrefix + asking.name;
   // The order matters: the entry of a running member was stored before the member started.
   let members = await etcd.members();
   const { entry } = await etcd.get(key);
+  // Once a member uses TLS, no new one is dialled in plain text.
+  const joiner = members.some(isTlsMember)
+    ? { ...asking, peerUrl: withScheme(asking.peerUrl, true) }
+    : asking;
   const verdict = judgeJoiner(members, joiner, readTaken(entry?.value));
   if (verdict.type === 'refuse') {
     return { type: 'refused', members: members.map(({ name }) => name).join(', ') };

@@ -38,6 +38,7 @@ function rotating(clients: readonly EtcdClient[]): EtcdClient {
     revoke: (lease) => use((client) => client.revoke(lease)),
     members: () => use((client) => client.members()),
     addMember: (peerUrl) => use((client) => client.addMember(peerUrl)),
+    updateMember: (id, peerUrl) => use((client) => client.updateMember(id, peerUrl)),
     removeMember: (id) => use((client) => client.removeMember(id)),
     status: () => use((client) => client.status()),
     moveLeader: (toId) => use((client) => client.moveLeader(toId)),

@@ -7,8 +7,11 @@ import path from 'node:path';
 import { bracketed } from '../support/address.ts';
 import { backoff } from '../support/backoff.ts';
 import type { Clock, Timer } from '../support/clock.ts';
+import type { EtcdAccess } from '../support/etcd/client.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
+import { clientTls, ownServerName } from './etcd-certificates.ts';
+import { isTlsUrl, withScheme } from './etcd-neighbours.ts';
 import { spawnEtcd, type EtcdProcess } from './etcd-process.ts';
 import type { FoundingPlan } from './founding.ts';
 
@@ -20,6 +23,8 @@ export interface EtcdMemberSettings {
   readonly name: string;
   /** The address at which the other members reach it. */
   readonly peerUrl: string;
+  /** Called before each start: writes the certificates, and returns their flags. Missing in an open pool. */
+  readonly tlsFlags?: (() => readonly string[]) | undefined;
   /** The address on which it listens for the other members. */
   readonly listenHost: string;
   /** The cluster to start with, called before each start. etcd uses it only if it has no data. */
@@ -27,6 +32,8 @@ export interface EtcdMemberSettings {
     readonly initialCluster: FoundingPlan;
     /** `new` founds the cluster, `existing` joins one that has added this member. */
     readonly initialState: 'new' | 'existing';
+    /** Whether it listens for the other members with TLS. */
+    readonly tls?: boolean;
   }>;
   /** Called if it cannot start as it was formed (`Formation.lost`). */
   readonly lost: (how: 'removed' | 'never-started') => void;
@@ -40,6 +47,10 @@ export interface EtcdMember {
   readonly clientUrl: string;
   /** Why it does not run, for people. `undefined` if it runs. */
   readonly trouble: string | undefined;
+  /** Whether it was last started with TLS on its peer port. */
+  readonly isEncrypted: boolean;
+  /** Ends it at once, and starts it as it is formed now. */
+  restart(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -51,17 +62,28 @@ const maxLogBytes = 16 * 1024 * 1024;
 /** What etcd logs when the member itself was removed, and not another one. */
 const removedWords = /has been permanently removed from the cluster|ID removed/i;
 
+/** Returns the access to the member that runs in `directory`. Throws if none has ever run there. */
+export function memberAccess(directory: string): EtcdAccess {
+  const url = readFileSync(path.join(directory, clientUrlFile), 'utf8').trim();
+  if (!isTlsUrl(url)) return { endpoints: [url] };
+  return { endpoints: [url], tls: clientTls(directory), serverName: ownServerName };
+}
+
 /** Starts the member and keeps it running. Rejects if `formed` does. */
 export async function startEtcdMember(
   settings: EtcdMemberSettings,
   parts: { readonly clock: Clock; readonly random: Random; readonly logger: Logger },
 ): Promise<EtcdMember> {
   const { clock, logger } = parts;
-  const clientUrl = `http://127.0.0.1:${await freePort()}`;
+  // Even on loopback, it must be closed to the other users of this machine.
+  const scheme = settings.tlsFlags === undefined ? 'http' : 'https';
+  const clientUrl = `${scheme}://127.0.0.1:${await freePort()}`;
   const logFile = path.join(settings.directory, 'etcd.log');
   const waits = backoff({ initialMs: 200, maxMs: 10_000, factor: 2 }, parts.random);
   let running: EtcdProcess | undefined;
   let stopped = false;
+  /** The process that `restart` ends. */
+  let replaced: EtcdProcess | undefined;
   let trouble: string | undefined;
   let timer: Timer | undefined;
   let startedMs = 0;
@@ -74,11 +96,13 @@ export async function startEtcdMember(
     if (stopped) return;
     startedMs = clock.monotonicMs();
     logStart = boundLog(logFile);
-    running = spawnEtcd(settings.program(), argumentsOf(settings, formed, clientUrl), {
-      log: logFile,
-      pid: path.join(settings.directory, 'etcd.pid'),
-    });
-    void running.ended.then(ended);
+    const run = spawnEtcd(
+      settings.program(),
+      [...argumentsOf(settings, formed, clientUrl), ...(settings.tlsFlags?.() ?? [])],
+      { log: logFile, pid: path.join(settings.directory, 'etcd.pid') },
+    );
+    running = run;
+    void run.ended.then((how) => (run === replaced ? undefined : ended(how)));
     trouble = undefined;
   };
 
@@ -95,12 +119,25 @@ export async function startEtcdMember(
     timer = clock.after(waits.nextMs(), () => void again());
   };
 
+  /** Starts it again. If it still runs, it is ended only at the last moment: `formed` may take seconds. */
   const again = async (): Promise<void> => {
+    replaced = running;
     try {
-      formed = await settings.formed();
-      start();
+      const next = await settings.formed();
+      await running?.stop('KILL');
+      running = undefined;
+      formed = next;
     } catch (error) {
       if (!stopped) settings.failed(error);
+      return;
+    }
+    try {
+      start();
+    } catch (error) {
+      // A full disk must neither end the daemon, nor let etcd start with outdated roots.
+      trouble = String(error);
+      logger.warn({}, `etcd does not run: ${trouble}`);
+      timer = clock.after(waits.nextMs(), () => void again());
     }
   };
 
@@ -110,6 +147,13 @@ export async function startEtcdMember(
     clientUrl,
     get trouble() {
       return trouble;
+    },
+    get isEncrypted() {
+      return formed.tls === true;
+    },
+    async restart() {
+      // Otherwise it is about to start anyway.
+      if (running !== undefined) await again();
     },
     async stop() {
       stopped = true;
@@ -121,16 +165,17 @@ export async function startEtcdMember(
 
 function argumentsOf(
   settings: EtcdMemberSettings,
-  { initialCluster, initialState }: Awaited<ReturnType<EtcdMemberSettings['formed']>>,
+  { initialCluster, initialState, tls = false }: Awaited<ReturnType<EtcdMemberSettings['formed']>>,
   clientUrl: string,
 ): readonly string[] {
   const { name, directory, peerUrl, listenHost, token } = settings;
   const port = new URL(peerUrl).port;
+  const isListedTls = initialCluster.some((one) => one.name === name && isTlsUrl(one.peerUrl));
   const host = bracketed(listenHost);
   return [
     ...['--name', name, '--data-dir', path.join(directory, 'member')],
-    ...['--listen-peer-urls', `http://${host}:${port}`],
-    ...['--initial-advertise-peer-urls', peerUrl],
+    ...['--listen-peer-urls', withScheme(`http://${host}:${port}`, tls)],
+    ...['--initial-advertise-peer-urls', withScheme(peerUrl, isListedTls)],
     ...['--listen-client-urls', clientUrl, '--advertise-client-urls', clientUrl],
     ...['--initial-cluster', initialCluster.map((one) => `${one.name}=${one.peerUrl}`).join(',')],
     ...['--initial-cluster-state', initialState, '--initial-cluster-token', token],

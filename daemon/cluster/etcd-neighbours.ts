@@ -1,16 +1,41 @@
-// Checks whether our etcd may run beside those of the other replicas. This happens before each
-// start, because etcd cannot undo what a newer version has written.
+// The etcd members of the other replicas: where they are, whether they answer, and whether ours may run beside them.
+// That is checked before each start, because etcd cannot undo what a newer version has written.
 
+import type { SecureContextOptions } from 'node:tls';
 import { SyncerError } from '../../proto/errors.ts';
 import type { PoolMember } from '../gossip/pool.ts';
 import { readTags } from '../membership/tags.ts';
 import { hostPort } from '../support/address.ts';
+import type { EtcdMemberEntry } from '../support/etcd/client.ts';
 import { apartFrom, askVersion, goTogether, type ReplicaEtcd } from './etcd-version.ts';
 import type { FoundingPlan } from './founding.ts';
 
 /** Returns the address at which the other members reach a member's etcd. */
-export function peerUrlOf(member: PoolMember): string {
-  return `http://${hostPort(member.address, readTags(member)?.clusterPort ?? 0)}`;
+export function peerUrlOf(member: PoolMember, tls: boolean): string {
+  return withScheme(`http://${hostPort(member.address, readTags(member)?.clusterPort ?? 0)}`, tls);
+}
+
+export function withScheme(url: string, tls: boolean): string {
+  return url.replace(/^https?:/, tls ? 'https:' : 'http:');
+}
+
+export function isTlsUrl(url: string): boolean {
+  return url.startsWith('https:');
+}
+
+export function isTlsMember({ peerUrls }: EtcdMemberEntry): boolean {
+  return peerUrls.every(isTlsUrl);
+}
+
+/** Returns the members that answer at the peer address that etcd lists for them. */
+export async function answeringOf(
+  members: readonly EtcdMemberEntry[],
+  tls: SecureContextOptions | undefined,
+): Promise<readonly EtcdMemberEntry[]> {
+  const versions = await Promise.all(
+    members.map(({ peerUrls }) => askVersion(peerUrls[0] ?? '', tls)),
+  );
+  return members.filter((_, index) => versions[index] !== undefined);
 }
 
 /**
@@ -35,7 +60,7 @@ export function fitting(replicas: readonly PoolMember[]): readonly PoolMember[] 
 /**
  * Rejects with `etcd.apart` if etcd `version` is incompatible with the others, and with
  * `etcd.data-apart` if it is incompatible with our data, which `before` wrote. `founders` may run
- * although the pool does not know them yet.
+ * although the pool does not know them yet. Returns whether one of the others already uses TLS.
  */
 export async function checkNeighbours(own: {
   readonly node: string;
@@ -45,19 +70,24 @@ export async function checkNeighbours(own: {
   readonly directory: string;
   readonly replicas: readonly PoolMember[];
   readonly founders: FoundingPlan;
-}): Promise<void> {
-  const { node, version, before, replicas, founders, directory } = own;
+  /** `undefined` in an open pool. */
+  readonly tls: SecureContextOptions | undefined;
+}): Promise<{ readonly areEncrypted: boolean }> {
+  const { node, version, before, replicas, founders, directory, tls } = own;
   if (before !== undefined && !goTogether(version, before)) {
     throw new SyncerError('etcd.data-apart', { node, version, before, directory });
   }
   const urls = new Map([
     ...founders.map(({ name, peerUrl }) => [name, peerUrl] as const),
-    ...replicas.map((member) => [member.name, peerUrlOf(member)] as const),
+    ...replicas.map((member) => [member.name, peerUrlOf(member, false)] as const),
   ]);
   urls.delete(node);
+  let areEncrypted = false;
   const others = await Promise.all(
     [...urls].map(async ([name, url]): Promise<readonly ReplicaEtcd[]> => {
-      const running = await askVersion(url);
+      const encrypted = tls && (await askVersion(withScheme(url, true), tls));
+      areEncrypted ||= encrypted !== undefined;
+      const running = encrypted ?? (await askVersion(withScheme(url, false)));
       const member = replicas.find((one) => one.name === name);
       const known = running ?? (member === undefined ? undefined : readTags(member)?.etcd);
       const runs = running !== undefined;
@@ -65,6 +95,6 @@ export async function checkNeighbours(own: {
     }),
   );
   const other = apartFrom({ node, version, runs: false }, others.flat());
-  if (other === undefined) return;
+  if (other === undefined) return { areEncrypted };
   throw new SyncerError('etcd.apart', { node, version, beside: other.node, other: other.version });
 }

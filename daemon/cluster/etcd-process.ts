@@ -6,7 +6,8 @@ import { appendFileSync, closeSync, existsSync, openSync, writeFileSync } from '
 export interface EtcdProcess {
   /** Resolves with the reason, for people, once the process has ended and its log is complete. */
   readonly ended: Promise<string>;
-  stop(): Promise<void>;
+  /** `KILL` ends it at once, which its write-ahead log makes safe. With `TERM`, it waits for its clients. */
+  stop(signal?: 'TERM' | 'KILL'): Promise<void>;
 }
 
 interface Files {
@@ -17,12 +18,12 @@ interface Files {
 const stopMs = 5_000;
 const shell = '/bin/sh';
 
-/** Runs etcd, and ends it when the daemon's end of the standard input closes. */
+/** Runs etcd, and ends it when the daemon names a signal on the standard input, or its end of that closes. */
 const watchdog = `
 exec 3<&0
 "$@" </dev/null 3<&- & etcd=$!
 echo $etcd > "$SYNCER_ETCD_PID_FILE"
-( read _ <&3; kill -TERM $etcd; sleep 4; kill -KILL $etcd ) 2>/dev/null & watch=$!
+( read signal <&3; kill -\${signal:-TERM} $etcd; sleep 4; kill -KILL $etcd ) 2>/dev/null & watch=$!
 wait $etcd; code=$?
 kill $watch 2>/dev/null
 exit $code
@@ -38,10 +39,10 @@ export function spawnEtcd(program: string, args: readonly string[], files: Files
   });
   return {
     ended,
-    async stop() {
-      // On Windows this terminates etcd at once. Its write-ahead log makes that safe.
-      if (hasWatchdog) child.stdin?.end();
-      else child.kill();
+    async stop(signal = 'TERM') {
+      if (hasWatchdog) child.stdin?.end(`${signal}\n`);
+      // On Windows, either signal ends it at once.
+      else child.kill(`SIG${signal}`);
       const timer = setTimeout(() => child.kill('SIGKILL'), stopMs);
       await ended;
       clearTimeout(timer);

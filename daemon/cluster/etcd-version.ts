@@ -2,6 +2,11 @@
 // minor version. A newer member writes data that an older one cannot read, and that stops the older
 // one for good.
 
+import { get as httpGet, type IncomingMessage } from 'node:http';
+import { get as httpsGet } from 'node:https';
+import { json } from 'node:stream/consumers';
+import type { SecureContextOptions } from 'node:tls';
+
 /** 3.4 (which Debian has and the tests use) and later versions of this major version. */
 const oldest = { major: 3, minor: 4 };
 
@@ -46,17 +51,27 @@ export function goTogether(one: string, other: string): boolean {
 /** How long a member has to answer its peers. A higher value counts a slower one as alive. */
 const peerMs = 1_000;
 
-/** Returns the version of the member at this peer address, or `undefined` if it does not answer. */
-export async function askVersion(peerUrl: string): Promise<string | undefined> {
+/**
+ * Returns the version of the member at this peer address, or `undefined` if it does not answer. An `https` address
+ * needs `tls`.
+ */
+export async function askVersion(
+  peerUrl: string,
+  tls?: SecureContextOptions,
+): Promise<string | undefined> {
   try {
-    const answer = await fetch(`${peerUrl}/version`, { signal: AbortSignal.timeout(peerMs) });
-    const { etcdserver } = (await answer.json()) as { readonly etcdserver?: string };
-    return answer.ok ? etcdserver : undefined;
+    const get = peerUrl.startsWith('https:') ? httpsGet : httpGet;
+    const options = { ...tls, agent: false, signal: AbortSignal.timeout(peerMs) };
+    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      get(`${peerUrl}/version`, options, resolve).on('error', reject);
+    });
+    const { etcdserver } = (await json(answer)) as { readonly etcdserver?: string };
+    return answer.statusCode === 200 ? etcdserver : undefined;
   } catch {
     return undefined;
   }
 }
 
-function minorOf(version: string): number {
+export function minorOf(version: string): number {
   return Number(version.split('.')[1]);
 }

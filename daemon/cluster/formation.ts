@@ -6,13 +6,17 @@ import path from 'node:path';
 import { SyncerError } from '../../proto/errors.ts';
 import { renameWithRetry, replaceFile } from '../../proto/replace-file.ts';
 import type { GossipPool, PoolMember } from '../gossip/pool.ts';
+import { readTags } from '../membership/tags.ts';
+import type { RootId } from '../pool/site-key.ts';
 import { readAddress } from '../support/address.ts';
-import type { Clock } from '../support/clock.ts';
+import { sleep, type Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import { randomInt, type Random } from '../support/random.ts';
-import { admit, type Admission, type Joiner } from './admission.ts';
+import { admit, maxMembers } from './admission.ts';
 import type { EtcdClient } from '../support/etcd/client.ts';
-import { checkNeighbours, fitting, peerUrlOf } from './etcd-neighbours.ts';
+import type { EtcdCertificates } from './etcd-certificates.ts';
+import { checkNeighbours, fitting, isTlsUrl, peerUrlOf } from './etcd-neighbours.ts';
+import { exchangeMessages, type Answer, type Question } from './formation-messages.ts';
 import {
   afterAccept,
   afterPrepare,
@@ -21,7 +25,6 @@ import {
   unfounded,
   type FromReplica,
   type FoundingPlan,
-  type FoundingReply,
   type FoundingRequest,
   type FoundingState,
 } from './founding.ts';
@@ -41,16 +44,9 @@ interface Kept {
   readonly version?: string | undefined;
   /** Its etcd member was removed or never started. It has to join, and may not found a cluster. */
   readonly outside: boolean;
+  /** Its member listens with TLS. Nothing takes this back, except a person who deletes the directory. */
+  readonly tls?: boolean;
 }
-
-type Question =
-  | { readonly cluster: string; readonly founding: FoundingRequest }
-  | { readonly cluster: string; readonly join: Joiner };
-
-type Answer =
-  | { readonly founding: FoundingReply }
-  | { readonly admission: Admission }
-  | { readonly nothing: true };
 
 export interface FormationOptions {
   readonly cluster: string;
@@ -64,6 +60,8 @@ export interface FormationOptions {
   readonly version: () => Promise<string>;
   /** Our own etcd once it runs. Then we can admit others. */
   readonly etcd: () => EtcdClient | undefined;
+  /** Missing in an open pool. */
+  readonly certificates?: EtcdCertificates | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -71,15 +69,12 @@ export interface FormationOptions {
 }
 
 const fileName = 'formation.json';
-const queryName = 'syncer-etcd-formation';
 /**
  * How long two replicas wait for a third. A higher value founds more clusters with three members at
  * once, which keep their quorum when one fails. A cluster of two waits this long once.
  */
 const settleMs = 6_000;
 const roundMs = 500;
-const queryMs = 1_500;
-const maxMembers = 3;
 /** A replica that waits to be admitted asks again within this time. */
 const askedAgainMs = 30_000;
 
@@ -87,15 +82,17 @@ export interface Formation {
   /** What `formed` is waiting for, for people. */
   readonly waitsFor: string;
   /**
-   * Why our etcd will never have a quorum again, and what to do: most of its members are back without their data.
-   * `undefined` if that is not so.
+   * Why our etcd will never have a quorum again, and what to do: most of its members are back without their data, or
+   * it is encrypted and this replica has no key. `undefined` if that is not so.
    */
   readonly stranded: string | undefined;
   /**
    * Resolves when etcd may start. Rejects with `cluster.fourth-replica`, `etcd.apart` or
    * `etcd.data-apart`, or if aborted.
    */
-  formed(): Promise<Formed>;
+  formed(): Promise<Formed & { readonly tls: boolean }>;
+  /** From its next start on, the member listens with TLS. Throws if that cannot be stored. */
+  encrypt(): void;
   /**
    * Called if etcd could not start as it was formed. The next `formed` asks the others again. With
    * `removed`, its member was removed from the cluster and its data is useless.
@@ -105,7 +102,7 @@ export interface Formation {
 
 /** Returns the formation, which answers the other replicas from now on. */
 export function createFormation(options: FormationOptions): Formation {
-  const { cluster, node, pool, clock, logger, signal } = options;
+  const { cluster, node, pool, certificates, clock, logger, signal } = options;
   const file = path.join(options.directory, fileName);
   mkdirSync(options.directory, { recursive: true, mode: 0o700 });
   let kept = load(file, options.random);
@@ -114,15 +111,22 @@ export function createFormation(options: FormationOptions): Formation {
   const notAdmitted = new Map<string, number>();
 
   const keep = (changed: Partial<Kept>): void => {
+    replaceFile(file, JSON.stringify({ ...kept, ...changed }, undefined, 2));
     kept = { ...kept, ...changed };
-    replaceFile(file, JSON.stringify(kept, undefined, 2));
   };
+  const encrypt = (): void => {
+    if (kept.tls !== true) keep({ tls: true });
+  };
+  const lacksKey = (): boolean => kept.tls === true && certificates === undefined;
 
-  const answer = async (question: Question): Promise<Answer> => {
+  const answer = async (question: Question, signer?: RootId): Promise<Answer> => {
     if (question.cluster !== cluster) return { nothing: true };
     if ('join' in question) {
       const etcd = options.etcd();
       if (etcd === undefined) return { nothing: true };
+      // A member that ours does not trust yet could not start, and might cost the quorum.
+      const isTrusted = certificates?.loaded.some((root) => root === signer) === true;
+      if (kept.tls === true && !isTrusted) return { nothing: true };
       notAdmitted.set(question.join.name, clock.monotonicMs());
       const admission = await admit(etcd, question.join, logger);
       notAdmitted.clear();
@@ -133,31 +137,12 @@ export function createFormation(options: FormationOptions): Formation {
     return { founding: reply };
   };
 
-  pool.answer(queryName, async ({ payload, from }) => {
-    try {
-      const question = JSON.parse(Buffer.from(payload).toString()) as Question;
-      const known = options.replicas().some(({ name }) => name === from);
-      return known ? Buffer.from(JSON.stringify(await answer(question))) : undefined;
-    } catch (error) {
-      logger.debug({ from, error: String(error) }, 'could not answer a question about etcd');
-      return undefined;
-    }
+  const ask = exchangeMessages({
+    ...{ node, pool, certificates, answer, logger },
+    replicas: options.replicas,
+    isEncrypted: () => kept.tls === true,
+    learnEncrypted: encrypt,
   });
-
-  const ask = async (
-    question: Question,
-  ): Promise<readonly { readonly from: string; readonly answer: Answer }[]> => {
-    const others = options.replicas().filter(({ name }) => name !== node);
-    if (others.length === 0) return [];
-    const { responses } = await pool.query(queryName, Buffer.from(JSON.stringify(question)), {
-      timeoutMs: queryMs,
-      filterNodes: others.map(({ name }) => name),
-    });
-    return responses.map(({ from, payload }) => ({
-      from,
-      answer: JSON.parse(Buffer.from(payload).toString()) as Answer,
-    }));
-  };
 
   const askFounding = async (founding: FoundingRequest): Promise<readonly FromReplica[]> => {
     const own = { from: node, answer: await answer({ cluster, founding }) };
@@ -175,19 +160,33 @@ export function createFormation(options: FormationOptions): Formation {
   };
 
   /** Rejects if this version of etcd is incompatible with the others or with our data. */
-  const check = (version: string): Promise<void> =>
-    checkNeighbours({
+  const check = async (version: string): Promise<void> => {
+    const { areEncrypted } = await checkNeighbours({
       ...{ node, version, before: kept.version, replicas: options.replicas() },
       directory: options.directory,
       founders: kept.formed?.initialCluster ?? [],
+      tls: certificates?.peerTls,
     });
+    // Also after a restore from before the change-over, the member must not open its port again.
+    if (areEncrypted) encrypt();
+  };
+
+  /** A new etcd is encrypted from the start, unless a replica is not able to. Another site cannot pose as one. */
+  const foundsEncrypted = (): boolean => {
+    if (kept.tls === true) return true;
+    if (certificates === undefined) return false;
+    return options
+      .replicas()
+      .filter(({ name }) => !certificates.isPoolClosed || certificates.isAdmitted(name))
+      .every((one) => readTags(one)?.etcdTls === true);
+  };
 
   /**
    * Tries once to found the cluster. Fails if another replica has a higher ballot or a majority is
    * missing. Returns the highest round that was seen.
    */
   const propose = async (round: number): Promise<number> => {
-    const own = planOf(fitting(options.replicas()));
+    const own = planOf(fitting(options.replicas()), foundsEncrypted());
     const ballot = { round, node };
     const promises = await askFounding({ type: 'prepare', ballot });
     const prepared = afterPrepare(
@@ -211,7 +210,7 @@ export function createFormation(options: FormationOptions): Formation {
     const self = options.replicas().find(({ name }) => name === node);
     if (self === undefined) return undefined;
     const { incarnation } = kept;
-    const joiner = { name: node, peerUrl: peerUrlOf(self), incarnation };
+    const joiner = { name: node, peerUrl: peerUrlOf(self, kept.tls === true), incarnation };
     const answers = await ask({ cluster, join: joiner });
     for (const { answer: one } of answers) {
       if (!('admission' in one)) continue;
@@ -224,25 +223,12 @@ export function createFormation(options: FormationOptions): Formation {
     return undefined;
   };
 
-  const pause = (ms: number): Promise<void> =>
-    new Promise((resolve, reject) => {
-      if (signal.aborted) {
-        reject(new Error('the syncer stops'));
-        return;
-      }
-      const timer = clock.after(ms, resolve);
-      signal.addEventListener('abort', () => {
-        timer.cancel();
-        reject(new Error('the syncer stops'));
-      });
-    });
-
   const form = async (): Promise<Formed> => {
     const version = await options.version();
     let round = 0;
     let companySinceMs: number | undefined;
     for (;;) {
-      await pause(roundMs);
+      await sleep(clock, roundMs, signal);
       await check(version);
       const { decided } = kept.founding;
       // A replica that did not vote for the decision may have lost the data of a member that ran
@@ -277,6 +263,12 @@ export function createFormation(options: FormationOptions): Formation {
       return waitsFor;
     },
     get stranded() {
+      if (lacksKey()) {
+        return (
+          `it is encrypted, but this syncer has no key of a closed pool. Run “syncer invite” at another replica, ` +
+          `and “syncer join” here. To go back to plain text, stop all replicas, and delete ${options.directory} on each`
+        );
+      }
       const sinceMs = clock.monotonicMs() - askedAgainMs;
       const names = [...notAdmitted].flatMap(([name, atMs]) => (atMs > sinceMs ? [name] : []));
       // One of three without its data is admitted by the other two.
@@ -288,11 +280,15 @@ export function createFormation(options: FormationOptions): Formation {
     },
     async formed() {
       const formed = kept.formed ?? (await form());
+      if (formed.initialCluster.some(({ peerUrl }) => isTlsUrl(peerUrl))) encrypt();
+      // The daemon keeps running, so that `syncer join` can give it a key. That restarts it.
+      while (lacksKey()) await sleep(clock, roundMs, signal);
       const version = await options.version();
       await check(version);
       if (version !== kept.version) keep({ version });
-      return formed;
+      return { ...formed, tls: kept.tls === true };
     },
+    encrypt,
     lost(how) {
       if (how === 'removed') {
         const member = path.join(options.directory, 'member');
@@ -317,9 +313,9 @@ function newIncarnation(random: Random): string {
 }
 
 /** Returns at most three members, in the same order on every replica. */
-function planOf(replicas: readonly PoolMember[]): FoundingPlan {
+function planOf(replicas: readonly PoolMember[], tls: boolean): FoundingPlan {
   return replicas
-    .map((member) => ({ name: member.name, peerUrl: peerUrlOf(member) }))
+    .map((member) => ({ name: member.name, peerUrl: peerUrlOf(member, tls) }))
     .sort((left, right) => (left.name < right.name ? -1 : 1))
     .slice(0, maxMembers);
 }

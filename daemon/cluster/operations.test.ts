@@ -72,6 +72,7 @@ function place(more: { readonly leader?: string; readonly dead?: readonly string
     single: () => undefined,
     reach: () => ({ own: true, others: new Map() }),
     etcdRuns: () => true,
+    encryption: () => ({ encrypted: false, reason: 'open', nodes: [] }),
     memberTrouble: () => undefined,
     mapping: () => ({ state: 'following', detail: '', revision: 1, waiting: 0, unreadable: [] }),
   });

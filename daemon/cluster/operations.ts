@@ -11,6 +11,7 @@ import type { Logger } from '../support/logger.ts';
 import { forgetTaken } from './admission.ts';
 import type { LeaderEntry } from './election.ts';
 import type { EtcdClient } from '../support/etcd/client.ts';
+import type { EncryptionView } from './etcd-encryption.ts';
 import { forgetSingle } from './single.ts';
 import {
   clusterTrouble,
@@ -49,6 +50,7 @@ export interface ClusterView {
     readonly members: number;
     readonly bytes: number;
   };
+  readonly encryption: EncryptionView;
   readonly mapping: MappingState;
   /** Why nobody leads, or why the leader may not write. */
   readonly trouble: ClusterTrouble | undefined;
@@ -93,6 +95,7 @@ export interface OperationsParts {
   readonly trouble: () => string;
   /** Why our own etcd does not run. `undefined` if it runs, as far as is known. */
   readonly memberTrouble: () => string | undefined;
+  readonly encryption: () => EncryptionView;
   readonly mapping: () => MappingState;
   /** The syncer in single mode that runs beside the replicas. */
   readonly single: () => string | undefined;
@@ -174,6 +177,7 @@ export function createOperations(parts: OperationsParts): ClusterOperations {
         members: members.length,
         bytes: etcd?.dbBytes ?? 0,
       },
+      encryption: parts.encryption(),
       mapping: parts.mapping(),
       trouble,
       spare: spareOf({
@@ -189,7 +193,7 @@ export function createOperations(parts: OperationsParts): ClusterOperations {
 
   const etcdTrouble = (etcd: EtcdView | undefined): EtcdTrouble | undefined => {
     if (etcd === undefined) {
-      return parts.ownsEtcd && !parts.etcdRuns()
+      return parts.ownsEtcd && !parts.etcdRuns() && parts.memberTrouble() === undefined
         ? { type: 'forming', replicas: alive().length }
         : { type: 'away', detail: parts.trouble() };
     }

@@ -1,7 +1,6 @@
 // Connects the parts of one replica: its etcd, its store, the election, and the export that it follows.
 // `syncer.ts` starts it last and stops it first.
 
-import path from 'node:path';
 import { describeError, SyncerError } from '../../proto/errors.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import type { GossipPool, PoolMember } from '../gossip/pool.ts';
@@ -21,17 +20,16 @@ import type { Random } from '../support/random.ts';
 import type { ReplicaEngine } from '../sync/sync-engine.ts';
 import type { SyncRole } from '../sync/writer-epoch.ts';
 import type { EtcdAccess, EtcdClient } from '../support/etcd/client.ts';
+import type { SitePool } from './etcd-certificates.ts';
+import { existingEncryption } from './etcd-encryption.ts';
 import { createEtcdEndpoints } from './etcd-endpoints.ts';
-import { startEtcdMember, type EtcdMember } from './etcd-member.ts';
-import { peerUrlOf } from './etcd-neighbours.ts';
-import { findEtcd } from './etcd-program.ts';
 import { fenceDriver } from './fence.ts';
-import { createFormation, formedHost, type Formation } from './formation.ts';
 import { knock, type Pulse } from './knock.ts';
 import { watchPulse, type PulseWatch } from './pulse.ts';
 import { Leadership } from './leadership.ts';
 import type { LeaderEntry } from './election.ts';
 import { createOperations, type ClusterOperations } from './operations.ts';
+import { prepareOwnEtcd } from './own-etcd.ts';
 import { register, type Registration } from './registration.ts';
 import { isServed, watchRegistryReach, type RegistryReach } from './registry-reach.ts';
 import { secondSign } from './second-sign.ts';
@@ -49,6 +47,8 @@ export interface ReplicaOptions {
   /** The program of that member. */
   readonly etcdBinary: string;
   readonly listenHost: string;
+  /** Its keys encrypt that member. Missing if the pool is open. */
+  readonly closedPool?: SitePool | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -73,6 +73,8 @@ export interface Replica {
   readonly role: SyncRole;
   /** The version of the etcd that it will run. `undefined` if it uses an existing one. */
   readonly etcdVersion: string | undefined;
+  /** Whether that etcd can use TLS. */
+  readonly etcdTls: boolean;
   /** The address at which the other replicas expect that etcd, if it has run before. */
   readonly etcdHost: string | undefined;
   fence(driver: RegistryDriver): RegistryDriver;
@@ -97,15 +99,9 @@ interface Running {
 /** Returns the replica. Rejects with `etcd.missing` or `etcd.unsupported`. */
 export async function createReplica(sqlite: Store, options: ReplicaOptions): Promise<Replica> {
   const { cluster, node, clock, logger } = options;
-  let program = options.etcd === undefined ? await findEtcd(options.etcdBinary) : undefined;
-  const store = await createEtcdStore(sqlite, options);
-  const held = await EtcdHeldList.open(sqlite, options);
-  const orders = await EtcdOrders.open(sqlite, options);
   const listeners = new Set<() => void>();
   const stopping = new AbortController();
   let around: ReplicaSurroundings | undefined;
-  let formation: Formation | undefined;
-  let member: EtcdMember | undefined;
   let connection: { readonly etcd: EtcdClient; readonly upkeep: Upkeep } | undefined;
   let running: Running | undefined;
   /** RPC address of the syncer whose export is followed. */
@@ -187,50 +183,32 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     options.refused();
   };
 
-  const directory = path.join(options.dataDir, 'etcd');
-  const startMember = async (pool: GossipPool): Promise<EtcdMember> => {
-    const forming = createFormation({
-      ...{ cluster, node, pool, directory, replicas, clock, logger },
-      random: options.random,
-      etcd: () => connection?.etcd,
-      async version() {
-        // Another version may have been installed since the last start.
-        program = await findEtcd(options.etcdBinary);
-        return program.version;
-      },
-      signal: stopping.signal,
-    });
-    formation = forming;
-    await forming.formed();
-    const self = replicas().find(({ name }) => name === node);
-    if (self === undefined) throw new Error('this replica is not in its own pool');
-    return startEtcdMember(
-      {
-        ...{ directory, listenHost: options.listenHost },
-        program: () => program?.file ?? options.etcdBinary,
-        ...{ name: node, peerUrl: peerUrlOf(self), token: cluster },
-        formed: () => forming.formed(),
-        lost: (how) => forming.lost(how),
-        failed,
-      },
-      options,
-    );
-  };
+  const own =
+    options.etcd === undefined
+      ? await prepareOwnEtcd({
+          ...{ ...options, replicas, failed, signal: stopping.signal },
+          client: () => connection?.etcd,
+        })
+      : undefined;
+  const store = await createEtcdStore(sqlite, options);
+  const held = await EtcdHeldList.open(sqlite, options);
+  const orders = await EtcdOrders.open(sqlite, options);
 
   const start = async (surroundings: ReplicaSurroundings): Promise<void> => {
     const { pool, membership, replication, engine } = surroundings;
     const { signal } = stopping;
-    let access = options.etcd;
-    if (access === undefined) {
-      member = await startMember(pool);
-      access = { endpoints: [member.clientUrl] };
-    }
+    const access = options.etcd ?? (await own?.start(pool)) ?? { endpoints: [] };
     const etcd = createEtcdEndpoints(access);
     const upkeep = startUpkeep({
-      ...{ etcd, own: member !== undefined, leads: () => running?.election.leads === true },
-      ...{ clock, logger, random: options.random },
+      ...{ etcd, own: own !== undefined, leads: () => running?.election.leads === true },
+      ...{ certificates: own?.certificates, clock, logger, random: options.random },
     });
     connection = { etcd, upkeep };
+    own?.keepEncrypted({
+      ...{ etcd, etcdView: () => upkeep.view },
+      leader: () => running?.election.leader?.node,
+      handOver: async () => running?.election.handOver(),
+    });
     const who = { cluster, node, registry: options.registry };
     const registration = await register(etcd, who, { clock, logger, signal });
     store.attach(etcd);
@@ -317,8 +295,9 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     store,
     held,
     orders,
-    etcdVersion: program?.version,
-    etcdHost: program && formedHost(directory, node, options.random),
+    etcdVersion: own?.version,
+    etcdTls: own?.certificates !== undefined,
+    etcdHost: own?.host,
     role: {
       get role() {
         return running?.election.leads === true ? 'leader' : 'follower';
@@ -348,9 +327,10 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
         etcd: () => connection?.etcd,
         etcdView: () => connection?.upkeep.view,
         ownsEtcd: options.etcd === undefined,
-        memberTrouble: () => member?.trouble ?? formation?.stranded,
-        trouble: () => member?.trouble ?? formation?.waitsFor ?? 'starting',
-        etcdRuns: () => member !== undefined,
+        memberTrouble: () => own?.trouble,
+        trouble: () => own?.trouble ?? own?.waitsFor ?? 'starting',
+        etcdRuns: () => own?.hasStarted === true,
+        encryption: () => own?.encryption ?? existingEncryption(options.etcd),
         mapping: () => store.mapping,
         single: singleNode,
         reach: () => ({ own: reaches(), others: running?.reach.others ?? new Map() }),
@@ -364,7 +344,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       held.close();
       orders.close();
       connection?.etcd.close();
-      await member?.stop();
+      await own?.stop();
     },
   };
 }

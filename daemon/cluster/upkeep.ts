@@ -7,7 +7,8 @@ import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import type { EtcdClient, EtcdMemberEntry } from '../support/etcd/client.ts';
-import { askVersion } from './etcd-version.ts';
+import type { EtcdCertificates } from './etcd-certificates.ts';
+import { answeringOf } from './etcd-neighbours.ts';
 
 /** etcd as this replica sees it. */
 export interface EtcdView {
@@ -59,6 +60,8 @@ export function startUpkeep(options: {
     'get' | 'members' | 'status' | 'moveLeader' | 'defragment' | 'isFull' | 'endFull'
   >;
   readonly own: boolean;
+  /** Of our own member in a closed pool. */
+  readonly certificates?: Pick<EtcdCertificates, 'peerTls'> | undefined;
   readonly leads: () => boolean;
   readonly clock: Clock;
   readonly random: Random;
@@ -81,6 +84,11 @@ export function startUpkeep(options: {
 
   let makeRoomAtMs = 0;
 
+  const reached = (members: readonly EtcdMemberEntry[]) =>
+    answeringOf(members, options.certificates?.peerTls);
+  const countAnswering = async (members: readonly EtcdMemberEntry[]) =>
+    own && members.length > 0 ? (await reached(members)).length : undefined;
+
   const look = async (): Promise<void> => {
     try {
       const [members, { version, dbBytes, usedBytes }, , isFull] = await Promise.all([
@@ -93,8 +101,7 @@ export function startUpkeep(options: {
       const before = namesOf(view.members);
       const trouble = isFull ? fullWords : undefined;
       if (isFull && trouble !== view.trouble) logger.error({ dbBytes }, fullWords);
-      const answering = own ? await answeringOf(members) : undefined;
-      view = { trouble, answering: answering?.length, members, version, dbBytes };
+      view = { trouble, answering: await countAnswering(members), members, version, dbBytes };
       if (namesOf(members) !== before) {
         logger.info({ members, version }, `the members of etcd: ${namesOf(members)}`);
       }
@@ -111,11 +118,7 @@ export function startUpkeep(options: {
     } catch (error) {
       const trouble = grpcReason(error);
       if (trouble !== view.trouble) logger.warn({ trouble }, `etcd does not answer: ${trouble}`);
-      view = {
-        ...view,
-        trouble,
-        answering: own ? (await answeringOf(view.members))?.length : undefined,
-      };
+      view = { ...view, trouble, answering: await countAnswering(view.members) };
     }
     if (!stopped) timer = clock.after(lookMs, () => void look());
   };
@@ -130,7 +133,7 @@ export function startUpkeep(options: {
     try {
       const { memberId, leaderId } = leads() ? await etcd.status() : noMember;
       if (memberId !== '' && memberId === leaderId) {
-        const others = (await answeringOf(view.members))?.filter(({ id }) => id !== memberId) ?? [];
+        const others = (await reached(view.members)).filter(({ id }) => id !== memberId);
         // One that was away cannot lead before it has caught up.
         const other = others.find(({ id }) => id !== triedId) ?? others[0];
         if (other !== undefined) {
@@ -163,15 +166,6 @@ export function startUpkeep(options: {
       moving?.cancel();
     },
   };
-}
-
-/** Returns the members that answer at their peer address, or `undefined` if no member is known. */
-async function answeringOf(
-  members: readonly EtcdMemberEntry[],
-): Promise<readonly EtcdMemberEntry[] | undefined> {
-  if (members.length === 0) return undefined;
-  const versions = await Promise.all(members.map(({ peerUrls }) => askVersion(peerUrls[0] ?? '')));
-  return members.filter((_, index) => versions[index] !== undefined);
 }
 
 /** Returns the names of the members. A member that has not started has none yet. */

@@ -3,7 +3,7 @@
 import type { ClusterState } from '../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { textOf } from '../../proto/health.ts';
-import { leadCondition } from '../health/cluster-conditions.ts';
+import { encryptionText, leadCondition } from '../health/cluster-conditions.ts';
 import type { ClusterOperations } from '../cluster/operations.ts';
 import type { ControlBackend } from './ports.ts';
 
@@ -19,7 +19,7 @@ export function viewCluster(backend: ControlBackend): ClusterState {
   const { role } = backend.engine.status();
   const view = backend.replicas?.view();
   if (view === undefined) return { mode: 'single', cluster, node, role, replicas: [] };
-  const { leader, replicas, etcd, mapping, trouble, spare, leaderlessMs } = view;
+  const { leader, replicas, etcd, encryption, mapping, trouble, spare, leaderlessMs } = view;
   const nowMs = backend.clock.nowMs();
   return {
     mode: 'cluster',
@@ -28,7 +28,7 @@ export function viewCluster(backend: ControlBackend): ClusterState {
     role,
     ...(leader === undefined ? {} : { leader: leader.node, epoch: leader.epoch }),
     replicas: replicas.map((one) => ({ ...one })),
-    etcd: { ...etcd },
+    etcd: { ...etcd, encrypted: encryption.encrypted, encryptedText: encryptionText(encryption) },
     mapping: {
       state: mapping.state,
       detail: mapping.detail,

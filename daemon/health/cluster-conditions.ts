@@ -1,7 +1,9 @@
-// Problems with the leader of a cluster of replicas.
+// Problems with the leader of a cluster of replicas, and with the encryption of their etcd.
 
+import type { EncryptionView } from '../cluster/etcd-encryption.ts';
 import type { ClusterTrouble, NoLeaderReason } from '../cluster/trouble.ts';
-import type { TextValue } from '../../proto/health.ts';
+import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
+import { textOf, type TextValue } from '../../proto/health.ts';
 import { condition, type Condition } from './condition.ts';
 
 /** The lead as a replica knows it. */
@@ -10,6 +12,7 @@ export interface LeadView {
   readonly trouble: ClusterTrouble | undefined;
   /** How long there has been no leader, if known. */
   readonly leaderlessMs: number | undefined;
+  readonly encryption?: EncryptionView;
 }
 
 /** A change of leader takes less than this. Only a longer gap is reported. */
@@ -18,7 +21,7 @@ const electionMs = 5_000;
 /** Returns the conditions of the leadership. A normal change of leader causes none. */
 export function leadConditions(view: LeadView, nowMs: number): readonly Condition[] {
   const { trouble, leaderlessMs = Number.POSITIVE_INFINITY } = view;
-  if (trouble === undefined) return [];
+  if (trouble === undefined) return encryptionConditions(view.encryption);
   const isChange = trouble.code === 'no-leader' && trouble.reason.type === 'electing';
   if (isChange && leaderlessMs < electionMs) return [];
   return [leadCondition(view.cluster, trouble, view.leaderlessMs, nowMs)];
@@ -45,6 +48,27 @@ export function leadCondition(
         values: valuesOf(trouble.reason),
       });
   }
+}
+
+/** A change-over that proceeds by itself causes none. */
+function encryptionConditions(view: EncryptionView | undefined): readonly Condition[] {
+  return view === undefined || view.nodes.length === 0 || view.reason === 'turn'
+    ? []
+    : [waitCondition(view)];
+}
+
+/** Returns whether etcd is encrypted, or what it waits for, as a sentence. */
+export function encryptionText(view: EncryptionView): Text {
+  const { encrypted, reason, nodes } = view;
+  if (nodes.length > 0) return waitCondition(view).text;
+  const foreign = encrypted === true ? 'foreignTls' : 'foreignPlain';
+  const own = encrypted === true ? 'encrypted' : reason;
+  return textOf('health.encryption', { state: reason === 'foreign' ? foreign : own });
+}
+
+function waitCondition({ encrypted, reason, nodes }: EncryptionView): Condition {
+  const values = { encrypted: encrypted === true ? 'yes' : 'no', reason };
+  return condition('etcd-tls-waits', { subject: nodes.join(', '), values });
 }
 
 /** All values for the texts, whatever the reason, so that none is ever missing. */

@@ -1,11 +1,10 @@
 // The two places between which a mapping is moved: the state file of a data directory, and the etcd that the
 // configuration names or that a replica runs here.
 
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { SyncerError } from '../../proto/errors.ts';
 import { createEtcdEndpoints } from '../cluster/etcd-endpoints.ts';
-import { clientUrlFile } from '../cluster/etcd-member.ts';
+import { memberAccess } from '../cluster/etcd-member.ts';
 import { announceSingle, etcdPlace, type MappingPlace } from '../cluster/migration.ts';
 import { holdDataDir } from '../config/data-dir.ts';
 import type { Config } from '../config/schema.ts';
@@ -14,6 +13,7 @@ import { readHeldFile, readMappingFile } from '../store/mapping-file.ts';
 import { openSqliteStore } from '../store/sqlite-store.ts';
 import type { Store } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
+import type { EtcdAccess } from '../support/etcd/client.ts';
 import { silentLogger } from '../support/logger.ts';
 import { systemRandom } from '../support/random.ts';
 import { etcdAccess } from './access.ts';
@@ -55,10 +55,9 @@ export function migrationPlaces(
 }
 
 /** The etcd member of a replica that runs with this data directory. */
-function ownMember(dataDir: string): { readonly endpoints: readonly string[] } {
+function ownMember(dataDir: string): EtcdAccess {
   try {
-    const url = readFileSync(path.join(dataDir, 'etcd', clientUrlFile), 'utf8').trim();
-    return { endpoints: [url] };
+    return memberAccess(path.join(dataDir, 'etcd'));
   } catch (cause) {
     throw new SyncerError('cluster.no-etcd', {}, cause);
   }

@@ -4,10 +4,11 @@
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Etcd3 } from 'etcd3';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createEtcdClient, type EtcdAccess } from '../../daemon/support/etcd/client.ts';
 import { createEtcdEndpoints } from '../../daemon/cluster/etcd-endpoints.ts';
 import { readRenewable } from '../../daemon/support/renewed-certificates.ts';
@@ -78,7 +79,8 @@ beforeAll(async () => {
       ...['--listen-client-urls', endpoint, '--advertise-client-urls', endpoint],
       ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
       ...['--initial-cluster', `alone=${peer}`, '--client-cert-auth'],
-      ...['--trusted-ca-file', files.caFile],
+      // At the default cost, each login takes a second on a busy machine.
+      ...['--trusted-ca-file', files.caFile, '--bcrypt-cost', '4'],
       ...['--cert-file', files.certFile, '--key-file', files.keyFile],
     ],
     { stdio: 'ignore' },
@@ -120,6 +122,22 @@ describe('an existing etcd', () => {
       control.close();
       client.close();
     }
+  });
+
+  it('waits longer for a login than for other calls', async () => {
+    // The first connection is that of the login.
+    const delaysMs = [2_500];
+    const slow = createServer((socket) => {
+      socket.on('error', () => undefined);
+      setTimeout(() => {
+        const onward = connect(Number(new URL(endpoint).port), '127.0.0.1');
+        socket.pipe(onward.on('error', () => socket.destroy())).pipe(socket);
+      }, delaysMs.pop() ?? 0);
+    });
+    const port = await freePort();
+    slow.listen(port, '127.0.0.1');
+    onTestFinished(() => void slow.close());
+    expect(await works({ ...asRoot(), endpoints: [`https://127.0.0.1:${port}`] })).toBe(true);
   });
 
   it('rejects a wrong password with a clear error', async () => {

@@ -86,7 +86,7 @@ async function start(name: string, version?: string): Promise<Replica> {
       formed: () => formation.formed(),
       lost: (how) => formation.lost(how),
       failed: (error) => expect(error).toBeUndefined(),
-      peerUrl: peerUrlOf(memberOf(name)),
+      peerUrl: peerUrlOf(memberOf(name), false),
     },
     parts,
   );

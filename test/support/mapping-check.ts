@@ -2,7 +2,6 @@
 // replica, and in the stamps of the copies.
 
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -22,9 +21,8 @@ export async function mappingsAgree(site: ReplicaSite, etcdUrl?: string): Promis
       const found = new Map<string, readonly Mapping[]>();
       for (const node of site.replicas.keys()) {
         const dataDir = site.places.get(node)?.dataDir ?? '';
-        const url =
-          etcdUrl ?? readFileSync(path.join(dataDir, 'etcd', 'client-url'), 'utf8').trim();
-        found.set(`etcd of ${node}`, await mappingIn(url, site.places.get(node)?.host));
+        const place = etcdUrl ?? path.join(dataDir, 'etcd');
+        found.set(`etcd of ${node}`, await mappingIn(place, site.places.get(node)?.host));
         found.set(`SQLite of ${node}`, readMappingFile(dataDir) ?? []);
       }
       const texts = new Map(
@@ -48,11 +46,11 @@ export async function mappingsAgree(site: ReplicaSite, etcdUrl?: string): Promis
 }
 
 /** Reads with a process on the host of the replica, because a member accepts clients only on loopback. */
-async function mappingIn(url: string, host: Host | undefined): Promise<readonly Mapping[]> {
+async function mappingIn(place: string, host: Host | undefined): Promise<readonly Mapping[]> {
   const command = [
     process.execPath,
     fileURLToPath(new URL('mapping-dump.ts', import.meta.url)),
-    url,
+    place,
   ];
   const [file = '', ...args] = host?.wrap(command) ?? command;
   const { stdout } = await promisify(execFile)(file, args, { maxBuffer: 256 * 1024 * 1024 });

@@ -1,10 +1,14 @@
-// Prints the mapping in an etcd as JSON (argument: its URL). It is a program of its own, because some etcds
+// Prints the mapping in an etcd as JSON (argument: its URL, or the directory of a replica's member). It is a program of its own, because some etcds
 // accept clients only from their own host.
 
+import { memberAccess } from '../../daemon/cluster/etcd-member.ts';
 import { createEtcdClient } from '../../daemon/support/etcd/client.ts';
 import { readMappingSnapshot } from '../../daemon/store/etcd-snapshot.ts';
 
-const client = createEtcdClient({ endpoints: [process.argv[2] ?? ''] });
+const place = process.argv[2] ?? '';
+const client = createEtcdClient(
+  place.startsWith('http') ? { endpoints: [place] } : memberAccess(place),
+);
 const { mappings } = await readMappingSnapshot(client);
 process.stdout.write(JSON.stringify(mappings));
 client.close();

@@ -1,4 +1,4 @@
-// Builds the first released version from the history of this repository, for tests of upgrades.
+// Builds released versions from the history of this repository, for tests of upgrades.
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
@@ -8,10 +8,12 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** The first commit that was released as 0.1.0. */
-const commit = '141988c268c3880b9c4649588fad444e0b5e2d28';
+const first = '141988c268c3880b9c4649588fad444e0b5e2d28';
+/** The first release with closed pools. Its etcd members talk in plain text. */
+export const withClosedPools = '7c3f117124672bbbff8106a135d9934e0cdc1ea2';
 
 /** Returns why the released version is not available here, or `undefined`. */
-export function releasedMissing(): string | undefined {
+export function releasedMissing(commit = first): string | undefined {
   try {
     execFileSync('git', ['cat-file', '-e', commit], { cwd: root, stdio: 'ignore' });
     return undefined;
@@ -22,15 +24,15 @@ export function releasedMissing(): string | undefined {
 
 /** Extracts a folder of the released version, and returns where it is. */
 export function releasedFolder(path: string): string {
-  const folder = join(root, 'dist', `released-${commit.slice(0, 12)}-sources`);
+  const folder = join(root, 'dist', `released-${first.slice(0, 12)}-sources`);
   mkdirSync(folder, { recursive: true });
-  const archive = execFileSync('git', ['archive', commit, path], { cwd: root });
+  const archive = execFileSync('git', ['archive', first, path], { cwd: root });
   execFileSync('tar', ['-x', '-C', folder], { input: archive });
   return join(folder, path);
 }
 
 /** Returns the path of the released program. The first call builds it, which takes some seconds. */
-export function releasedProgram(): string {
+export function releasedProgram(commit = first): string {
   // Inside this checkout, so that it finds the packages here. Only better-sqlite3 is not among them.
   const folder = join(root, 'dist', `released-${commit.slice(0, 12)}`);
   const program = join(folder, 'dist/daemon/index.js');
@@ -46,8 +48,10 @@ export function releasedProgram(): string {
   const { dependencies } = JSON.parse(
     execFileSync('git', ['show', `${commit}:package.json`], { cwd: root, encoding: 'utf8' }),
   ) as { dependencies: Readonly<Record<string, string>> };
-  const store = `better-sqlite3@${dependencies['better-sqlite3'] ?? ''}`;
-  run('npm', 'install', '--prefix', 'dist', '--no-audit', '--no-fund', store);
+  const store = dependencies['better-sqlite3'];
+  if (store !== undefined) {
+    run('npm', 'install', '--prefix', 'dist', '--no-audit', '--no-fund', `better-sqlite3@${store}`);
+  }
   run(process.execPath, 'build/daemon.ts');
   rmSync(folder, { recursive: true, force: true });
   renameSync(fresh, folder);

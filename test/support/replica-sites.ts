@@ -45,6 +45,10 @@ export interface ReplicaWish {
   readonly wrap?: (command: readonly string[]) => readonly string[];
   /** The address at which this replica reaches the registry. */
   readonly registry?: string;
+  /** The program to run, if it is not the version under test. */
+  readonly program?: string;
+  /** Another loopback address to listen on. */
+  readonly host?: string;
 }
 
 export interface ReplicaSites {
@@ -106,6 +110,8 @@ export async function prepareSites(
           ...['--mode', 'cluster', '--cluster-port', String(place.etcd), '--profile', 'local'],
           ...(more.flags ?? []),
         ],
+        ...(more.program === undefined ? {} : { program: more.program }),
+        ...(more.host === undefined ? {} : { host: more.host }),
         ...(more.env === undefined ? {} : { env: more.env }),
         ...(more.wrap === undefined ? {} : { wrap: more.wrap }),
       });

@@ -36,6 +36,7 @@ const operations: ClusterOperations = {
     leader: { node: leader, epoch: 7, lease: 'l', createdRevision: 3 },
     replicas: replicas(),
     etcd: { state: 'answering', detail: '', version: '3.6.1', members: 3, bytes: 1 },
+    encryption: { encrypted: true, reason: 'none', nodes: [] },
     mapping: { state: 'following', detail: '', revision: 12, waiting: 0, unreadable: [] },
     ...{ trouble: undefined, spare, leaderlessMs: undefined },
   }),

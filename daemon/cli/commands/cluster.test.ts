@@ -34,6 +34,7 @@ const healthy: ClusterView = {
     row({ node: 'syncer013', address: '', status: 'absent' }),
   ],
   etcd: { state: 'answering', detail: '', version: '3.4.23', members: 3, bytes: 20_480 },
+  encryption: { encrypted: true, reason: 'none', nodes: [] },
   mapping: { state: 'following', detail: '', revision: 12, waiting: 0, unreadable: [] },
   trouble: undefined,
   spare: { type: 'yes' },
@@ -101,6 +102,7 @@ describe('syncer cluster', () => {
       leader: undefined,
       replicas: [row({ self: true, etcd: 'none' })],
       etcd: { state: 'forming', detail: 'waits for two', version: '', members: 0, bytes: 0 },
+      encryption: { encrypted: undefined, reason: 'none', nodes: [] },
       mapping: { state: 'apart', detail: '', revision: 0, waiting: 0, unreadable: [] },
       trouble: undefined,
       spare: { type: 'already' },
@@ -166,6 +168,25 @@ describe('syncer cluster', () => {
     view = { ...healthy, mapping: { ...healthy.mapping, state: 'away' } };
     expect((await run('cluster')).out).toContain('outdated, because etcd does not answer.');
     expect((await run('cluster', '--lang', 'zh-CN')).out).not.toContain('away');
+  });
+
+  it.each([
+    [true, 'none', [], 'etcd is encrypted: only'],
+    [false, 'open', [], 'etcd is not encrypted. It will be once'],
+    [false, 'version', ['b', 'c'], 'not encrypted yet, and waits for b, c: the version there is'],
+    [true, 'certificate', ['c'], 'etcd is encrypted, and cannot admit c: no key'],
+    [false, 'foreign', [], 'The connections to your etcd are not encrypted.'],
+    [undefined, 'none', [], 'It is not known yet whether'],
+  ] as const)('says whether etcd is encrypted: %s, %s', async (encrypted, reason, nodes, words) => {
+    view = { ...healthy, encryption: { encrypted, reason, nodes } };
+    expect((await run('cluster')).out.replaceAll('\n', ' ')).toContain(words);
+    const { etcd } = JSON.parse((await run('cluster', '--json')).out) as {
+      etcd: { encrypted?: boolean; encryptedText: string };
+    };
+    expect(etcd.encrypted).toBe(encrypted);
+    expect(etcd.encryptedText).toContain(words);
+    // `syncer status` reports only what needs a person.
+    expect((await run('status', '--json')).out.includes('etcd-tls-waits')).toBe(nodes.length > 0);
   });
 
   it('prints the whole state for scripts', async () => {

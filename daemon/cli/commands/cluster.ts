@@ -112,7 +112,11 @@ function print(session: Session, state: ClusterState): void {
     session.line(say('cli.say.cluster-no-leader', { cluster }));
   }
   if (state.trouble !== undefined) session.paragraph(session.inWords(state.trouble));
-  if (etcd !== undefined) session.line(say('cli.say.cluster-etcd', { ...etcd }));
+  if (etcd !== undefined) {
+    const { encrypted: _, encryptedText, ...facts } = etcd;
+    session.line(say('cli.say.cluster-etcd', facts));
+    if (encryptedText !== undefined) session.paragraph(session.inWords(encryptedText));
+  }
   if (state.oneMayFailText !== undefined) session.paragraph(session.inWords(state.oneMayFailText));
   if (mapping !== undefined && (mapping.state !== 'following' || mapping.waiting > 0)) {
     session.line(say('cli.say.cluster-mapping', { ...mapping, unreadable: '' }));

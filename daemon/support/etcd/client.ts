@@ -15,6 +15,8 @@ export interface EtcdAccess {
   readonly user?: string;
   readonly password?: string;
   readonly tls?: TlsTexts;
+  /** The name in etcd's certificate, if it is not the host of the endpoints. */
+  readonly serverName?: string;
 }
 
 export interface EtcdMemberEntry {
@@ -38,6 +40,7 @@ export interface EtcdClient extends EtcdKv {
   revoke(lease: string): Promise<void>;
   members(): Promise<readonly EtcdMemberEntry[]>;
   addMember(peerUrl: string): Promise<readonly EtcdMemberEntry[]>;
+  updateMember(id: string, peerUrl: string): Promise<void>;
   removeMember(id: string): Promise<void>;
   /** The status of the member that answers. */
   status(): Promise<{
@@ -62,6 +65,8 @@ export interface EtcdClient extends EtcdKv {
 
 /** The longest wait for an answer. With a higher value, a hanging member is noticed later. */
 const callMs = 2_000;
+/** A login needs a connection of its own, and etcd checks the password with bcrypt: seconds on a busy machine. */
+const loginMs = 10_000;
 /** Reading everything and defragmenting take longer with more data. */
 const longCallMs = 30_000;
 const pageSize = 5_000;
@@ -82,7 +87,7 @@ const once = {
 
 /** Returns the client; it connects when it is first asked. */
 export function createEtcdClient(access: EtcdAccess): EtcdClient {
-  const { endpoints, user, password, tls } = access;
+  const { endpoints, user, password, tls, serverName } = access;
   const within = (ms = callMs): { deadline: Date } => ({ deadline: new Date(Date.now() + ms) });
   const isSecure = tls?.ca !== undefined || endpoints.some((one) => one.startsWith('https:'));
   if (isSecure && tls?.ca === undefined) trustSystemAuthorities();
@@ -91,7 +96,7 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
     hosts: [...endpoints],
     ...(user === undefined
       ? {}
-      : { auth: { username: user, password: password ?? '', callOptions: () => within() } }),
+      : { auth: { username: user, password: password ?? '', callOptions: () => within(loginMs) } }),
     grpcOptions: {
       'grpc.initial_reconnect_backoff_ms': 100,
       'grpc.max_reconnect_backoff_ms': 1_000,
@@ -99,6 +104,7 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
       // If a machine disappears, its connections never end, and its watches would be silent for ever.
       'grpc.keepalive_time_ms': aliveEveryMs,
       'grpc.keepalive_timeout_ms': aliveWithinMs,
+      ...(serverName === undefined ? {} : { 'grpc.ssl_target_name_override': serverName }),
     },
     faultHandling: { host: () => once, global: once } as unknown as NonNullable<
       IOptions['faultHandling']
@@ -212,6 +218,10 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
     async addMember(peerUrl) {
       const answer = await client.cluster.memberAdd({ peerURLs: [peerUrl] }, within(10_000));
       return answer.members.map(memberOf);
+    },
+
+    async updateMember(id, peerUrl) {
+      await client.cluster.memberUpdate({ ID: id, peerURLs: [peerUrl] }, within());
     },
 
     async removeMember(id) {
