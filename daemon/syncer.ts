@@ -150,6 +150,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
             etcd: etcdAccess(config.cluster),
             etcdBinary: config.cluster.etcdBinary,
             listenHost: config.gossip.bind.host,
+            closedPool: place.pool,
             refused: () => ask('refused'),
             ...surroundings,
             logger: log('cluster'),
@@ -251,6 +252,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       claim: claim.tag,
       api: replicationApi,
       ...(replica?.etcdVersion === undefined ? {} : { etcd: replica.etcdVersion }),
+      etcdTls: replica?.etcdTls === true,
       version: parts.version,
       runId: randomBytes(6).toString('hex'),
     };

@@ -53,6 +53,7 @@ export const healthTable = {
   'waits-for-single': 'info',
   'name-refused': 'error',
   'peer-name-refused': 'error',
+  'etcd-tls-waits': 'info',
   'name-taken': 'error',
   'name-shared': 'error',
   'same-registry': 'error',

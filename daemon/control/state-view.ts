@@ -115,8 +115,8 @@ function viewSummary(backend: ControlBackend, sync: SyncStatus, nowMs: number): 
 function leadOf(backend: ControlBackend): LeadView | undefined {
   const view = backend.replicas?.view();
   if (view === undefined) return undefined;
-  const { trouble, leaderlessMs } = view;
-  return { cluster: backend.identity.cluster, trouble, leaderlessMs };
+  const { trouble, leaderlessMs, encryption } = view;
+  return { cluster: backend.identity.cluster, trouble, leaderlessMs, encryption };
 }
 
 function viewRegistry(sync: SyncStatus): Registry {

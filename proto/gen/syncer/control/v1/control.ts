@@ -1209,6 +1209,10 @@ export interface ClusterEtcd {
   version: string;
   members: number;
   bytes: number;
+  /** Whether all members use mutual TLS; of an existing etcd, whether the connections to it use TLS. Absent: unknown. */
+  encrypted?: boolean | undefined;
+  /** The same as a sentence, with what the change-over waits for. */
+  encryptedText?: Text | undefined;
 }
 
 export interface ClusterMapping {
@@ -14374,7 +14378,15 @@ export const Replica: MessageFns<Replica> = {
 };
 
 function createBaseClusterEtcd(): ClusterEtcd {
-  return { state: '', detail: '', version: '', members: 0, bytes: 0 };
+  return {
+    state: '',
+    detail: '',
+    version: '',
+    members: 0,
+    bytes: 0,
+    encrypted: undefined,
+    encryptedText: undefined,
+  };
 }
 
 export const ClusterEtcd: MessageFns<ClusterEtcd> = {
@@ -14393,6 +14405,12 @@ export const ClusterEtcd: MessageFns<ClusterEtcd> = {
     }
     if (message.bytes !== 0) {
       writer.uint32(41).double(message.bytes);
+    }
+    if (message.encrypted !== undefined) {
+      writer.uint32(480).bool(message.encrypted);
+    }
+    if (message.encryptedText !== undefined) {
+      Text.encode(message.encryptedText, writer.uint32(490).fork()).join();
     }
     return writer;
   },
@@ -14450,6 +14468,22 @@ export const ClusterEtcd: MessageFns<ClusterEtcd> = {
             message.bytes = reader.double();
             continue;
           }
+          case 60: {
+            if (tag !== 480) {
+              break;
+            }
+
+            message.encrypted = reader.bool();
+            continue;
+          }
+          case 61: {
+            if (tag !== 490) {
+              break;
+            }
+
+            message.encryptedText = Text.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -14472,6 +14506,11 @@ export const ClusterEtcd: MessageFns<ClusterEtcd> = {
     message.version = object.version ?? '';
     message.members = object.members ?? 0;
     message.bytes = object.bytes ?? 0;
+    message.encrypted = object.encrypted ?? undefined;
+    message.encryptedText =
+      object.encryptedText !== undefined && object.encryptedText !== null
+        ? Text.fromPartial(object.encryptedText)
+        : undefined;
     return message;
   },
 };
