@@ -86,7 +86,7 @@ describe('the absence policies of copies whose origin is silent', () => {
 describe('rules on single instances', () => {
   const instance = (host: string, properties = {}): Instance =>
     ({
-      endpoints: [`rest://${host}:80`, 'rest://[fd00::1]:80'],
+      endpoints: [`rest://${host}:80`],
       properties,
     }) as unknown as Instance;
   const service = { ...key, tags: { tier: 'gold' }, properties: { owner: 'ada' } };
@@ -103,7 +103,7 @@ describe('rules on single instances', () => {
   it.each<[Rule['match'], Instance, string]>([
     [{ address: '10.0.0.0/8' }, instance('10.9.0.1'), 'in these'],
     [{ address: '10.0.0.0/8' }, instance('11.9.0.1'), 'out no more'],
-    [{ address: 'fd00::/16' }, instance('11.9.0.1'), 'in these'],
+    [{ address: 'fd00::/16' }, instance('[fd00::1]'), 'in these'],
     [{ address: '*.shop.example' }, instance('a.shop.example'), 'in these'],
     [{ property: { zone: 'a*' } }, instance('h', { zone: 'a1' }), 'in these'],
     [{ property: { zone: 'a*' } }, instance('h'), 'out no more'],
@@ -115,6 +115,43 @@ describe('rules on single instances', () => {
   ])('%j', (match, one, expected) => {
     expect(decide(only(match), one)).toBe(expected);
   });
+
+  const at = (...endpoints: string[]): Instance => ({ ...instance(''), endpoints });
+
+  it.each([
+    ['10.2.0.0/16', ['rest://10.2.0.6:80', 'highway://10.2.0.6:7070'], 'in these'],
+    ['10.2.0.0/16', ['rest://10.3.0.6:80', 'highway://10.2.0.6:7070'], 'out no more'],
+    ['10.2.0.0/16', ['rest://10.2.0.6:80', 'rest://[fd00::1]:80'], 'out no more'],
+    ['10.2.0.0/16', ['rest://10.2.0.6:80', '10.3.0.6:80'], 'out no more'],
+    ['10.2.0.0/16', ['rest://10.2.0.6:80', 'rest://evil.example'], 'out no more'],
+    ['10.2.0.0/16', ['rest://10.2.0.6@evil.example:80'], 'out no more'],
+    ['10.2.0.0/16', ['rest://010.2.0.6:80'], 'out no more'],
+    ['10.2.0.0/16', [], 'out no more'],
+    ['*.shop.lan', ['rest://A.Shop.LAN.:80'], 'in these'],
+    ['*.shop.lan', ['rest://evil.example\\.shop.lan'], 'out no more'],
+    ['*.shop.lan', ['rest://evil.example:80:.shop.lan'], 'out no more'],
+    ['10.2.*', ['rest://10.2.evil.example'], 'out no more'],
+  ])('include %s only if every endpoint is there: %j', (address, endpoints, expected) => {
+    expect(decide(only({ address }), at(...endpoints))).toBe(expected);
+  });
+
+  it.each([
+    ['10.2.0.0/16', 'highway://10.2.0.6:7070', 'out'],
+    ['10.2.0.0/16', '10.2.0.6:7070', 'out'],
+    ['10.2.0.0/16', 'rest://[::ffff:10.2.0.6]:80', 'out'],
+    ['10.2.0.0/16', 'rest://[::FFFF:a02:6]:80', 'out'],
+    ['10.2.0.0/16', 'rest://user:word@10.2.0.6:80', 'out'],
+    ['10.2.0.0/16', 'rest://167903238:80', 'out'],
+    ['fe80::/10', 'rest://[fe80::1%25eth0]:80', 'out'],
+    ['db.shop.lan', 'rest://DB.shop.lan.:80', 'out'],
+    ['10.2.0.0/16', 'rest://10.4.0.6:80', 'in'],
+  ])(
+    'exclude %s if any endpoint is there, however it is written: %s',
+    (address, endpoint, expected) => {
+      const rules: readonly Rule[] = [{ match: { address }, action: 'exclude' }];
+      expect(decide(rules, at('rest://10.3.0.6:80', endpoint)).split(' ')[0]).toBe(expected);
+    },
+  );
 
   it('are distinguished even if they have the same name', () => {
     const both = (address: string, name: string): Rule => ({

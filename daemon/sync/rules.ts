@@ -7,7 +7,6 @@ import {
   type NameField,
   type NamePlace,
 } from '../model/name-template.ts';
-import { inNetworks, readNetwork } from '../model/network.ts';
 import type {
   AbsencePolicy,
   EndpointRewrite,
@@ -17,8 +16,8 @@ import type {
   UnreachablePolicy,
 } from '../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
+import { compileAddress } from './address-match.ts';
 import { compilePattern } from './patterns.ts';
-import { hostOf } from './places.ts';
 
 /** Renames a service; `cluster` is its origin, empty for our own. */
 export type ServiceNamer = (service: Service, cluster: string) => Service;
@@ -166,7 +165,7 @@ function compileRule(
   return {
     matches: compileMatch(rule.match),
     mayName: compileNewNames(rule),
-    fits: compileChoice(rule.match),
+    fits: compileChoice(rule),
     verdict: {
       included: rule.action === 'include',
       ruleName: rule.name ?? `rules.${side}[${index}]`,
@@ -244,22 +243,15 @@ function compileMatch(match: ServiceMatch): CompiledRule['matches'] {
     (fitsCluster === undefined || fitsCluster(cluster) !== undefined);
 }
 
-function compileChoice({ property, address }: ServiceMatch): CompiledRule['fits'] {
+function compileChoice({ match: { property, address }, action }: Rule): CompiledRule['fits'] {
   if (property === undefined && address === undefined) return undefined;
   const properties = Object.entries(property ?? {}).map(
     ([name, pattern]) => [name, compilePattern(pattern)] as const,
   );
-  const isAt = address === undefined ? () => true : compileHost(address);
+  const isAt = address === undefined ? () => true : compileAddress(address, action);
   return (instance, service) =>
     properties.every(([name, fits]) => {
       const value = instance.properties[name] ?? service.properties?.[name] ?? '';
       return fits(value) !== undefined;
-    }) &&
-    (address === undefined || instance.endpoints.some((endpoint) => isAt(hostOf(endpoint))));
-}
-
-function compileHost(address: string): (host: string) => boolean {
-  if (readNetwork(address) !== undefined) return inNetworks([address]);
-  const fits = compilePattern(address);
-  return (host) => fits(host) !== undefined;
+    }) && isAt(instance.endpoints);
 }
