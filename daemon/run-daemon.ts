@@ -17,7 +17,7 @@ import { followConfig } from './wiring/config-follower.ts';
 import { loadChecked } from './wiring/load-checked.ts';
 import { secretsOf } from './wiring/log-secrets.ts';
 import { countOf } from './wiring/rules-change.ts';
-import { waitingRules } from './wiring/waiting-rules.ts';
+import { openRules } from './wiring/rules-in-force.ts';
 
 export interface DaemonRun {
   readonly config: Config;
@@ -58,8 +58,10 @@ interface OneRun extends DaemonRun {
 /** Returns the exit code, or `restart`. */
 async function runOnce(run: OneRun): Promise<number | 'restart'> {
   const { interrupt, failure } = run;
-  const waiting = waitingRules(run.config.dataDir, run.loaded);
-  const config = waiting.loaded.config ?? run.config;
+  const inForce = await openRules(run, (error) =>
+    logger.warn({ error: String(error) }, 'the rules in force could not be stored'),
+  );
+  const config = { ...run.config, ...inForce.config };
   const ring = new LogRing();
   const logger = createLogger({
     level: config.log.level,
@@ -77,8 +79,8 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
   }
   const configAccess = createConfigAccess({
     input: run.input,
-    loaded: waiting.loaded,
-    waitingRules: waiting,
+    loaded: run.loaded,
+    rules: inForce,
     ...(failure === undefined ? {} : { failure }),
     onApplied({ rules, guard, log }) {
       logger.setLevel(log.level);
@@ -102,6 +104,7 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
     logger,
     logs: ring,
     configAccess,
+    rules: inForce,
   });
   const starting = syncer.start();
   const addresses = await Promise.race([starting, aborted(interrupt)]);
@@ -116,8 +119,8 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
     { ...addresses, version: run.version, cluster: config.clusterName, node: config.node },
     'ready',
   );
-  waiting.started();
-  if (waiting.isUnjudged) {
+  inForce.started();
+  if (inForce.isUnjudged) {
     const text =
       'the rules have changed since the last run: the old ones apply until all sites are heard';
     logger.info({}, text);

@@ -140,5 +140,5 @@ const hidden = '"(hidden)"';
 function kindOfSource(source: string): string {
   if (source.startsWith('--')) return 'flag';
   if (source.startsWith('SYNCER_')) return 'environment';
-  return source === 'default' || source === 'derived' ? source : 'file';
+  return ['default', 'derived', 'site'].includes(source) ? source : 'file';
 }

@@ -19,7 +19,7 @@ import {
   type NodeFacts,
   type NodeRecord,
 } from './node-name.ts';
-import { redacted, showValue, sourceName } from './problems.ts';
+import { capped, redacted, showValue, sourceName } from './problems.ts';
 import type { ConfigProblem, Message, ValueSource } from './problems.ts';
 import { configSchema } from './schema.ts';
 import { isSealed, type Sealing } from './sealing.ts';
@@ -142,7 +142,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
       return [entryOf(key, values.get(key.path), isSecret)];
     }),
     notices,
-    problems,
+    problems: capped(problems),
     nodeRecord,
   };
 }

@@ -1,7 +1,7 @@
 // Everything from the machine itself: its name, its directories, and the files named in a configuration.
 
 import { hash } from 'node:crypto';
-import { openSync, closeSync, fstatSync, readFileSync } from 'node:fs';
+import { openSync, closeSync, fstatSync, readFileSync, readSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { decodeText } from '../../proto/decode-text.ts';
@@ -43,8 +43,14 @@ export function readConfigText(file: string): string {
   try {
     const facts = fstatSync(handle);
     if (facts.isDirectory()) throw new Error('EISDIR');
-    if (facts.size > maxFileBytes) throw new Error('too-large');
-    return decodeText(readFileSync(handle), file);
+    // A pipe or a device has no size, and may never end.
+    const bytes = Buffer.allocUnsafe(maxFileBytes + 1);
+    for (let length = 0; length <= maxFileBytes;) {
+      const count = readSync(handle, bytes, length, bytes.length - length, null);
+      if (count === 0) return decodeText(bytes.subarray(0, length), file);
+      length += count;
+    }
+    throw new Error('too-large');
   } finally {
     closeSync(handle);
   }

@@ -25,6 +25,7 @@ export function viewConfig(view: ConfigView): ConfigState {
     file: view.file,
     previousVersion: view.previousVersion ?? '',
     secretsSealed: view.secretsSealed,
+    sharesRules: view.sharesRules,
     entries: view.values.map((entry) => ({
       key: entry.key,
       // `undefined`, for an option that is off, cannot be written as JSON.

@@ -8,12 +8,12 @@ export const orderKeys = {
   pausedAll: 'paused-all',
   retired: 'retired/',
   withdrawn: 'withdrawn',
+  waitEnded: 'wait-ended',
 } as const;
 
 export function isOrder(key: string): boolean {
-  const { paused, pausedAll, retired, withdrawn } = orderKeys;
-  return (
-    key.startsWith(paused) || key.startsWith(retired) || key === pausedAll || key === withdrawn
+  return Object.values(orderKeys).some((one) =>
+    one.endsWith('/') ? key.startsWith(one) : key === one,
   );
 }
 

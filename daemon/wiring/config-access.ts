@@ -1,35 +1,37 @@
-// The configuration file, as the control API and `syncer config` read and change it. Comments stay, a change is
-// checked as a whole before anything is written, and the version before it is kept beside the file, so that any
-// process can go back to it.
+// The configuration, as the control API and `syncer config` read and change it. Comments stay, a change is checked as a
+// whole before anything is written, and the version before it is kept beside the file, so that any process can go back
+// to it.
 
-import { existsSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { SyncerError } from '../../proto/errors.ts';
-import { configFileOf, isFileNamed, type ConfigInput, type LoadedConfig } from '../config/load.ts';
-import { loadChecked } from './load-checked.ts';
+import { isFileNamed, type ConfigInput, type LoadedConfig } from '../config/load.ts';
 import { redacted, sourceName, type ConfigProblem } from '../config/problems.ts';
-import type { LocalText } from '../registry/plugin/definition.ts';
-import { loadRules } from '../config/rules-file.ts';
+import {
+  differingKeys,
+  exportKey,
+  isOfRules,
+  pickValues,
+  ruleKeys,
+  ruleValuesOf,
+  type RuleConfig,
+} from '../config/rule-values.ts';
 import type { Config } from '../config/schema.ts';
-import { optionBefore } from '../config/typed-value.ts';
 import type {
+  ApplyOptions,
   ConfigAccess,
   ConfigEdit,
   ConfigOutcome,
   ConfigStanding,
   ConfigVerdict,
+  ConfigView,
   RuleLoss,
 } from '../control/ports.ts';
-import { driverNames } from '../registry/driver-names.ts';
-import { makeDirectory } from '../support/make-directory.ts';
+import type { LocalText } from '../registry/plugin/definition.ts';
+import { changedKeys, isLive, isLocked } from './config-changes.ts';
+import { ConfigFile } from './config-file.ts';
 import type { FollowedFile } from './config-follower.ts';
-import { emptied, lockedMistake, mistakeOf, noFile } from './config-mistakes.ts';
-import { editedText, sealedText, versionOf } from './config-text.ts';
-import { replaceConfig } from './replace-config.ts';
-import { isOfRules, type WaitingRules } from './waiting-rules.ts';
-
-/** Keys that take effect at once. All others need a restart. */
-const isLive = (key: string): boolean => key === 'log.level' || isOfRules(key);
+import { lockedMistake, mistakeOf, noFile } from './config-mistakes.ts';
+import { versionOf } from './config-text.ts';
+import { RulesInForce, ruleSettingsOf, type RuleChange } from './rules-in-force.ts';
 
 export interface ConfigAccessOptions {
   /** What the configuration was loaded from; flags and environment do not change any more. */
@@ -38,13 +40,13 @@ export interface ConfigAccessOptions {
   /** Called with the configuration in force after each change of a live key. */
   readonly onApplied: (config: Config) => void;
   /** Returns how many copies these rules would remove, or 0 if they are too few to ask a person. */
-  readonly copiesAtStake?: (config: Config) => number;
+  readonly copiesAtStake?: (rules: RuleConfig) => number;
   /** Whether enough is known to tell. If not, changed rules have no effect yet. */
   readonly knowsLosses?: () => boolean;
-  /** Keeps the rules in force for the next start while those in the file wait. */
-  readonly waitingRules?: Pick<WaitingRules, 'copies' | 'isUnjudged' | 'keep' | 'applied'>;
+  /** Default: those of `loaded`. */
+  readonly rules?: RulesInForce;
   /** The copies that these rules would remove, by service. */
-  readonly losses?: (config: Config) => readonly RuleLoss[];
+  readonly losses?: (rules: RuleConfig) => readonly RuleLoss[];
   /** Judges changes in place of `input`: the daemon that reads the file, which has flags and variables of its own. */
   readonly judge?: (edits: readonly ConfigEdit[]) => Promise<ConfigVerdict>;
   /** Why the start with the present file failed; `loaded` is then the configuration before it. */
@@ -54,83 +56,81 @@ export interface ConfigAccessOptions {
 /** The configuration of a daemon. Others may change its file, too. */
 export interface FollowedConfig extends ConfigAccess, FollowedFile {}
 
-/**
- * Returns access to the configuration of a daemon, whether it is running or not. The file is read again each time,
- * because a person may edit it, too.
- */
+/** A change that a person has ordered. */
+interface Order extends ApplyOptions {
+  readonly expectedVersion: string;
+  readonly edits: readonly ConfigEdit[];
+  readonly candidateOf: (text: string) => string;
+  readonly judged: ConfigVerdict | undefined;
+}
+
+/** Returns access to the configuration of a daemon, whether it is running or not. */
 export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig {
-  const { input } = options;
-  const file = configFileOf(input) ?? '';
-  const previousFile = `${file}.previous`;
-  /** What the daemon runs with: live keys follow the file, all others only after a restart. */
-  let inForce = options.loaded;
-  let standing: ConfigStanding = {
-    mistakes: options.failure === undefined ? [] : [options.failure],
-    restartKeys: [],
-    waiting: options.waitingRules?.copies ?? 0,
+  const { input, loaded: atStart } = options;
+  const file = new ConfigFile(input);
+  const settingsOf = (loaded: LoadedConfig, text = '') => ruleSettingsOf(loaded, file.path, text);
+  const rules = options.rules ?? new RulesInForce({ node: '', settings: settingsOf(atStart) });
+  let log = atStart.config?.log;
+  let mistakes: readonly ConfigProblem[] = options.failure === undefined ? [] : [options.failure];
+  /** Why the last change of rules is not in etcd. */
+  let unshared: string | undefined;
+  /** Viewers ask often, and loading many rules takes long. */
+  let viewed: { text: string | undefined; loaded: LoadedConfig; isSealed: boolean } | undefined;
+
+  const restartKeysOf = (after: LoadedConfig): readonly string[] =>
+    changedKeys(atStart, after).filter((key) => !isLive(key));
+  // The change that made the start fail is still in the file.
+  let restartKeys = options.failure === undefined ? [] : restartKeysOf(file.load(file.read()));
+
+  const announce = (): void => {
+    if (atStart.config && log) options.onApplied({ ...atStart.config, ...rules.config, log });
+  };
+  rules.onChange(announce);
+
+  const standing = (): ConfigStanding => {
+    const { waiting, ...rest } = rules.standing();
+    const isUnshared = rules.isUnjudged && unshared !== undefined;
+    return { mistakes, restartKeys, waiting, rules: { ...rest, ...(isUnshared && { unshared }) } };
   };
 
-  /** Returns `undefined` if the file cannot be read. Loading it reports why. */
-  const read = (path: string): string | undefined => {
-    if (file === '' || !existsSync(path)) return '';
-    try {
-      return input.readFile(path);
-    } catch {
-      return undefined;
-    }
-  };
-  const isEmpty = (): boolean => isFileNamed(input) && (read(file) ?? '').trim() === '';
-  const load = (text: string | undefined): LoadedConfig => {
-    if (text === undefined || file === '') return loadChecked(input);
-    return loadChecked({
-      ...input,
-      readFile: (path) => (path === file ? text : input.readFile(path)),
-    });
-  };
-  /** An option that means the same as an edited key would hide the edit, so it is removed. */
-  const edited = (text: string, edits: readonly ConfigEdit[]): string => {
-    const kind = load(text).entries.find(({ key }) => key === 'registry.kind')?.value;
-    const hiding = driverNames.some((name) => name === kind)
-      ? edits.map(({ key }) => optionBefore(key)).filter((key) => key !== undefined)
-      : [];
-    return editedText(text, [...hiding.map((key) => ({ key, value: undefined })), ...edits]);
-  };
-  /** With a key to seal with, no secret is written as plain text. */
-  const withSealed = (text: string): string => {
-    if (input.sealing === undefined) return text;
-    const secrets = load(text).entries.filter(({ value }) => value === redacted);
-    return sealedText(
-      text,
-      secrets.map(({ key }) => key),
-      input.sealing,
-    );
-  };
-  const previousVersion = (): string | undefined => {
-    const previous = existsSync(previousFile) ? read(previousFile) : undefined;
-    return previous === undefined ? undefined : versionOf(previous);
+  /** It also changes with the rules of the site, so that a page with outdated ones cannot overwrite them. */
+  const versionWith = (text = ''): string => {
+    const overridden = pickValues(rules.values, rules.overridden);
+    if (rules.overridden.length === 0) return versionOf(text);
+    return `${versionOf(text)}-${versionOf(JSON.stringify(overridden))}`;
   };
 
-  const verdictOf = (after: LoadedConfig, edits: readonly ConfigEdit[]): ConfigVerdict => {
+  /** Returns the keys that a person wants exactly as they are in `after`. Without edits, that confirms what waits. */
+  const orderedKeys = (after: LoadedConfig, edits: readonly ConfigEdit[]): readonly string[] => {
+    if (edits.length === 0) return rules.editedKeys(settingsOf(after));
+    return ruleKeys.filter((key) => edits.some((edit) => `${key}.`.startsWith(`${edit.key}.`)));
+  };
+
+  const verdictOf = (
+    after: LoadedConfig,
+    text: string | undefined,
+    edits: readonly ConfigEdit[],
+  ): ConfigVerdict => {
     const locked = after.entries.filter(
       ({ key, source }) => isLocked(source) && edits.some((edit) => edit.key === key),
     );
-    const problems = [...(file === '' ? [noFile] : []), ...after.problems].map(mistakeOf);
-    const changed = changedKeys(inForce, after);
-    const areRulesOthers = changed.some((key) => key.startsWith('rules.'));
+    const problems = [...(file.path === '' ? [noFile] : []), ...after.problems].map(mistakeOf);
+    const change = rules.changeOf(settingsOf(after, text), orderedKeys(after, edits));
+    const areOthers =
+      after.config && Object.keys(change.values).some((key) => /^rules\./.test(key));
     return {
       problems: [
         ...locked.map(({ key, source }) => lockedMistake(key, sourceName(source))),
         ...problems,
       ],
-      restartKeys: changed.filter((key) => !isLive(key)),
-      losses:
-        areRulesOthers && after.config !== undefined ? (options.losses?.(after.config) ?? []) : [],
+      restartKeys: restartKeysOf(after),
+      losses: areOthers === true ? (options.losses?.(rules.configAfter(change)) ?? []) : [],
     };
   };
 
   /** The edits that lead to another version. Hidden values are left out. */
   const editsTo = (after: LoadedConfig): readonly ConfigEdit[] => {
-    const changed = new Set(changedKeys(load(read(file)), after));
+    const changed = new Set(changedKeys(file.load(file.read()), after));
     return after.entries.flatMap(({ key, value, source }) =>
       !changed.has(key) || value === redacted
         ? []
@@ -138,164 +138,155 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     );
   };
 
-  const write = (before: string, candidate: string, after: LoadedConfig): void => {
-    if (candidate !== before) {
-      makeDirectory(dirname(file));
-      replaceConfig(previousFile, withSealed(before), file);
-      replaceConfig(file, candidate, file);
-    }
-    bringIntoForce(after);
-  };
-  const bringIntoForce = (after: LoadedConfig): void => {
-    const live = changedKeys(inForce, after).some(isLive);
-    inForce = withLive(inForce, after);
-    standing = { mistakes: [], restartKeys: changedKeys(inForce, after), waiting: 0 };
-    if (after.config === undefined) return;
-    options.waitingRules?.applied(after);
-    if (live) options.onApplied(after.config);
+  /** Applies everything but the rules. */
+  const accept = (after: LoadedConfig): void => {
+    mistakes = [];
+    restartKeys = restartKeysOf(after);
+    if (log === undefined || after.config === undefined) return;
+    if (after.config.log.level === log.level) return;
+    log = { ...log, level: after.config.log.level };
+    announce();
   };
 
-  const take = (
-    expectedVersion: string,
-    candidateOf: (text: string) => string,
-    edits: readonly ConfigEdit[],
-    judged?: ConfigVerdict,
-  ): ConfigOutcome => {
-    const text = read(file);
-    const version = versionOf(text ?? '');
-    if (expectedVersion !== version) {
-      throw new SyncerError('config.changed-meanwhile', {
-        expected: expectedVersion,
-        found: version,
-      });
+  /** Applies the rules, or lets them wait for a person. Rejects with `cluster.rules-unshared`. */
+  const acceptRules = async (changeOf: () => RuleChange, isConfirmed: boolean): Promise<void> => {
+    try {
+      const { settings, values } = changeOf();
+      rules.read(settings);
+      if (Object.keys(values).length > 0) await rules.refresh();
+      const change = changeOf();
+      const isAsked = !isConfirmed && Object.keys(change.values).length > 0;
+      const copies = isAsked ? (options.copiesAtStake?.(rules.configAfter(change)) ?? 0) : 0;
+      if (copies > 0) rules.hold(change, copies);
+      else await rules.commit(change);
+      unshared = undefined;
+    } catch (error) {
+      unshared = String(error instanceof SyncerError ? error.parameters.reason : error);
+      throw error;
     }
-    const candidate = text === undefined ? undefined : withSealed(candidateOf(text));
-    const after = load(candidate);
-    const verdict = judged ?? verdictOf(after, edits);
+  };
+
+  const carryOut = async (order: Order): Promise<ConfigOutcome> => {
+    const { expectedVersion, edits, judged } = order;
+    // Before anything is written, so that a change that cannot be shared leaves nothing behind.
+    if (edits.some(({ key }) => isOfRules(`${key}.`))) await rules.refresh();
+    const text = file.read();
+    const version = versionWith(text);
+    // Another process does not know the rules of the site.
+    const expected = options.rules === undefined ? expectedVersion.split('-')[0] : expectedVersion;
+    if (expected !== version) {
+      const parameters = { expected: expectedVersion, found: version };
+      throw new SyncerError('config.changed-meanwhile', parameters);
+    }
+    const candidate = text === undefined ? undefined : file.sealed(order.candidateOf(text));
+    const after = file.load(candidate);
+    const verdict = judged ?? verdictOf(after, candidate, edits);
     if (text === undefined || candidate === undefined || verdict.problems.length > 0) {
       return { ...verdict, version };
     }
-    write(text, candidate, after);
-    return { ...verdict, version: versionOf(candidate) };
+    const ordered = new Set(order.overwrites === true ? ruleKeys : orderedKeys(after, edits));
+    if (
+      candidate !== text ||
+      (edits.length > 0 && rules.overridden.some((key) => ordered.has(key)))
+    ) {
+      // Going back restores the rules that were in force, which may not be those that the file had.
+      const overridden = rules.overridden.filter((key) => ordered.has(key));
+      const inForce = overridden.map((key) => ({ key, value: rules.values[key] }));
+      file.write(candidate, file.edited(text, inForce));
+    }
+    accept(after);
+    const settings = settingsOf(after, candidate);
+    const isRelease = edits.length === 0 && rules.standing().withheld !== undefined;
+    const changeOf = (): RuleChange => {
+      const change = rules.changeOf(settings, [...ordered]);
+      const released = isRelease ? pickValues(rules.values, [exportKey]) : {};
+      return { ...change, values: { ...released, ...change.values } };
+    };
+    await acceptRules(changeOf, order.isUnconfirmed !== true).catch((error: unknown) => {
+      // Otherwise the order was about other keys, and the status reports the rules.
+      if (ordered.size > 0 || isRelease) throw error;
+    });
+    return { ...verdict, version: versionWith(candidate) };
   };
 
-  // The change that made the start fail is still in the file.
-  if (options.failure !== undefined) {
-    standing = { ...standing, restartKeys: changedKeys(inForce, load(read(file))) };
-  }
+  const view = (): ConfigView => {
+    const text = file.read();
+    if (viewed === undefined || viewed.text !== text) {
+      const isSealed = input.sealing !== undefined && text !== undefined;
+      viewed = { text, loaded: file.load(text), isSealed: isSealed && file.sealed(text) === text };
+    }
+    const { entries } = viewed.loaded;
+    const previous = file.previous();
+    // Rules that wait for a decision about their removals are shown as the file has them.
+    const isJudged = rules.standing().waiting === 0 && !rules.isUnjudged;
+    const unused = isJudged ? differingKeys(ruleValuesOf(entries), rules.values) : rules.overridden;
+    const isUnread = (key: string): boolean =>
+      mistakes.length === 0 && rules.isUnread(entries, key);
+    return {
+      version: versionWith(text),
+      file: file.path,
+      previousVersion: previous === undefined ? undefined : versionOf(previous),
+      secretsSealed: viewed.isSealed,
+      sharesRules: rules.isShared || rules.overridden.length > 0,
+      values: entries.map(({ key, value, effective, source, about }) => ({
+        key,
+        value: value === redacted ? '(hidden)' : value,
+        source:
+          source.kind === 'default' || source.kind === 'derived' ? source.kind : sourceName(source),
+        ...(unused.includes(key) && !isUnread(key) && { value: rules.values[key], source: 'site' }),
+        locked: file.path === '' || isLocked(source),
+        live: isLive(key),
+        ...(effective === undefined ? {} : { effective }),
+        ...(about === undefined ? {} : { about: textsOf(about) }),
+      })),
+    };
+  };
 
   return {
-    file,
-    isUntaken: options.waitingRules?.isUnjudged === true,
-    standing: () => standing,
+    file: file.path,
+    isUntaken: () => rules.isUnjudged,
+    standing,
+    view,
     mayTake() {
       if (options.knowsLosses?.() !== false) return true;
-      const after = load(read(file));
-      return after.config === undefined || !changedKeys(inForce, after).some(isOfRules);
+      const after = file.load(file.read());
+      return after.config === undefined || rules.editedKeys(settingsOf(after)).length === 0;
     },
-    take() {
-      const after = load(read(file));
-      const problems = isEmpty() ? [emptied(file)] : after.problems;
-      if (after.config === undefined || problems.length > 0) {
-        standing = { ...standing, mistakes: problems };
-        return standing;
+    async take() {
+      const text = file.read();
+      // A named file that is gone is a mistake, not an empty one.
+      const after = file.load(text === '' && isFileNamed(input) ? undefined : text);
+      if (after.config === undefined) {
+        mistakes = after.problems;
+        return standing();
       }
-      const waiting = options.copiesAtStake?.(after.config) ?? 0;
-      if (waiting > 0) {
-        const others = changedKeys(inForce, after).filter((key) => !isLive(key));
-        standing = { mistakes: [], restartKeys: others, waiting };
-        options.waitingRules?.keep(inForce.entries, after.config, waiting);
-      } else bringIntoForce(after);
-      return standing;
-    },
-    view() {
-      const text = read(file);
-      const loaded = load(text);
-      return {
-        version: versionOf(text ?? ''),
-        file,
-        previousVersion: previousVersion(),
-        secretsSealed:
-          input.sealing !== undefined && text !== undefined && withSealed(text) === text,
-        values: loaded.entries.map(({ key, value, effective, source, about }) => ({
-          key,
-          value: value === redacted ? '(hidden)' : value,
-          source:
-            source.kind === 'default' || source.kind === 'derived'
-              ? source.kind
-              : sourceName(source),
-          locked: file === '' || isLocked(source),
-          live: isLive(key),
-          ...(effective === undefined ? {} : { effective }),
-          ...(about === undefined ? {} : { about: textsOf(about) }),
-        })),
-      };
+      accept(after);
+      const settings = settingsOf(after, text);
+      // The status reports a failure, and the follower tries again.
+      await acceptRules(() => rules.changeOf(settings), false).catch(() => undefined);
+      return standing();
     },
     validate(edits) {
-      const text = read(file);
-      const after = load(text === undefined ? undefined : edited(text, edits));
-      const verdict = verdictOf(after, edits);
-      // Its settings are still in force.
-      const isLost =
-        edits.length === 0 &&
-        isEmpty() &&
-        inForce.entries.some(({ source }) => source.kind === 'file');
-      return isLost ? { ...verdict, problems: [mistakeOf(emptied(file))] } : verdict;
+      const text = file.read();
+      const candidate = text === undefined ? undefined : file.edited(text, edits);
+      return verdictOf(file.load(candidate), candidate, edits);
     },
-    async apply(expectedVersion, edits) {
+    async apply(expectedVersion, edits, how = {}) {
       const judged = await options.judge?.(edits);
-      return take(expectedVersion, (text) => edited(text, edits), edits, judged);
+      const candidateOf = (text: string): string => file.edited(text, edits);
+      return carryOut({ ...how, expectedVersion, edits, candidateOf, judged });
     },
     async rollBack(expectedVersion) {
-      const previous = existsSync(previousFile) ? read(previousFile) : undefined;
+      const previous = file.previous();
       if (previous === undefined) {
-        throw new SyncerError('config.changed-meanwhile', {
-          expected: expectedVersion,
-          found: 'none',
-        });
+        const parameters = { expected: expectedVersion, found: 'none' };
+        throw new SyncerError('config.changed-meanwhile', parameters);
       }
-      const judged = await options.judge?.(editsTo(load(previous)));
-      return take(expectedVersion, () => previous, [], judged);
-    },
-    parseRules(rules) {
-      const parsed = loadRules(rules, 'rules');
-      return parsed.ok ? parsed : { ok: false, problems: parsed.problems.map(mistakeOf) };
+      const edits = editsTo(file.load(previous));
+      const judged = await options.judge?.(edits);
+      return carryOut({ expectedVersion, edits, candidateOf: () => previous, judged });
     },
   };
-}
-
-/** Returns what is in force after a change: only the live keys are those of `after`. */
-function withLive(inForce: LoadedConfig, after: LoadedConfig): LoadedConfig {
-  const changed = new Map(after.entries.map((entry) => [entry.key, entry]));
-  const entries = inForce.entries.map((entry) =>
-    isLive(entry.key) ? (changed.get(entry.key) ?? entry) : entry,
-  );
-  return { ...inForce, entries };
-}
-
-function isLocked({ kind }: LoadedConfig['entries'][number]['source']): boolean {
-  return kind === 'flag' || kind === 'environment';
-}
-
-/** Returns the keys whose values differ. */
-function changedKeys(before: LoadedConfig, after: LoadedConfig): readonly string[] {
-  const old = new Map(before.entries.map((entry) => [entry.key, comparable(before, entry)]));
-  return after.entries
-    .filter((entry) => old.get(entry.key) !== comparable(after, entry))
-    .map(({ key }) => key);
-}
-
-/** A secret is displayed as hidden, but compared by its value. */
-function comparable(
-  { config }: LoadedConfig,
-  { key, value }: LoadedConfig['entries'][number],
-): string | undefined {
-  if (value !== redacted) return JSON.stringify(value);
-  let found: unknown = config;
-  for (const name of key.split('.')) {
-    found = typeof found === 'object' && found !== null ? Reflect.get(found, name) : undefined;
-  }
-  return JSON.stringify(found);
 }
 
 function textsOf(about: LocalText): Readonly<Record<string, string>> {

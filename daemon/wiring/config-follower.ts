@@ -2,6 +2,7 @@
 // file that is wrong, gone or half written changes nothing.
 
 import { statSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { createTranslator } from '../../proto/translate.ts';
 import { describeProblem } from '../config/problems.ts';
 import type { ConfigStanding } from '../control/ports.ts';
@@ -15,12 +16,12 @@ const english = createTranslator('en', 'verbatim');
 
 export interface FollowedFile {
   readonly file: string;
-  /** Whether it was changed before the start, and nobody has judged it yet. */
-  readonly isUntaken: boolean;
+  /** Whether it has changed rules that are still to be judged: from before the start, or because etcd was away. */
+  readonly isUntaken: () => boolean;
   /** Whether the changes can be judged now. */
   readonly mayTake: () => boolean;
   /** Applies the file as it is now, and returns the result. */
-  readonly take: () => ConfigStanding;
+  readonly take: () => Promise<ConfigStanding>;
 }
 
 /** Follows the file. Returns a function that ends this. */
@@ -29,26 +30,34 @@ export function followConfig(
   parts: { readonly clock: Clock; readonly logger: Logger },
 ): () => void {
   // Without a file, flags and variables may have changed before the start.
-  if (file === '' && !isUntaken) return () => undefined;
-  let taken = isUntaken ? '' : stampOf(file);
+  if (file === '' && !isUntaken()) return () => undefined;
+  let taken = stampOf(file);
   let seen = taken;
-  let timer: Timer;
-  const look = (): void => {
+  let last: ConfigStanding | undefined;
+  let timer: Timer | undefined;
+  const look = async (): Promise<void> => {
     const stamp = stampOf(file);
+    const isChanged = stamp !== taken;
+    const isDue = isChanged || (isUntaken() && (last?.mistakes ?? []).length === 0);
     // Only a file that has stopped changing is read: an editor may still be writing.
-    if (stamp !== taken && stamp === seen && mayTake()) {
+    if (isDue && stamp === seen && mayTake()) {
       taken = stamp;
-      report(take(), parts.logger, file);
+      const standing = await take();
+      if (isChanged || !isDeepStrictEqual(standing, last)) report(standing, parts.logger, file);
+      last = standing;
     }
     seen = stamp;
-    timer = parts.clock.after(lookEveryMs, look);
+    if (timer !== undefined) timer = parts.clock.after(lookEveryMs, () => void look());
   };
-  timer = parts.clock.after(lookEveryMs, look);
-  return () => timer.cancel();
+  timer = parts.clock.after(lookEveryMs, () => void look());
+  return () => {
+    timer?.cancel();
+    timer = undefined;
+  };
 }
 
 function report(
-  { mistakes, restartKeys, waiting }: ConfigStanding,
+  { mistakes, restartKeys, waiting, rules }: ConfigStanding,
   logger: Logger,
   file: string,
 ): void {
@@ -64,9 +73,11 @@ function report(
   if (restartKeys.length > 0) {
     logger.warn({ restartKeys }, `these keys wait for a restart: ${restartKeys.join(', ')}`);
   }
-  if (waiting > 0) {
-    logger.warn({ copies: waiting }, 'the changed rules wait for "syncer config apply"');
+  const { doubt, unshared } = rules ?? {};
+  if (waiting > 0 || doubt !== undefined) {
+    logger.warn({ copies: waiting, doubt }, 'the changed rules wait for "syncer config apply"');
   }
+  if (unshared !== undefined) logger.warn({ reason: unshared }, 'the changed rules wait for etcd');
 }
 
 /** Changes whenever the file is written, in whatever way; `gone` if there is none. */

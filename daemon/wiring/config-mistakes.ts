@@ -13,12 +13,6 @@ export function lockedMistake(key: string, source: string): ConfigMistake {
   return { code: 'config.wrong-value', parameters, key };
 }
 
-/** A file that is gone or empty is more likely an accident than a wish for all defaults. */
-export function emptied(file: string): ConfigProblem {
-  const parameters = { file, reason: 'emptied', source: '--config' };
-  return { code: 'config.file-unreadable', parameters };
-}
-
 /** A daemon that was started without a file has nowhere to keep a change. */
 export const noFile: ConfigProblem = {
   code: 'config.missing-value',

@@ -19,6 +19,8 @@ export function editedText(text: string, edits: readonly ConfigEdit[]): string {
   const contents: unknown = document.contents;
   if (document.errors.length > 0) return text;
   if (contents !== null && !isMap(contents)) return text;
+  // `{}` stands for a file without settings, and should not grow into one long line.
+  if (isMap(contents) && contents.items.length === 0) contents.flow = false;
   for (const { key, value } of edits) {
     const names = placeOf(document.contents, key.split('.'));
     if (value === undefined) {

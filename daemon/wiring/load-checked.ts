@@ -2,12 +2,21 @@
 // daemon starts with whatever any of them accepted.
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { asSyncerError, SyncerError } from '../../proto/errors.ts';
 import { missingEtcd } from '../cluster/etcd-program.ts';
 import { problemOfRefusal } from '../config/driver-refusal.ts';
 import { readConfigText } from '../config/machine.ts';
-import { loadConfig, type ConfigInput, type LoadedConfig } from '../config/load.ts';
+import { damageOf } from '../config/file-outline.ts';
+import { readRulesRecord } from '../config/rules-record.ts';
+import {
+  configFileOf,
+  isFileNamed,
+  loadConfig,
+  type ConfigInput,
+  type LoadedConfig,
+} from '../config/load.ts';
 import type { ConfigProblem, Message } from '../config/problems.ts';
 import type { Config } from '../config/schema.ts';
 import { refusalOfSettings } from '../registry/kinds.ts';
@@ -21,6 +30,8 @@ import { withEffectiveAddresses } from './loopback-only.ts';
 /** Loads a configuration, and checks the files that it names. Never throws. */
 export function loadChecked(input: ConfigInput): LoadedConfig {
   const loaded = loadConfig(input);
+  const damage = damageProblem(input, loaded);
+  if (damage !== undefined) return { ...loaded, config: undefined, problems: [damage] };
   if (loaded.config === undefined) return loaded;
   const problems = materialProblems(loaded.config, loaded.entries);
   if (problems.length > 0) return { ...loaded, config: undefined, problems };
@@ -30,6 +41,24 @@ export function loadChecked(input: ConfigInput): LoadedConfig {
     ...certificateNotices(loaded.config, Date.now()),
   ];
   return { ...loaded, notices, entries: withEffectiveAddresses(loaded.config, loaded.entries) };
+}
+
+/** Refuses a file that has lost content since the daemon of this data directory last read it. */
+function damageProblem(input: ConfigInput, { entries }: LoadedConfig): ConfigProblem | undefined {
+  const file = configFileOf(input);
+  const dataDir = entries.find(({ key }) => key === 'dataDir')?.value;
+  if (file === undefined || typeof dataDir !== 'string') return undefined;
+  const before = readRulesRecord(dataDir)?.settings;
+  if (before === undefined || resolve(before.file) !== resolve(file)) return undefined;
+  // Deleting the settings in a data directory is the way to start again. Their rules wait for a person.
+  if (!isFileNamed(input) && !existsSync(file)) return undefined;
+  try {
+    const damage = damageOf(input.readFile(file), before.outline);
+    return damage && { code: 'config.damaged', parameters: { file, damage } };
+  } catch {
+    // Loading it has reported why it cannot be read.
+    return undefined;
+  }
 }
 
 /** Addresses to listen on that this machine lacks: it may be another's configuration, or a network that comes later. */

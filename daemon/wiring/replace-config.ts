@@ -24,7 +24,7 @@ export function replaceConfig(file: string, text: string, like: string): void {
   const place = existsSync(file) ? realpathSync(file) : file;
   const unfinished = `${place}.new`;
   try {
-    writeFileSync(unfinished, text, { mode: 0o600 });
+    writeFileSync(unfinished, text, { mode: 0o600, flush: true });
     if (process.getuid?.() === 0) {
       const isNew = !existsSync(like);
       const { uid, gid, mode } = statSync(isNew ? dirname(like) : like);
@@ -33,7 +33,7 @@ export function replaceConfig(file: string, text: string, like: string): void {
     }
     put(unfinished, place);
   } catch (cause) {
-    if (existsSync(unfinished)) rmSync(unfinished);
+    if (statSync(unfinished, { throwIfNoEntry: false })?.isFile() === true) rmSync(unfinished);
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new SyncerError('settings.unwritable', { file: like, reason }, cause);
   }

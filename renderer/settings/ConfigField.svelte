@@ -104,7 +104,9 @@
     <!-- Defaults are locked if there is no configuration file. The page says so once, not in every field. -->
     {#if !isPreset(entry) || (draft !== undefined && !entry.live)}
       <p class="about quiet" id={`${id}-about`}>
-        {#if !isPreset(entry)}
+        {#if entry.source === 'site'}
+          {t('config.source.site')}
+        {:else if !isPreset(entry)}
           {entry.locked ? t('ui.settings.locked', { source: entry.source }) : entry.source}
         {/if}
         {#if draft !== undefined && !entry.live}{t('ui.settings.restart')}{/if}

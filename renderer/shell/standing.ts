@@ -9,6 +9,9 @@ const codes: ReadonlySet<string> = new Set([
   'config-restart',
   'config-waits',
   'config-mistake',
+  'config-doubted',
+  'config-unshared',
+  'config-withheld',
 ]);
 
 /** Returns these conditions. */

@@ -2,7 +2,12 @@
 // Without one, the file is changed as it is: this is how the desktop program repairs a daemon that cannot start.
 
 import { exitCodes, SyncerError, wrongArgument } from '../../../proto/errors.ts';
-import type { ApplyConfigResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { ControlClient } from '../../../proto/control/client.ts';
+import type {
+  ApplyConfigRequest,
+  ApplyConfigResponse,
+} from '../../../proto/gen/syncer/control/v1/control.ts';
+import { isOfRules } from '../../config/rule-values.ts';
 import type {
   ConfigAccess,
   ConfigEdit,
@@ -72,12 +77,29 @@ export const setCommand: CommandSpec = {
       return told(session, file, { ...verdict, problems, version });
     }
     const isAgreed = given.yes === true;
+    const request = { expectedVersion: expected ?? version, changes: changesOf(edits) };
     if (!session.isElsewhere && !isAgreed && (losses.length === 0 || !canAsk(session))) {
-      // The daemon reads the file again, and holds back rules that remove too much.
+      // The daemon holds back rules that remove too much.
       const count = losses.reduce((sum, loss) => sum + loss.count, 0);
       if (count > 0) session.io.error(`! ${session.say('cli.say.config-removes', { count })}\n`);
       const access = accessTo(session, options, async () => verdict);
-      return told(session, file, await access.apply(expected ?? access.view().version, edits));
+      if (!state.sharesRules || !edits.some(({ key }) => isOfRules(`${key}.`))) {
+        return told(session, file, await access.apply(expected ?? access.view().version, edits));
+      }
+      const apply = { ...request, unconfirmed: true };
+      const outcome = await viaDaemon(client, client.call('applyConfig', apply), async () => {
+        // So that going back restores the rules of the site, not those that this file had.
+        const inForce = edits.flatMap(({ key }) => {
+          const entry = entries.get(key);
+          return entry?.source === 'site'
+            ? { key, value: JSON.parse(entry.valueJson) as unknown }
+            : [];
+        });
+        const before = await access.apply(expected ?? access.view().version, inForce);
+        await access.apply(before.version, edits);
+        return apply;
+      });
+      return told(session, file, outcomeOf(session, outcome));
     }
     if (losses.length > 0 && !isAgreed) {
       if (session.json) {
@@ -90,8 +112,8 @@ export const setCommand: CommandSpec = {
         return exitCodes.failure;
       }
     }
-    const request = { expectedVersion: expected ?? version, changes: changesOf(edits) };
-    return told(session, file, outcomeOf(session, await client.call('applyConfig', request)));
+    const outcome = await client.call('applyConfig', request);
+    return told(session, file, outcomeOf(session, outcome));
   },
 };
 
@@ -106,35 +128,61 @@ export const backCommand: CommandSpec = {
   async run(session, _args, given) {
     const { options, daemon } = await runningConfig(session, given);
     const expected = textOption(given, 'expect');
-    if (daemon !== undefined && session.isElsewhere) {
+    const judge = daemon && ((edits: Edits) => verdictOf(session, daemon.client, edits));
+    if (daemon !== undefined && (session.isElsewhere || daemon.state.sharesRules)) {
       const { client, state } = daemon;
-      const request = { expectedVersion: expected ?? state.version };
-      const outcome = await client.call('rollBackConfig', request);
+      const back = client.call('rollBackConfig', { expectedVersion: expected ?? state.version });
+      const outcome = await (session.isElsewhere
+        ? back
+        : viaDaemon(client, back, async () => {
+            await accessTo(session, options, judge).rollBack(expected ?? state.version);
+            return { changes: [], unconfirmed: true };
+          }));
       return told(session, state.file, outcomeOf(session, outcome));
     }
-    const judge = daemon && ((edits: Edits) => verdictOf(session, daemon.client, edits));
     const access = accessTo(session, options, judge);
     const { version, file } = access.view();
     return told(session, file, await access.rollBack(expected ?? version));
   },
 };
 
+/**
+ * Only the daemon can tell whether etcd has a change of rules. If it may not write its file, `writeHere` does, and
+ * returns the request that brings the change into force.
+ */
+async function viaDaemon(
+  client: ControlClient,
+  asked: Promise<ApplyConfigResponse>,
+  writeHere: () => Promise<Omit<ApplyConfigRequest, 'expectedVersion'>>,
+): Promise<ApplyConfigResponse> {
+  try {
+    return await asked;
+  } catch (error) {
+    if (!(error instanceof SyncerError) || error.code !== 'settings.unwritable') throw error;
+    const request = await writeHere();
+    const { version } = await client.call('getConfig', {});
+    return client.call('applyConfig', { ...request, expectedVersion: version });
+  }
+}
+
 /** Puts into force the rules that the running daemon has read from the file but holds back. */
 export const applyCommand: CommandSpec = {
   name: 'apply',
   oneDaemon: true,
   about: 'cli.about.config-apply',
-  examples: ['syncer config apply'],
+  examples: ['syncer config apply', 'syncer config apply --overwrite'],
+  options: [{ flags: '--overwrite', about: 'cli.option.overwrite' }],
   exits: ['config', 'temporary'],
-  async run(session) {
+  async run(session, _args, given) {
     const client = await session.connect();
     const { version: expectedVersion, file } = await client.call('getConfig', {});
+    const overwrite = given.overwrite === true;
     const { losses } = await client.call('validateConfig', { changes: [] }, 60_000);
     if (!session.json && losses.length > 0) {
       tellLosses(session, losses);
       if (canAsk(session) && !(await isConfirmed(session))) return exitCodes.ok;
     }
-    const outcome = await client.call('applyConfig', { expectedVersion, changes: [] });
+    const outcome = await client.call('applyConfig', { expectedVersion, changes: [], overwrite });
     const { problems, restartKeys, version } = outcome;
     if (session.json)
       session.printJson({ ok: problems.length === 0, version, restartKeys, problems });

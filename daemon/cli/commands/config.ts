@@ -18,6 +18,7 @@ import type { CommandSpec } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { problemsJson, tellNotices, tellProblems } from '../problem-list.ts';
 import { runningConfig, runningValue, verdictOf, type RunningConfig } from '../running-config.ts';
+import { rulesNotes } from '../rules-notes.ts';
 import type { Session } from '../session.ts';
 import { accessTo, applyCommand, backCommand, setCommand } from './config-change.ts';
 
@@ -33,23 +34,29 @@ const checkCommand: CommandSpec = {
     const loaded = loadedOf(session, running);
     const problems = await problemsOf(session, running, loaded);
     const code = problems.length === 0 ? exitCodes.ok : exitCodes.config;
-    const idle = await idleRules(session, running, loaded);
+    // First, because `idleRules` closes the connection.
+    const ofSite = await notesOf(session, running);
+    const notes = [...(await idleRules(session, running, loaded)), ...ofSite];
     if (session.json) {
       session.printJson({
         ok: code === exitCodes.ok,
         problems: problemsJson(session, problems),
-        notices: [...noticesJson(session, loaded.notices), ...idle],
+        notices: [...noticesJson(session, loaded.notices), ...notes],
       });
       return code;
     }
     tellProblems(session, problems);
     tellNotices(session, loaded.notices);
-    for (const notice of idle) session.io.error(`! ${notice}\n`);
+    for (const notice of notes) session.io.error(`! ${notice}\n`);
     const file = fileOf(session, running);
     if (code === exitCodes.ok) session.line(session.say('cli.say.config-ok', { file }));
     return code;
   },
 };
+
+async function notesOf(session: Session, { daemon }: RunningConfig): Promise<readonly string[]> {
+  return daemon === undefined ? [] : rulesNotes(session, daemon.client);
+}
 
 /** Returns the file that was checked, if there is one. */
 function fileOf({ io, isElsewhere }: Session, { options, daemon }: RunningConfig): string {
@@ -117,6 +124,7 @@ const showCommand: CommandSpec = {
     const notices = entries.some(({ effective }) => effective !== undefined)
       ? [...loaded.notices, loopbackOnlyNotice]
       : loaded.notices;
+    const notes = await notesOf(session, running);
     if (session.json) {
       const { values, ...view } = viewOf(session, running);
       const known = new Map(values.map((value) => [value.key, value]));
@@ -128,7 +136,7 @@ const showCommand: CommandSpec = {
           return { ...entry, value, locked: own?.locked, live: own?.live, about: own?.about };
         }),
         problems: problemsJson(session, problems),
-        notices: noticesJson(session, notices),
+        notices: [...noticesJson(session, notices), ...notes],
       });
       return code;
     }
@@ -146,6 +154,7 @@ const showCommand: CommandSpec = {
       },
     ]);
     tellNotices(session, notices);
+    for (const note of notes) session.io.error(`! ${note}\n`);
     tellProblems(session, problems);
     return code;
   },
@@ -154,6 +163,7 @@ const showCommand: CommandSpec = {
 /** A daemon only sends a word for its defaults. */
 function sourceInWords(source: string, say: Translate): string {
   if (source === 'derived') return say('config.source.derived', { from: 'unknown' });
+  if (source === 'site') return say('config.source.site');
   return source === 'default' ? say('config.source.default') : source;
 }
 

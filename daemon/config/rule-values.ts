@@ -1,0 +1,115 @@
+// The keys under `rules` and `guard` as people write them. They take effect at once, and belong to the whole site.
+
+import { isDeepStrictEqual } from 'node:util';
+import * as z from 'zod';
+import { configKeys } from './keys.ts';
+import type { ConfigEntry } from './load.ts';
+import { configSchema, type Config } from './schema.ts';
+
+/** Plain data by key, such as `rules.export`. */
+export type RuleValues = Readonly<Record<string, unknown>>;
+export type RuleConfig = Pick<Config, 'rules' | 'guard'>;
+
+export const exportKey = 'rules.export';
+
+export function isOfRules(key: string): boolean {
+  return /^(?:rules|guard)\./.test(key);
+}
+
+export const ruleKeys: readonly string[] = configKeys.map(({ path }) => path).filter(isOfRules);
+
+/** Returns the values of the rules as they are stored. */
+export function ruleValuesOf(entries: readonly Pick<ConfigEntry, 'key' | 'value'>[]): RuleValues {
+  const pairs = entries.filter(({ key }) => isOfRules(key)).map(({ key, value }) => [key, value]);
+  return JSON.parse(JSON.stringify(Object.fromEntries(pairs))) as RuleValues;
+}
+
+const ruleConfigSchema = z.object({
+  rules: configSchema.shape.rules,
+  guard: configSchema.shape.guard,
+});
+
+export const defaultRuleConfig: RuleConfig = ruleConfigSchema.parse({ rules: {}, guard: {} });
+
+export const defaultRuleValues = ruleValuesOf(
+  configKeys.map((key) => ({ key: key.path, value: key.defaultValue })),
+);
+
+export function hasRules(values: RuleValues): boolean {
+  return differingKeys(values, defaultRuleValues).length > 0;
+}
+
+/** Returns `undefined` if the values are damaged, or need a newer version. */
+export function parseRuleValues(values: RuleValues): RuleConfig | undefined {
+  const tree: Record<string, Record<string, unknown>> = { rules: {}, guard: {} };
+  for (const key of ruleKeys) {
+    const [group = '', name = ''] = key.split('.');
+    tree[group] = { ...tree[group], [name]: values[key] };
+  }
+  return ruleConfigSchema.safeParse(tree).data;
+}
+
+export function differingKeys(one: RuleValues, other: RuleValues): readonly string[] {
+  return ruleKeys.filter((key) => !isDeepStrictEqual(one[key], other[key]));
+}
+
+export function pickValues(values: RuleValues, keys: readonly string[]): RuleValues {
+  return Object.fromEntries(keys.map((key) => [key, values[key]]));
+}
+
+/** Whether the change of a key may share or accept more. It cannot if it only adds rules that exclude. */
+export function mayWiden(before: unknown, after: unknown): boolean {
+  if (!Array.isArray(before) || !Array.isArray(after)) return false;
+  const known = setOf(before);
+  const rest = after.filter((rule) => known.has(textOf(rule)) || !excludes(rule));
+  return !isDeepStrictEqual(rest, before);
+}
+
+/**
+ * Carries the edit of a list from `base` to `edited` over to `present`, which somebody else has changed since. Returns
+ * `undefined` if the edit could override that change, because it moves rules or adds one that includes.
+ */
+export function mergedList(base: unknown, edited: unknown, present: unknown): unknown {
+  if (!Array.isArray(base) || !Array.isArray(edited) || !Array.isArray(present)) return edited;
+  const [wasThere, stays] = [setOf(base), setOf(edited)];
+  const merged: unknown[] = present.filter(
+    (rule) => stays.has(textOf(rule)) || !wasThere.has(textOf(rule)),
+  );
+  // The edited list has everything that the others added, so its author knew it.
+  if (merged.every((rule) => stays.has(textOf(rule)))) return edited;
+  const unremoved = base.filter((rule) => stays.has(textOf(rule)));
+  if (mayWiden(unremoved, edited)) return undefined;
+  const texts = merged.map(textOf);
+  let at = 0;
+  for (const rule of edited) {
+    const found = texts.indexOf(textOf(rule), at);
+    if (found >= 0) at = found + 1;
+    else if (!wasThere.has(textOf(rule))) {
+      texts.splice(at, 0, textOf(rule));
+      merged.splice(at++, 0, rule);
+    }
+  }
+  return merged;
+}
+
+/** Combines the rules of two files of which neither takes precedence, so that no more is exported than `present` does. */
+export function stricterValues(present: RuleValues, other: RuleValues): RuleValues {
+  if (!hasRules(present)) return other;
+  const before = present[exportKey];
+  const merged = mergedList([], other[exportKey], before);
+  const isStricter =
+    isDeepStrictEqual(before, []) || (merged !== undefined && !mayWiden(before, merged));
+  return isStricter ? { ...present, [exportKey]: merged } : present;
+}
+
+function excludes(rule: unknown): boolean {
+  return (rule as { action?: unknown }).action === 'exclude';
+}
+
+function textOf(rule: unknown): string {
+  return JSON.stringify(rule);
+}
+
+function setOf(rules: readonly unknown[]): ReadonlySet<string> {
+  return new Set(rules.map(textOf));
+}

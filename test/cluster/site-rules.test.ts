@@ -1,0 +1,293 @@
+// Rules belong to the site: all replicas use the same ones, whatever their files say.
+
+import { readFileSync } from 'node:fs';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { MemoryEtcd } from '../../daemon/cluster/etcd.fixture.ts';
+import { ordersPrefix } from '../../daemon/store/etcd-orders.ts';
+import { lose } from '../fail-closed/disk.ts';
+import { excluding, fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
+
+let site: RulesSite;
+beforeEach(() => {
+  site = new RulesSite();
+});
+
+async function expectHidden(all: readonly RulesMachine[], ...services: string[]): Promise<void> {
+  await site.settle();
+  expect(all.map(({ hidden }) => hidden)).toEqual(all.map(() => services));
+}
+
+async function putRules(value: string): Promise<void> {
+  const write = { type: 'put', key: `${ordersPrefix}rules`, value } as const;
+  await site.done(site.etcd.client().commit([], [write]));
+}
+
+describe('a change at one replica', () => {
+  it.each<[string, (at: RulesMachine) => unknown]>([
+    ['a request', (at) => at.set('rules.export', excluding('payments'))],
+    ['its file', (at) => at.write(fileHiding('payments'))],
+    [
+      'its file while it is stopped',
+      (at) => {
+        at.kill();
+        at.write(fileHiding('payments'));
+        return at.start();
+      },
+    ],
+  ])('by %s reaches all, and survives a restart of all', async (_, change) => {
+    const all = await site.three();
+    await change(all[1]);
+    await expectHidden(all, 'payments');
+    for (const one of all) one.kill();
+    for (const one of all) await one.start();
+    expect(all.map(({ hidden }) => hidden)).toEqual([['payments'], ['payments'], ['payments']]);
+    await expectHidden(all, 'payments');
+  });
+
+  it('by a variable reaches all', async () => {
+    const [a, b] = await site.three();
+    a.environment = { SYNCER_GUARD_COUNT: '80' };
+    await a.start();
+    await site.settle();
+    expect(b.running.rules.config.guard.count).toBe(80);
+  });
+
+  it('is known to a leader that was elected a moment later, before it exports', async () => {
+    const [a, b] = await site.three();
+    await site.clock.advanceAsync(500);
+    await a.set('rules.export', excluding('payments'));
+    expect(b.hidden).toEqual([]);
+    expect(await b.lead()).toEqual(['payments']);
+  });
+
+  it('is shown where the files differ, until they are equal again', async () => {
+    const [a, b, c] = await site.three();
+    await a.set('rules.export', excluding('payments'));
+    await site.settle();
+    expect(a.conditions).toEqual(['config-differs-there']);
+    expect(b.conditions).toEqual(['config-differs', 'config-differs-there']);
+    const shown = b.running.access.view().values.find(({ key }) => key === 'rules.export');
+    expect(shown).toMatchObject({ value: excluding('payments'), source: 'site' });
+    expect(readFileSync(b.file, 'utf8')).toBe(fileHiding());
+    for (const one of [b, c]) one.write(fileHiding('payments'));
+    await site.settle();
+    expect([a, b, c].flatMap(({ conditions }) => conditions)).toEqual([]);
+  });
+
+  it('is not undone by a change of another key, or by a confirmation, at another replica', async () => {
+    const all = await site.three();
+    await all[0].set('rules.export', excluding('payments'));
+    await site.settle();
+    await all[1].set('guard.count', 80);
+    all[2].write(`${fileHiding()}log: { level: debug }\n`);
+    await all[2].set();
+    await expectHidden(all, 'payments');
+    expect(all[0].running.rules.config.guard.count).toBe(80);
+  });
+
+  it('is merged with an exclusion that is added to an outdated file', async () => {
+    const all = await site.three();
+    all[0].write(fileHiding('payments'));
+    await site.settle();
+    all[1].write(fileHiding('lab'));
+    await expectHidden(all, 'lab', 'payments');
+    all[1].write(fileHiding());
+    await expectHidden(all, 'payments');
+  });
+
+  it('is not overridden by an outdated file that includes more, unless a person confirms it', async () => {
+    const all = await site.three();
+    await all[0].set('rules.export', excluding('payments'));
+    all[1].write('rules: { export: [{ match: {}, action: include }] }\n');
+    await expectHidden(all, 'payments');
+    expect(all[1].conditions).toContain('config-doubted');
+    await all[1].set();
+    await expectHidden(all);
+  });
+
+  it('is not overwritten by a page that was loaded before it', async () => {
+    const [a, b] = await site.three();
+    const { version } = b.running.access.view();
+    await a.set('rules.export', excluding('payments'));
+    const saved = b.running.access.apply(version, [{ key: 'rules.export', value: [] }]);
+    await expect(site.done(saved)).rejects.toMatchObject({ code: 'config.changed-meanwhile' });
+  });
+
+  it('is what an undo at another replica goes back to', async () => {
+    const all = await site.three();
+    await all[0].set('rules.export', excluding('payments'));
+    await site.settle();
+    const { version } = await all[1].set('rules.export', undefined);
+    await expectHidden(all);
+    await site.done(all[1].running.access.rollBack(version));
+    await expectHidden(all, 'payments');
+  });
+
+  it('can be replaced with the rules of another file on purpose', async () => {
+    const all = await site.three();
+    await all[0].set('rules.export', excluding('payments'));
+    await site.settle();
+    const { access } = all[1].running;
+    await site.done(access.apply(access.view().version, [], { overwrites: true }));
+    await expectHidden(all);
+  });
+
+  it('that would remove many copies reaches nobody until it is confirmed, also after a restart', async () => {
+    const all = await site.three();
+    site.copiesAtStake = 120;
+    all[1].write(fileHiding('payments'));
+    await expectHidden(all);
+    await all[1].start();
+    await expectHidden(all);
+    expect(all[1].running.access.standing().waiting).toBe(120);
+    await all[1].set();
+    await expectHidden(all, 'payments');
+  });
+
+  it('fits into etcd with the most rules that are allowed', async () => {
+    const [a, b] = await site.three();
+    const names = Array.from({ length: 10_000 }, (_, at) => `service-${at}-${'x'.repeat(150)}`);
+    const { site: before } = a.running.rules;
+    const settings = { values: {}, file: '', modifiedMs: 0, outline: [] };
+    const values = { 'rules.export': excluding(...names) };
+    await site.done(a.running.rules.commit({ settings, values, doubt: undefined }));
+    expect(a.running.rules.site?.revision).toBe((before?.revision ?? 0) + 1);
+    expect(site.etcd.value(`${ordersPrefix}rules`)?.length).toBeLessThan(1_500_000);
+    expect(await b.lead()).toEqual(names);
+  }, 60_000);
+});
+
+describe('three identical files', () => {
+  it('that are changed one after the other need nothing else', async () => {
+    const text = fileHiding('payments');
+    const all = await site.three(text, text, text);
+    for (const services of [['lab', 'payments'], ['bank'], []]) {
+      for (const one of all) {
+        one.write(fileHiding(...services));
+        await expectHidden(all, ...services);
+      }
+      expect(all.flatMap(({ conditions }) => conditions)).toEqual([]);
+    }
+  });
+});
+
+describe('the first rules of a site', () => {
+  it('exclude what any of the files excludes, if nobody has led yet', async () => {
+    const all = await site.three(fileHiding(), fileHiding('lab'), fileHiding('payments'));
+    expect(all.map(({ hidden }) => hidden.toSorted())).toEqual(all.map(() => ['lab', 'payments']));
+  });
+
+  it('are awaited from all replicas for a moment before one leads', async () => {
+    const a = await site.machine('a').start();
+    site.alive.add('b');
+    await site.clock.advanceAsync(5_000);
+    expect(a.running.orders.isCurrent).toBe(false);
+    await site.settle();
+    expect(a.running.orders.isCurrent).toBe(true);
+  });
+
+  it.each([0, 1, 2])(
+    'are those of the last leader after an upgrade, if that is number %i',
+    async (at) => {
+      const services = ['lab', 'payments', 'bank'];
+      await site.ledBy('abc'.charAt(at));
+      const all = await site.three(...services.map((name) => fileHiding(name)));
+      await expectHidden(all, ...services.slice(at, at + 1));
+    },
+  );
+
+  it.each(['an older version', 'single mode'])(
+    'withhold what a leader in %s withheld, until it is back',
+    async (kind) => {
+      if (kind === 'single mode') site.single = 'a';
+      else await site.ledBy('a');
+      site.alive.add('a');
+      const [b, c] = [await site.machine('b').start(), await site.machine('c').start()];
+      await site.settle();
+      site.withheld = excluding('payments');
+      expect(await b.lead()).toEqual(['payments']);
+      site.single = undefined;
+      await site.settle();
+      await c.set('guard.count', 80);
+      await expectHidden([b, c], 'payments');
+      expect(c.conditions).toContain('config-withheld');
+      const a = await site.machine('a', fileHiding('pay*')).start();
+      await expectHidden([a, b, c], 'pay*');
+      expect(c.conditions).not.toContain('config-withheld');
+      expect(a.running.rules.config.guard.count).toBe(80);
+    },
+  );
+
+  it('stop withholding if a person confirms that the former leader is gone', async () => {
+    await site.ledBy('a');
+    const b = await site.machine('b').start();
+    await site.settle();
+    site.withheld = excluding('payments');
+    await b.lead();
+    await b.set();
+    await expectHidden([b]);
+    expect(await b.lead()).toEqual([]);
+  });
+
+  it('come with a warning about a replica that does not follow them', async () => {
+    site.alive.add('old');
+    const a = await site.machine('a', fileHiding('payments')).start();
+    await site.settle();
+    expect(a.conditions).toEqual(['config-old-replica']);
+  });
+});
+
+describe('the rules of a site', () => {
+  let all: [RulesMachine, RulesMachine, RulesMachine];
+  beforeEach(async () => {
+    all = await site.three();
+    await all[0].set('rules.export', excluding('payments'));
+    await site.settle();
+  });
+
+  it.each([fileHiding(), fileHiding('lab')])('are not changed by a new replica', async (text) => {
+    const added = await site.machine('d', text).start();
+    expect(added.running.orders.isCurrent).toBe(false);
+    await expectHidden([...all, added], 'payments');
+  });
+
+  it('return to a new etcd, even if a replica without data is the first in it', async () => {
+    for (const one of all) one.kill();
+    site.etcd = new MemoryEtcd(site.clock);
+    lose(all[2].dataDir);
+    await all[2].start();
+    await site.clock.advanceAsync(100);
+    await all[1].start();
+    await expectHidden([all[1], all[2]], 'payments');
+  });
+
+  it('return to an etcd that was restored from a backup, or whose value is damaged', async () => {
+    const backup = site.etcd.value(`${ordersPrefix}rules`) ?? '';
+    await all[0].set('rules.export', excluding('payments', 'lab'));
+    await site.settle();
+    for (const value of [backup, 'garbage']) {
+      await putRules(value);
+      expect(await all[1].lead()).toEqual(['payments', 'lab']);
+      await expectHidden(all, 'payments', 'lab');
+      expect(site.etcd.value(`${ordersPrefix}rules`)).toContain('"lab"');
+    }
+  });
+
+  it('keep a replica from leading if they need a newer version', async () => {
+    const values = { 'rules.export': [{ match: { planet: 'mars' }, action: 'exclude' }] };
+    await putRules(JSON.stringify({ ...all[0].running.rules.site, revision: 99, values }));
+    await expectHidden(all, 'payments');
+    expect(all[1].running.orders.isCurrent).toBe(false);
+    expect(all[1].conditions).toContain('config-too-new');
+  });
+
+  it('stay with the replica that goes back to single mode, and its changes return to the cluster', async () => {
+    const [a, b, c] = all;
+    for (const one of all) one.kill();
+    await b.start('single');
+    await expectHidden([b], 'payments');
+    await b.set('rules.export', excluding('payments', 'lab'));
+    for (const one of [a, b, c]) await one.start();
+    await expectHidden(all, 'payments', 'lab');
+  });
+});
