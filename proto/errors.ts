@@ -167,8 +167,8 @@ export const errorTable = {
   'registry.suspicious-loss': { grpc: 'FAILED_PRECONDITION', exit: 'unavailable' },
   'registry.differing-nodes': { grpc: 'FAILED_PRECONDITION', exit: 'unavailable' },
   'registry.driver-fault': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
-  'registry.replaced': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'registry.still-waiting': { grpc: 'FAILED_PRECONDITION', exit: 'temporary' },
+  'registry.replaced': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
 
   // The control API and the commands on it.
   'control.not-running': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
@@ -245,6 +245,7 @@ export const errorTable = {
   'service.cancelled': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
   'service.no-start': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
   'service.no-stop': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+
 
   'accept.holder-runs': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
 
