@@ -51,6 +51,7 @@ import { findPlace } from './wiring/pool-place.ts';
 import { watchStorage } from './wiring/storage.ts';
 import { etcdAccess, registryAccess } from './wiring/access.ts';
 import { isMassLoss, knowsLosses, lossesUnder } from './wiring/rules-change.ts';
+import type { RulesInForce } from './wiring/rules-in-force.ts';
 
 /** What a syncer needs in addition to its configuration. */
 export interface SyncerParts {
@@ -58,6 +59,8 @@ export interface SyncerParts {
   readonly logger: Logger;
   readonly logs: LogSource;
   readonly configAccess: ConfigAccess;
+  /** A replica shares them with the others. */
+  readonly rules?: RulesInForce;
 }
 
 export interface Syncer {

@@ -83,6 +83,13 @@ export const healthTable = {
   'config-mistake': 'warning',
   'config-waits': 'warning',
   'config-restart': 'info',
+  'config-doubted': 'warning',
+  'config-unshared': 'warning',
+  'config-withheld': 'warning',
+  'config-old-replica': 'warning',
+  'config-too-new': 'error',
+  'config-differs': 'info',
+  'config-differs-there': 'info',
 } as const satisfies Record<string, Severity>;
 
 export type HealthCode = keyof typeof healthTable;

@@ -106,19 +106,6 @@ export function fixtureBackend(
       validate: () => ({ problems: [], restartKeys: [] }),
       apply: async () => ({ version: 'v2', problems: [], restartKeys: ['node'] }),
       rollBack: async () => ({ version: 'v1', problems: [], restartKeys: [] }),
-      parseRules: (text) =>
-        text.includes('wrong')
-          ? {
-              ok: false,
-              problems: [
-                {
-                  code: 'config.unknown-key',
-                  key: 'wrong',
-                  parameters: { key: 'wrong', source: 'rules:1', nearest: 'none' },
-                },
-              ],
-            }
-          : { ok: true, rules: { export: [], import: [], absence: { kind: 'keep' } } },
     },
     clock: systemClock,
     logger: silentLogger,

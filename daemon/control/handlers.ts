@@ -252,8 +252,10 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     validateConfig: serve.unary(({ changes }) =>
       viewVerdict(backend.config.validate(editsOf(changes))),
     ),
-    applyConfig: serve.unary(async ({ expectedVersion, changes }, _signal, by) => {
-      const outcome = await backend.config.apply(expectedVersion, editsOf(changes));
+    applyConfig: serve.unary(async (request, _signal, by) => {
+      const { expectedVersion, changes, unconfirmed = false, overwrite = false } = request;
+      const how = { isUnconfirmed: unconfirmed, overwrites: overwrite };
+      const outcome = await backend.config.apply(expectedVersion, editsOf(changes), how);
       const keys = changes.map(({ key }) => key).join(', ');
       if (outcome.problems.length === 0)
         note(by, 'configured', because('configured', { keys: keys || 'none' }));

@@ -4,13 +4,13 @@
 import type { GossipPool, PoolTrouble } from '../gossip/pool.ts';
 import type { ClusterOperations } from '../cluster/operations.ts';
 import type { ConfigProblem } from '../config/problems.ts';
+import type { Doubt } from '../config/rules-record.ts';
 import type { CheckContext } from '../diagnostics/check.ts';
 import type { CertificateLife } from '../health/certificate-conditions.ts';
 import type { FailingWebhook } from '../health/notify-conditions.ts';
 import type { JoinState } from '../membership/join-keeper.ts';
 import type { PoolView } from '../membership/peers.ts';
 import type { ImportReport } from '../model/import-report.ts';
-import type { Rules } from '../model/rules.ts';
 import type { LogEntry } from '../observability/log-ring.ts';
 import type { People } from '../people/people.ts';
 import type { Person } from '../../proto/gen/syncer/control/v1/control.ts';
@@ -104,6 +104,8 @@ export interface ConfigView {
   readonly previousVersion: string | undefined;
   /** Whether secrets in the file are encrypted with a key that is kept elsewhere. */
   readonly secretsSealed: boolean;
+  /** Whether the rules are those of a site, which only the daemon can change reliably. */
+  readonly sharesRules?: boolean | undefined;
 }
 
 /** `value` is `undefined` to return to the default. */
@@ -143,10 +145,6 @@ export interface ConfigOutcome extends ConfigVerdict {
   readonly version: string;
 }
 
-type ParsedRules =
-  | { readonly ok: true; readonly rules: Rules }
-  | { readonly ok: false; readonly problems: readonly ConfigMistake[] };
-
 /** How the configuration file differs from the running configuration. */
 export interface ConfigStanding {
   /** Why the present file is not used. Empty if it is. */
@@ -158,6 +156,34 @@ export interface ConfigStanding {
    * Otherwise 0.
    */
   readonly waiting: number;
+  readonly rules?: RulesStanding;
+}
+
+/** How the rules in force relate to the settings of this syncer and of the other replicas. */
+export interface RulesStanding {
+  /** Why changed rules that may share more wait for a person. */
+  readonly doubt: Doubt | undefined;
+  /** Why changed rules are not in etcd yet. */
+  readonly unshared?: string | undefined;
+  /** Keys whose settings here are overridden by the rules of the site. */
+  readonly overridden: readonly string[];
+  /** The replica that changed the rules of the site last. */
+  readonly changedAt: string;
+  /** Other replicas whose settings are overridden. */
+  readonly otherFiles: readonly string[];
+  /** Replicas that do not follow the rules of the site. */
+  readonly oldReplicas: readonly string[];
+  /** Services that are withheld until the rules of this former leader are known. */
+  readonly withheld: { readonly node: string; readonly count: number } | undefined;
+  /** Whether the rules of the site need a newer version. */
+  readonly isUnreadable: boolean;
+}
+
+export interface ApplyOptions {
+  /** Rules that would remove many copies wait for a person. */
+  readonly isUnconfirmed?: boolean;
+  /** The rules in the file replace those of the site. */
+  readonly overwrites?: boolean;
 }
 
 /** The configuration as the control API reads and changes it. */
@@ -166,11 +192,13 @@ export interface ConfigAccess {
   view(): ConfigView;
   validate(edits: readonly ConfigEdit[]): ConfigVerdict;
   /** Rejects with `config.changed-meanwhile` if `expectedVersion` is not the present one. */
-  apply(expectedVersion: string, edits: readonly ConfigEdit[]): Promise<ConfigOutcome>;
+  apply(
+    expectedVersion: string,
+    edits: readonly ConfigEdit[],
+    how?: ApplyOptions,
+  ): Promise<ConfigOutcome>;
   /** Restores the previous version. Rejects like `apply`. */
   rollBack(expectedVersion: string): Promise<ConfigOutcome>;
-  /** Parses rules from YAML or JSON, to plan them. */
-  parseRules(text: string): ParsedRules;
 }
 
 /** A link that opens the page once. */

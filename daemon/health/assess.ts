@@ -19,6 +19,7 @@ import { ownNameRefused, refusedPeerNames } from './name-conditions.ts';
 import { pauseFacts, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
 import { storageConditions } from './storage-conditions.ts';
+import { rulesConditions } from './rules-conditions.ts';
 
 /** The input of the assessment. */
 export interface HealthInput {
@@ -83,6 +84,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),
     ...notifyConditions(input.webhooks ?? []),
+    ...(input.config?.rules === undefined ? [] : rulesConditions(input.config.rules)),
   ].sort(worstFirst);
 }
 

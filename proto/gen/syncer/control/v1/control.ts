@@ -993,6 +993,8 @@ export interface ConfigState {
    * they stand in the file.
    */
   secretsSealed: boolean;
+  /** The rules are those of a site of several replicas. A value that overrides the file has the source `site`. */
+  sharesRules?: boolean | undefined;
 }
 
 export interface ConfigEntry {
@@ -1053,6 +1055,10 @@ export interface RuleLoss {
 export interface ApplyConfigRequest {
   expectedVersion: string;
   changes: ConfigChange[];
+  /** Nobody has agreed to removals: rules that would remove many copies wait for a person. */
+  unconfirmed?: boolean | undefined;
+  /** The rules in the file replace those of the site. */
+  overwrite?: boolean | undefined;
 }
 
 export interface RollBackConfigRequest {
@@ -11929,7 +11935,14 @@ export const ConfigRequest: MessageFns<ConfigRequest> = {
 };
 
 function createBaseConfigState(): ConfigState {
-  return { version: '', file: '', entries: [], previousVersion: '', secretsSealed: false };
+  return {
+    version: '',
+    file: '',
+    entries: [],
+    previousVersion: '',
+    secretsSealed: false,
+    sharesRules: undefined,
+  };
 }
 
 export const ConfigState: MessageFns<ConfigState> = {
@@ -11948,6 +11961,9 @@ export const ConfigState: MessageFns<ConfigState> = {
     }
     if (message.secretsSealed !== false) {
       writer.uint32(40).bool(message.secretsSealed);
+    }
+    if (message.sharesRules !== undefined) {
+      writer.uint32(320).bool(message.sharesRules);
     }
     return writer;
   },
@@ -12005,6 +12021,14 @@ export const ConfigState: MessageFns<ConfigState> = {
             message.secretsSealed = reader.bool();
             continue;
           }
+          case 40: {
+            if (tag !== 320) {
+              break;
+            }
+
+            message.sharesRules = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12027,6 +12051,7 @@ export const ConfigState: MessageFns<ConfigState> = {
     message.entries = object.entries?.map((e) => ConfigEntry.fromPartial(e)) || [];
     message.previousVersion = object.previousVersion ?? '';
     message.secretsSealed = object.secretsSealed ?? false;
+    message.sharesRules = object.sharesRules ?? undefined;
     return message;
   },
 };
@@ -12619,7 +12644,7 @@ export const RuleLoss: MessageFns<RuleLoss> = {
 };
 
 function createBaseApplyConfigRequest(): ApplyConfigRequest {
-  return { expectedVersion: '', changes: [] };
+  return { expectedVersion: '', changes: [], unconfirmed: undefined, overwrite: undefined };
 }
 
 export const ApplyConfigRequest: MessageFns<ApplyConfigRequest> = {
@@ -12629,6 +12654,12 @@ export const ApplyConfigRequest: MessageFns<ApplyConfigRequest> = {
     }
     for (const v of message.changes) {
       ConfigChange.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.unconfirmed !== undefined) {
+      writer.uint32(320).bool(message.unconfirmed);
+    }
+    if (message.overwrite !== undefined) {
+      writer.uint32(328).bool(message.overwrite);
     }
     return writer;
   },
@@ -12662,6 +12693,22 @@ export const ApplyConfigRequest: MessageFns<ApplyConfigRequest> = {
             message.changes.push(ConfigChange.decode(reader, reader.uint32()));
             continue;
           }
+          case 40: {
+            if (tag !== 320) {
+              break;
+            }
+
+            message.unconfirmed = reader.bool();
+            continue;
+          }
+          case 41: {
+            if (tag !== 328) {
+              break;
+            }
+
+            message.overwrite = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12681,6 +12728,8 @@ export const ApplyConfigRequest: MessageFns<ApplyConfigRequest> = {
     const message = createBaseApplyConfigRequest();
     message.expectedVersion = object.expectedVersion ?? '';
     message.changes = object.changes?.map((e) => ConfigChange.fromPartial(e)) || [];
+    message.unconfirmed = object.unconfirmed ?? undefined;
+    message.overwrite = object.overwrite ?? undefined;
     return message;
   },
 };
