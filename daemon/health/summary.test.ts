@@ -83,3 +83,35 @@ describe('the whole', () => {
     expect(say({ peers: [peer({ lag })] })).toBe('In sync with 1 site; delay not measured yet.');
   });
 });
+
+describe('a registry that cannot keep up', () => {
+  it('is reported with the age of its oldest write', () => {
+    const queue = { waiting: 40, inFlight: 8, writesPerSecond: 9, etaMs: 5_000, backlogMs: 25_000 };
+    expect(say({ queue })).toMatch(/^Catching up: .*40 writes are waiting, the oldest for 25 s/);
+  });
+
+  it('keeps the origin of the changes from being in sync', () => {
+    const facts = input({});
+    const cluster = facts.sync.peers[0]?.cluster ?? '';
+    const report = { backlogWrites: 1_180, backlogMs: 25_000 };
+    const conditions = assess({ ...facts, exportLinks: [{ cluster, state: 'connected', report }] });
+    expect(renderSentence(sentence(facts.sync, conditions, nowMs), english, nowMs)).toBe(
+      'Catching up: in sync with 0 of 1 site, the rest is on its way; ' +
+        `changes from here have been waiting at ${cluster} for 25 s.`,
+    );
+  });
+});
+
+it.each(['waiting-for-owners', 'suspicious-loss', 'differing-nodes'] as const)(
+  'does not say of a registry that answers that it does not (%s)',
+  (reason) => {
+    const said = say({ condition: { state: 'unknown', reason, detail: '' } });
+    expect(said).toMatch(/^Unknown: the registry answers, but/);
+    expect(said).not.toMatch(/not answer/);
+  },
+);
+
+it('is not in sync while a service cannot be read', () => {
+  const registry = { ...syncStatus().registry, findings: { 'unreadable-services': 'odd 1' } };
+  expect(say({ registry })).toContain('some services of the registry cannot be read');
+});

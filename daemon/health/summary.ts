@@ -4,7 +4,7 @@
 import type { PeerStatus, SyncStatus } from '../sync/engine.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type Overall } from '../../proto/health.ts';
-import type { Condition } from './condition.ts';
+import { isOfContent, type Condition } from './condition.ts';
 import { hasLeft, staleAfterMs } from './peer-conditions.ts';
 
 /** The number of conditions in the sentence. More would make it too long. */
@@ -28,7 +28,7 @@ export function overallOf(
   if (sync.pausedAll || sync.withdrawn === true) return 'paused';
   const present = sync.peers.filter(isPresent);
   const held = conditions.some(({ code }) => code === 'held-removals');
-  const backlog = conditions.some(({ code }) => code === 'queue-backlog');
+  const backlog = conditions.some(({ code }) => isBacklog(code));
   if (conditions.some(({ code, severity }) => severity === 'warning' && isDegrading(code))) {
     return 'degraded';
   }
@@ -41,7 +41,11 @@ export function overallOf(
 
 /** Warnings that have their own overall state do not count as degraded. */
 function isDegrading(code: Condition['code']): boolean {
-  return code !== 'held-removals' && code !== 'queue-backlog' && !code.startsWith('config-');
+  return code !== 'held-removals' && !isBacklog(code) && !/^(config|notify)-/.test(code);
+}
+
+function isBacklog(code: Condition['code']): boolean {
+  return code === 'queue-backlog' || code === 'backlog-there';
 }
 
 /** Sites that were stopped on purpose do not count as missing. */
@@ -94,9 +98,12 @@ function main(
   nowMs: number,
 ): Text {
   const present = sync.peers.filter(isPresent);
-  const refusesOurs = ({ cluster }: PeerStatus): boolean =>
-    conditions.some(({ code, subject }) => code === 'refused-there' && subject === cluster);
-  const good = present.filter((peer) => isInSync(peer, nowMs) && !refusesOurs(peer)).length;
+  const lacksOurs = ({ cluster }: PeerStatus): boolean =>
+    conditions.some(
+      ({ code, subject }) =>
+        (code === 'refused-there' || code === 'backlog-there') && subject === cluster,
+    );
+  const good = present.filter((peer) => isInSync(peer, nowMs) && !lacksOurs(peer)).length;
   switch (overall) {
     case 'in-sync':
       return textOf('health.sentence.in-sync', { count: good });
@@ -125,7 +132,9 @@ function main(
     case 'starting':
       return textOf('health.sentence.starting');
     case 'unknown':
-      return textOf('health.sentence.unknown');
+      return textOf(
+        `health.sentence.${conditions.some(({ code }) => isOfContent(code)) ? 'doubtful' : 'unknown'}`,
+      );
   }
 }
 

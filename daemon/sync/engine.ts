@@ -104,6 +104,8 @@ export interface SyncStatus {
     readonly writesPerSecond: number;
     /** At the present rate; `undefined` if nothing is waiting or no rate is known. */
     readonly etaMs: number | undefined;
+    /** Set while the registry cannot keep up: how long the oldest write has been waiting. */
+    readonly backlogMs?: number | undefined;
   };
   readonly leases: {
     readonly kept: number;
@@ -350,6 +352,11 @@ export interface SyncEngine extends Questions, Orders {
   start(): Promise<void>;
   /** Drains the write queue for up to `drainMs`, then stops. Removes nothing. */
   stop(drainMs: number): Promise<void>;
+  /**
+   * Ends the wait for applications to register again: what is missing is exported as absent. Returns false if there was
+   * no such wait. Rejects with `registry.still-waiting`.
+   */
+  stopWaiting(by?: Person): Promise<boolean>;
   /** Returns the sink for a peer's export; created on first use. */
   peer(cluster: string): ImportSink;
   onChange(listener: () => void): () => void;

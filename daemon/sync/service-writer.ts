@@ -9,7 +9,8 @@ import type { Contribution } from './desired.ts';
 import type { Known } from './known.ts';
 import type { LocalService } from './local-view.ts';
 import type { Plans } from './plans.ts';
-import { priorities, type WriteJob } from './write-queue.ts';
+import { priorities } from './write-lanes.ts';
+import type { WriteJob } from './write-queue.ts';
 
 export interface ServiceWriterOptions {
   readonly driver: RegistryDriver;

@@ -4,6 +4,7 @@ import type { RegistryFacts } from '../registry/driver.ts';
 import type { DifferenceFigures } from '../model/import-report.ts';
 import type { Store } from '../store/ports.ts';
 import { absencePhase } from './absence.ts';
+import { backlogOf } from './backlog.ts';
 import type { Contests } from './contests.ts';
 import type { DecisionLog } from './decision-log.ts';
 import type { PeerStatus, SyncStatus } from './engine.ts';
@@ -72,6 +73,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
       inFlight: queue.inFlight,
       writesPerSecond: queue.writesPerSecond,
       etaMs: queue.etaMs,
+      backlogMs: backlogOf(sources).backlogMs,
     },
     leases: leases.figures(),
     peers: [...peers.all.values()]

@@ -33,6 +33,7 @@ import { Noticing } from './noticing.ts';
 import { Objectives } from './objectives.ts';
 import { OfferingLog } from './offers.ts';
 import { createOrders } from './orders.ts';
+import { OwnersWait } from './owners-wait.ts';
 import { PeerRegistry } from './peer-registry.ts';
 import { placeOf, type Place } from './places.ts';
 import { Plans } from './plans.ts';
@@ -202,6 +203,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   const { ordered, heldChanged, endPauses, ...orders } = createOrders({
     ...{ known, plans, held, queue, leases, exporter, decisions, canary, clock, changed },
   });
+  const ownersWait = new OwnersWait({ known, driver, orderStore, decisions, clock });
   const parts: QuestionedParts = {
     ...{ known, plans, driver, store, clock, role, log, queue, leases, held },
     ...{ readBack, objectives, contests, decisions, epoch, reach },
@@ -234,6 +236,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   return {
     ...createQuestions(parts),
     ...orders,
+    stopWaiting: (by) => ownersWait.stop(by),
     exportSource: log,
     exportMirror: mirror,
     withheldRules: () => withheldRules(known, log),
@@ -266,6 +269,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       stopListening.push(held.use(heldList, heldChanged));
       peers.load(state);
       stopListening.push(orderStore.onChange(ordered));
+      stopListening.push(orderStore.onChange((key, value) => ownersWait.ordered(key, value)));
       epoch.load(state);
       const mappings = await store.loadMappings();
       leading.remember(mappings);

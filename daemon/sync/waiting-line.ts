@@ -11,6 +11,9 @@ export class WaitingLine<T extends string | number> {
   add(item: T): void {
     this.#items.add(item);
   }
+  has(item: T): boolean {
+    return this.#items.has(item);
+  }
   delete(item: T): void {
     this.#items.delete(item);
     if (this.#first === item) this.#first = undefined;

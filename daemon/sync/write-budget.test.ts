@@ -6,7 +6,8 @@ import { sleep } from '../support/clock.ts';
 import { seededRandom } from '../support/random.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { createBatches, createStation } from './registry-pace.fixture.ts';
-import { priorities, WriteQueue } from './write-queue.ts';
+import { priorities } from './write-lanes.ts';
+import { WriteQueue } from './write-queue.ts';
 import { WriteBudget } from './write-budget.ts';
 
 interface Model {

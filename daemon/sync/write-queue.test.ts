@@ -5,7 +5,8 @@ import { sleep } from '../support/clock.ts';
 import { seededRandom } from '../support/random.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { writeEveryMs, writesAtOnce } from './write-pace.ts';
-import { priorities, WriteQueue, type WriteJob, type WriteWork } from './write-queue.ts';
+import { priorities } from './write-lanes.ts';
+import { WriteQueue, type WriteJob, type WriteWork } from './write-queue.ts';
 
 const ok: WriteResult<void> = { ok: true, value: undefined };
 const down: WriteFailure = { code: 'unreachable', retry: true, detail: 'no answer' };

@@ -1,6 +1,5 @@
-// Sends writes to the registry: new services first, then adds, updates and removals, with as much concurrency as the
+// Sends writes to the registry: in the order of write-lanes.ts, with as much concurrency as the
 // registry can use (write-budget.ts). Only the last job of a key counts, and each key has its own pace (write-pace.ts).
-// A large import does not hold up what changes meanwhile.
 
 import type { WriteFailure, WriteResult } from '../registry/driver.ts';
 import { backoff, type Backoff } from '../support/backoff.ts';
@@ -10,30 +9,9 @@ import type { Random } from '../support/random.ts';
 import { DeadlineQueue } from './deadline-queue.ts';
 import { RateMeter } from './rate-meter.ts';
 import { RecentMean } from './recent-mean.ts';
-import { WaitingLine } from './waiting-line.ts';
 import { WriteBudget } from './write-budget.ts';
+import { priorities, WriteLanes } from './write-lanes.ts';
 import { nothingSpent, spend, writableAtMs, type Spent } from './write-pace.ts';
-
-/**
- * Lower numbers are written first. `prepare` and `fill` are for the services and copies of a snapshot, of which there may
- * be very many. `drop` is for instances that still run, but are no longer wanted here.
- */
-export const priorities = {
-  make: 0,
-  add: 1,
-  prepare: 2,
-  fill: 3,
-  update: 4,
-  remove: 5,
-  drop: 6,
-  service: 7,
-} as const;
-
-/**
- * Updates and removals that have waited for this long are written before the rest of a snapshot. A lower value removes
- * instances sooner whose replacements may be in it.
- */
-const patienceMs = 1_000;
 
 /** Kinds of work for the registry. Each has a budget of its own, because their latencies differ. */
 export type WriteWork = 'service' | 'put' | 'remove';
@@ -82,9 +60,10 @@ interface KeyState {
   running: WriteJob | undefined;
   /** Whether the running job is still wanted, and so repeated if it fails. */
   repeats: boolean;
-  /** Whether the key is in a lane, and since when. */
+  /** Whether the key is in a lane. */
   listed: boolean;
-  listedMs: number;
+  /** Since when its write has been due, including failed attempts; `Infinity` if none is. */
+  sinceMs: number;
   /** When it is due, if it is in `#later`. */
   laterMs: number | undefined;
   notBeforeMs: number;
@@ -101,8 +80,8 @@ export class WriteQueue {
   readonly #ended = new Set<string>();
   /** Keys whose job repeats the running one. It is dropped if that succeeds, so it does not count as waiting. */
   readonly #duplicates = new Set<string>();
-  /** Keys that may run now, one queue per priority. */
-  readonly #lanes = Object.values(priorities).map(() => new WaitingLine<string>());
+  /** Keys that may run now. */
+  readonly #lanes = new WriteLanes((key) => this.#state(key).sinceMs);
   /** Keys that may only run later. */
   readonly #later = new DeadlineQueue<string>();
   readonly #abort = new AbortController();
@@ -113,7 +92,6 @@ export class WriteQueue {
   readonly #eachMs = new RecentMean(estimatedFromMs);
   #failedAtMs = Number.NEGATIVE_INFINITY;
   #open = false;
-  #wasPreparing = false;
   #timer: Timer | undefined;
   #timerDueMs = Number.POSITIVE_INFINITY;
   #forgetTimer: Timer | undefined;
@@ -149,6 +127,19 @@ export class WriteQueue {
     return Math.round(open * eachMs);
   }
 
+  /** Returns how many writes are due for a cluster, or for all, and how long the oldest has been waiting. */
+  due(cluster?: string): { readonly count: number; readonly ageMs: number } {
+    const nowMs = this.#options.clock.monotonicMs();
+    let [count, sinceMs] = [0, nowMs];
+    for (const state of this.#open ? this.#keys.values() : []) {
+      const job = state.job ?? state.running;
+      if (state.sinceMs === Infinity || job?.cluster !== (cluster ?? job?.cluster)) continue;
+      count += 1;
+      sinceMs = Math.min(sinceMs, state.sinceMs);
+    }
+    return { count, ageMs: nowMs - sinceMs };
+  }
+
   /** Allows writes, or holds them back in a follower, or while the registry has not been read. */
   setOpen(open: boolean): void {
     this.#open = open;
@@ -159,11 +150,7 @@ export class WriteQueue {
   put(job: WriteJob): void {
     const state = this.#state(job.key);
     if (state.job === undefined) this.#waiting++;
-    const repriced = state.listed && state.job !== undefined && state.job.priority !== job.priority;
-    if (repriced && state.job !== undefined) {
-      this.#lanes[state.job.priority]?.delete(job.key);
-      state.listed = false;
-    }
+    if (state.job?.priority !== job.priority) this.#unlist(job.key, state);
     if (state.job?.aim !== job.aim) state.backoff = undefined;
     state.job = job;
     // A plan asks for a write again until the view shows it. The aim of a service does not include its content.
@@ -183,6 +170,7 @@ export class WriteQueue {
     state.job = undefined;
     this.#duplicates.delete(key);
     this.#waiting--;
+    if (state.running === undefined) state.sinceMs = Infinity;
     if (state.running === undefined) this.#forgetLater(key);
     this.#settleIdle();
   }
@@ -238,7 +226,7 @@ export class WriteQueue {
         running: undefined,
         repeats: false,
         listed: false,
-        listedMs: 0,
+        sinceMs: Infinity,
         laterMs: undefined,
         notBeforeMs: 0,
         spent: nothingSpent,
@@ -257,8 +245,8 @@ export class WriteQueue {
     const dueMs = Math.max(state.notBeforeMs, paceMs);
     const nowMs = this.#options.clock.monotonicMs();
     if (dueMs <= nowMs) {
-      this.#lanes[job.priority]?.add(key);
-      if (!state.listed) state.listedMs = nowMs;
+      this.#lanes.add(job.priority, key);
+      state.sinceMs = Math.min(state.sinceMs, nowMs);
       state.listed = true;
     } else {
       this.#unlist(key, state);
@@ -270,7 +258,7 @@ export class WriteQueue {
 
   #unlist(key: string, state: KeyState): void {
     if (!state.listed) return;
-    if (state.job !== undefined) this.#lanes[state.job.priority]?.delete(key);
+    if (state.job !== undefined) this.#lanes.delete(state.job.priority, key);
     state.listed = false;
   }
 
@@ -282,39 +270,19 @@ export class WriteQueue {
       state.laterMs = undefined;
       if (!state.listed) this.#list(due.item, state);
     }
-    if (this.#open) this.#begin();
+    if (this.#open) this.#begin(nowMs);
     this.#arm();
   }
 
   /** Starts jobs in order. If the next one has to wait for its budget, all others wait behind it. */
-  #begin(): void {
-    for (let lane = this.#nextLane(); lane !== undefined; lane = this.#nextLane()) {
-      const key = lane.first ?? '';
-      const state = this.#keys.get(key);
-      if (state?.job === undefined) {
-        lane.delete(key);
-        continue;
-      }
-      if (this.#inFlight >= this.#budgets[state.job.work].limit) return;
-      lane.delete(key);
-      this.#wasPreparing = state.job.priority === priorities.prepare;
-      void this.#run(key, state, state.job);
+  #begin(nowMs: number): void {
+    for (let key = this.#lanes.next(nowMs); key !== undefined; key = this.#lanes.next(nowMs)) {
+      const state = this.#state(key);
+      const { job } = state;
+      if (job === undefined || this.#inFlight >= this.#budgets[job.work].limit) return;
+      this.#lanes.take(job.priority, key);
+      void this.#run(key, state, job);
     }
-  }
-
-  /** Returns the lane whose first job is next; `undefined` if nothing is waiting. */
-  #nextLane(): WaitingLine<string> | undefined {
-    const next = this.#lanes.findIndex((lane) => lane.first !== undefined);
-    if (next !== priorities.prepare && next !== priorities.fill) return this.#lanes[next];
-    const sinceMs = this.#options.clock.monotonicMs() - patienceMs;
-    const late = [priorities.update, priorities.remove].find((priority) => {
-      const state = this.#keys.get(this.#lanes[priority]?.first ?? '');
-      return state !== undefined && state.listedMs <= sinceMs;
-    });
-    if (late !== undefined) return this.#lanes[late];
-    // Services and copies take turns, so that consumers need not wait until thousands of services have been made.
-    const copies = this.#lanes[priorities.fill];
-    return this.#wasPreparing && copies?.first !== undefined ? copies : this.#lanes[next];
   }
 
   async #run(key: string, state: KeyState, job: WriteJob): Promise<void> {
@@ -352,6 +320,7 @@ export class WriteQueue {
         this.#afterFailure(state, job, result.failure);
       }
     }
+    if (state.job === undefined || state.backoff === undefined) state.sinceMs = Infinity;
     if (!this.isPending(key)) this.#forgetLater(key);
     this.#list(key, state);
     this.#options.progressed();

@@ -21,11 +21,12 @@ import type { ReadBack } from './read-back.ts';
 import { refOf, ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
 import type { Shown } from './shown.ts';
 import { awaitsSuccessor } from './successors.ts';
-import { priorities, type WriteJob } from './write-queue.ts';
+import { priorities } from './write-lanes.ts';
+import type { WriteJob } from './write-queue.ts';
 import type { WriterEpoch } from './writer-epoch.ts';
 
 export interface WriterOptions extends ServiceWriterOptions {
-  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly clock: Pick<Clock, 'monotonicMs' | 'nowMs'>;
   readonly store: MappingStore;
   readonly epoch: WriterEpoch;
   readonly held: HeldRemovals;
@@ -239,7 +240,8 @@ export class Writer {
     if (named && proofOfOrigin) return undefined;
     // A rule, a person or the site's return may have taken the decision back. The next plan orders it again if not.
     if (!proofOfOrigin && plans.isTouched(local.keyText)) return undefined;
-    if (this.#waitsForReplacement(local.keyText, instance.instanceId)) {
+    const isOverdue = ground.kind === 'tombstone' && this.#isLongDead(local.keyText, copy);
+    if (!isOverdue && this.#waitsForReplacement(local.keyText, instance.instanceId)) {
       plans.touchLater(local.keyText);
       return undefined;
     }
@@ -272,6 +274,17 @@ export class Writer {
     held.release(instance.instanceId);
     plans.touchLater(local.keyText);
     return result;
+  }
+
+  /**
+   * Whether the replacements of a copy have had their time. Under overload they die as soon as they are written, and
+   * waiting for each next one would stop all removals.
+   */
+  #isLongDead(keyText: string, { instance, stamp }: LocalCopy): boolean {
+    const { known, plans, clock } = this.#options;
+    const dueMs = plans.of(keyText)?.since.get(instance.instanceId) ?? Infinity;
+    const resumedMs = Math.max(known.ledSinceMs, known.peers.pauses.endedMs(stamp.originCluster));
+    return Math.min(clock.monotonicMs() - dueMs, clock.nowMs() - resumedMs) >= bridgeMs;
   }
 
   /** Whether a removal still has to wait until the replacements are there. */

@@ -45,6 +45,7 @@
     'left',
     'registry-away',
     'registry-back',
+    'wait-ended',
     'started',
     'settled',
     'signed-in',

@@ -1,20 +1,29 @@
 <!-- What is not as it should be, the worst first, each with what to do. -->
 <script lang="ts">
   import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderSentence, renderText } from '../../proto/health.ts';
+  import { isWaitForApplications, renderSentence, renderText } from '../../proto/health.ts';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
+  import { getHost } from '../lib/context.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { distinctKeys } from '../lib/distinct-keys.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { carryOut } from '../lib/order.ts';
   import { router } from '../lib/router.svelte.ts';
   import { stateWord, toneOf } from '../lib/words.ts';
 
   const { conditions }: { conditions: readonly Condition[] } = $props();
   const { t } = language;
+  const { daemon } = getHost();
   /** More than these are folded away, so that the picture stays in view. */
   const atOnce = 3;
   const said = $derived(conditions.filter(({ text }) => text !== undefined));
+
+  function stopWaiting(): void {
+    void carryOut(daemon.stopWaiting({}), t, ({ ended }) =>
+      t(ended ? 'ui.overview.wait-ended' : 'cli.say.no-wait'),
+    );
+  }
 </script>
 
 {#snippet words({ severity, text, incident }: Condition)}
@@ -36,6 +45,14 @@
         <Button onclick={() => router.go('held', { cluster: subject })}
           >{t('why.do.decide')}<span class="spoken">{subject}</span></Button
         >
+      </div>
+    {:else if isWaitForApplications(code)}
+      <div class="condition {toneOf(severity)}">
+        <div class="line">
+          {@render words(condition)}
+          <Button does="stopWaiting" onclick={stopWaiting}>{t('ui.overview.stop-waiting')}</Button>
+        </div>
+        {#if remedy !== undefined}<p>{renderText(remedy, t, clock.daemonMs)}</p>{/if}
       </div>
     {:else}
       <details class="condition {toneOf(severity)}">

@@ -230,7 +230,7 @@ export class ModelDriver implements RegistryDriver {
     signal.throwIfAborted();
     if (registry.manner === 'hanging') await sleep(clock, 3_600_000, signal);
     // The registry goes on while this process is frozen.
-    await sleep(registry.clock, registry.latencyMs, signal);
+    await sleep(registry.clock, registry.answersInMs(), signal);
     const result = this.#answer(perform);
     await sleep(clock, 0, signal);
     return result;

@@ -46,6 +46,9 @@ export class ModelRegistry {
   readonly clock: Clock;
   manner: Manner = 'well';
   latencyMs = 1;
+  /** Calls beyond this rate wait for their turn. */
+  callsPerSecond = Infinity;
+  #busyUntilMs = 0;
   /** Number of starts. A reader sees a restart only as a gap. */
   starts = 1;
   /** When syncers last put each instance, as many times as one may at once (daemon/sync/write-pace.ts). */
@@ -60,6 +63,13 @@ export class ModelRegistry {
   /** Returns an id by the default rule: derived from the key, so equal in all registries. */
   static idOf(service: Service): string {
     return hash('sha1', serviceKeyText(service), 'hex').slice(0, 32);
+  }
+
+  /** Accepts a call, and returns how long its answer takes. */
+  answersInMs(): number {
+    const nowMs = this.clock.monotonicMs();
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + 1_000 / this.callsPerSecond;
+    return this.#busyUntilMs - nowMs + this.latencyMs;
   }
 
   /** Finds or creates a service, and returns its id. A second registration's content is ignored. */

@@ -100,6 +100,7 @@ function create(options: OptionValues, environment: PluginEnvironment): PluginDr
       await loop.stop();
     },
     wake: () => loop.wake(),
+    stopWaiting: () => feed.stopWaiting(),
     ...createWriter(registry, () => loop.wake()),
   };
 }

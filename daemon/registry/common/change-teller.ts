@@ -39,6 +39,8 @@ export class ChangeTeller {
   #whole = false;
   #answering = false;
   #ownersUntilMs: number | undefined;
+  /** Whether all complete readings so far were empty, although the registry may have had content. */
+  #wasEmpty = false;
 
   constructor(parts: ChangeTellerParts) {
     this.#parts = parts;
@@ -150,7 +152,9 @@ export class ChangeTeller {
     const { trouble, nodesDiffer, held, neverNamed } = shown;
     const mayBeEmpty = this.#memory?.known === 0 || this.#continuity.waitEndedMs !== undefined;
     const emptyFromStart = neverNamed && !mayBeEmpty;
-    if (emptyFromStart) this.#ownersUntilMs = clock.monotonicMs() + ownersWaitMs;
+    // The wait begins with the first reading that has content.
+    if (this.#wasEmpty && !mayBeEmpty) this.#ownersUntilMs = clock.monotonicMs() + ownersWaitMs;
+    this.#wasEmpty = emptyFromStart && this.#whole;
     const ownersUntilMs = this.#ownersUntilMs;
     this.say(conditionOf({ clock, trouble, nodesDiffer, held, emptyFromStart, ownersUntilMs }));
   }

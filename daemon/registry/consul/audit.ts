@@ -2,7 +2,7 @@
 // Consul answers with empty lists if it may see nothing (consul.md, "ACL").
 
 import type { Clock } from '../../support/clock.ts';
-import type { Trouble } from '../common/trouble.ts';
+import { isAway, type Trouble } from '../common/trouble.ts';
 import type { ConsulApi } from './api.ts';
 import { createOneCluster } from './one-cluster.ts';
 import type { ConsulSettings } from './options.ts';
@@ -10,6 +10,8 @@ import type { ConsulSettings } from './options.ts';
 export interface Audit {
   /** Runs the checks if they are due. Returns why a reading may be incomplete. */
   look(): Promise<Trouble | undefined>;
+  /** The next reading checks again, because another agent may answer now. */
+  expire(): void;
   readonly version: string;
   readonly findings: Readonly<Record<string, string>>;
   /**
@@ -43,11 +45,13 @@ export function createAudit(
       // Without the right to read the agent, only its version and its datacenter are unknown.
       const self = await api.agent();
       if (self.ok) agent = self.value;
-      nextMs = nowMs + settings.auditMs;
+      // If it did not answer, its datacenter would stay unknown for the whole interval.
+      if (self.ok || !isAway(self.trouble)) nextMs = nowMs + settings.auditMs;
       // Not awaited, because an address that does not answer would delay the reading.
       void cluster.look();
       return undefined;
     },
+    expire: () => void (nextMs = -Infinity),
     get version() {
       return agent?.version ?? 'unknown';
     },

@@ -46,6 +46,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   const http = createHttpClient(settings, () => clock.monotonicMs(), {
     interrupted(detail) {
       logger.debug({ detail }, 'a connection to the registry was interrupted');
+      audit.expire();
       reader.interrupted();
     },
     answered: () => reader.feed.answered(),

@@ -94,6 +94,7 @@ const facts = z.object({
   kind: text,
   address: text,
   version: text,
+  identity: text.optional(),
   findings: stringMap,
   roundMs: count.optional(),
   intervalMs: count.optional(),

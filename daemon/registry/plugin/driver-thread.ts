@@ -114,6 +114,10 @@ export class DriverThread {
     this.#send({ type: 'start', memory });
   }
 
+  stopWaiting(): void {
+    this.#send({ type: 'stop-waiting' });
+  }
+
   wake(): void {
     this.#send({ type: 'wake' });
   }

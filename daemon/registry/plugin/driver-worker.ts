@@ -63,9 +63,10 @@ function serve(driver: PluginDriver): void {
     post({ type: 'facts', facts: driver.facts(), witnesses: driver.witnesses?.() });
   const observer = {
     changed(change: RegistryChange) {
+      // First, so that the registry's identity is known before its view, and the witnesses cover what is exported.
+      sendFacts();
       for (const frame of framesOf(change, changes)) post(frame);
       changes += 1;
-      sendFacts();
     },
     condition(condition: RegistryCondition) {
       post({ type: 'condition', condition });
@@ -77,6 +78,9 @@ function serve(driver: PluginDriver): void {
       case 'start':
         driver.start(observer, order.memory);
         setInterval(sendFacts, factsEveryMs).unref();
+        break;
+      case 'stop-waiting':
+        driver.stopWaiting?.();
         break;
       case 'wake':
         driver.wake();

@@ -14,6 +14,7 @@ export interface WorkerSettings {
 export type Order =
   | { readonly type: 'start'; readonly memory: RegistryMemory | undefined }
   | { readonly type: 'wake' }
+  | { readonly type: 'stop-waiting' }
   | { readonly type: 'stop' }
   /** Checks that the thread still responds. */
   | { readonly type: 'ping'; readonly id: number }

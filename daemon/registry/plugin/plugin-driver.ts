@@ -258,6 +258,10 @@ export function createPluginDriver(
       await confirming;
     },
     wake: () => thread?.wake(),
+    stopWaiting() {
+      guard.stopWaiting(clock.monotonicMs());
+      thread?.stopWaiting();
+    },
     witnesses: () => witnesses,
     normalise: (instance) => applyContentRules(instance, description.content),
     losses: (copy) => lossesByRules(copy, description.content),

@@ -8,6 +8,7 @@ import { createSharedRead } from '../common/shared-read.ts';
 import { findBodies, type AskedName } from './find-bodies.ts';
 import { isUnscoped, type Answer, type Call, type HttpClient } from './http-client.ts';
 import type { Tenant } from './options.ts';
+import { isAddressable } from './service-id.ts';
 import {
   decodeInstance,
   decodeInstances,
@@ -120,10 +121,14 @@ export function createApi(http: HttpClient): ServiceCenterApi {
   /** Sends a call below `/v4/{project}`. */
   const send = async (tenant: Tenant, call: Omit<Call, 'domain'>): Promise<Answer> => {
     const path = `/v4/${encodeURIComponent(tenant.project)}${call.path}`;
-    const answer = await http.call({ domain: tenant.domain, ...call, path });
-    if (!isUnscoped(answer)) return answer;
     const [, id] = /^\/registry\/microservices\/([^/?]+)/.exec(call.path) ?? [];
-    if (id === undefined) return answer;
+    // Such a call would reach another route, or another service.
+    if (id !== undefined && !isAddressable(decodeURIComponent(id))) {
+      const message = `the id '${decodeURIComponent(id)}' cannot be used in a URL`;
+      return { kind: 'refused', status: 400, code: codes.invalid, message };
+    }
+    const answer = await http.call({ domain: tenant.domain, ...call, path });
+    if (!isUnscoped(answer) || id === undefined) return answer;
     // The server says the same if it could not look, so the list decides.
     const list = await listNow(tenant);
     if (!list.ok) return list.trouble;

@@ -10,8 +10,8 @@ import type { TenantView } from './tenant-view.ts';
 const parallel = 6;
 
 export interface LostRights {
-  /** Call this with the instances (`serviceId/instanceId`) that the last run exported. */
-  start(exported: readonly string[]): void;
+  /** Call this with the ids of the services that the last run exported. */
+  start(exported: ReadonlySet<string>): void;
   /**
    * Call this after all services were listed. Returns why one may be missing although it exists.
    */
@@ -26,7 +26,7 @@ export function createLostRights(
   let open: ReadonlySet<string> = new Set();
 
   return {
-    start: (exported) => void (open = new Set(exported.map((key) => key.split('/', 1)[0] ?? ''))),
+    start: (exported) => void (open = exported),
     async check() {
       const left = new Set(
         [...open].filter((id) => !views.some(({ services }) => services.has(id))),

@@ -26,6 +26,9 @@ import { createTimetable } from './timetable.ts';
 /** Services per second whose details the sweep reads. If a dump shows changes, fewer are enough. */
 const sweepPerSecond = { withDump: 2, withoutDump: 20 };
 
+/** How many unreadable services the findings name. */
+const mostNamed = 5;
+
 export interface Reader {
   start(observer: RegistryObserver, memory?: RegistryMemory): void;
   stop(): Promise<void>;
@@ -323,8 +326,10 @@ export function createReader(
   return {
     start(observer, memory) {
       teller.start(observer, memory);
+      const exported = new Set(memory?.exported?.map((key) => key.split('/', 1)[0] ?? ''));
+      for (const reader of readers) reader.remember(exported);
       // Without a login, every service is listed.
-      if (settings.credentials !== undefined) rights.start(memory?.exported ?? []);
+      if (settings.credentials !== undefined) rights.start(exported);
       loop.start();
       etcd?.start();
     },
@@ -358,7 +363,14 @@ export function createReader(
       return capabilities;
     },
     get findings() {
-      return etcd === undefined ? audit.findings : { ...audit.findings, etcd: etcd.standing };
+      const unreadable = readers.flatMap(({ view }) => view.unreadable.describe());
+      const named = unreadable.slice(0, mostNamed).join(', ');
+      const more = unreadable.length > mostNamed ? `, … (${unreadable.length})` : '';
+      return {
+        ...audit.findings,
+        ...(etcd === undefined ? {} : { etcd: etcd.standing }),
+        ...(named === '' ? {} : { 'unreadable-services': named + more }),
+      };
     },
   };
 }

@@ -96,7 +96,7 @@ export function createRemovals(
       }
       const list = await api.instances(view.tenant, serviceId);
       if (!list.ok) {
-        troubles.push(list.trouble);
+        if (!view.unreadable.has(serviceId)) troubles.push(list.trouble);
         reread(view, serviceId);
         return;
       }

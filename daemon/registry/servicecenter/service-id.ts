@@ -10,3 +10,11 @@ export function defaultServiceId(key: ServiceKey): string {
   const path = ['/cse-sr/ms/indexes', domain, project, environment, app, name, version].join('/');
   return hash('sha1', path, 'hex');
 }
+
+/**
+ * Whether calls can name a service by this id. The server accepts any id, but decodes and cleans a path before it looks
+ * for the route.
+ */
+export function isAddressable(serviceId: string): boolean {
+  return !serviceId.includes('/') && serviceId !== '.' && serviceId !== '..';
+}

@@ -8,8 +8,9 @@ import { eachLimited, untilTrouble } from '../common/each-limited.ts';
 import type { Trouble } from '../common/trouble.ts';
 import type { ServiceRef } from '../driver.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
-import { differingDetails, readDetails, type DumpedTenant } from './details.ts';
+import { differingDetails, readDetails, type Details, type DumpedTenant } from './details.ts';
 import { isRegistryItself, type KnownService, type TenantView } from './tenant-view.ts';
+import { mayBeOfOneService } from './unreadable.ts';
 import type { ListedService } from './wire.ts';
 
 /**
@@ -19,6 +20,8 @@ import type { ListedService } from './wire.ts';
 const parallel = 6;
 
 export interface ServiceReader {
+  /** Call this with the ids of the services that the last run exported. */
+  remember(exported: ReadonlySet<string>): void;
   /** Lists the services, and reads the details of those that are new or have changed. */
   list(): Promise<Trouble | undefined>;
   /** Reads details again if they may have changed, and those of the next `sweep` services. */
@@ -59,6 +62,26 @@ export function createServiceReader(
   let listedMs = -Infinity;
   /** Whether the last list was applied and contains everything in the view. */
   let isListed = false;
+  /** Whether a list was ever applied completely. */
+  let isWhole = false;
+  let exported: ReadonlySet<string> = new Set();
+
+  const put = (listed: ListedService, details: Details, askedMs: number): void => {
+    const service = view.putService(listed, details, askedMs);
+    if (service !== undefined) news.set(service.serviceId, service);
+  };
+
+  /** Goes on without the details of one service, unless the trouble concerns the whole registry. */
+  const skip = (listed: ListedService, trouble: Trouble, askedMs: number): Trouble | undefined => {
+    if (!mayBeOfOneService(trouble)) return trouble;
+    // What the first view lacks counts as gone, so that waits for all attempts.
+    if (!view.unreadable.failed(listed, trouble, now()) && !isWhole) return trouble;
+    // A new service stays out, because a rule may withhold it by its tags. One that other sites have keeps its instances.
+    if (exported.has(listed.serviceId) && !view.services.has(listed.serviceId)) {
+      put(listed, { tags: {}, schemas: [] }, askedMs);
+    }
+    return undefined;
+  };
 
   const load = (
     services: readonly ListedService[],
@@ -68,21 +91,24 @@ export function createServiceReader(
   ): Promise<Trouble | undefined> =>
     untilTrouble(services, parallel, async (listed) => {
       const details = await readDetails(api, tenant, listed);
-      if (!details.ok) {
-        // The service was removed after the list was read. The next list shows that.
-        return isRefusal(details.trouble, codes.serviceGone) ? undefined : details.trouble;
+      if (!details.ok && !isRefusal(details.trouble, codes.serviceGone)) {
+        return skip(listed, details.trouble, askedMs);
       }
+      view.unreadable.succeeded(listed.serviceId);
+      // The service was removed after the list was read. The next list shows that.
+      if (!details.ok) return undefined;
       // Another list was applied meanwhile, and may contain other schemas than we have read.
       if (before !== undefined && view.services.get(listed.serviceId) !== before.get(listed)) {
         dirty.add(listed.serviceId);
         return undefined;
       }
-      const service = view.putService(listed, details.value, askedMs);
-      if (service !== undefined) news.set(service.serviceId, service);
+      put(listed, details.value, askedMs);
       return undefined;
     });
 
   return {
+    remember: (ids) => void (exported = ids),
+
     async list() {
       const askedMs = now();
       const list = await api.listAgain(tenant, isListed);
@@ -98,10 +124,11 @@ export function createServiceReader(
       const trouble = await load(compared.differing, askedMs);
       // A repeated list can only be skipped if it was applied completely.
       isListed = trouble === undefined && compared.missing.length === 0;
+      isWhole ||= trouble === undefined;
       return trouble;
     },
 
-    refresh(sweep) {
+    async refresh(sweep) {
       const ids = [...view.services.keys()];
       for (let step = 0; step < Math.min(sweep, ids.length); step += 1) {
         sweepAt = (sweepAt + 1) % ids.length;
@@ -117,7 +144,8 @@ export function createServiceReader(
         services.set({ ...rest, schemaIds: known.schemaIds }, known);
       }
       dirty.clear();
-      return load([...services.keys()], now(), services);
+      const due = view.unreadable.due(now());
+      return (await load([...services.keys()], now(), services)) ?? load(due, listedMs);
     },
 
     async read(serviceIds) {

@@ -54,6 +54,8 @@ interface Look extends Glance {
 
 export interface TenantReader {
   readonly view: TenantView;
+  /** Call this with the ids of the services that the last run exported. */
+  remember(exported: ReadonlySet<string>): void;
   round(context: RoundContext, listDue: boolean): Promise<TenantRound>;
   /**
    * Reads only the `most` names that changed last. Anything that needs more waits for a full round.
@@ -129,11 +131,27 @@ export function createTenantReader(
   });
 
   /**
-   * Returns how many instances the registry itself counts, or `undefined` if it does not answer.
+   * Returns how many instances the registry itself counts, without those of services that the view
+   * leaves out, or `undefined` if it does not answer.
    */
   const total = async (): Promise<number | undefined> => {
     const totals = await api.statistics(tenant);
-    return totals.ok ? totals.value.instances : undefined;
+    if (!totals.ok) return undefined;
+    const leftOut = view.unreadable.all().filter(({ serviceId }) => !view.services.has(serviceId));
+    if (leftOut.length === 0) return totals.value.instances;
+    const asked = leftOut.map(({ environment, app, name }) => ({
+      key: { environment, app, name },
+      rev: '0',
+    }));
+    const found = await api.batchFind(tenant, asked, true);
+    if (!found.ok) return undefined;
+    // A name has the instances of all its versions.
+    const ignored = found.value.flatMap((item, index) =>
+      (item.kind === 'updated' ? item.instances : []).filter(
+        (instance) => (instance as { serviceId?: unknown }).serviceId === leftOut[index]?.serviceId,
+      ),
+    );
+    return totals.value.instances - ignored.length;
   };
 
   const totalsAgree = async (): Promise<boolean> => {
@@ -197,6 +215,7 @@ export function createTenantReader(
 
   return {
     view,
+    remember: (exported) => services.remember(exported),
     async round(context, listDue) {
       let trouble: Trouble | undefined;
       let listMs: number | undefined;

@@ -14,6 +14,7 @@ import type { Tenant } from './options.ts';
 import { contentText, instanceKey } from '../common/instance-texts.ts';
 import { copyWaitMs } from '../common/trust.ts';
 import { hasKept, NewestRegistrations } from '../common/witnesses.ts';
+import { UnreadableServices } from './unreadable.ts';
 import { decodeInstance, registeredIn, type ListedService } from './wire.ts';
 
 interface SeenInstance {
@@ -88,6 +89,8 @@ export interface TenantView {
   readonly size: number;
   /** The keys of the instances that are canaries. */
   readonly canaries: ReadonlySet<string>;
+  /** Those that were never read are not in `services`, and their instances are ignored. */
+  readonly unreadable: UnreadableServices;
   /**
    * Applies a list. Returns the services that are new or differ, whose details have to be read, and
    * those that are missing.
@@ -199,12 +202,14 @@ export function createTenantView(
     services,
     names,
     canaries,
+    unreadable: new UnreadableServices(),
     get size() {
       return size;
     },
 
     compareList(listed, askedMs) {
       [listedBeforeMs, listedMs] = [listedMs, askedMs];
+      view.unreadable.keepOnly(listed);
       const present = new Set<string>();
       const differing: ListedService[] = [];
       for (const service of listed) {
@@ -279,7 +284,7 @@ export function createTenantView(
         const instance = decodeInstance(value);
         const service = services.get(instance.serviceId);
         if (service === undefined) {
-          unknownServices.add(instance.serviceId);
+          if (!view.unreadable.has(instance.serviceId)) unknownServices.add(instance.serviceId);
           continue;
         }
         // If a name is the alias of another service, the find returns the instances of that one

@@ -71,6 +71,7 @@ export function createFakeDaemon({
       service: row.key.name,
       endpoint: row.instance.endpoints[0] ?? '',
     }));
+  let isWaiting = scenario === 'wiped';
   const pool = createFakePool(scenario, standing);
   const activity = [...makeActivity(scenario, rows, startMs)];
 
@@ -85,6 +86,7 @@ export function createFakeDaemon({
     return makeState(scenario, startMs, now(), {
       paused,
       held: waiting,
+      isWaiting,
       restartKeys: configuration.waiting,
       pool: pool.view(),
     });
@@ -184,6 +186,11 @@ export function createFakeDaemon({
       if (cluster === '') paused.clear();
       else paused.delete(cluster);
       return pauseAnswer();
+    },
+    stopWaiting: async () => {
+      const ended = isWaiting;
+      isWaiting = false;
+      return { ended };
     },
     query: async ({ service }) => ({
       asked: sitesOf(scenario).length + 1,

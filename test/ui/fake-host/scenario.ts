@@ -9,6 +9,8 @@ export const scenarios = [
   'loaded',
   /** The first state is told, then everything fails. */
   'error',
+  /** The registry has lost its data, and the syncer waits for the applications. */
+  'wiped',
   'clusters-50',
   /** Forty clusters with long names, Chinese among them, and 5,000 services. */
   'crowded',

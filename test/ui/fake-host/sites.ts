@@ -42,6 +42,7 @@ export function sitesOf(scenario: Scenario): readonly Site[] {
   switch (scenario) {
     case 'empty':
       return [];
+    case 'wiped':
     case 'calm':
       return [well('shanghai', 214, 84, 3), well('lab-1', 18, 91)];
     case 'loaded':

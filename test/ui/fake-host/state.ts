@@ -27,6 +27,8 @@ export interface Changing {
   readonly held: ReadonlyMap<string, number>;
   /** Keys of the configuration that wait for a restart. */
   readonly restartKeys: readonly string[];
+  /** Whether the syncer waits for applications to register again. */
+  readonly isWaiting: boolean;
   readonly pool: Pool;
 }
 
@@ -40,6 +42,7 @@ export function makeState(
   const sites = sitesOf(scenario);
   const peers = sites.map((site) => peerOf(site, startMs, nowMs, changing));
   const conditions = conditionsOf(peers, changing);
+  const wait = changing.isWaiting ? waitSince(startMs) : undefined;
   const held = peers.reduce((sum, peer) => sum + peer.held, 0);
   const copies = peers.reduce((sum, peer) => sum + peer.copies, 0);
   const median = Math.max(0, ...sites.flatMap(({ medianMs }) => medianMs ?? []));
@@ -57,6 +60,7 @@ export function makeState(
       conditions,
       live: true,
       ready: true,
+      ...wait?.summary,
     },
     pool: changing.pool,
     registry: {
@@ -70,6 +74,7 @@ export function makeState(
       sinceMs: startMs - 7_318_000,
       roundMs: 12,
       intervalMs: 50,
+      ...wait?.registry,
     },
     figures: {
       pausedAll: changing.paused.has(''),
@@ -103,6 +108,29 @@ export function makeState(
       joinState: joinStateOf(sites),
       joinFailures: failuresOf(scenario),
     },
+  };
+}
+
+/** Returns what differs while the syncer waits for the applications of a registry that has lost its data. */
+function waitSince(startMs: number) {
+  const sinceMs = startMs - 25_000;
+  const values = {
+    ...{ known: 'counted', instances: 12, services: 1, since: { elapsedSinceMs: sinceMs } },
+    ...{ ends: 'then', left: { remainingUntilMs: startMs + 95_000 } },
+  };
+  const condition: Condition = {
+    ...{ code: 'registry-waiting-for-owners', severity: 'warning', subject: '', sinceMs },
+    text: textOf('errors.registry.waiting-for-owners.text', values),
+    remedy: textOf('errors.registry.waiting-for-owners.remedy'),
+    incident: [],
+  };
+  const sentence = [
+    textOf('health.sentence.doubtful'),
+    textOf('health.clause.registry-waiting', values),
+  ];
+  return {
+    summary: { overall: 'unknown', sentence, conditions: [condition], ready: false },
+    registry: { state: 'unknown', reason: 'waiting-for-owners', sinceMs },
   };
 }
 

@@ -1,0 +1,15 @@
+// `syncer stop-waiting`: ends the wait for applications after the registry has lost instances.
+
+import type { CommandSpec } from '../command.ts';
+
+export const stopWaitingCommand: CommandSpec = {
+  name: 'stop-waiting',
+  about: 'cli.about.stop-waiting',
+  examples: ['syncer stop-waiting'],
+  async run(session) {
+    const client = await session.connect();
+    const { ended } = await client.call('stopWaiting', {});
+    if (session.json) session.printJson({ ended });
+    else session.paragraph(session.say(ended ? 'cli.say.wait-ended' : 'cli.say.no-wait'));
+  },
+};

@@ -1,0 +1,85 @@
+import { describe, expect, it } from 'vitest';
+import { FakeRegistry } from './fake-registry.fixture.ts';
+
+const states = ({ conditions }: FakeRegistry): readonly string[] =>
+  conditions.map((each) => (each.state === 'answering' ? each.state : each.reason));
+const named = ({ reader }: FakeRegistry): string | undefined =>
+  reader.findings['unreadable-services'];
+const ids = (count: number): string[] => Array.from({ length: count }, (_, index) => `i${index}`);
+
+describe.each(['team/x', '.', '..'])('a service with the id %s', (id) => {
+  it.each(['odd', 'orders'])(
+    'and the name %s is named, and the rest goes on',
+    async (serviceName) => {
+      const registry = new FakeRegistry();
+      registry.register('orders', ['a', 'b']);
+      registry.addService(id, { serviceName, version: '2' });
+      registry.register(id, ['x']);
+      await registry.start();
+      registry.register('orders', ['c']);
+      registry.deregister('orders', ['a']);
+      await registry.pass(2_000);
+      expect(registry.reported('orders')).toEqual(['a', 'b', 'c']);
+      expect(registry.removed('orders')).toEqual(['tombstone']);
+      expect(states(registry)).toEqual(['starting', 'answering']);
+      expect(named(registry)).toBe(`${serviceName} 2 (the id '${id}' cannot be used in a URL)`);
+      registry.services.delete(id);
+      await registry.pass(10_000);
+      expect(named(registry)).toBeUndefined();
+    },
+  );
+});
+
+it('does not wait for ever after a large loss because the totals include an unreadable service', async () => {
+  const registry = new FakeRegistry();
+  registry.register('orders', ids(10), { healthCheck: { mode: 'push', interval: 2, times: 2 } });
+  registry.register('team/x', ids(10));
+  await registry.start();
+  registry.deregister('orders', ids(8));
+  await registry.pass(20_000);
+  expect(registry.removed('orders')).toHaveLength(8);
+});
+
+describe('a service for which the registry answers with errors', () => {
+  const failing = (path: string) => (path.includes('/microservices/stock') ? 500 : undefined);
+  function withStock(): FakeRegistry {
+    const registry = new FakeRegistry();
+    registry.register('orders', ['a']);
+    registry.register('stock', ['s', 't']);
+    return registry;
+  }
+
+  it('keeps its instances, and is read again later', async () => {
+    const registry = withStock();
+    await registry.start();
+    registry.refuses = failing;
+    await registry.pass(10_000);
+    registry.deregister('stock', ['s']);
+    await registry.pass(5_000);
+    expect([named(registry), registry.removed('stock')]).toEqual(['stock 1 (HTTP 500)', []]);
+    expect(states(registry)).toEqual(['starting', 'answering']);
+    registry.refuses = () => undefined;
+    await registry.pass(15_000);
+    expect([named(registry), registry.removed('stock')]).toEqual([undefined, ['tombstone']]);
+  });
+
+  it.each([
+    [['stock/s'], ['s', 't']],
+    [[], []],
+  ])(
+    'is in the first view only if other sites have it already (%j)',
+    async (exported, reported) => {
+      const registry = withStock();
+      registry.refuses = failing;
+      await registry.start({ known: 2, exported });
+      await registry.pass(20_000);
+      expect([registry.condition, registry.reported('stock')]).toEqual([
+        { state: 'answering' },
+        reported,
+      ]);
+      registry.refuses = () => undefined;
+      await registry.pass(15_000);
+      expect(registry.reported('stock')).toEqual(['s', 't']);
+    },
+  );
+});

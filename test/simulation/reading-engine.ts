@@ -1,0 +1,48 @@
+// An engine without peers, whose registry is read by the real feed of the drivers. A test supplies each reading.
+
+import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
+import type { Instance } from '../../daemon/model/service.ts';
+import { createSnapshotFeed } from '../../daemon/registry/common/snapshot-feed.ts';
+import type { RegistryDriver } from '../../daemon/registry/driver.ts';
+import { silentLogger } from '../../daemon/support/logger.ts';
+import { seededRandom } from '../../daemon/support/random.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { createSyncEngine, type SyncEngineOptions } from '../../daemon/sync/sync-engine.ts';
+import { MemoryStore, type MemoryDisk } from './memory-store.ts';
+import { service } from './one-engine.ts';
+
+/** Returns instances whose ids are also the order of their registration. */
+export const range = (first: number, last: number): Instance[] =>
+  Array.from({ length: last - first + 1 }, (_, index) => ({
+    ...{ serviceId: 's', instanceId: String(first + index), endpoints: [], hostName: '' },
+    ...{ status: 'UP', properties: {}, healthCheck: undefined, dataCenterInfo: undefined },
+    version: '',
+  }));
+
+/** Starts a process with a clock of its own, so that it is killed when that is no longer advanced. */
+export async function startReading(disk: MemoryDisk, more: Partial<SyncEngineOptions> = {}) {
+  const clock = new VirtualClock();
+  const logger = silentLogger;
+  const feed = createSnapshotFeed({
+    ...{ clock, logger, ownersWaitMs: 0, address: () => '', again: () => undefined },
+  });
+  const driver = {
+    ...feed,
+    wake: () => undefined,
+    facts: () => ({}),
+    stop: async () => feed.stop(),
+  } as unknown as RegistryDriver;
+  const store = new MemoryStore(disk, clock);
+  const engine = createSyncEngine({
+    ...{ cluster: 'a', driver, store, clock, logger, random: seededRandom(1) },
+    ...{ rules: defaultRules, limits: defaultGuardLimits, ...more },
+  });
+  await engine.start();
+  const read = async (instances: readonly Instance[], thenMs: number): Promise<void> => {
+    feed.seen({ services: [service], instances, registered: ({ instanceId }) => instanceId });
+    await clock.advanceAsync(thenMs);
+  };
+  const stop = () => Promise.all([engine.stop(0), clock.advanceAsync(1_000)]);
+  const proven = () => engine.exportSource.removed?.().map(({ key }) => key);
+  return { engine, feed, clock, read, stop, proven };
+}

@@ -1,0 +1,20 @@
+// A person ends the wait for applications on the page, in a real Chromium against the fake host.
+
+import { expect } from 'vitest';
+import { axeFindings } from './flows/accessibility.ts';
+import { eventually, itWithPage } from './support/open-page.ts';
+
+const it = itWithPage();
+
+it('offers to stop waiting for the applications of a registry that has lost its data', async ({
+  open,
+}) => {
+  const { page } = await open('wiped', 'overview');
+  const button = page.getByRole('button', { name: 'Stop waiting' });
+  await button.waitFor();
+  await page.screenshot({ path: '/tmp/engine/wait.png' });
+  expect(await axeFindings(page)).toEqual([]);
+  await button.click();
+  await page.getByText('The wait has ended.').first().waitFor();
+  await eventually(() => button.count()).toBe(0);
+});
