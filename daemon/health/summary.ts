@@ -1,10 +1,11 @@
 // The overall state in one word and one sentence, and whether the daemon is alive and ready, for a
 // supervisor.
 
+import { isWaitForOwners } from '../registry/common/trust.ts';
 import type { PeerStatus, SyncStatus } from '../sync/engine.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type Overall } from '../../proto/health.ts';
-import { isOfContent, type Condition } from './condition.ts';
+import type { Condition } from './condition.ts';
 import { hasLeft, staleAfterMs } from './peer-conditions.ts';
 
 /** The number of conditions in the sentence. More would make it too long. */
@@ -132,10 +133,14 @@ function main(
     case 'starting':
       return textOf('health.sentence.starting');
     case 'unknown':
-      return textOf(
-        `health.sentence.${conditions.some(({ code }) => isOfContent(code)) ? 'doubtful' : 'unknown'}`,
-      );
+      return textOf(`health.sentence.${isInDoubt(sync) ? 'doubtful' : 'unknown'}`);
   }
+}
+
+/** Whether the registry answers, and only its content is in doubt. */
+function isInDoubt({ condition }: SyncStatus): boolean {
+  if (condition.state === 'answering') return false;
+  return isWaitForOwners(condition.reason) || condition.reason === 'differing-nodes';
 }
 
 /** Returns the median and the worst delay of all measured peers, or that the delay is unknown. */

@@ -1,7 +1,7 @@
 <!-- What is not as it should be, the worst first, each with what to do. -->
 <script lang="ts">
   import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { isWaitForApplications, renderSentence, renderText } from '../../proto/health.ts';
+  import { renderSentence, renderText } from '../../proto/health.ts';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { getHost } from '../lib/context.ts';
@@ -46,7 +46,7 @@
           >{t('why.do.decide')}<span class="spoken">{subject}</span></Button
         >
       </div>
-    {:else if isWaitForApplications(code)}
+    {:else if code === 'registry-waiting-for-owners' || code === 'registry-suspicious-loss'}
       <div class="condition {toneOf(severity)}">
         <div class="line">
           {@render words(condition)}
