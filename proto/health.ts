@@ -69,6 +69,8 @@ export const healthTable = {
   'paused-all': 'info',
   withdrawn: 'info',
   'queue-backlog': 'warning',
+  'backlog-there': 'warning',
+  'services-unreadable': 'warning',
   'leases-late': 'error',
   'copies-contested': 'warning',
   'own-copies': 'warning',

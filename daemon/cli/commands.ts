@@ -29,6 +29,7 @@ import { retireCommand, withdrawCommand } from './commands/retire.ts';
 import { serviceCommand } from './commands/service.ts';
 import { servicesCommand } from './commands/services.ts';
 import { statusCommand } from './commands/status.ts';
+import { stopWaitingCommand } from './commands/stop-waiting.ts';
 import { tokenCommand } from './commands/token.ts';
 import { uiCommand } from './commands/ui.ts';
 import { versionCommand } from './commands/version.ts';
@@ -47,6 +48,7 @@ export const commands: readonly CommandSpec[] = [
   explainCommand,
   planCommand,
   heldCommand,
+  stopWaitingCommand,
   pauseCommand,
   resumeCommand,
   activityCommand,

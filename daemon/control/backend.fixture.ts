@@ -293,6 +293,7 @@ function engineOf(
     },
     pause: (cluster, _untilMs, by) =>
       order(`pause ${cluster ?? 'all'}${by?.via === 'token' ? ` by ${by.name}` : ''}`),
+    stopWaiting: () => Promise.resolve(false),
     resume: (cluster) => order(`resume ${cluster ?? 'all'}`),
     lookup: () => [],
     exported: () => undefined,

@@ -138,6 +138,10 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
       return pausedNow(backend);
     }),
 
+    stopWaiting: serve.unary(async (_request, _signal, by) => ({
+      ended: await engine.stopWaiting(by),
+    })),
+
     closeSite: serve.unary(async ({ cluster, action }, _signal, by) => {
       const outcome = closeSite(backend, cluster, action, by);
       if (action === 'close' || action === 'reopen') await storage.confirmOrders();

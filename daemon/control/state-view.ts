@@ -60,6 +60,7 @@ export function conditionsOf(
     node: backend.identity.node,
     sync,
     ...sitesNotTaking(backend.exportLinks()),
+    exportLinks: backend.exportLinks(),
     members: backend.pool?.members(),
     join: backend.joinState(),
     view: backend.poolView(),

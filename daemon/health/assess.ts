@@ -20,6 +20,7 @@ import { pauseFacts, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
 import { storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
+import { backlogConditions, unreadableConditions, type ReportedLink } from './sync-conditions.ts';
 
 /** The input of the assessment. */
 export interface HealthInput {
@@ -31,6 +32,7 @@ export interface HealthInput {
   readonly pausedThere?: readonly { readonly cluster: string; readonly sinceMs?: number }[];
   /** Sites that have too little memory for our export, if any. */
   readonly refusedThere?: readonly string[];
+  readonly exportLinks?: readonly ReportedLink[];
   /** `undefined` if the daemon runs without a pool. */
   readonly members: readonly PoolMember[] | undefined;
   readonly join: JoinState | undefined;
@@ -51,10 +53,6 @@ export interface HealthInput {
   readonly troubles: readonly (PoolTrouble & { readonly lastMs: number })[];
 }
 
-/** The queue is a backlog when emptying it takes longer than this. A higher value hides slow writes. */
-const backlogEtaMs = 60_000;
-/** Without a known rate, this many waiting writes are a backlog. Higher values hide a stuck queue. */
-const backlogCount = 1_000;
 /** Below this share of leases renewed in time, copies are about to expire. */
 const leasesInTimeShare = 0.99;
 
@@ -76,6 +74,8 @@ export function assess(input: HealthInput): readonly Condition[] {
       return condition('paused-there', { ...facts, subject: cluster, values });
     }),
     ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
+    ...backlogConditions(input.sync.queue, input.exportLinks ?? []),
+    ...unreadableConditions(input.sync.registry),
     ...poolConditions(input),
     ...(refusedName === undefined ? refusedPeerNames(input) : [refusedName]),
     ...(input.lead === undefined ? [] : leadConditions(input.lead, input.nowMs)),
@@ -145,19 +145,6 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
     found.push(condition('withdrawn', { subject: '', values }));
   }
   if (sync.pausedAll) found.push(condition('paused-all', { subject: '', ...pauseFacts(sync) }));
-  if (isBacklog(sync.queue)) {
-    const { waiting, etaMs } = sync.queue;
-    found.push(
-      condition('queue-backlog', {
-        subject: '',
-        values: {
-          count: waiting,
-          known: etaMs === undefined ? 'no' : 'yes',
-          eta: etaMs === undefined ? '' : { durationMs: etaMs },
-        },
-      }),
-    );
-  }
   const share = sync.leases.inTimeShare;
   if (share !== undefined && share < leasesInTimeShare) {
     found.push(
@@ -206,8 +193,4 @@ function configConditions({
       ? []
       : [condition('config-restart', { subject, values: { keys: restartKeys.join(', ') } })]),
   ];
-}
-
-function isBacklog({ waiting, etaMs }: SyncStatus['queue']): boolean {
-  return etaMs === undefined ? waiting >= backlogCount : waiting > 0 && etaMs > backlogEtaMs;
 }

@@ -64,7 +64,7 @@ function textKeys(code: HealthCode): TextKeys {
       // Both areas of the table have exactly the codes of UnknownReason and JoinFailure.
       text: `errors.${area}.${name}.text` as MessageKey,
       remedy: `errors.${area}.${name}.remedy` as MessageKey,
-      clause: area === 'join' ? 'health.clause.join' : 'health.clause.registry',
+      clause: area === 'join' ? 'health.clause.join' : registryClause(code),
     };
   }
   return {
@@ -72,6 +72,13 @@ function textKeys(code: HealthCode): TextKeys {
     remedy: `health.remedy.${code}`,
     clause: hasClause(code) ? `health.clause.${code}` : undefined,
   };
+}
+
+/** A registry whose content is in doubt does answer. */
+function registryClause(code: HealthCode): MessageKey {
+  if (code === 'registry-differing-nodes') return 'health.clause.registry-differing';
+  const isWait = code === 'registry-waiting-for-owners' || code === 'registry-suspicious-loss';
+  return isWait ? 'health.clause.registry-waiting' : 'health.clause.registry';
 }
 
 function hasErrorText(code: HealthCode): code is ErrorTextCode {
@@ -107,6 +114,8 @@ const clauseCodes = [
   'waits-for-single',
   'held-removals',
   'queue-backlog',
+  'backlog-there',
+  'services-unreadable',
   'leases-late',
   'copies-contested',
   'unreachable-copies',

@@ -6,6 +6,7 @@ import type { RegistryDriver } from '../registry/driver.ts';
 import type { Store } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
 import { finish } from '../support/steps.ts';
+import { backlogOf } from './backlog.ts';
 import { closingServices } from './closing.ts';
 import type { Contests } from './contests.ts';
 import type { DecisionLog } from './decision-log.ts';
@@ -96,6 +97,7 @@ export function importReport(parts: QuestionedParts, peer: PeerState): ImportRep
     paused: peers.isPaused(cluster),
     pausedSinceMs: peers.pauseOf(cluster)?.sinceMs,
     refused: peer.excess !== undefined,
+    ...backlogOf(parts, cluster),
     lag: parts.readBack.meter(cluster).figures(),
     ...figuresOf(parts, peer),
   };

@@ -103,6 +103,7 @@ export function contractHandlers(
     keep: ({ selection, untilMs }) =>
       call('keep', { selection: selectionMessage(selection), untilMs }),
     pause: (request) => call('pause', request),
+    stopWaiting: (request) => call('stopWaiting', request),
     resume: (request) => call('resume', request),
     query: (request) => call('query', { ...request, timeoutMs: 0, limit: 0 }, queryTimeoutMs),
     // Takes long if copies have to be written again with leases that outlast the absence.

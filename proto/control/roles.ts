@@ -33,6 +33,7 @@ export const neededRoles: Readonly<Record<ControlMethod, Role>> = {
   keep: 'operator',
   pause: 'operator',
   resume: 'operator',
+  stopWaiting: 'operator',
   closeSite: 'administrator',
   listMembers: 'viewer',
   query: 'viewer',

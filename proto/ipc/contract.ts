@@ -87,6 +87,7 @@ export const daemonContract = {
   approve: call<CountResponse>()(z.strictObject({ selection })),
   keep: call<CountResponse>()(z.strictObject({ selection, untilMs: z.number().optional() })),
   pause: call<PauseResponse>()(z.strictObject({ cluster: name, untilMs: z.number().optional() })),
+  stopWaiting: call<{ readonly ended: boolean }>()(nothing),
   resume: call<PauseResponse>()(z.strictObject({ cluster: name })),
   query: call<QueryResponse>()(z.strictObject({ service: name, instance: name })),
   leave: call<LeaveResponse>()(z.strictObject({ forMs: z.number().positive().optional() })),

@@ -761,6 +761,13 @@ export interface PauseRequest {
   untilMs?: number | undefined;
 }
 
+export interface StopWaitingRequest {}
+
+export interface StopWaitingResponse {
+  /** False if the syncer was not waiting. */
+  ended: boolean;
+}
+
 export interface PauseResponse {
   pausedAll: boolean;
   pausedClusters: string[];
@@ -9446,6 +9453,104 @@ export const PauseRequest: MessageFns<PauseRequest> = {
   },
 };
 
+function createBaseStopWaitingRequest(): StopWaitingRequest {
+  return {};
+}
+
+export const StopWaitingRequest: MessageFns<StopWaitingRequest> = {
+  encode(_: StopWaitingRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StopWaitingRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStopWaitingRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<StopWaitingRequest>): StopWaitingRequest {
+    return StopWaitingRequest.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<StopWaitingRequest>): StopWaitingRequest {
+    const message = createBaseStopWaitingRequest();
+    return message;
+  },
+};
+
+function createBaseStopWaitingResponse(): StopWaitingResponse {
+  return { ended: false };
+}
+
+export const StopWaitingResponse: MessageFns<StopWaitingResponse> = {
+  encode(message: StopWaitingResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.ended !== false) {
+      writer.uint32(8).bool(message.ended);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StopWaitingResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStopWaitingResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.ended = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<StopWaitingResponse>): StopWaitingResponse {
+    return StopWaitingResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<StopWaitingResponse>): StopWaitingResponse {
+    const message = createBaseStopWaitingResponse();
+    message.ended = object.ended ?? false;
+    return message;
+  },
+};
+
 function createBasePauseResponse(): PauseResponse {
   return { pausedAll: false, pausedClusters: [] };
 }
@@ -15068,6 +15173,18 @@ export const ControlServiceService = {
       Buffer.from(PauseResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): PauseResponse => PauseResponse.decode(value),
   },
+  /** Ends the wait for applications after the registry has lost instances. */
+  stopWaiting: {
+    path: '/syncer.control.v1.ControlService/StopWaiting' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: StopWaitingRequest): Buffer =>
+      Buffer.from(StopWaitingRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): StopWaitingRequest => StopWaitingRequest.decode(value),
+    responseSerialize: (value: StopWaitingResponse): Buffer =>
+      Buffer.from(StopWaitingResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): StopWaitingResponse => StopWaitingResponse.decode(value),
+  },
   /** What a site has brought, or all copies here: shown, taken out, or let in again. */
   closeSite: {
     path: '/syncer.control.v1.ControlService/CloseSite' as const,
@@ -15458,6 +15575,8 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   /** Stops writing for one peer or for all; leases are renewed on. */
   pause: handleUnaryCall<PauseRequest, PauseResponse>;
   resume: handleUnaryCall<PauseRequest, PauseResponse>;
+  /** Ends the wait for applications after the registry has lost instances. */
+  stopWaiting: handleUnaryCall<StopWaitingRequest, StopWaitingResponse>;
   /** What a site has brought, or all copies here: shown, taken out, or let in again. */
   closeSite: handleUnaryCall<CloseSiteRequest, CloseSiteResponse>;
   listMembers: handleUnaryCall<ListMembersRequest, ListMembersResponse>;
@@ -15771,6 +15890,22 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: PauseResponse) => void,
+  ): ClientUnaryCall;
+  /** Ends the wait for applications after the registry has lost instances. */
+  stopWaiting(
+    request: StopWaitingRequest,
+    callback: (error: ServiceError | null, response: StopWaitingResponse) => void,
+  ): ClientUnaryCall;
+  stopWaiting(
+    request: StopWaitingRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: StopWaitingResponse) => void,
+  ): ClientUnaryCall;
+  stopWaiting(
+    request: StopWaitingRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: StopWaitingResponse) => void,
   ): ClientUnaryCall;
   /** What a site has brought, or all copies here: shown, taken out, or let in again. */
   closeSite(
