@@ -249,6 +249,8 @@ export const errorTable = {
 
   'accept.holder-runs': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
 
+  'bundle.unwritable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
+
   'internal.bug': { grpc: 'INTERNAL', exit: 'internal' },
 } as const satisfies Record<string, ErrorEntry>;
 
