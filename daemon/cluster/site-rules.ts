@@ -8,7 +8,7 @@ import { SyncerError } from '../../proto/errors.ts';
 import { hasRules, pickValues, stricterValues, type RuleValues } from '../config/rule-values.ts';
 import { siteRulesSchema, type SiteRules } from '../config/rules-record.ts';
 import type { Rule } from '../model/rules.ts';
-import type { EtcdOrders, OrderFollower } from '../store/etcd-orders.ts';
+import { ordersPrefix, type EtcdOrders, type OrderFollower } from '../store/etcd-orders.ts';
 import type { Clock } from '../support/clock.ts';
 import type { EtcdKv } from '../support/etcd/kv.ts';
 import { grpcReason } from '../support/grpc-reason.ts';
@@ -45,6 +45,12 @@ export function shareRules(parts: SiteRulesParts): void {
   const sharing = new SiteRulesSharing(parts);
   parts.orders.follow(sharing);
   parts.rules.shareWith(sharing);
+}
+
+/** Returns the rules in etcd, if there are any. Rejects with `cluster.rules-unshared`. */
+export async function readSiteRules(etcd: EtcdKv): Promise<SiteRules | undefined> {
+  const { entry } = await answered(etcd.get(ordersPrefix + rulesKey));
+  return decode(entry && Buffer.from(entry.value).toString());
 }
 
 class SiteRulesSharing implements OrderFollower, RuleSharing {

@@ -279,9 +279,15 @@ export class RulesInForce {
   }
 }
 
+export interface RulesStart {
+  readonly input: ConfigInput;
+  readonly loaded: LoadedConfig;
+  readonly config: Config;
+}
+
 /** Returns the rules that a daemon starts with. A replica applies changed export rules once it reaches etcd. */
 export async function openRules(
-  start: { readonly input: ConfigInput; readonly loaded: LoadedConfig; readonly config: Config },
+  start: RulesStart,
   unstored: (error: unknown) => void,
 ): Promise<RulesInForce> {
   const { node, dataDir, mode } = start.config;

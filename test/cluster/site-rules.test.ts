@@ -4,6 +4,8 @@ import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { MemoryEtcd } from '../../daemon/cluster/etcd.fixture.ts';
 import { ordersPrefix } from '../../daemon/store/etcd-orders.ts';
+import { loadChecked } from '../../daemon/wiring/load-checked.ts';
+import { migrateRules } from '../../daemon/wiring/migrate-rules.ts';
 import { lose } from '../fail-closed/disk.ts';
 import { excluding, fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
 
@@ -279,6 +281,14 @@ describe('the rules of a site', () => {
     await expectHidden(all, 'payments');
     expect(all[1].running.orders.isCurrent).toBe(false);
     expect(all[1].conditions).toContain('config-too-new');
+  });
+
+  it('are migrated to a single syncer on a new machine', async () => {
+    const single = site.machine('d');
+    const loaded = loadChecked(single.input);
+    const start = { input: single.input, loaded, config: loaded.config! };
+    await site.done(migrateRules(site.etcd.client(), start));
+    await expectHidden([await single.start('single')], 'payments');
   });
 
   it('stay with the replica that goes back to single mode, and its changes return to the cluster', async () => {
