@@ -147,6 +147,7 @@ export const errorTable = {
   'invite.no-address': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'invite.not-stored': { grpc: 'UNAVAILABLE', exit: 'io' },
   'invite.unconfirmed': { grpc: 'UNAVAILABLE', exit: 'temporary' },
+  'invite.clocks-apart': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'pool.damaged': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
   'pool.expelled': { grpc: 'FAILED_PRECONDITION', exit: 'permission' },
   'pool.own-certificates': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
