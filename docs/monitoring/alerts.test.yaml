@@ -54,6 +54,10 @@ tests:
           series: 'syncer_condition{instance="b", code="certificate-ending", severity="warning", subject="tls.cert"}',
           values: '1x600',
         }
+      - {
+          series: 'syncer_condition{instance="b", code="notify-failing", severity="warning", subject="chat"}',
+          values: '1x600',
+        }
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"})
         eval_time: 1m
@@ -69,6 +73,7 @@ tests:
           - { labels: '{alertname="SyncerSlow"}', value: 1 }
           - { labels: '{alertname="SyncerObjective"}', value: 1 }
           - { labels: '{alertname="SyncerPaused"}', value: 1 }
+          - { labels: '{alertname="SyncerWebhookFailing"}', value: 1 }
           - { labels: '{alertname="SyncerCertificateEnds"}', value: 1 }
     alert_rule_test:
       - eval_time: 10m
