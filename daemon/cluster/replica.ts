@@ -12,7 +12,6 @@ import type { Replication } from '../replication/replication.ts';
 import { createEtcdStore, type EtcdStore } from '../store/etcd-store.ts';
 import { EtcdHeldList } from '../store/etcd-held.ts';
 import { EtcdOrders } from '../store/etcd-orders.ts';
-import type { OrderStore } from '../store/orders.ts';
 import type { HeldList, Store } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -69,7 +68,7 @@ export interface Replica {
   /** The held removals, shared by all replicas. */
   readonly held: HeldList;
   /** The orders of people, shared by all replicas. */
-  readonly orders: OrderStore;
+  readonly orders: EtcdOrders;
   readonly role: SyncRole;
   /** The version of the etcd that it will run. `undefined` if it uses an existing one. */
   readonly etcdVersion: string | undefined;
@@ -77,6 +76,8 @@ export interface Replica {
   readonly etcdTls: boolean;
   /** The address at which the other replicas expect that etcd, if it has run before. */
   readonly etcdHost: string | undefined;
+  /** The syncer in single mode that runs beside the replicas, if any. */
+  single(): string | undefined;
   fence(driver: RegistryDriver): RegistryDriver;
   /** Joins the cluster. Returns the operations of `syncer cluster …`. */
   begin(surroundings: ReplicaSurroundings): ClusterOperations;
@@ -137,12 +138,17 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     });
   };
 
+  const announce = (): void => {
+    for (const listener of [...listeners]) listener();
+  };
+
   const changed = (leader: LeaderEntry | undefined): void => {
     const guard = running?.election.guard;
     store.lead(guard);
     held.lead(guard);
+    orders.lead(guard, announce);
     follow(leader);
-    for (const listener of [...listeners]) listener();
+    announce();
   };
 
   const ask = async (name: string): Promise<Pulse> => {
@@ -300,7 +306,8 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     etcdHost: own?.host,
     role: {
       get role() {
-        return running?.election.leads === true ? 'leader' : 'follower';
+        // A new leader exports nothing before it has read the site's rules and pauses.
+        return running?.election.leads === true && orders.isReadInTerm ? 'leader' : 'follower';
       },
       get epoch() {
         return running?.election.leader?.epoch ?? 0;
@@ -312,6 +319,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
         };
       },
     },
+    single: singleNode,
     fence: (driver) =>
       fenceDriver(driver, {
         begin: async (signal) => running?.election.begin(signal),

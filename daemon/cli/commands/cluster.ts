@@ -3,6 +3,7 @@
 import type { ClusterState, Replica } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { CommandSpec } from '../command.ts';
+import { rulesNotes } from '../rules-notes.ts';
 import type { Session } from '../session.ts';
 import { stateCell } from '../status-view.ts';
 import { migrateCommand } from './cluster-migrate.ts';
@@ -22,8 +23,12 @@ const statusCommand: CommandSpec = {
     // Scripts can check whether the cluster has a leader.
     const code =
       state.mode === 'cluster' && state.leader === undefined ? exitCodes.failure : exitCodes.ok;
-    if (session.json) session.printJson(state);
-    else print(session, state);
+    const notices = await rulesNotes(session, client);
+    if (session.json) session.printJson({ ...state, notices });
+    else {
+      print(session, state);
+      for (const notice of notices) session.paragraph(notice);
+    }
     return code;
   },
 };
