@@ -142,6 +142,8 @@ export interface KnownService extends ServiceKey {
   readonly included: boolean;
   /** Name of the rule that decided this, or its place in the configuration; empty if none matched. */
   readonly rule: string;
+  /** Set if an export rule offers it to some clusters only. */
+  readonly offeredTo?: readonly string[] | undefined;
 }
 
 export interface InstanceRow {
@@ -311,6 +313,12 @@ export interface Questions {
   closing(cluster: string | undefined): readonly ClosingService[];
   /** Services of our export (by exact name, or `*` for all) with their instances. */
   lookup(service: string, instance: string | undefined): Iterable<LookupHit>;
+  /** The same of what a cluster offers to this one, or of our whole export, including services for some clusters only. */
+  lookupOffered(
+    cluster: string,
+    service: string,
+    instance: string | undefined,
+  ): Iterable<LookupHit>;
   /** One record of our export by its key, or `undefined`. */
   exported(key: string): ExportRecord | undefined;
 }

@@ -6,13 +6,13 @@ import type { Person } from '../model/person.ts';
 import { because } from '../model/reason.ts';
 import { isWaitForOwners } from '../registry/common/trust.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
-import type { OrderStore } from '../store/orders.ts';
+import { orderKeys, type OrderStore } from '../store/orders.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import type { DecisionLog } from './decision-log.ts';
 import type { Known } from './known.ts';
 
 /** The order for the other replicas, whose drivers wait too. Its value is when it was given. */
-const orderKey = 'wait-ended';
+const orderKey = orderKeys.waitEnded;
 /** How long the driver may take to read what is missing once more. */
 const patienceMs = 5_000;
 

@@ -54,9 +54,9 @@ export function* serviceRows(view: LocalView): Iterable<ServiceRow> {
 export function* knownServices({ cluster, view, desired, rules }: Known): Iterable<KnownService> {
   for (const { service, madeBy, natives } of view.services()) {
     if (madeBy !== undefined && natives.size === 0) continue;
-    const { included, ruleName: rule } = rules.exportVerdict(service);
+    const { included, ruleName: rule, offeredTo } = rules.exportVerdict(service);
     const key = keyOf(service);
-    yield { ...key, cluster, origin: key, instances: natives.size, included, rule };
+    yield { ...key, cluster, origin: key, instances: natives.size, included, rule, offeredTo };
   }
   for (const keyText of desired.keys()) {
     for (const { peer, source, service, verdict } of desired.contributions(keyText)) {

@@ -12,7 +12,6 @@ it('offers to stop waiting for the applications of a registry that has lost its 
   const { page } = await open('wiped', 'overview');
   const button = page.getByRole('button', { name: 'Stop waiting' });
   await button.waitFor();
-  await page.screenshot({ path: '/tmp/engine/wait.png' });
   expect(await axeFindings(page)).toEqual([]);
   await button.click();
   await page.getByText('The wait has ended.').first().waitFor();
