@@ -17,7 +17,7 @@ import type { ExportLog } from './export-log.ts';
 import type { HeldRemovals } from './held-removals.ts';
 import type { Known } from './known.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
-import { lookupExport } from './lookup.ts';
+import { lookupExport, lookupOffered } from './lookup.ts';
 import type { Objectives } from './objectives.ts';
 import type { PeerState } from './peer-state.ts';
 import { differenceFigures } from './plan-counts.ts';
@@ -83,6 +83,8 @@ export function createQuestions(parts: QuestionedParts): Questions {
     },
     closing: (cluster) => closingServices(known, cluster),
     lookup: (service, instance) => lookupExport(log, service, instance),
+    lookupOffered: (cluster, ...asked) =>
+      lookupOffered(cluster === known.cluster ? log : known.peers.all.get(cluster), ...asked),
     exported: (key) => log.record(key),
   };
 }
