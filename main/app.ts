@@ -9,7 +9,7 @@ import { stateRoot } from '../proto/control/state-root.ts';
 import { asSyncerError, describeError, SyncerError } from '../proto/errors.ts';
 import { updateSentence } from '../proto/ipc/update.ts';
 import { registeredService } from '../proto/service/service.ts';
-import { summaryOf, type BundleSources } from './bundle/support-bundle.ts';
+import { summaryOf, type BundleSources } from './bundle/desktop-bundle.ts';
 import { restartArguments, type CommandLine } from './command-line.ts';
 import { openLocalDaemon } from './daemon/local-daemon.ts';
 import { ownLauncher } from './daemon/own-program.ts';
@@ -140,7 +140,6 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     version,
     process: () => daemon.process,
     settingsText: () => settings.exportText(),
-    daemon: daemon.handlers,
     control: link.control,
   };
   serveContract(

@@ -10,6 +10,7 @@ import type { SyncerError } from '../../proto/errors.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../proto/health.ts';
 import type { MessageKey } from '../../proto/translate.ts';
+import type { OtherSite, SiteProbes } from './site-probe.ts';
 
 export interface HostPort {
   readonly host: string;
@@ -32,6 +33,11 @@ export interface RegistryLook {
   /** Why it is unusable; `undefined` if it answers. */
   readonly trouble: { readonly reason: UnknownReason; readonly detail: string } | undefined;
   readonly tookMs: number;
+}
+
+/** The other sites, and the means to try them. */
+export interface OtherSites extends SiteProbes {
+  readonly sites: readonly OtherSite[];
 }
 
 /** Input of the checks: the configuration, and the knowledge of a running daemon. */
@@ -78,6 +84,9 @@ export interface CheckContext {
       readonly warning?: SyncerError | undefined;
     }>;
   };
+  readonly others?: OtherSites | undefined;
+  /** Set if the site waits for an invitation: the files that say that it belongs to a closed pool. */
+  readonly closedMarkers?: readonly string[] | undefined;
   /** What the running daemon knows, or `undefined` if no daemon uses this data directory. */
   readonly running:
     | {

@@ -79,7 +79,7 @@ describe('the self-checks', () => {
       }
       expect(result.remedy === undefined).toBe(['ok', 'skipped'].includes(result.status));
     }
-    expect(ids.sort()).toEqual(checks.map(({ id }) => id).sort());
+    expect(ids.sort()).toEqual(['peers', ...checks.map(({ id }) => id)].sort());
   });
 
   it('find a port that is taken, and that a daemon which should hold it does not', async () => {

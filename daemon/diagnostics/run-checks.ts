@@ -1,6 +1,7 @@
 // Runs the self-checks in parallel, and yields each result as it arrives.
 
 import { textOf } from '../../proto/health.ts';
+import { isPeerCheck, peersCheckId } from '../../proto/checks.ts';
 import { wrongArgument } from '../../proto/errors.ts';
 import { advertiseAddress } from './checks/advertise-address.ts';
 import { bindAddress } from './checks/bind-address.ts';
@@ -19,9 +20,10 @@ import { registryClock } from './checks/registry-clock.ts';
 import { signIn } from './checks/sign-in.ts';
 import { site } from './checks/site.ts';
 import { store } from './checks/store.ts';
+import { peerChecks } from './peer-checks.ts';
 import type { Check, CheckContext, CheckResult } from './check.ts';
 
-/** All checks, in the order in which a person would look. */
+/** All checks of this site, in the order in which a person would look. */
 export const checks: readonly Check[] = [
   dataDirectory(),
   diskSpace,
@@ -42,18 +44,27 @@ export const checks: readonly Check[] = [
   site,
 ];
 
+/** A shared result is reused for this long, so that repeated requests cannot keep the daemon busy. */
+const reuseMs = 1_000;
+/** A shared check does not end with the request that began it, but after this time. */
+const sharedTimeoutMs = 60_000;
+
+/** The checks that one daemon is running or has just finished, by id. */
+export type SharedRuns = Map<string, Promise<CheckResult>>;
+
 /**
- * Runs the named checks, or all, and yields each result as it arrives. Throws
- * `request.wrong-argument` for an unknown name.
+ * Runs the named checks, or all, and yields each result as it arrives. Throws `request.wrong-argument` for an unknown
+ * name.
  */
 export async function* runChecks(
   context: CheckContext,
   ids: readonly string[],
   signal: AbortSignal,
+  shared?: SharedRuns,
 ): AsyncGenerator<CheckResult> {
-  const running = new Map(
-    selected(ids).map((check) => [check.id, runOne(check, context, signal)] as const),
-  );
+  const run = (check: Check): Promise<CheckResult> =>
+    shared === undefined ? runOne(check, context, signal) : runShared(check, context, shared);
+  const running = new Map(selected(context, ids).map((check) => [check.id, run(check)] as const));
   while (running.size > 0 && !signal.aborted) {
     const result = await Promise.race(running.values());
     running.delete(result.id);
@@ -61,12 +72,26 @@ export async function* runChecks(
   }
 }
 
-function selected(ids: readonly string[]): readonly Check[] {
-  const unknown = ids.find((id) => !checks.some((check) => check.id === id));
+function selected(context: CheckContext, ids: readonly string[]): readonly Check[] {
+  const all = [...peerChecks(context), ...checks];
+  const unknown = ids.find((id) => !all.some((check) => check.id === id));
   if (unknown !== undefined) {
-    throw wrongArgument('check', unknown, checks.map(({ id }) => id).join(', '));
+    const names = [peersCheckId, 'peer:SITE', ...checks.map(({ id }) => id)];
+    throw wrongArgument('check', unknown, names.join(', '));
   }
-  return ids.length === 0 ? checks : checks.filter(({ id }) => ids.includes(id));
+  const isWanted = ({ id }: Check): boolean =>
+    ids.includes(id) || (ids.includes(peersCheckId) && isPeerCheck(id));
+  return ids.length === 0 ? all : all.filter(isWanted);
+}
+
+function runShared(check: Check, context: CheckContext, shared: SharedRuns): Promise<CheckResult> {
+  const known = shared.get(check.id);
+  if (known !== undefined) return known;
+  const result = runOne(check, context, AbortSignal.timeout(sharedTimeoutMs));
+  shared.set(check.id, result);
+  // `runOne` never rejects.
+  void result.then(() => setTimeout(() => shared.delete(check.id), reuseMs).unref());
+  return result;
 }
 
 async function runOne(

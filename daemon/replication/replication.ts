@@ -20,6 +20,7 @@ import type { LinkStatus } from './link-status.ts';
 import type { LookupAnswer, LookupQuery, LookupSource } from './lookup.ts';
 import { isReachable, lookUp, push, subscribe } from './peer-client.ts';
 import type { PeerClientOptions } from './peer-client.ts';
+import { probeHeaders } from './probe.ts';
 import { PushAcceptor } from './push-acceptor.ts';
 import { limitedEnd, Relay } from './relay.ts';
 import type { Followed } from './relay.ts';
@@ -87,8 +88,8 @@ export interface Replication {
   links(): readonly LinkStatus[];
   /** Our certificate. `undefined` without TLS. */
   certificate(): CertificateFacts | undefined;
-  /** Returns the credentials for a syncer whose cluster is not known yet. */
-  credentials(host: string, tls: boolean): ChannelCredentials;
+  /** Returns the credentials for a syncer. Its cluster may not be known yet. */
+  readonly credentials: (host: string, tls: boolean, cluster?: string) => ChannelCredentials;
   /** Returns up to `limit` records of a peer's export. Rejects if no address answers. */
   lookup(
     cluster: string,
@@ -283,6 +284,7 @@ export function createReplication(options: ReplicationOptions): Replication {
         gate: certificates.gate,
         limits,
         lookup: options.lookup,
+        lookupHeaders: () => probeHeaders(cluster, clock.nowMs()),
         gossipAddress: options.gossipAddress,
         onSubscribe: (address, port) =>
           exports.openStreams < openStreams
@@ -333,7 +335,7 @@ export function createReplication(options: ReplicationOptions): Replication {
 
     certificate: () => certificates.facts,
 
-    credentials: (host, tls) => certificates.client(tls, host, undefined),
+    credentials: (host, tls, name) => certificates.client(tls, host, name),
 
     async lookup(name, query, limit, timeoutMs) {
       const known = peers.get(name);

@@ -2,7 +2,7 @@
 
 import { logVerbosity, Server, setLogVerbosity, status } from '@grpc/grpc-js';
 import type { ServerCredentials, ServerDuplexStream, UntypedHandleCall } from '@grpc/grpc-js';
-import type { handleUnaryCall } from '@grpc/grpc-js';
+import type { handleUnaryCall, Metadata } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import { createServer } from 'node:net';
 import type {
@@ -37,6 +37,8 @@ export interface ReplicationServerOptions {
   readonly gate?: Gate | undefined;
   readonly limits: ReplicationLimits;
   readonly lookup: LookupSource;
+  /** Returns the headers of the answer to a look-up (probe.ts). */
+  readonly lookupHeaders?: () => Metadata;
   /** Resolves once gossip has started. Missing if there is no gossip. */
   readonly gossipAddress?: Promise<GossipAddress> | undefined;
   /** Called when a peer requests our export. */
@@ -67,9 +69,10 @@ export async function startReplicationServer(options: ReplicationServerOptions):
     ...pingOptions,
     'grpc.max_concurrent_streams': streamsPerConnection,
   });
-  const lookup: handleUnaryCall<LookupRequest, LookupResponse> = ({ request }, callback) => {
+  const lookup: handleUnaryCall<LookupRequest, LookupResponse> = (call, callback) => {
     try {
-      callback(null, lookupPage(options.lookup, request));
+      if (options.lookupHeaders !== undefined) call.sendMetadata(options.lookupHeaders());
+      callback(null, lookupPage(options.lookup, call.request));
     } catch (error) {
       const details = error instanceof Error ? error.message : String(error);
       callback({ code: status.INVALID_ARGUMENT, details });

@@ -1,6 +1,8 @@
 // What the self-checks look at, taken from the configuration and from a running daemon.
 
+import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { stateRoot } from '../../proto/control/state-root.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { findEtcd } from '../cluster/etcd-program.ts';
 import { isSupportedEtcd } from '../cluster/etcd-version.ts';
@@ -9,12 +11,14 @@ import type { CheckContext, RegistryLook } from '../diagnostics/check.ts';
 import type { RegistryCondition } from '../registry/driver.ts';
 import { createDriver } from '../registry/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
+import { findMarkers } from '../pool/closed-marker.ts';
 import { hasPool } from '../pool/pool-file.ts';
 import type { Clock } from '../support/clock.ts';
 import { silentLogger } from '../support/logger.ts';
 import { systemRandom } from '../support/random.ts';
 import { etcdAccess, registryAccess } from './access.ts';
 import { isLoopbackOnly, onLoopback } from './loopback-only.ts';
+import { rememberedSites } from './other-sites.ts';
 
 /** The store's file in the data directory. */
 const storeFileName = 'state.db';
@@ -28,11 +32,13 @@ export function checkContextOf(
   clock: Clock,
   running: CheckContext['running'],
   set: readonly string[] = [],
+  configFile = '',
 ): CheckContext {
   const alone = isLoopbackOnly(config, set) ? 'local' : 'open';
   const standing = running?.standing ?? (hasPool(config.dataDir) ? 'closed' : alone);
-  const isClosed = standing === 'closed';
-  const isLocal = standing === 'local';
+  const closedMarkers = running === undefined ? markersOf(config, configFile) : undefined;
+  const isClosed = standing === 'closed' || standing === 'waiting' || closedMarkers !== undefined;
+  const isLocal = standing === 'local' && !isClosed;
   return {
     clock,
     dataDirectory: config.dataDir,
@@ -54,8 +60,24 @@ export function checkContextOf(
         : (signal) => lookAt(config, clock, signal),
     etcd: config.mode === 'single' ? undefined : etcdOf(config.cluster),
     ...signInPart(config, clock),
+    others: running === undefined ? rememberedSites(config, clock) : undefined,
+    closedMarkers,
     running,
   };
+}
+
+/** Returns `undefined` unless a daemon would start by waiting for an invitation (pool-place.ts). */
+function markersOf(
+  { dataDir, tls, pool }: Config,
+  configFile: string,
+): readonly string[] | undefined {
+  if (hasPool(dataDir) || tls.ca !== undefined || tls.cert !== undefined) return undefined;
+  const markers = findMarkers({
+    dataDir,
+    configFile,
+    stateRoot: stateRoot(process.platform, homedir(), process.env),
+  });
+  return markers.length > 0 || pool.closed ? markers : undefined;
 }
 
 function signInPart({ ui }: Config, clock: Clock): Pick<CheckContext, 'signIn'> {

@@ -8,12 +8,9 @@ import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DesktopHandlers } from '../../proto/ipc/contract.ts';
 import type { SystemSupport } from '../../proto/ipc/settings.ts';
 import type { Translate } from '../../proto/translate.ts';
-import {
-  collectBundle,
-  zipBundle,
-  type BundleFiles,
-  type BundleSources,
-} from '../bundle/support-bundle.ts';
+import { bundleFileName, zipBundle } from '../../proto/support-bundle/zip.ts';
+import type { BundleFile } from '../../proto/ipc/contract.ts';
+import { collectDesktopBundle, type BundleSources } from '../bundle/desktop-bundle.ts';
 import { setConfigAside } from '../daemon/config-file.ts';
 import type { LocalDaemon } from '../daemon/local-daemon.ts';
 import { probeJoin } from '../../proto/probes/join-probe.ts';
@@ -44,7 +41,7 @@ const largestImportBytes = 1024 * 1024;
 export function desktopHandlers(parts: DesktopParts): DesktopHandlers {
   const { daemon, settings, updater } = parts;
   /** The bundle from the last preview, which is the one that is saved. */
-  let previewed: BundleFiles | undefined;
+  let previewed: readonly BundleFile[] | undefined;
   return {
     watchProcess: (_, signal) =>
       pushed(
@@ -90,13 +87,12 @@ export function desktopHandlers(parts: DesktopParts): DesktopHandlers {
     probeListen: ({ address }) => probeListen(address),
 
     async previewBundle() {
-      previewed = await collectBundle(parts.bundle);
+      previewed = await collectDesktopBundle(parts.bundle);
       return { files: previewed };
     },
     async saveBundle() {
-      const files = previewed ?? (await collectBundle(parts.bundle));
-      const day = new Date().toISOString().slice(0, 10);
-      const path = await askWhereToSave(parts, 'desktop.bundle.title', `syncer-${day}.zip`);
+      const files = previewed ?? (await collectDesktopBundle(parts.bundle));
+      const path = await askWhereToSave(parts, 'desktop.bundle.title', bundleFileName(Date.now()));
       await write(path, zipBundle(files));
       return { path };
     },

@@ -3,10 +3,11 @@
   import type { DiagnosticResult } from '../../proto/gen/syncer/control/v1/control.ts';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
+  import { checkTitle } from '../../proto/checks.ts';
   import { formatDuration, renderText } from '../../proto/health.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { checkWord, stateWord, toneOf } from '../lib/words.ts';
+  import { stateWord, toneOf } from '../lib/words.ts';
 
   interface Props {
     result: DiagnosticResult;
@@ -17,7 +18,7 @@
   const { t } = language;
   /** The duration is only shown for slower checks. */
   const slowMs = 1_000;
-  const title = $derived(checkWord(result.id));
+  const title = $derived(checkTitle(result.id, t));
 </script>
 
 <li>

@@ -6,6 +6,7 @@
   import Failed from '../components/Failed.svelte';
   import Page from '../components/Page.svelte';
   import StateBadge from '../components/StateBadge.svelte';
+  import { isPeerCheck, peersCheckId } from '../../proto/checks.ts';
   import { renderText } from '../../proto/health.ts';
   import { getHost } from '../lib/context.ts';
   import { copyText } from '../lib/copy-text.ts';
@@ -17,7 +18,7 @@
   import SupportBundle from './SupportBundle.svelte';
 
   const { t } = language;
-  const { daemon, desktop } = getHost();
+  const { daemon } = getHost();
 
   let results = $state.raw<readonly (DiagnosticResult & { readonly atMs: number })[]>([]);
   /** Ids of the checks that are running; an empty string means all. */
@@ -32,10 +33,14 @@
   /** A check can be repeated alone, or its repetition fail. So this is the time of the oldest result. */
   const sinceMs = $derived(results.length === 0 ? 0 : Math.min(...results.map(({ atMs }) => atMs)));
 
-  /** What failed comes first, and what was skipped last; else in the order of the checks. */
+  /** Other sites come first. Within them and within the rest, what failed comes first and what was skipped last. */
   const order = ['fail', 'warn', 'ok', 'skipped'];
+  const groupOf = ({ id }: DiagnosticResult): number =>
+    id === peersCheckId ? 0 : isPeerCheck(id) ? 1 : 2;
   const sorted = $derived(
-    results.toSorted((a, b) => order.indexOf(a.status) - order.indexOf(b.status)),
+    results.toSorted(
+      (a, b) => groupOf(a) - groupOf(b) || order.indexOf(a.status) - order.indexOf(b.status),
+    ),
   );
 
   onMount(() => {
@@ -118,11 +123,7 @@
       />
     {/each}
   </ul>
-  {#if desktop !== undefined}
-    <SupportBundle {desktop} />
-  {:else}
-    <p class="quiet">{t('ui.bundle.by-command')}</p>
-  {/if}
+  <SupportBundle />
 </Page>
 
 <style>

@@ -1,13 +1,14 @@
 <!-- Shows the contents of a support bundle before it is saved. -->
 <script lang="ts">
-  import type { BundlePreview, DesktopClient } from '../../proto/ipc/contract.ts';
+  import type { BundleFile, BundlePreview } from '../../proto/ipc/contract.ts';
   import Button from '../components/Button.svelte';
   import Dialog from '../components/Dialog.svelte';
+  import { getHost } from '../lib/context.ts';
   import { formatBytes } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
 
-  const { desktop }: { desktop: DesktopClient } = $props();
+  const { daemon, desktop } = getHost();
   const { t } = language;
   let preview = $state.raw<BundlePreview | undefined>();
   let busy = $state(false);
@@ -15,16 +16,39 @@
   async function look(): Promise<void> {
     busy = true;
     await carryOut(
-      desktop.previewBundle({}).then((found) => (preview = found)),
+      (desktop?.previewBundle({}) ?? collect()).then((found) => (preview = found)),
       t,
       () => t('ui.bundle.collected'),
     );
     busy = false;
   }
 
-  async function save(): Promise<void> {
+  /** In a browser, the daemon's web server collects the files. */
+  function collect(): Promise<BundlePreview> {
+    const files: BundleFile[] = [];
+    return new Promise((resolve, reject) => {
+      daemon.bundle(
+        {},
+        (file) => files.push(file),
+        (failure) => (failure === undefined ? resolve({ files }) : reject(failure)),
+      );
+    });
+  }
+
+  async function download(files: readonly BundleFile[]): Promise<{ readonly path: string }> {
+    const { bundleFileName, zipBundle } = await import('../../proto/support-bundle/zip.ts');
+    const link = document.createElement('a');
+    link.download = bundleFileName(Date.now());
+    link.href = URL.createObjectURL(new Blob([zipBundle(files)], { type: 'application/zip' }));
+    link.click();
+    URL.revokeObjectURL(link.href);
+    return { path: link.download };
+  }
+
+  async function save(files: readonly BundleFile[]): Promise<void> {
     preview = undefined;
-    await carryOut(desktop.saveBundle({}), t, ({ path }) => t('ui.bundle.saved', { path }));
+    const saving = desktop?.saveBundle({}) ?? download(files);
+    await carryOut(saving, t, ({ path }) => t('ui.bundle.saved', { path }));
   }
 </script>
 
@@ -38,7 +62,7 @@
   <Dialog
     title={t('ui.bundle.title')}
     verb={t('ui.bundle.save')}
-    onconfirm={() => void save()}
+    onconfirm={() => void save(preview?.files ?? [])}
     oncancel={() => (preview = undefined)}
   >
     <p>{t('ui.bundle.preview')}</p>

@@ -91,11 +91,6 @@ export function addressOf({ reason, instance }: Activity): string {
   return textArgument(reason, 'endpoint') ?? instance;
 }
 
-/** The title of a self-check. */
-export function checkWord(id: string): string {
-  return known(`doctor.title.${id}` as MessageKey) ?? id;
-}
-
 function known(key: MessageKey): string | undefined {
   const said = language.t(key);
   return said === `%${key}%` ? undefined : said;

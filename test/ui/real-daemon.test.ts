@@ -1,6 +1,8 @@
 // Tests the page of a real daemon in a real Chromium: what people do every day on a machine without a
 // desktop, with two registries, and the accessibility of every page.
 
+import { readFile } from 'node:fs/promises';
+import { strFromU8, unzipSync } from 'fflate';
 import type { Browser, Page } from 'playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startApplications, type Applications } from '../support/application.ts';
@@ -81,6 +83,21 @@ describe.skipIf(missing !== undefined)(
 
     it('pauses a link, and resumes it', () =>
       pauseALink(page, applications, 'shanghai', 'beijing'));
+
+    it('tries the other site first, and downloads the support bundle', async () => {
+      await goTo(page, 'diagnostics', 'Diagnostics');
+      const titles = (): Promise<string[]> => page.locator('li h2').allTextContents();
+      await expect
+        .poll(async () => (await titles()).slice(0, 2), { timeout: flowPatienceMs })
+        .toEqual(['Other sites', 'Site shanghai']);
+      await page.getByRole('button', { name: 'Preview' }).click();
+      const [download] = await Promise.all([
+        page.waitForEvent('download'),
+        page.getByRole('button', { name: 'Save the file' }).click(),
+      ]);
+      const files = unzipSync(await readFile(await download.path()));
+      expect(strFromU8(files['diagnostics.json'] ?? new Uint8Array())).toContain('peer:shanghai');
+    });
 
     it('has no serious accessibility problem on any page in either theme', async () => {
       expect(await seriousFindings(page)).toEqual([]);

@@ -1,62 +1,82 @@
 // `syncer doctor`: runs the self-checks in the daemon, or in this process if none runs.
 
+import { checkTitle, isPeerCheck } from '../../../proto/checks.ts';
+import type { ControlClient } from '../../../proto/control/client.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { renderText } from '../../../proto/health.ts';
 import type { DiagnosticResult } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { MessageKey } from '../../../proto/translate.ts';
+import { toArray } from '../../../proto/to-array.ts';
 import type { CommandSpec, OptionValues } from '../command.ts';
-import { configOptions, loadFrom, orOfService } from '../config-options.ts';
+import { configInput, configOptions, loadFrom, orOfService } from '../config-options.ts';
 import { refused } from '../problem-list.ts';
 import type { Session } from '../session.ts';
+import { configFileOf } from '../../config/load.ts';
+import { compareText } from '../../support/compare-text.ts';
 import { markOf } from '../style.ts';
+
+export const doctorOptions = [
+  { flags: '--socket <path>', about: 'cli.option.socket' },
+  ...configOptions,
+] as const;
 
 export const doctorCommand: CommandSpec = {
   name: 'doctor',
   arguments: '[checks...]',
   about: 'cli.about.doctor',
-  examples: ['syncer doctor', 'syncer doctor registry ports --json'],
-  options: [{ flags: '--socket <path>', about: 'cli.option.socket' }, ...configOptions],
+  examples: ['syncer doctor', 'syncer doctor peers', 'syncer doctor registry ports --json'],
+  options: doctorOptions,
   ownDataDir: true,
   exits: ['config'],
   async run(session, checks, options) {
-    const results: DiagnosticResult[] = [];
-    for await (const result of await resultsOf(session, checks, options)) {
-      results.push(result);
-      if (!session.json) printResult(session, result);
-    }
+    const client = await connectIfRunning(session);
+    if (client === undefined && !session.json) session.line(session.say('cli.say.doctor-alone'));
+    const found = await toArray(
+      client?.stream('runDiagnostics', { checks: [...checks] }, session.io.interrupt) ??
+        (await localResults(session, checks, options)),
+    );
+    const sites = found.filter(({ id }) => isPeerCheck(id)).sort((a, b) => compareText(a.id, b.id));
+    const results = [...sites, ...found.filter(({ id }) => !isPeerCheck(id))];
     if (session.json) session.printJson({ results });
-    else session.line(summary(session, results));
+    else {
+      for (const result of results) printResult(session, result);
+      session.line(summary(session, results));
+    }
     return results.some(({ status }) => status === 'fail') ? exitCodes.failure : exitCodes.ok;
   },
 };
 
-async function resultsOf(
+export async function connectIfRunning(session: Session): Promise<ControlClient | undefined> {
+  try {
+    return await session.connect();
+  } catch (error) {
+    if (error instanceof SyncerError && error.code === 'control.not-running') return undefined;
+    throw error;
+  }
+}
+
+/** Runs the checks in this process. */
+export async function localResults(
   session: Session,
   checks: readonly string[],
   options: OptionValues,
 ): Promise<AsyncIterable<DiagnosticResult>> {
-  try {
-    const client = await session.connect();
-    return client.stream('runDiagnostics', { checks: [...checks] }, session.io.interrupt);
-  } catch (error) {
-    if (!(error instanceof SyncerError) || error.code !== 'control.not-running') throw error;
-  }
-  const { config, problems, entries } = loadFrom(orOfService(options, session.io), session.io);
+  const given = orOfService(options, session.io);
+  const { config, problems, entries } = loadFrom(given, session.io);
   if (config === undefined) throw refused(session, problems);
-  if (!session.json) session.line(session.say('cli.say.doctor-alone'));
   // Loaded here, so that the other commands start without the daemon's parts.
   const { runChecks } = await import('../../diagnostics/run-checks.ts');
   const { checkContextOf } = await import('../../wiring/check-context.ts');
   const set = entries.filter(({ source }) => !['default', 'derived'].includes(source.kind));
+  const file = configFileOf(configInput(given, session.io));
   const keys = set.map(({ key }) => key);
-  const context = checkContextOf(config, session.io.clock, undefined, keys);
+  const context = checkContextOf(config, session.io.clock, undefined, keys, file);
   return runChecks(context, checks, session.io.interrupt);
 }
 
 function printResult(session: Session, { id, status, text, remedy }: DiagnosticResult): void {
   const { mark, tone } = markOf(status);
   const nowMs = session.nowMs();
-  const title = session.say(`doctor.title.${id}` as MessageKey);
+  const title = checkTitle(id, session.say);
   const finding = text === undefined ? '' : renderText(text, session.say, nowMs);
   session.paragraph(
     session.say('cli.say.finding', { title, finding }),

@@ -15,7 +15,16 @@ export const registry: Check = {
   id: 'registry',
   async run({ registryAddresses, registryTls, askDriver, running }, signal) {
     if (running?.sync.condition.state === 'answering') {
-      const { address, version, roundMs } = running.sync.registry;
+      const { address, version, roundMs, findings } = running.sync.registry;
+      const services = findings['unreadable-services'];
+      if (services !== undefined) {
+        const values = { address, services };
+        return warn(
+          'doctor.text.registry-unreadable-services',
+          'doctor.remedy.registry-unreadable-services',
+          values,
+        );
+      }
       return ok('doctor.text.registry', {
         address,
         version: version === '' ? 'unknown' : version,

@@ -1,11 +1,18 @@
-// Checks that no other site uses our name or our registry.
+// Checks that no other site uses our name or our registry, and that this one is not locked out of its pool.
 
-import { nameConflict, sameRegistry } from '../../health/pool-conditions.ts';
-import { ok, skipped, type Check } from '../check.ts';
+import { nameConflict, sameRegistry, waitingFacts } from '../../health/pool-conditions.ts';
+import { fail, ok, skipped, type Check } from '../check.ts';
 
 export const site: Check = {
   id: 'site',
-  async run({ running }) {
+  async run({ running, closedMarkers }) {
+    if (closedMarkers !== undefined) {
+      return fail(
+        'health.text.pool-waiting',
+        'health.remedy.pool-waiting',
+        waitingFacts(closedMarkers),
+      );
+    }
     if (running === undefined) return skipped('doctor.text.needs-daemon');
     const { cluster } = running.sync;
     const { conflicts, doubles = [] } = running.pool ?? { conflicts: [] };

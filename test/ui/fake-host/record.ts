@@ -14,7 +14,7 @@ export function recordOf(
   activity: readonly Activity[],
   startMs: number,
   isFrozen: boolean,
-): Pick<DaemonHandlers, 'activity' | 'incidents' | 'logs' | 'diagnostics'> {
+): Pick<DaemonHandlers, 'activity' | 'incidents' | 'logs' | 'diagnostics' | 'bundle'> {
   return {
     activity: async ({ cluster, service, instance, action, beforeMs, limit }) => ({
       entries: activity
@@ -47,6 +47,9 @@ export function recordOf(
         const line = makeLogLine(at, Date.now());
         if (!isFrozen && wanted(line)) yield line;
       }
+    },
+    async *bundle() {
+      yield { name: 'about.json', bytes: 3, text: '{}\n' };
     },
     async *diagnostics({ checks }) {
       for (const result of makeDiagnostics(scenario)) {

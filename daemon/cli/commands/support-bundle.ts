@@ -1,0 +1,49 @@
+// `syncer support-bundle`: saves the support bundle, also while no daemon runs.
+
+import { writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { SyncerError } from '../../../proto/errors.ts';
+import { toArray } from '../../../proto/to-array.ts';
+import type { CommandSpec } from '../command.ts';
+import { loadFrom, orOfService } from '../config-options.ts';
+import { connectIfRunning, doctorOptions, localResults } from './doctor.ts';
+
+export const supportBundleCommand: CommandSpec = {
+  name: 'support-bundle',
+  arguments: '[file]',
+  about: 'cli.about.support-bundle',
+  examples: ['syncer support-bundle', 'syncer support-bundle report.zip --json'],
+  options: doctorOptions,
+  ownDataDir: true,
+  exits: ['io'],
+  async run(session, [given], options) {
+    const { collectBundle } = await import('../../../proto/support-bundle/collect.ts');
+    const { bundleFileName, zipBundle } = await import('../../../proto/support-bundle/zip.ts');
+    const client = await connectIfRunning(session);
+    const stopped = (): Promise<never> => Promise.reject(new Error('no daemon is running'));
+    const files =
+      client === undefined
+        ? await collectBundle(session.version, stopped, {
+            // The entries have no secrets.
+            'configuration.json'() {
+              const { entries, problems } = loadFrom(orOfService(options, session.io), session.io);
+              return { entries, problems };
+            },
+            'diagnostics.json': async () => toArray(await localResults(session, [], options)),
+          })
+        : await collectBundle(session.version, () => Promise.resolve(client));
+    const file = resolve(given ?? bundleFileName(session.nowMs()));
+    try {
+      await writeFile(file, zipBundle(files), { mode: 0o600 });
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new SyncerError('bundle.unwritable', { file, reason }, error);
+    }
+    const names = files.map(({ name }) => name);
+    if (session.json) session.printJson({ file, files: names, daemon: client !== undefined });
+    else
+      session.paragraph(
+        session.say('cli.say.support-bundle', { file, daemon: client ? 'yes' : 'no' }),
+      );
+  },
+};

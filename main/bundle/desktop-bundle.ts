@@ -1,0 +1,34 @@
+// What the desktop program adds to the support bundle, and its short form for the clipboard.
+
+import type { ControlLink } from '../../proto/control/contract-handlers.ts';
+import type { BundleFile, DaemonProcess } from '../../proto/ipc/contract.ts';
+import { anonymise } from '../../proto/support-bundle/anonymise.ts';
+import { aboutProgram, collectBundle } from '../../proto/support-bundle/collect.ts';
+
+export interface BundleSources {
+  readonly version: string;
+  readonly process: () => DaemonProcess;
+  readonly settingsText: () => string;
+  readonly control: ControlLink;
+}
+
+export function collectDesktopBundle(sources: BundleSources): Promise<readonly BundleFile[]> {
+  return collectBundle(sources.version, () => sources.control.client(), {
+    'process.json': sources.process,
+    'desktop-settings.yaml': sources.settingsText,
+  });
+}
+
+/** A few lines for pasting into a message. */
+export function summaryOf(sources: BundleSources, sentence: string): string {
+  const { state, pid, restarts, reason, lastLines } = sources.process();
+  return anonymise(
+    [
+      sentence,
+      ...Object.entries(aboutProgram(sources.version)).map(([name, value]) => `${name}: ${value}`),
+      `daemon: ${state}${pid === undefined ? '' : `, process ${pid}`}, restarts ${restarts}`,
+      ...(reason === '' ? [] : [`reason: ${reason}`]),
+      ...lastLines,
+    ].join('\n'),
+  );
+}

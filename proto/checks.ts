@@ -1,0 +1,26 @@
+// The ids and titles of self-checks, for the command line and the page.
+
+import type { MessageKey, Translate } from './translate.ts';
+
+/** The check whether any other site answers. It includes the checks of the single sites. */
+export const peersCheckId = 'peers';
+const peerPrefix = 'peer:';
+
+export function peerCheckId(cluster: string): string {
+  return peerPrefix + cluster;
+}
+
+/** Whether a check is about other sites. Those are shown first. */
+export function isPeerCheck(id: string): boolean {
+  return id === peersCheckId || id.startsWith(peerPrefix);
+}
+
+/** A check of a newer daemon is shown by its id. */
+export function checkTitle(id: string, translate: Translate): string {
+  if (id.startsWith(peerPrefix)) {
+    return translate('doctor.title.peer', { cluster: id.slice(peerPrefix.length) });
+  }
+  const key = `doctor.title.${id}` as MessageKey;
+  const title = translate(key);
+  return title === `%${key}%` ? id : title;
+}
