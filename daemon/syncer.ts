@@ -43,6 +43,7 @@ import { gossipAddressClient, ownGossipAddress } from './wiring/gossip-address.t
 import type { Notifier } from './notify/notifier.ts';
 import type { WebServer } from './web/web-server.ts';
 import { lookupSource } from './wiring/look-up.ts';
+import { watchOtherSites } from './wiring/other-sites.ts';
 import { notifyPeople } from './wiring/notify-people.ts';
 import { servePage, servePrometheus } from './wiring/outlets.ts';
 import { openDesk } from './wiring/pool-desk.ts';
@@ -336,6 +337,12 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       logger: log('pool'),
     });
     undo.push({ name: 'pool', run: () => poolDesk.stop() });
+    const otherSites = watchOtherSites({
+      ...{ config, pool, engine, clock, logger: log('membership') },
+      credentials: replication.credentials,
+      roster: () => poolDesk.view(),
+    });
+    undo.push({ name: 'other sites', run: () => otherSites.stop() });
 
     /** These start last. The backend asks them for links and failed deliveries. */
     const outlets: { web?: WebServer | undefined; notifier?: Notifier | undefined } = {};
@@ -356,6 +363,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       store,
       replicas,
       poolDesk,
+      otherSites,
       storage,
       logs: parts.logs,
       configAccess: parts.configAccess,

@@ -30,6 +30,7 @@ import { serviceCommand } from './commands/service.ts';
 import { servicesCommand } from './commands/services.ts';
 import { statusCommand } from './commands/status.ts';
 import { stopWaitingCommand } from './commands/stop-waiting.ts';
+import { supportBundleCommand } from './commands/support-bundle.ts';
 import { tokenCommand } from './commands/token.ts';
 import { uiCommand } from './commands/ui.ts';
 import { versionCommand } from './commands/version.ts';
@@ -65,6 +66,7 @@ export const commands: readonly CommandSpec[] = [
   withdrawCommand,
   keysCommand,
   doctorCommand,
+  supportBundleCommand,
   notifyCommand,
   uiCommand,
   tokenCommand,

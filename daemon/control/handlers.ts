@@ -7,7 +7,7 @@ import type {
   PauseResponse,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError, wrongArgument } from '../../proto/errors.ts';
-import { runChecks } from '../diagnostics/run-checks.ts';
+import { runChecks, type SharedRuns } from '../diagnostics/run-checks.ts';
 import type { GossipPool, KeyOperation } from '../gossip/pool.ts';
 import { because, type Reason } from '../model/reason.ts';
 import { longestAbsenceMs } from '../model/records.ts';
@@ -53,6 +53,7 @@ const largestActivityLimit = 1_000;
 export function createHandlers(backend: ControlBackend, serve: Serve): ControlServiceServer {
   const { engine, people, storage } = backend;
   const plan = createPlanner(backend);
+  const sharedChecks: SharedRuns = new Map();
   /** Records an order that sync does not record itself. */
   const note = (by: Person, action: string, reason: Reason): void => {
     const about = { cluster: '', service: '', instance: '' };
@@ -249,7 +250,7 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     })),
     streamLogs: serve.stream((request, signal) => streamLogs(backend.logs, request, signal)),
     runDiagnostics: serve.stream(({ checks }, signal) =>
-      runChecks(backend.checkContext(), checks, signal),
+      runChecks(backend.checkContext(), checks, signal, sharedChecks),
     ),
 
     getConfig: serve.unary(() => viewConfig(backend.config.view())),

@@ -26,6 +26,7 @@ import { certificateLives } from './certificates.ts';
 import { checkContextOf } from './check-context.ts';
 import { exportLinks } from './export-links.ts';
 import { lookupAtPeer } from './look-up.ts';
+import type { SiteWatch } from './other-sites.ts';
 
 export interface ControlParts {
   readonly identity: DaemonIdentity;
@@ -37,6 +38,7 @@ export interface ControlParts {
   readonly store: Store;
   readonly replicas: ClusterOperations | undefined;
   readonly poolDesk: PoolDesk;
+  readonly otherSites: SiteWatch;
   readonly storage: Storage;
   readonly logs: LogSource;
   readonly configAccess: ConfigAccess;
@@ -91,8 +93,8 @@ export function controlBackend(parts: ControlParts): ControlBackend {
           .filter(({ registryKind }) => registryKind !== '')
           .map(({ cluster, registryKind }) => [cluster, registryKind]),
       ),
-    checkContext: () =>
-      checkContextOf(config, parts.clock, {
+    checkContext: () => ({
+      ...checkContextOf(config, parts.clock, {
         node: identity.node,
         standing: parts.poolDesk.view().standing,
         hadAdvertised,
@@ -101,6 +103,12 @@ export function controlBackend(parts: ControlParts): ControlBackend {
         pool: membership.view,
         etcd: parts.replicas?.view().etcd,
       }),
+      others: parts.otherSites.current(),
+      closedMarkers:
+        parts.poolDesk.view().standing === 'waiting'
+          ? (parts.storage.state().markers ?? [])
+          : undefined,
+    }),
     lookup: (cluster, request, timeoutMs) => lookupAtPeer(replication, cluster, request, timeoutMs),
     onChange(listener) {
       const stops = [membership.onChange(listener), replication.onChange(listener)];

@@ -5,6 +5,7 @@ import { parametersOf } from '../health.ts';
 import type { DaemonHandlers, ProbeResult } from '../ipc/contract.ts';
 import { SyncerError, type ErrorCode } from '../errors.ts';
 import type { HeldSelection, Person } from '../gen/syncer/control/v1/control.ts';
+import { collectBundle } from '../support-bundle/collect.ts';
 import { controlApi } from './api-version.ts';
 import type { ControlClient } from './client.ts';
 
@@ -119,6 +120,9 @@ export function contractHandlers(
     incidents: (request) => call('listIncidents', request),
     logs: (request, signal) => stream('streamLogs', { ...request, follow: true }, signal),
     diagnostics: (request, signal) => stream('runDiagnostics', request, signal),
+    async *bundle() {
+      yield* await collectBundle(version, connected);
+    },
     config: () => call('getConfig', {}),
     validateConfig: (request) => call('validateConfig', request, configTimeoutMs),
     applyConfig: (request) => call('applyConfig', request, configTimeoutMs),

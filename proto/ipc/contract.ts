@@ -119,6 +119,8 @@ export const daemonContract = {
     z.strictObject({ level: name, part: name, tail: z.int().min(0).max(10_000) }),
   ),
   diagnostics: stream<DiagnosticResult>()(z.strictObject({ checks: z.array(name).max(100) })),
+  /** The files of the support bundle. */
+  bundle: stream<BundleFile>()(nothing),
   config: call<ConfigState>()(nothing),
   validateConfig: call<ValidateConfigResponse>()(
     z.strictObject({ changes: z.array(configChange).max(1000) }),
@@ -211,12 +213,14 @@ export interface ProbeResult {
   readonly detail: Readonly<Record<string, string | number>>;
 }
 
+export interface BundleFile {
+  readonly name: string;
+  readonly bytes: number;
+  readonly text: string;
+}
+
 export interface BundlePreview {
-  readonly files: readonly {
-    readonly name: string;
-    readonly bytes: number;
-    readonly text: string;
-  }[];
+  readonly files: readonly BundleFile[];
 }
 
 export type DaemonClient = Client<typeof daemonContract>;
