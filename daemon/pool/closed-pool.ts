@@ -20,6 +20,7 @@ import {
 import { newestOf, rotated } from './pool-keys.ts';
 import type { Roster } from './roster.ts';
 import {
+  clockToleranceMs,
   hasSigned,
   pemOf,
   readRoot,
@@ -212,6 +213,7 @@ export class ClosedPool {
     }
     const invitation = this.#invitations.find(request.secret, root.id, address);
     if (this.roster.expelled.has(root.id)) throw new SyncerError('invite.used', { site });
+    requireSimilarClock(request.nowMs ?? nowMs, nowMs);
     // Cloned machines have the same name.
     const names = this.roster.sites.flatMap(({ members }) => members.map((one) => one.node));
     const free = names.includes(node) ? freeName(`${node}-${site}`, names) : node;
@@ -356,6 +358,14 @@ export class ClosedPool {
       ...changes,
     });
   }
+}
+
+/** Otherwise the invitation would be used up by a site whose certificates nobody accepts. */
+function requireSimilarClock(joinerMs: number, ownMs: number): void {
+  if (Math.abs(joinerMs - ownMs) <= clockToleranceMs) return;
+  // It is worded for the site that joins.
+  const [here = '', there = ''] = [joinerMs, ownMs].map((ms) => new Date(ms).toJSON());
+  throw new SyncerError('invite.clocks-apart', { here, there });
 }
 
 /** Returns `wanted`, followed by a number if it is taken. */

@@ -41,8 +41,8 @@ export const catchUpMs = 5_000;
  */
 export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
   const members = pool.neighbours.filter(({ site }) => pool.roster.rootsOf(site).length > 0);
-  // The only other member would not report its own expulsion.
-  if (members.length < 2) return;
+  // The only other member would not report its own expulsion, but it knows whether the pool has been closed since.
+  if (members.length < (pool.roster.isClosed ? 2 : 1)) return;
   const answers: Knowledge[] = [];
   const answered = new Set<string>();
   const enough = Promise.withResolvers<void>();

@@ -33,6 +33,7 @@ export async function joinPool(
   const request = {
     ...{ secret: Buffer.from(invitation.secret), site, node, root: key.root, replica },
     consent: key.sign(consentText(site)),
+    nowMs,
   };
   const context = createSecureContext({ ca: pemOf(root.bytes), minVersion: 'TLSv1.3' });
   const credentials = ChannelCredentials.createFromSecureContext(context, {

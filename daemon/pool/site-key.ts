@@ -37,7 +37,7 @@ export interface IssuedCertificate {
 
 const dayMs = 86_400_000;
 /** Clocks may be wrong by this much. */
-const clockToleranceMs = dayMs;
+export const clockToleranceMs = dayMs;
 /** How long a certificate is valid. A higher value tolerates clocks that are further off. */
 const lifeMs = 7 * dayMs;
 /** RFC 5280, 4.1.2.5: a certificate without an end. */

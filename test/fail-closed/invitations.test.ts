@@ -106,6 +106,14 @@ row('invitations', {
   ],
 });
 
+it('a site whose clock is days ahead is told so, and does not use up its invitation', async () => {
+  const [a] = await closedPool('a');
+  const [b, code] = [new Machine('b'), a.invite()];
+  b.clock.jumpWallClock(72 * hourMs);
+  expect(await outcomeOf(() => b.join(code))).toBe('invite.clocks-apart');
+  expect(await present(code)).toBe('ok');
+});
+
 it('a founder that is restored from before its first guest learns from that guest', async () => {
   const [a] = await closedPool('a');
   const code = a.invite();

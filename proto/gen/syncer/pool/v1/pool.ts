@@ -34,6 +34,8 @@ export interface JoinRequest {
   replica: boolean;
   /** Signed by that root: it speaks for this site, and no other. */
   consent: string;
+  /** The clock of the new syncer, in milliseconds since 1970. */
+  nowMs?: number | undefined;
 }
 
 export interface JoinResponse {
@@ -90,6 +92,7 @@ function createBaseJoinRequest(): JoinRequest {
     root: Buffer.alloc(0),
     replica: false,
     consent: '',
+    nowMs: undefined,
   };
 }
 
@@ -112,6 +115,9 @@ export const JoinRequest: MessageFns<JoinRequest> = {
     }
     if (message.consent !== '') {
       writer.uint32(50).string(message.consent);
+    }
+    if (message.nowMs !== undefined) {
+      writer.uint32(57).double(message.nowMs);
     }
     return writer;
   },
@@ -177,6 +183,14 @@ export const JoinRequest: MessageFns<JoinRequest> = {
             message.consent = reader.string();
             continue;
           }
+          case 7: {
+            if (tag !== 57) {
+              break;
+            }
+
+            message.nowMs = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -200,6 +214,7 @@ export const JoinRequest: MessageFns<JoinRequest> = {
     message.root = object.root ?? Buffer.alloc(0);
     message.replica = object.replica ?? false;
     message.consent = object.consent ?? '';
+    message.nowMs = object.nowMs ?? undefined;
     return message;
   },
 };
