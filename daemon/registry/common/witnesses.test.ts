@@ -76,7 +76,9 @@ it('does not read all instances again while new ones are added', () => {
   expect(all).toHaveBeenCalledOnce();
 });
 
-it('doubts what is missing of the same second as the newest registration that is still there', () => {
+it('also doubts the last second that has survived, if later ones are missing', () => {
   const sameSecond = ['99 s/old', '100 s/a', '100 s/b'];
-  expect(newerThanKept(sameSecond, (one) => one === '100 s/a')).toEqual(['s/b']);
+  const isThere = (one: string): boolean => one === '100 s/a';
+  expect(newerThanKept(sameSecond, isThere)).toEqual([]);
+  expect(newerThanKept([...sameSecond, '101 s/c'], isThere)).toEqual(['s/b', 's/c']);
 });

@@ -76,8 +76,8 @@ export function hasKept(
 }
 
 /**
- * Returns the keys of the missing witnesses that are not older than one that is still there, or `undefined` if none is
- * there. Their absence proves nothing, because the registry may have returned to a state before them.
+ * Returns the keys of the witnesses that may be newer than all that are still there, or `undefined` if none is there.
+ * Their absence proves nothing, because the registry may have returned to a state before them.
  */
 export function newerThanKept(
   witnesses: readonly Witness[],
@@ -86,9 +86,9 @@ export function newerThanKept(
   const kept = witnesses.filter(isThere).map(orderOf);
   if (kept.length === 0) return undefined;
   const last = Math.max(...kept);
-  // A ServiceCenter counts in seconds, and a backup may lie between two registrations of the same second.
-  const mayBeNewer = (witness: Witness): boolean => orderOf(witness) >= Math.max(1, last);
-  return witnesses.filter((witness) => mayBeNewer(witness) && !isThere(witness)).map(keyOf);
+  if (witnesses.every((witness) => orderOf(witness) <= last)) return [];
+  // A ServiceCenter counts in seconds, so the backup may lie between two registrations of the last one.
+  return witnesses.filter((witness) => orderOf(witness) >= last && !isThere(witness)).map(keyOf);
 }
 
 /** Whether the registry has neither lost its data nor returned to a backup. An older witness would survive that. */
