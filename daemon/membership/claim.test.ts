@@ -143,6 +143,23 @@ describe('a syncer speaks for its site', () => {
     expect([claim.mayExport(), world.isDuplicate]).toEqual([true, false]);
   });
 
+  it('if its registry changes while gossip still lists a syncer that has crashed', async () => {
+    const { world, claim, pass } = syncer({ others: [holder()], sample: real });
+    await pass(5);
+    Object.assign(world, { answers: false, sample: test });
+    await pass(60);
+    expect([claim.mayExport(), world.isDuplicate]).toEqual([true, false]);
+  });
+
+  it('if its registry changes long after a member with its node name had the same one', async () => {
+    const { world, pass, emit } = syncer({ others: [], sample: real });
+    emit({ type: 'namesake', other: { ...holder(), name: 'self', address: '10.0.0.9' } });
+    await pass(5);
+    world.sample = test;
+    await pass(60);
+    expect(world.isDuplicate).toBe(false);
+  });
+
   it.each([
     ['a duplicate', { others: [holder({ claim: 'duplicate' })] }],
     ['a clone whose clock is behind', { others: [holder({ claim: { rank: 0, startedMs: 0 } })] }],

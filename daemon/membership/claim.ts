@@ -50,6 +50,8 @@ const pingTimeoutMs = 2_000;
 const failureNoticedMs = 120_000;
 /** The samples of one registry may differ for this long, because they are published only every few seconds. */
 const sampleDelayMs = 15_000;
+/** A syncer that we ran beside keeps the better claim for this long, because it may only be restarting. */
+const holderReturnsMs = 600_000;
 
 /** A syncer with our site name and a better claim. */
 interface Rival {
@@ -57,8 +59,8 @@ interface Rival {
   readonly tags: SyncerTags;
   readonly seen: {
     readonly sinceMs: number;
-    /** Right after a crash, gossip still lists the machine that a restored site replaces. */
-    isProvenAlive: boolean;
+    /** Right after a crash, gossip still lists the machine that a restored site replaces. Only an answer counts. */
+    answeredMs: number | undefined;
     sample: string;
     wasSame: boolean;
     differsSinceMs: number | undefined;
@@ -76,7 +78,8 @@ export class Claim {
   #isDuplicate: boolean;
   #isEstablished = false;
   #hadCompany = false;
-  #hadRival = false;
+  #rivalSeenMs = -Infinity;
+  #gaveWayToNamesake = false;
   #timer: Timer | undefined;
   #stopListening: (() => void) | undefined;
 
@@ -86,9 +89,9 @@ export class Claim {
     this.#isDuplicate = options.store.isDuplicate;
   }
 
-  /** Whether a running member has our node name. */
+  /** Whether we have given way to a member with our node name. */
   get hasNamesake(): boolean {
-    return [...this.#namesakes.keys()].some((key) => this.#rivals.get(key)?.seen.isProvenAlive);
+    return this.#gaveWayToNamesake;
   }
 
   get tag(): ClaimTag {
@@ -106,7 +109,7 @@ export class Claim {
       const likeness = this.#likeness(rival);
       // A replica passes on the export of its leader, also while its own registry does not answer.
       const isUnread = this.#isSingle && this.#options.registrySample() === '';
-      return likeness !== 'other' && !isUnread;
+      return rival.seen.wasSame || (likeness !== 'other' && !isUnread);
     });
   }
 
@@ -150,28 +153,32 @@ export class Claim {
     const listed = new Set(this.#seniors().map(({ member }) => describeMember(member)));
     for (const [key, rival] of this.#rivals) {
       const isListed = listed.has(key);
-      if (!rival.seen.isProvenAlive) {
+      if (rival.seen.answeredMs === undefined) {
         if (isListed) this.#prove(rival);
         else this.#rivals.delete(key);
         continue;
       }
-      this.#hadRival = true;
+      this.#rivalSeenMs = this.#options.clock.monotonicMs();
       const verdict = this.#judge(rival, isListed);
       if (verdict === (this.#isDuplicate ? 'same' : 'other')) return this.#changeVerdict(rival);
-      // A rival that has gone is judged once, as soon as our registry can be compared with its last sample.
-      if (!isListed && this.#options.registrySample() !== '') this.#rivals.delete(key);
+      // A rival that has gone is judged once, as soon as our registry can be compared with its last sample. So is a
+      // namesake, whose tags are not kept up to date.
+      if (this.#options.registrySample() === '') continue;
+      if (!isListed) this.#rivals.delete(key);
+      if (rival.seen.differsSinceMs === undefined) this.#namesakes.delete(key);
     }
     this.#establish(pool);
   }
 
   #establish(pool: ClaimPool): void {
-    const { store, logger } = this.#options;
+    const { store, clock, logger } = this.#options;
     if (this.#isEstablished || this.#isDuplicate) return;
     const hadCompany = this.#hadCompany;
     // Members arrive one by one, so the first look at a pool may lack the rival.
     this.#hadCompany = pool.members().some((one) => one.name !== pool.node && isAlive(one));
     // A clone of a machine with its registry differs only later, when the leases there have expired.
-    const isBesideHolder = this.#isSingle && this.#hadRival;
+    const isBesideHolder =
+      this.#isSingle && clock.monotonicMs() - this.#rivalSeenMs < holderReturnsMs;
     const isOpen = [...this.#rivals.values()].some(({ seen }) => !seen.wasSame);
     if (!hadCompany || !this.#hadCompany || isBesideHolder || isOpen) return;
     this.#isEstablished = true;
@@ -204,7 +211,7 @@ export class Claim {
       const known = this.#rivals.get(describeMember(member));
       const seen = known?.seen ?? {
         sinceMs: this.#options.clock.monotonicMs(),
-        isProvenAlive: false,
+        answeredMs: undefined,
         sample: '',
         wasSame: false,
         differsSinceMs: undefined,
@@ -217,11 +224,13 @@ export class Claim {
 
   #prove({ member, seen }: Rival): void {
     const { clock } = this.#options;
-    if (clock.monotonicMs() - seen.sinceMs >= failureNoticedMs) seen.isProvenAlive = true;
+    if (clock.monotonicMs() - (seen.differsSinceMs ?? seen.sinceMs) >= failureNoticedMs) {
+      seen.answeredMs = clock.monotonicMs();
+    }
     const take = (answered: boolean): void => {
-      seen.isProvenAlive ||= answered;
+      if (answered) seen.answeredMs = clock.monotonicMs();
       // No event tells that a namesake has failed.
-      if (!seen.isProvenAlive) this.#namesakes.delete(describeMember(member));
+      else this.#namesakes.delete(describeMember(member));
     };
     const address = { host: member.address, port: member.port };
     this.#pool?.ping(member.name, address, pingTimeoutMs).then(
@@ -251,13 +260,19 @@ export class Claim {
       !seen.wasSame &&
       hashesIn(seen.sample).length > 0 &&
       likenessOf(this.#options.registrySample(), seen.sample) === 'other';
-    return isClear || nowMs - seen.differsSinceMs >= sampleDelayMs ? 'other' : undefined;
+    if (isClear) return 'other';
+    // The sample of a syncer that has crashed stays as it was, while the registry changes.
+    const dueMs = seen.differsSinceMs + sampleDelayMs;
+    if ((seen.answeredMs ?? 0) >= dueMs) return 'other';
+    if (nowMs >= dueMs) this.#prove(rival);
+    return undefined;
   }
 
   #changeVerdict({ member }: Rival): void {
     const { own, store, logger, verdictChanged } = this.#options;
     const about = { cluster: own.cluster, holder: describeMember(member) };
     this.#isDuplicate = !this.#isDuplicate;
+    this.#gaveWayToNamesake = member.name === this.#pool?.node;
     this.stop();
     if (this.#isDuplicate) {
       const text = `two sites use the name '${own.cluster}': ${about.holder} keeps it`;

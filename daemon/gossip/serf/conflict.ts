@@ -1,6 +1,8 @@
 // Resolves a conflict of two members with the same name. The others are asked which address they
 // know, and the member that the majority does not know shuts down (serf.md §8 "Name conflict").
 
+import { isWildcard } from '../../support/address.ts';
+import { isOwnAddress } from '../../support/host-addresses.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import { putNewest } from '../../support/newest.ts';
 import { formatAddress, socketAddress, type Node } from '../memberlist/node.ts';
@@ -46,6 +48,7 @@ interface Verdict {
 
 interface ConflictPort {
   readonly self: string;
+  readonly bind: Address;
   readonly clock: Clock;
   readonly queries: QueryEngine;
   localNode(): Node;
@@ -75,15 +78,7 @@ export class NameConflicts {
     const { name } = existing;
     const holder = formatAddress(socketAddress(existing));
     const rival = formatAddress(socketAddress(other));
-    if (name === this.#port.self) {
-      const { host: address, port } = socketAddress(other);
-      const seen = {
-        status: 'alive',
-        roundTripMs: undefined,
-        sinceMs: this.#port.clock.nowMs(),
-      } as const;
-      this.#port.namesake({ name, address, port, tags: decodeTags(other.meta), ...seen });
-    }
+    if (name === this.#port.self) this.#tellNamesake(other);
     if (this.#open.has(name) || this.#open.size >= maxNames) return;
     this.#open.add(name);
     const resolving =
@@ -91,6 +86,16 @@ export class NameConflicts {
     void resolving
       .then((isConflict) => isConflict && this.#report(name, holder, rival))
       .finally(() => this.#open.delete(name));
+  }
+
+  #tellNamesake(other: Node): void {
+    const { bind, clock } = this.#port;
+    const { host: address, port } = socketAddress(other);
+    // An address that we had before, and still listen on: a ping would reach ourselves.
+    if (isWildcard(bind.host) && port === this.#port.localNode().port && isOwnAddress(address))
+      return;
+    const seen = { status: 'alive', roundTripMs: undefined, sinceMs: clock.nowMs() } as const;
+    this.#port.namesake({ name: other.name, address, port, tags: decodeTags(other.meta), ...seen });
   }
 
   /**

@@ -161,6 +161,7 @@ export class Serf {
       memberOf: (name) => this.#members.get(name),
       isRunning: () => this.#phase === 'running',
       report: (trouble) => this.#emit({ type: 'trouble', trouble }),
+      bind: options.memberlist.bind,
       namesake: (other) => this.#emit({ type: 'namesake', other }),
       lost: (detail) => void this.#evict(detail),
     });
