@@ -120,6 +120,7 @@ const clauseCodes = [
   'copies-contested',
   'unreachable-copies',
   'store-trouble',
+  'config-too-new',
   'state-lost',
   'notify-failing',
   'certificate-ending',
