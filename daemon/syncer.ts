@@ -281,8 +281,10 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     );
     const gossip = await pool.start();
     gossipAddress.resolve(ownGossipAddress(config.gossip, gossip));
-    // A clone would announce the departure of the original, whose node name it has.
-    undo.push({ name: 'gossip', run: () => (claim.hasNamesake ? pool.close() : pool.leave()) });
+    // A duplicate does not announce its departure: it may have the node name of the original, and has to find the pool
+    // again when it restarts after a verdict.
+    const isDuplicate = (): boolean => claimStore.isDuplicate || claim.tag === 'duplicate';
+    undo.push({ name: 'gossip', run: () => (isDuplicate() ? pool.close() : pool.leave()) });
     syncersOf = createSyncerHosts(pool, config.peers.static);
     // Tell the peers before the pool announces that we left, because then nobody listens to us any more.
     undo.push({ name: 'replication', run: sayGoodbye });
