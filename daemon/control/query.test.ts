@@ -8,7 +8,7 @@ import { runQuery } from './query.ts';
 import { instanceRow } from './samples.fixture.ts';
 
 /** Returns a backend of beijing. `from` answers its queries, with more instances than fit into one answer. */
-function backend(from: string) {
+function backend(from: string, isForSomeSites = false) {
   const { key, instance } = instanceRow(1);
   const service = {
     ...{ ...key, serviceId: instance.serviceId, description: '', level: '', alias: '', status: '' },
@@ -18,11 +18,15 @@ function backend(from: string) {
     ...instance,
     instanceId: `i-${index}`,
   }));
-  const engine: Partial<SyncEngine> = { lookup: () => [{ service, instances }] as never };
+  const origin = from === 'bj-1' ? 'beijing' : 'shanghai';
+  const engine: Partial<SyncEngine> = {
+    lookup: () => (isForSomeSites ? [] : [{ service, instances }]) as never,
+    lookupOffered: (cluster) => (cluster === origin ? [{ service, instances }] : []) as never,
+  };
   const pool: Partial<GossipPool> = {
     query: async (name, payload) => {
       const answer = answerLookup(engine as SyncEngine, { name, payload, from });
-      return { asked: 1, acks: [], responses: [{ from, payload: answer! }] };
+      return { asked: 1, acks: [from], responses: answer ? [{ from, payload: answer }] : [] };
     },
   };
   return fixtureBackend('/tmp', { engine, pool });
@@ -35,6 +39,18 @@ it('has all instances of its own site, which is no peer that could be asked', as
   expect(answers).toMatchObject([{ cluster: 'beijing', total: 41, truncated: false, error: '' }]);
   expect(answers[0]?.hits[0]?.instances).toHaveLength(40);
 });
+
+it.each([
+  ['bj-1', 'beijing'],
+  ['sh-1', 'shanghai'],
+])(
+  'finds a service that %s offers to some sites only, including this one',
+  async (node, cluster) => {
+    const { answers } = await runQuery(backend(node, true), { ...request, limit: 11 });
+    expect(answers).toMatchObject([{ cluster, node, total: 41, truncated: true }]);
+    expect(answers[0]?.hits[0]?.instances).toHaveLength(10);
+  },
+);
 
 it('passes on why a site did not answer, for the reader to get in words', async () => {
   const cause = new Error(

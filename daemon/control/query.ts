@@ -53,11 +53,46 @@ export async function runQuery(
       // A cluster that acknowledges but does not answer has nothing.
       .filter((cluster) => cluster !== undefined && !answers.has(cluster) && !acked.has(cluster)),
   );
+  const heard = [...new Set([backend.identity.cluster, ...answers.keys(), ...acked])];
+  const complete = await Promise.all(
+    heard
+      .filter((cluster) => cluster !== undefined)
+      .sort()
+      .map(async (cluster) => {
+        const node = outcome.acks.find((name) => clusterOf(members, name) === cluster);
+        const none = { cluster, node: node ?? backend.identity.node, hits: [], total: 0 };
+        const answer = (await answers.get(cluster)) ?? { ...none, truncated: false, error: '' };
+        return withOffered(backend, answer, request, limit);
+      }),
+  );
   return {
     asked: outcome.asked,
-    answers: (await Promise.all(answers.values())).sort((a, b) => (a.cluster < b.cluster ? -1 : 1)),
+    answers: complete.filter(({ total, error }) => total > 0 || error !== ''),
     silent: [...silent].filter((cluster) => cluster !== undefined).sort(),
   };
+}
+
+/**
+ * Adds the services that the cluster offers to some sites only. It cannot tell who asks over gossip, so it leaves them
+ * out of its answer, but we have those that are offered to us.
+ */
+function withOffered(
+  { engine }: ControlBackend,
+  answer: ClusterAnswer,
+  { service, instance }: QueryRequest,
+  limit: number,
+): ClusterAnswer {
+  if (answer.truncated || answer.error !== '') return answer;
+  const listed = new Set(answer.hits.map(({ serviceId }) => serviceId));
+  const hits = [...answer.hits];
+  let { total } = answer;
+  for (const hit of engine.lookupOffered(answer.cluster, service, instance || undefined)) {
+    if (listed.has(hit.service.serviceId)) continue;
+    const room = limit - total - 1;
+    if (room >= 0) hits.push(viewHit({ ...hit, instances: hit.instances.slice(0, room) }));
+    total += 1 + hit.instances.length;
+  }
+  return { ...answer, hits, total, truncated: total > limit };
 }
 
 interface Answered {

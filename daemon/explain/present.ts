@@ -1,6 +1,6 @@
 // The answer if matching instances are known: in the registry, or offered by a site.
 
-import { textArgument, type TextValue } from '../../proto/health.ts';
+import { textArgument, textOf, type TextValue } from '../../proto/health.ts';
 import type { Reason } from '../model/reason.ts';
 import { serviceTitle } from '../model/service.ts';
 import { nowhere } from '../sync/places.ts';
@@ -115,12 +115,20 @@ function answerFor(
   const told = (name: string): string => textArgument(reason, name) ?? '';
   switch (situation) {
     case 'here': {
-      const rule = ruleThatKeepsHome(facts, instances);
-      if (rule !== undefined) return answer('kept-home', { service, rule }, 'edit-rule', rule);
+      const own = ownServices(facts, instances);
+      const rule = own[0]?.rule ?? '';
+      if (own.length > 0 && own.every(({ included }) => !included)) {
+        return answer('kept-home', { service, rule }, 'edit-rule', rule);
+      }
       const isOurs = instances.every(({ state }) => state === 'native');
+      const here = answer('here', { service, count, address }, 'show-instances', name);
+      const sites = [...new Set(own.flatMap(({ offeredTo = [] }) => offeredTo))].join(', ');
+      const isLimited = own.length > 0 && own.every(({ offeredTo }) => offeredTo !== undefined);
       return (
         (isOurs ? notTakenThere(facts, service) : undefined) ??
-        answer('here', { service, count, address }, 'show-instances', name)
+        (isLimited
+          ? { ...here, sentence: textOf('why.offered-to', { service, rule, sites }) }
+          : here)
       );
     }
     case 'unreachable': {
@@ -191,15 +199,14 @@ function subjectOf(instances: readonly FoundInstance[]): string {
   return titles.size === 1 ? title : (instances[0]?.key.name ?? '');
 }
 
-/** Returns the export rule that keeps a native service from other sites, if any. */
-function ruleThatKeepsHome(
+/** Returns the services of these instances if all are native, and there are other sites to export them to. */
+function ownServices(
   { services, cluster, sites }: Facts,
   instances: readonly FoundInstance[],
-): string | undefined {
-  if (sites.length === 0 || instances.some(({ state }) => state !== 'native')) return undefined;
+): Facts['services'] {
+  if (sites.length === 0 || instances.some(({ state }) => state !== 'native')) return [];
   const titles = new Set(instances.map(({ key }) => serviceTitle(key)));
-  const own = services.filter((each) => each.cluster === cluster && titles.has(serviceTitle(each)));
-  return own.length > 0 && own.every(({ included }) => !included) ? own[0]?.rule : undefined;
+  return services.filter((each) => each.cluster === cluster && titles.has(serviceTitle(each)));
 }
 
 /** Returns the answer for a service of this site if another site takes nothing from here. */

@@ -55,6 +55,16 @@ const situations: readonly Situation[] = [
     'syncer config show',
   ],
   [
+    'registered here, and offered to some sites only',
+    'payments',
+    {
+      instances: [found('beijing', 'native')],
+      services: [known('beijing', { offeredTo: ['shanghai'], rule: 'bank' })],
+    },
+    'shop/payments 1.0.0 is here and UP, but the export rule “bank” offers it only to shanghai.',
+    'syncer instances payments',
+  ],
+  [
     'registered here, and paused at another site',
     'payments',
     {

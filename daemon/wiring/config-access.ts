@@ -117,7 +117,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     const problems = [...(file.path === '' ? [noFile] : []), ...after.problems].map(mistakeOf);
     const change = rules.changeOf(settingsOf(after, text), orderedKeys(after, edits));
     const areOthers =
-      after.config && Object.keys(change.values).some((key) => /^rules\./.test(key));
+      after.config && Object.keys(change.values).some((key) => key.startsWith('rules.'));
     return {
       problems: [
         ...locked.map(({ key, source }) => lockedMistake(key, sourceName(source))),
