@@ -9,6 +9,7 @@ import { holdDataDir } from './config/data-dir.ts';
 import { keptIdentity, rememberName } from './config/site-name.ts';
 import { controlAddress } from '../proto/control/address.ts';
 import { tellOrders } from './cluster/single-orders.ts';
+import { shareRules } from './cluster/site-rules.ts';
 import { answerLookup, lookupQuery } from './control/lookup.ts';
 import type { ConfigAccess, LogSource, RuleLoss } from './control/ports.ts';
 import { startControlServer } from './control/server.ts';
@@ -320,6 +321,15 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     const replicas = claimStore.isDuplicate
       ? undefined
       : replica?.begin({ pool, membership, replication, engine });
+    if (replica !== undefined && parts.rules !== undefined) {
+      shareRules({
+        ...{ node, orders: replica.orders, rules: parts.rules, clock, logger: log('cluster') },
+        replicas: () =>
+          membership.view.replicas.flatMap(({ name, status }) => (status === 'alive' ? name : [])),
+        single: () => replica.single(),
+        withheld: () => engine.withheldRules(),
+      });
+    }
     undo.push({ name: 'cluster', run: () => replica?.stop() });
     pool.onEvent((event) => {
       if (event.type !== 'evicted') return;

@@ -296,6 +296,7 @@ function engineOf(
     stopWaiting: () => Promise.resolve(false),
     resume: (cluster) => order(`resume ${cluster ?? 'all'}`),
     lookup: () => [],
+    lookupOffered: () => [],
     exported: () => undefined,
     onChange: listen,
     ...more,
