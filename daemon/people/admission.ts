@@ -66,7 +66,7 @@ export function admit(policy: Policy, sources: readonly Claims[]): Admitted {
 /** Whether more claims could change the decision. */
 export function lacksClaims(policy: Policy, sources: readonly Claims[]): boolean {
   const { claim, domains = [] } = policy;
-  const usesAddress = addressClaims.has(claim) || domains.length > 0;
+  const usesAddress = claim === 'email' || domains.length > 0;
   return (
     firstOf(claim, sources) === undefined ||
     (usesAddress && emailOf(sources).isVerified === undefined)

@@ -38,13 +38,15 @@ export async function discover(settings: ProviderSettings, clock: Clock): Promis
   const { issuer, clientId, secretFile } = settings;
   const secret = secretFile === undefined ? settings.secret : readConfigText(secretFile).trim();
   const request = requester(settings.ca);
-  // The configuration decides whether plain http is allowed.
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- marked so only to stand out
-  const execute = issuer.startsWith('http:') ? [oidc.allowInsecureRequests] : [];
+  const allowScheme = (config: oidc.Configuration): void => {
+    // The configuration decides whether plain http is allowed.
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- marked so only to stand out
+    if (issuer.startsWith('http:')) oidc.allowInsecureRequests(config);
+  };
   let clockOffsetMs: number | undefined;
   const discovered = await oidc.discovery(new URL(issuer), clientId, undefined, undefined, {
     timeout: timeoutSeconds,
-    execute,
+    execute: [allowScheme],
     async [oidc.customFetch](url, options) {
       const answer = await request(url, options);
       const date = Date.parse(answer.headers.get('date') ?? '');
@@ -67,7 +69,7 @@ export async function discover(settings: ProviderSettings, clock: Clock): Promis
     const config = new oidc.Configuration(server, clientId, client, authentication);
     config.timeout = timeoutSeconds;
     config[oidc.customFetch] = request;
-    for (const apply of execute) apply(config);
+    allowScheme(config);
     return config;
   };
   const [first, second] = authenticationsOf(secret, server);

@@ -37,7 +37,9 @@ it('an alert waits for a busy robot, visibly, over a crash', { timeout: 240_000 
       ...{ cluster: 'beijing', registries: [`http://${host}`], dataDir },
       flags: ['--config', file, ...flags],
     });
-    onTestFinished(async () => void (await daemon.stop()));
+    onTestFinished(async () => {
+      await daemon.stop();
+    });
     return daemon;
   };
 
