@@ -65,7 +65,7 @@ it('fails only if no site answers', async () => {
     'peer:unknown': expect.stringMatching(/^warn Its address is unknown/) as string,
     peers: 'fail None of the 2 other sites answers.',
   });
-  expect((await run({ sites: [down, site('b')] })).peers).toBe('warn 1 of 2 answers.');
+  expect((await run({ sites: [down, site('b')] })).peers).toBe('warn Answering: 1 of 2.');
   expect((await run({ sites: [{ ...down, stream: { clock: undefined } }] })).peers).toMatch(/^ok/);
   expect((await run({ sites: [] })).peers).toMatch(/^skipped/);
 });

@@ -86,7 +86,7 @@ describe('a syncer becomes a duplicate', () => {
     const { world, claim, pass, emit } = syncer({ others: [], sample: test });
     emit({ type: 'namesake', other: { ...holder(), name: 'self', address: '10.0.0.9' } });
     await pass(2);
-    expect([world.isDuplicate, claim.hasNamesake]).toEqual([true, true]);
+    expect([world.isDuplicate, claim.tag]).toEqual([true, 'duplicate']);
   });
 
   it('if the original restarts before our registry has been read', async () => {

@@ -79,7 +79,6 @@ export class Claim {
   #isEstablished = false;
   #hadCompany = false;
   #rivalSeenMs = -Infinity;
-  #gaveWayToNamesake = false;
   #timer: Timer | undefined;
   #stopListening: (() => void) | undefined;
 
@@ -87,11 +86,6 @@ export class Claim {
     this.#options = options;
     this.#startedMs = options.clock.nowMs();
     this.#isDuplicate = options.store.isDuplicate;
-  }
-
-  /** Whether we have given way to a member with our node name. */
-  get hasNamesake(): boolean {
-    return this.#gaveWayToNamesake;
   }
 
   get tag(): ClaimTag {
@@ -272,7 +266,6 @@ export class Claim {
     const { own, store, logger, verdictChanged } = this.#options;
     const about = { cluster: own.cluster, holder: describeMember(member) };
     this.#isDuplicate = !this.#isDuplicate;
-    this.#gaveWayToNamesake = member.name === this.#pool?.node;
     this.stop();
     if (this.#isDuplicate) {
       const text = `two sites use the name '${own.cluster}': ${about.holder} keeps it`;
