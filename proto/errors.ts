@@ -247,7 +247,6 @@ export const errorTable = {
   'service.no-start': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
   'service.no-stop': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
 
-
   'accept.holder-runs': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
 
   'bundle.unwritable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },

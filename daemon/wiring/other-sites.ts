@@ -35,7 +35,7 @@ export interface SiteWatchParts {
   readonly pool: Pick<GossipPool, 'members' | 'onEvent' | 'ping'>;
   readonly engine: Pick<SyncEngine, 'status'>;
   readonly credentials: Credentials;
-  readonly roster: () => Pick<Pool, 'sites' | 'expelled'>;
+  readonly roster: () => Pick<Pool, 'standing' | 'sites' | 'expelled'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -57,15 +57,13 @@ export function watchOtherSites(parts: SiteWatchParts): SiteWatch {
   const known = (): KnownSites => {
     const { peers, retired = [] } = engine.status();
     const inPool = sitesInPool(pool.members());
-    const { sites, expelled } = parts.roster();
+    const { standing, sites, expelled } = parts.roster();
     const closed = new Set([config.clusterName, ...retired, ...expelled]);
     // After a restart, gossip lists only those that answer, and the engine only those with copies.
     const isAlone = [...inPool.keys()].every((name) => name === config.clusterName);
     const earlier = isAlone ? stored.keys() : [];
     const names = new Set([
-      ...inPool.keys(),
-      ...sites,
-      ...earlier,
+      ...(standing === 'closed' ? sites : [...inPool.keys(), ...earlier]),
       ...peers.map(({ cluster }) => cluster),
     ]);
     const open = [...names].filter((name) => !closed.has(name)).sort(compareText);
