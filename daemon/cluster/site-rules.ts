@@ -10,7 +10,7 @@ import { siteRulesSchema, type SiteRules } from '../config/rules-record.ts';
 import type { Rule } from '../model/rules.ts';
 import { ordersPrefix, type EtcdOrders, type OrderFollower } from '../store/etcd-orders.ts';
 import type { Clock } from '../support/clock.ts';
-import type { EtcdKv } from '../support/etcd/kv.ts';
+import type { EtcdEntry, EtcdKv } from '../support/etcd/kv.ts';
 import { grpcReason } from '../support/grpc-reason.ts';
 import type { Logger } from '../support/logger.ts';
 import type { RuleSharing, RulesInForce } from '../wiring/rules-in-force.ts';
@@ -161,7 +161,7 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
     if (single !== undefined) return single;
     if (this.#joinedMs !== undefined && this.#unreported().length === 0) return undefined;
     const { entry } = await etcd.get(epochKey);
-    const node = entry && readTerm(entry).node;
+    const node = entry && nodeOfTerm(entry);
     return node === undefined || this.#hasReported(node) ? undefined : node;
   }
 
@@ -210,6 +210,15 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
     // The rules of a single syncer replace those of an earlier cluster.
     if (former === single()) return { ...next, decided: [], isFromLeader: false };
     return site.awaited === undefined ? next : site;
+  }
+}
+
+function nodeOfTerm(entry: EtcdEntry): string | undefined {
+  try {
+    return readTerm(entry).node;
+  } catch {
+    // No syncer wrote it. The election reports that, but only once this replica may campaign.
+    return undefined;
   }
 }
 

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { MemoryEtcd } from '../../daemon/cluster/etcd.fixture.ts';
+import { epochKey } from '../../daemon/cluster/terms.ts';
 import { ordersPrefix } from '../../daemon/store/etcd-orders.ts';
 import { loadChecked } from '../../daemon/wiring/load-checked.ts';
 import { migrateRules } from '../../daemon/wiring/migrate-rules.ts';
@@ -229,6 +230,12 @@ describe('the first rules of a site', () => {
     await b.set();
     await expectHidden([b]);
     expect(await b.lead()).toEqual([]);
+  });
+
+  it('do not hide from the election that something else has written its term', async () => {
+    await site.done(site.etcd.client().commit([], [{ type: 'put', key: epochKey, value: '?' }]));
+    const [a] = await site.three();
+    expect(a.running.orders.isCurrent).toBe(true);
   });
 
   it('come with a warning about a replica that does not follow them', async () => {
