@@ -99,11 +99,7 @@ export function createReader(parts: ReaderParts): Reader {
       feed.times.told(blindMs);
       loop.wake();
     },
-    reset(detail: string) {
-      resets += 1;
-      logger.info({ detail }, 'the index of the registry was reset: everything is read again');
-      mayBeAnother();
-    },
+    reset: (detail: string) => wentBack(detail),
   };
   const namesWatch = createBlockingWatch({
     ...watchParts,
@@ -130,6 +126,14 @@ export function createReader(parts: ReaderParts): Reader {
     interruptions += 1;
   };
 
+  const wentBack = (detail: string): void => {
+    resets += 1;
+    logger.info({ detail }, 'the index of the registry was reset: everything is read again');
+    // After an interruption, it may only be a server that still reads its log.
+    if (readAfter === interruptions) sameData.restored();
+    mayBeAnother();
+  };
+
   const readServices = (
     names: ReadonlySet<string>,
     consistent: boolean,
@@ -138,6 +142,10 @@ export function createReader(parts: ReaderParts): Reader {
       const answer = await api.service(name, { consistent });
       if (!answer.ok) return answer.trouble;
       const { index, value } = answer.value;
+      // This reading may be ahead of the blocking queries.
+      const wasRestored = readAfter === interruptions && index < mirror.indexOf(name);
+      if (wasRestored)
+        wentBack(`the index of ${name} went from ${mirror.indexOf(name)} to ${index}`);
       const isSteady = readAfter === interruptions;
       feed.took(mirror.apply(name, index, value.filter(isPlain), isSteady));
       return undefined;

@@ -13,3 +13,10 @@ it.each([
   data.saw(170);
   expect(data.compare(index, servers)).toBe(isSame);
 });
+
+it('does not take a restored snapshot for the same data, whatever is written afterwards', () => {
+  const data = new SameData();
+  data.compare(100, servers);
+  data.restored();
+  expect([data.compare(200, servers), data.compare(200, servers)]).toEqual([false, true]);
+});

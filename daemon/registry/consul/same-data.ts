@@ -13,6 +13,11 @@ export class SameData {
     this.#index = Math.max(this.#index, index);
   }
 
+  /** Call this when a snapshot was restored. The next write would raise the index above all earlier ones. */
+  restored(): void {
+    this.#index = Infinity;
+  }
+
   /**
    * Returns true if the data is the same as in the previous call. `index` is that of the catalog,
    * `instances` are Consul's servers.

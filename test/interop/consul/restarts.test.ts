@@ -30,6 +30,32 @@ describe.skipIf(missing !== '')(`a Consul that was down${missing}`, () => {
     expect(observed.instance(one)).toBeDefined();
   });
 
+  it('proves no removal if a snapshot is restored while it runs', async () => {
+    const consul = await server();
+    const observed = driverAt(consul.url, {}, { known: 0 });
+    const register = async (ids: readonly string[]): Promise<void> => {
+      for (const ID of ids) {
+        const Service = { ID, Service: 'orders', Port: 80 };
+        const entry = { Node: 'external', Address: '10.0.0.1', Service };
+        expect((await call(consul.url, 'PUT', '/catalog/register', entry)).status).toBe(200);
+      }
+      const isSeen = (id: string): boolean =>
+        observed.changes.some(({ instances }) =>
+          instances.some((one) => one.instanceId.startsWith(id)),
+        );
+      await poll(() => (ids.every(isSeen) ? true : undefined), limitMs);
+    };
+    await observed.untilCondition('answering', limitMs);
+    await register(['a', 'b', 'c', 'd']);
+    const body = await (await fetch(`${consul.url}/v1/snapshot`)).arrayBuffer();
+    await register(['new-1', 'new-2']);
+    expect((await fetch(`${consul.url}/v1/snapshot`, { method: 'PUT', body })).status).toBe(200);
+    const isDecided = () =>
+      observed.removed.length > 0 || observed.condition === 'waiting-for-owners';
+    await poll(() => (isDecided() ? true : undefined), limitMs);
+    expect(observed.removed).toEqual([]);
+  });
+
   it('causes no removals if it is one of three servers, or even two of them', async () => {
     const [first, ...others] = await startConsulCluster();
     for (const each of [first, ...others]) onTestFinished(() => each.close());
