@@ -2,17 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { MemoryEtcd } from './etcd.fixture.ts';
-import { register, type Registration } from './registration.ts';
+import { register, type Registrant, type Registration } from './registration.ts';
 
 function place() {
   const clock = new VirtualClock();
   const etcd = new MemoryEtcd(clock);
   const stops = new Map<string, AbortController>();
   /** Registers a node and returns the result. */
-  const come = async (
-    node: string,
-    more: { readonly cluster?: string; readonly registry?: string } = {},
-  ): Promise<Registration> => {
+  const come = async (node: string, more: Partial<Registrant> = {}): Promise<Registration> => {
     const stop = new AbortController();
     stops.set(node, stop);
     const who = { node, cluster: 'west', registry: 'r1', ...more };
@@ -50,6 +47,12 @@ describe('the registration of replicas', () => {
   it('accepts a replica that returns under its name', async () => {
     const { come } = place();
     for (const node of ['one', 'two', 'three', 'two']) await come(node);
+  });
+
+  it('accepts a member that replaces a replica whose entry has not expired yet', async () => {
+    const { come } = place();
+    for (const node of ['one', 'two', 'three']) await come(node);
+    await expect(come('new', { isMember: true })).resolves.toHaveProperty('leave');
   });
 
   it('refuses another cluster in the same etcd', async () => {

@@ -15,6 +15,8 @@ export interface Registrant {
   readonly cluster: string;
   readonly node: string;
   readonly registry: string;
+  /** Set if it runs a member. etcd admits three of those, whatever entries their predecessors have left. */
+  readonly isMember?: boolean;
 }
 
 const replicaPrefix = `${ownPrefix}replicas/`;
@@ -117,7 +119,7 @@ function judge(entries: readonly EtcdEntry[], who: Registrant): void {
   if (differs !== undefined) {
     throw new SyncerError('cluster.other-registry', { node: nodeOf(differs) });
   }
-  if (before.length >= maxReplicas) {
+  if (who.isMember !== true && before.length >= maxReplicas) {
     const members = before.map(nodeOf).sort().join(', ');
     throw new SyncerError('cluster.fourth-replica', { node: who.node, members });
   }

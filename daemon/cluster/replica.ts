@@ -215,7 +215,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       leader: () => running?.election.leader?.node,
       handOver: async () => running?.election.handOver(),
     });
-    const who = { cluster, node, registry: options.registry };
+    const who = { cluster, node, registry: options.registry, isMember: own !== undefined };
     const registration = await register(etcd, who, { clock, logger, signal });
     store.attach(etcd);
     held.attach(etcd);
