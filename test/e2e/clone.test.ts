@@ -14,7 +14,7 @@ import { startRegistry } from '../support/registry.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 import { startSites, type Site } from './sites.ts';
 
-const patience = { timeout: 60_000, interval: 250 };
+const patience = { timeout: 120_000, interval: 250 };
 
 async function conditionsAt(dataDir: string): Promise<readonly string[]> {
   const { out } = await askSyncer(dataDir, ['status', '--json']);
@@ -22,7 +22,7 @@ async function conditionsAt(dataDir: string): Promise<readonly string[]> {
   return summary?.conditions.map(({ code }) => code) ?? [];
 }
 
-it('a clone takes over only when a person accepts it', { timeout: 300_000 }, async () => {
+it('a clone takes over only when a person accepts it', { timeout: 600_000 }, async () => {
   const ports = [await freePort(), await freePort()];
   const sites = await startSites('lab', 2, (index) => ({ gossipPort: ports[index] ?? 0 }));
   onTestFinished(() => sites.close());

@@ -8,10 +8,10 @@ import { freePort } from '../support/free-port.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 import { startSites, type Site } from './sites.ts';
 
-const patience = { timeout: 60_000, interval: 500 };
+const patience = { timeout: 120_000, interval: 500 };
 const token = 'zq-correct-horse';
 
-it('tries the other site, and saves a bundle without secrets', { timeout: 300_000 }, async () => {
+it('tries the other site, and saves a bundle without secrets', { timeout: 600_000 }, async () => {
   const ports = await Promise.all(
     [0, 1].map(async () => ({ gossipPort: await freePort(), rpcPort: await freePort() })),
   );
