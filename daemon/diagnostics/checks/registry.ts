@@ -51,6 +51,9 @@ function findingOf({ address, version, trouble, tookMs }: RegistryLook): CheckFi
     return ok('doctor.text.registry', values);
   }
   const { reason, detail } = trouble;
+  if (reason === 'replaced') {
+    return fail('errors.registry.replaced.text', 'errors.registry.replaced.remedy', { detail });
+  }
   return reason === 'refused-rights'
     ? fail('doctor.text.registry-refuses', 'doctor.remedy.registry-rights', { address, detail })
     : fail('doctor.text.registry-silent', 'doctor.remedy.registry-silent', { address, detail });
