@@ -76,6 +76,7 @@ function textKeys(code: HealthCode): TextKeys {
 
 /** A registry whose content is in doubt does answer. */
 function registryClause(code: HealthCode): MessageKey {
+  if (code === 'registry-replaced') return 'health.clause.registry-replaced';
   if (code === 'registry-differing-nodes') return 'health.clause.registry-differing';
   const isWait = code === 'registry-waiting-for-owners' || code === 'registry-suspicious-loss';
   return isWait ? 'health.clause.registry-waiting' : 'health.clause.registry';
