@@ -325,7 +325,7 @@ export function describeError(
 
 const unusable = [
   ...['other-content', 'locked-key', 'other-pair'],
-  ...['a-file', 'empty', 'emptied', 'too-large'],
+  ...['a-file', 'empty', 'too-large'],
 ];
 
 /** Translates the reason why a file cannot be used, if it is one of ours or a known error of Node. */
