@@ -38,15 +38,13 @@ export async function discover(settings: ProviderSettings, clock: Clock): Promis
   const { issuer, clientId, secretFile } = settings;
   const secret = secretFile === undefined ? settings.secret : readConfigText(secretFile).trim();
   const request = requester(settings.ca);
-  const allowScheme = (config: oidc.Configuration): void => {
-    // The configuration decides whether plain http is allowed.
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- marked so only to stand out
-    if (issuer.startsWith('http:')) oidc.allowInsecureRequests(config);
-  };
+  // The configuration decides whether plain http is allowed.
+  const isPlain = issuer.startsWith('http:');
   let clockOffsetMs: number | undefined;
   const discovered = await oidc.discovery(new URL(issuer), clientId, undefined, undefined, {
     timeout: timeoutSeconds,
-    execute: [allowScheme],
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- marked so only to stand out
+    execute: isPlain ? [oidc.allowInsecureRequests] : [],
     async [oidc.customFetch](url, options) {
       const answer = await request(url, options);
       const date = Date.parse(answer.headers.get('date') ?? '');
@@ -69,7 +67,8 @@ export async function discover(settings: ProviderSettings, clock: Clock): Promis
     const config = new oidc.Configuration(server, clientId, client, authentication);
     config.timeout = timeoutSeconds;
     config[oidc.customFetch] = request;
-    allowScheme(config);
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- marked so only to stand out
+    if (isPlain) oidc.allowInsecureRequests(config);
     return config;
   };
   const [first, second] = authenticationsOf(secret, server);
