@@ -6,8 +6,9 @@ import path from 'node:path';
 import * as z from 'zod';
 import { bracketed, isWildcard } from '../support/address.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
+import { writeJson } from '../support/write-json.ts';
 import { findHolders } from './data-dir.ts';
-import { knownRegistry, writeJson } from './site-name.ts';
+import { knownRegistry } from './site-name.ts';
 
 const fileName = 'node.json';
 const defaultPort = 30_190;

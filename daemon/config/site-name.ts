@@ -4,9 +4,8 @@
 import { hash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { SyncerError } from '../../proto/errors.ts';
-import { replaceFile } from '../../proto/replace-file.ts';
 import { isLoopback } from '../support/address.ts';
+import { writeJson } from '../support/write-json.ts';
 
 /** What a data directory knows about the name of its site. */
 export type KnownName =
@@ -134,14 +133,4 @@ export function keptIdentity(
 
 function writeSite(dataDir: string, site: SiteFile): void {
   writeJson(dataDir, fileName, site);
-}
-
-/** Replaces a small file in the data directory. Throws `data-dir.unusable`. */
-export function writeJson(dataDir: string, name: string, content: object): void {
-  try {
-    replaceFile(path.join(dataDir, name), `${JSON.stringify(content)}\n`);
-  } catch (thrown) {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
-    throw new SyncerError('data-dir.unusable', { directory: dataDir, reason }, thrown);
-  }
 }

@@ -3,7 +3,7 @@
 import { hash, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { writeJson } from '../config/site-name.ts';
+import { writeJson } from '../support/write-json.ts';
 import type { ClaimStore } from './claim.ts';
 
 const placeFile = 'place.json';

@@ -154,7 +154,10 @@ export class Claim {
       }
       this.#rivalSeenMs = this.#options.clock.monotonicMs();
       const verdict = this.#judge(rival, isListed);
-      if (verdict === (this.#isDuplicate ? 'same' : 'other')) return this.#changeVerdict(rival);
+      if (verdict === (this.#isDuplicate ? 'same' : 'other')) {
+        this.#changeVerdict(rival);
+        return;
+      }
       // A rival that has gone is judged once, as soon as our registry can be compared with its last sample. So is a
       // namesake, whose tags are not kept up to date.
       if (this.#options.registrySample() === '') continue;

@@ -5,7 +5,7 @@ import { hash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { writeJson } from '../config/site-name.ts';
+import { writeJson } from '../support/write-json.ts';
 import type { Logger } from '../support/logger.ts';
 import type { RegistryDriver, RegistryObserver, WriteResult } from './driver.ts';
 
@@ -102,13 +102,19 @@ export function requireSameRegistry(
         observer = given;
         if (!isKnown()) return;
         const checking: RegistryObserver = {
-          changed: (change) => void (isKnown(true) && given.changed(change)),
-          condition: (condition) => void (isKnown() && given.condition(condition)),
+          changed(change) {
+            if (isKnown(true)) given.changed(change);
+          },
+          condition(condition) {
+            if (isKnown()) given.condition(condition);
+          },
         };
         inner.start(checking, memory);
       },
       stop,
-      wake: () => void (refused === undefined && inner.wake()),
+      wake() {
+        if (refused === undefined) inner.wake();
+      },
       ensureService: guarded(inner.ensureService.bind(inner)),
       updateService: guarded(inner.updateService.bind(inner)),
       releaseService: guarded(inner.releaseService.bind(inner)),

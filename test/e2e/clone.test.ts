@@ -54,7 +54,9 @@ it('a clone takes over only when a person accepts it', { timeout: 600_000 }, asy
     ...{ cluster: original.cluster, node: original.daemon.node, dataDir },
     ...{ registries: [registry.url], join: [observer.daemon.gossip] },
   });
-  onTestFinished(async () => void (await clone.stop()));
+  onTestFinished(async () => {
+    await clone.stop();
+  });
   await expect.poll(() => conditionsAt(observer.dataDir), patience).toContain('name-shared');
   expect((await askSyncer(dataDir, ['accept', '--json'])).error).toContain('accept.holder-runs');
 
