@@ -3,7 +3,7 @@
 
 import { describe, it } from 'vitest';
 
-export const incidents = [
+const incidents = [
   'kill -9',
   'full disk',
   'empty file',
