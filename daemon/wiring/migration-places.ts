@@ -17,6 +17,8 @@ import type { EtcdAccess } from '../support/etcd/client.ts';
 import { silentLogger } from '../support/logger.ts';
 import { systemRandom } from '../support/random.ts';
 import { etcdAccess } from './access.ts';
+import { migrateRules } from './migrate-rules.ts';
+import type { RulesStart } from './rules-in-force.ts';
 
 export interface MigrationPlaces {
   readonly etcd: MappingPlace;
@@ -26,6 +28,8 @@ export interface MigrationPlaces {
    * one does.
    */
   announceSingle(node: string): Promise<void>;
+  /** Stores the rules of the site in the data directory. */
+  migrateRules(start: RulesStart): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -47,6 +51,7 @@ export function migrationPlaces(
     etcd: etcdPlace(etcd, config.clusterName),
     sqlite,
     announceSingle: (node) => announceSingle(etcd, node),
+    migrateRules: (start) => migrateRules(etcd, start),
     async close() {
       etcd.close();
       await sqlite.close();

@@ -5,7 +5,7 @@ import { exitCodes } from '../../../proto/errors.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl } from '../../../proto/control/client.ts';
 import type { CommandSpec } from '../command.ts';
-import { configOptions, loadFrom, orOfService } from '../config-options.ts';
+import { configInput, configOptions, loadFrom, orOfService } from '../config-options.ts';
 import { refused } from '../problem-list.ts';
 import type { Session } from '../session.ts';
 
@@ -26,7 +26,9 @@ export const migrateCommand: CommandSpec = {
   ownDataDir: true,
   exits: ['config', 'notFound', 'temporary', 'io'],
   async run(session, [target = ''], options) {
-    const { config, problems } = loadFrom(orOfService(options, session.io), session.io);
+    const given = orOfService(options, session.io);
+    const loaded = loadFrom(given, session.io);
+    const { config, problems } = loaded;
     if (config === undefined) throw refused(session, problems);
     // Loaded here, so that the other commands start without etcd's and SQLite's parts.
     const { migrationPlaces } = await import('../../wiring/migration-places.ts');
@@ -56,6 +58,9 @@ export const migrateCommand: CommandSpec = {
         signal: session.io.interrupt,
       });
       bar.end();
+      if (!toEtcd && !planOnly) {
+        await places.migrateRules({ input: configInput(given, session.io), loaded, config });
+      }
       const isEqual = outcome.differing === 0;
       if (session.json) session.printJson({ target, planOnly, ...outcome });
       else if (!planOnly) {
