@@ -320,7 +320,7 @@ export class WriteQueue {
         this.#afterFailure(state, job, result.failure);
       }
     }
-    if (state.job === undefined || state.backoff === undefined) state.sinceMs = Infinity;
+    if (!this.isPending(key) || state.backoff === undefined) state.sinceMs = Infinity;
     if (!this.isPending(key)) this.#forgetLater(key);
     this.#list(key, state);
     this.#options.progressed();

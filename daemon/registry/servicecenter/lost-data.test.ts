@@ -92,7 +92,7 @@ describe('a registry that returns to a backup', () => {
   }
 
   it.each([
-    ['restarts', (registry: FakeRegistry) => registry.reader.interrupted()],
+    ['restarts', async (registry: FakeRegistry) => registry.reader.interrupted()],
     [
       'answers with errors meanwhile',
       async (registry: FakeRegistry) => {
