@@ -67,7 +67,7 @@ export class ClosedPool {
   readonly #clock: Clock;
   readonly #invitations: Invitations;
   readonly #listeners = new Set<(change: PoolChange) => void>();
-  readonly #located = Promise.withResolvers<void>();
+  readonly #located = Promise.withResolvers<undefined>();
   /** Stored invitations that may have been used since, if the data directory is from a backup. */
   readonly #unconfirmed: Set<string>;
   /** Expulsions that the disk refused at first, with the sites that each had invited. */
@@ -287,7 +287,7 @@ export class ClosedPool {
   /** Remembers where the others are, and how they reach this one. */
   see(neighbours: readonly Neighbour[], own: Neighbour | undefined): void {
     this.#own = own;
-    if (own !== undefined) this.#located.resolve();
+    if (own !== undefined) this.#located.resolve(undefined);
     const seen = new Set(neighbours.map(({ site }) => site));
     const { expelledSites } = this.roster;
     const away = this.#neighbours.filter(

@@ -45,11 +45,11 @@ export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
   if (members.length < (pool.roster.isClosed ? 2 : 1)) return;
   const answers: Knowledge[] = [];
   const answered = new Set<string>();
-  const enough = Promise.withResolvers<void>();
+  const enough = Promise.withResolvers<undefined>();
   const asking = members.slice(0, witnesses).map(async ({ site, rpc: address }) => {
     const to = { address, credentials: credentialsFor(pool, site), timeoutMs: catchUpMs };
     answers.push(await callPool('exchange', inquiry(pool), to));
-    if (answered.add(site).size === 2) enough.resolve();
+    if (answered.add(site).size === 2) enough.resolve(undefined);
   });
   await Promise.race([enough.promise, Promise.allSettled(asking)]);
   if (answers.length === 0) {

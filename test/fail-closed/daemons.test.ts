@@ -29,7 +29,9 @@ async function startSite(cluster: string, dataDir: string, more: Partial<DaemonO
       site.daemon = await startDaemon({ ...options, ...changed });
     },
   };
-  onTestFinished(async () => void (await site.daemon.stop()));
+  onTestFinished(async () => {
+    await site.daemon.stop();
+  });
   return site;
 }
 
