@@ -124,12 +124,18 @@ export function keepEncrypted(
     return nextStep(own, others, options.leader() === node);
   };
 
-  /** Passes on the lead of the site and that of etcd, so that nobody has to notice that they are gone. */
-  const stepAside = async (): Promise<void> => {
-    const others = (await answering(await etcd.members())).filter(({ name }) => name !== node);
+  const answeringOthers = async (): Promise<readonly EtcdMemberEntry[]> =>
+    (await answering(await etcd.members())).filter(({ name }) => name !== node);
+
+  const handOver = async (): Promise<void> => {
     // With a single other member, there is no quorum during the restart, whoever leads.
-    if (others.length > 1) await options.handOver();
+    if ((await answeringOthers()).length > 1) await options.handOver();
     await sleep(clock, settleMs);
+  };
+
+  /** Call it last before a restart, because a new leader may just have moved etcd's lead here. */
+  const moveEtcdLead = async (): Promise<void> => {
+    const others = await answeringOthers();
     const { memberId, leaderId } = await etcd.status();
     const next = others.find(({ name }) => name !== options.leader()) ?? others[0];
     if (memberId !== leaderId || next === undefined) return;
@@ -166,10 +172,11 @@ export function keepEncrypted(
     waiting = step.type === 'wait' ? step : undefined;
     if (step.type === 'wait') return;
     await inTurn(async () => {
-      await stepAside();
+      await handOver();
       // Another member may have stopped meanwhile.
       const { type } = await readStep();
       if (type === 'wait') return;
+      await moveEtcdLead();
       if (type === 'encrypt') options.encrypt();
       await restart(type === 'encrypt' ? 'with TLS' : 'with the roots of all replicas');
     });
@@ -181,7 +188,13 @@ export function keepEncrypted(
     // Not in turn: the expelled machine could hold the lock.
     if (loaded.some((root) => !wanted.includes(root))) await restart('without an expelled root');
     else if (clock.monotonicMs() - answeredMs > noQuorumMs) await restart('with a new root');
-    else await inTurn(() => stepAside().then(() => restart('with a new root')));
+    else {
+      await inTurn(async () => {
+        await handOver();
+        await moveEtcdLead();
+        await restart('with a new root');
+      });
+    }
   };
 
   const look = async (): Promise<void> => {

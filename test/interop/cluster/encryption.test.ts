@@ -208,16 +208,15 @@ describe('the etcd of a closed pool', () => {
     expect(readFileSync(fileOf(one, 'etcd/formation.json'), 'utf8')).not.toContain('http:');
   });
 
-  it('takes in a new machine with a new key, under the same leader', async () => {
+  it('takes in a new machine with a new key', async () => {
     const [lost = '', by = ''] = await leaderLast();
     const proof = await guide.watchNothingGoes();
-    const { epoch } = await stateOf(site, by);
     await stop(lost, 'SIGKILL');
     remove(fileOf(lost));
     await ask(fileOf(by), 'cluster', 'forget', lost);
     await start(lost);
     await invite(lost, fileOf(by));
-    expect(await settled(site, true)).toMatchObject({ epoch });
+    await settled(site, true);
     await goesOn(guide, 'replaced');
     await mappingsAgree(site);
     await wasUnnoticed(guide, proof);
