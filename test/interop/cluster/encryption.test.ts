@@ -226,7 +226,8 @@ describe('the etcd of a closed pool', () => {
     const stolen = certificateOf(site, three);
     await ask(dataDirOf(other, far), 'expel', 'beijing');
     await poll(async () => {
-      expect(await waysIn(site, one, certificateOf(site, one))).toHaveLength(2);
+      // Without a quorum, only the peer port answers.
+      expect(await waysIn(site, one, certificateOf(site, one))).toContain('peer https');
       expect(await waysIn(site, one, stolen)).toEqual([]);
       return true;
     }, 120_000);
