@@ -318,7 +318,9 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       const addresses = [hostPort(address.host, address.port)];
       replication.connect({ cluster: peer, addresses, tls: config.tls.cert !== undefined });
     }
-    const replicas = claimStore.isDuplicate
+    // A leader that no other site talks to would stop the whole site.
+    const isShutOut = claimStore.isDuplicate || place.standing === 'waiting';
+    const replicas = isShutOut
       ? undefined
       : replica?.begin({ pool, membership, replication, engine });
     if (replica !== undefined && parts.rules !== undefined) {

@@ -18,7 +18,10 @@ export function viewCluster(backend: ControlBackend): ClusterState {
   const { cluster, node } = backend.identity;
   const { role } = backend.engine.status();
   const view = backend.replicas?.view();
-  if (view === undefined) return { mode: 'single', cluster, node, role, replicas: [] };
+  if (view === undefined) {
+    // A single syncer always leads. A replica has no view while it is a duplicate, or waits for an invitation.
+    return { mode: role === 'leader' ? 'single' : 'cluster', cluster, node, role, replicas: [] };
+  }
   const { leader, replicas, etcd, encryption, mapping, trouble, spare, leaderlessMs } = view;
   const nowMs = backend.clock.nowMs();
   return {

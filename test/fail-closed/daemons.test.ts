@@ -8,9 +8,10 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startLabRegistry } from '../../daemon/lab/lab.ts';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl } from '../../proto/control/client.ts';
-import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { ClusterState, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { startDaemon, type DaemonOptions } from '../support/daemon.ts';
 import { freePort } from '../support/free-port.ts';
+import { startLoneEtcd } from '../support/lone-etcd.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 import { lose, newDataDir } from './disk.ts';
 
@@ -145,5 +146,24 @@ it(
     await site.startAgain();
     await expectRestricted();
     expect(await ending('leave')).toBe('74 store.left-unsaved');
+  },
+);
+
+it(
+  'a replica that waits for an invitation does not become the leader',
+  { tags: 'etcd' },
+  async () => {
+    const etcd = await startLoneEtcd(newDataDir());
+    onTestFinished(() => etcd.stop());
+    const flags = ['--mode', 'cluster', '--etcd-addr', etcd.clientUrl];
+    const [waiting, other] = [newDataDir(), newDataDir()];
+    await startSite('a', waiting, { flags, node: 'waiting', env: { SYNCER_POOL_CLOSED: 'true' } });
+    await expect
+      .poll(async () => (await stateOf(waiting)).registry?.state, patience)
+      .toBe('answering');
+    await startSite('a', other, { flags, node: 'other' });
+    const clusterAt = (dataDir: string) => json<ClusterState>(dataDir, 'cluster', 'status');
+    await expect.poll(async () => (await clusterAt(other)).leader, patience).toBe('other');
+    expect(await clusterAt(waiting)).toMatchObject({ mode: 'cluster', role: 'follower' });
   },
 );
