@@ -249,8 +249,8 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
         .map(viewIncident),
     })),
     streamLogs: serve.stream((request, signal) => streamLogs(backend.logs, request, signal)),
-    runDiagnostics: serve.stream(({ checks }, signal) =>
-      runChecks(backend.checkContext(), checks, signal, sharedChecks),
+    runDiagnostics: serve.stream(({ checks }, signal, inTurn) =>
+      runChecks(backend.checkContext(), checks, signal, sharedChecks, inTurn),
     ),
 
     getConfig: serve.unary(() => viewConfig(backend.config.view())),

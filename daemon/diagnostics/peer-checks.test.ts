@@ -87,4 +87,6 @@ it('tries a site once for requests that run at the same time', async () => {
   const shared: SharedRuns = new Map();
   await Promise.all([1, 2, 3].map(() => run({ rpc }, undefined, shared)));
   expect(calls).toBe(1);
+  await run({ rpc }, undefined, shared);
+  expect(calls).toBe(2);
 });

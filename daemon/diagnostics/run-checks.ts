@@ -44,26 +44,27 @@ export const checks: readonly Check[] = [
   site,
 ];
 
-/** A shared result is reused for this long, so that repeated requests cannot keep the daemon busy. */
-const reuseMs = 1_000;
 /** A shared check does not end with the request that began it, but after this time. */
 const sharedTimeoutMs = 60_000;
 
-/** The checks that one daemon is running or has just finished, by id. */
+/** The checks that one daemon is running, by id. */
 export type SharedRuns = Map<string, Promise<CheckResult>>;
 
 /**
  * Runs the named checks, or all, and yields each result as it arrives. Throws `request.wrong-argument` for an unknown
- * name.
+ * name. A daemon starts each check `inTurn`, which limits the time that requests take.
  */
 export async function* runChecks(
   context: CheckContext,
   ids: readonly string[],
   signal: AbortSignal,
   shared?: SharedRuns,
+  inTurn = (start: () => Promise<CheckResult>) => start(),
 ): AsyncGenerator<CheckResult> {
   const run = (check: Check): Promise<CheckResult> =>
-    shared === undefined ? runOne(check, context, signal) : runShared(check, context, shared);
+    shared === undefined
+      ? runOne(check, context, signal)
+      : inTurn(() => runShared(check, context, shared));
   const running = new Map(selected(context, ids).map((check) => [check.id, run(check)] as const));
   while (running.size > 0 && !signal.aborted) {
     const result = await Promise.race(running.values());
@@ -90,7 +91,7 @@ function runShared(check: Check, context: CheckContext, shared: SharedRuns): Pro
   const result = runOne(check, context, AbortSignal.timeout(sharedTimeoutMs));
   shared.set(check.id, result);
   // `runOne` never rejects.
-  void result.then(() => setTimeout(() => shared.delete(check.id), reuseMs).unref());
+  void result.then(() => shared.delete(check.id));
   return result;
 }
 

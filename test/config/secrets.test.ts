@@ -136,7 +136,9 @@ it(
       flags: ['--encrypt', gossipKey, `--notify-url=${server}/${secret}`],
       env: { SYNCER_REGISTRY_CREDENTIALS_TOKEN: secret },
     });
-    onTestFinished(async () => void (await daemon.stop()));
+    onTestFinished(async () => {
+      await daemon.stop();
+    });
     const commandLine = readFileSync(`/proc/${daemon.pid}/cmdline`, 'utf8');
     expect(commandLine).toContain('daemon --sc-addr');
     await poll(() => daemon.log.find(({ msg }) => msg.includes('echo')), 60_000);

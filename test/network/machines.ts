@@ -104,7 +104,10 @@ async function createMachine(
     async register() {
       await applications.instance(serviceId);
     },
-    dataDirs: () => readdir(join(home, 'syncer')),
+    async dataDirs() {
+      const entries = await readdir(join(home, 'syncer'), { withFileTypes: true });
+      return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+    },
     async ask(words) {
       const [folder = ''] = await machine.dataDirs();
       const { out, error } = await askSyncer(join(home, 'syncer', folder), words.split(' '));

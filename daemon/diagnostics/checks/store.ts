@@ -1,6 +1,6 @@
 // Checks that the store accepts writes and that its file is intact.
 
-import { stat } from 'node:fs/promises';
+import { statSync } from 'node:fs';
 import { openSqlite, pragma, sqliteCode, type Database } from '../../support/sqlite.ts';
 import { fail, ok, skipped, type Check, type CheckFinding } from '../check.ts';
 
@@ -22,7 +22,8 @@ export const store: Check = {
     }
     let size: number;
     try {
-      ({ size } = await stat(file));
+      // Nothing is awaited, so that the whole check counts towards its caller's turn.
+      ({ size } = statSync(file));
     } catch (error) {
       const { code, message: detail } = error as NodeJS.ErrnoException;
       return code === 'ENOENT'
