@@ -28,6 +28,10 @@ const long = [
   'network/first-sites',
   'bundle/shipped-program',
   'e2e/network-faults',
+  'cluster/etcd-tls',
+  'e2e/lost-registry',
+  'fail-closed/daemons',
+  'e2e/clone',
 ];
 
 export class LongestFirst extends BaseSequencer {

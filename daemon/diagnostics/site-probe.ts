@@ -69,7 +69,7 @@ export async function probeSite(site: OtherSite, probes: SiteProbes): Promise<Si
   if (worst === undefined) {
     return { answers, status: 'ok', text: okText(site, found, probes), remedy: undefined };
   }
-  const texts = troubles.map(({ kind, values }) => textOf(`doctor.text.peer-${kind}`, values));
+  const texts = troubles.map(({ kind, values }) => textOf(`doctor.trouble.${kind}`, values));
   if (site.hasLeft === true && !answers) texts.unshift(textOf('doctor.text.peer-left'));
   if (stream !== undefined && !found.some((one) => one.answers)) {
     texts.push(textOf('doctor.text.peer-indirect'));

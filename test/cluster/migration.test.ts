@@ -221,5 +221,5 @@ describe('syncer cluster migrate', () => {
     const broken = await migrate('etcd');
     expect(broken.code).toBe(74);
     expect(broken.error).toContain('state.db cannot be read');
-  }, 60_000);
+  });
 });

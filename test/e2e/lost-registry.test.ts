@@ -27,7 +27,7 @@ async function loseData(): Promise<void> {
     .toContain('Missing: 3 instances, 1 service;');
 }
 
-it('is in sync as soon as the applications are back, or asks a person once nobody waits', async () => {
+it('is in sync as soon as the applications are back, or when a person ends the wait', async () => {
   const { applications } = here;
   const orders = await applications.service({ serviceName: 'orders' });
   for (const host of [1, 2, 3]) {
@@ -40,10 +40,11 @@ it('is in sync as soon as the applications are back, or asks a person once nobod
   expect(await said(here, 'stop-waiting', '--json')).toContain('"ended": false');
 
   await loseData();
+  expect(await said(there, 'instances')).toContain('10.3.0.3');
   expect(await said(here, 'stop-waiting')).toContain('The wait has ended');
-  await expect
-    .poll(() => said(there, 'status'), patiently)
-    .toContain('3 instances of beijing are no longer listed');
+  // So few are removed without a question.
+  await expect.poll(() => said(there, 'status'), patiently).toContain('imported 0');
+  await expect.poll(() => said(here, 'status'), patiently).toContain('In sync with 1 site');
   expect(await said(here, 'activity')).toContain('a person has ended the wait');
 }, 400_000);
 

@@ -11,7 +11,7 @@ import {
 } from '@servicecenter-syncer/driver-kit';
 
 /** Deadline of one call. With a higher value, a dead registry is noticed later. */
-const deadlineMs = 2_000;
+const deadlineMs = 5_000;
 
 /** The result of a call, or why it failed. */
 export type Outcome<T> =
