@@ -27,8 +27,8 @@ import type { Check, CheckContext, CheckResult } from './check.ts';
 export const checks: readonly Check[] = [
   dataDirectory(),
   diskSpace,
-  store,
   openFiles,
+  store,
   bindAddress,
   ports,
   firewall(),
