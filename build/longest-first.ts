@@ -15,7 +15,6 @@ const long = [
   'ui/actions',
   'e2e/faults',
   'network/laptop',
-  'e2e/figures',
   'cluster/walk-through',
   'driver-kit/conformance',
   'e2e/injected-faults',

@@ -61,8 +61,10 @@ it('is the time that consumers wait, not the time that the syncers take', async 
 
   const lag = await shownLag(shanghai);
   const seen = await arrivals(shanghai);
+  // The first instance is a sample only if it came after the first snapshot.
+  const isSampled = (id: string): boolean => id !== first || lag.samples > changes;
   const delays = [...(await arrivals(beijing))]
-    .filter(([id]) => id !== first && seen.has(id))
+    .filter(([id]) => isSampled(id) && seen.has(id))
     .map(([id, atMs]) => (seen.get(id) ?? 0) - atMs)
     .sort((left, right) => left - right);
   const medianMs = delays[Math.floor(delays.length / 2)] ?? 0;
