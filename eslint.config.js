@@ -19,17 +19,17 @@ const zones = [
   },
   { target: './daemon/model', from: ['./daemon/!(model|support)/**'] },
   // The gossip engine is usable alone: nothing of the product below it but `support`.
-  { target: './daemon/gossip', from: ['./daemon/!(gossip|support)/**'] },
+  { target: './daemon/mesh/gossip', from: ['./daemon/!(gossip|support)/**'] },
   { target: './daemon/registry', from: ['./daemon/!(registry|driver-kit|model|support)/**'] },
   { target: './daemon/store', from: ['./daemon/!(store|model|support)/**'] },
   { target: './daemon/sync', from: ['./daemon/!(sync|model|support|registry|store)/**'] },
   {
-    target: './daemon/explain',
+    target: './daemon/monitor/explain',
     from: ['./daemon/!(explain|sync|model|support|registry|store)/**'],
   },
-  { target: './daemon/membership', from: ['./daemon/!(membership|gossip|model|support)/**'] },
-  { target: './daemon/replication', from: ['./daemon/!(replication|model|support)/**'] },
-  { target: './daemon/pool', from: ['./daemon/!(pool|replication|gossip|support)/**'] },
+  { target: './daemon/mesh/membership', from: ['./daemon/!(membership|gossip|model|support)/**'] },
+  { target: './daemon/mesh/replication', from: ['./daemon/!(replication|model|support)/**'] },
+  { target: './daemon/mesh/trust', from: ['./daemon/!(pool|replication|gossip|support)/**'] },
   // The kit is what a driver is written with; an example knows the kit alone.
   {
     target: './daemon/driver-kit',

@@ -18,8 +18,8 @@ await build({
   // These paths must match those in worker-pool.ts, worker-client.ts, rules-in-worker.ts and registry/plugin/.
   entryPoints: {
     index: 'daemon/index.ts',
-    'gossip/worker/worker': 'daemon/gossip/worker/worker.ts',
-    'sqlite-worker': 'daemon/store/sqlite-worker.ts',
+    'gossip/worker/worker': 'daemon/mesh/gossip/worker/worker.ts',
+    'sqlite-worker': 'daemon/store/sqlite/worker.ts',
     'rules-worker': 'daemon/config/rules-worker.ts',
     'driver-worker': 'daemon/registry/plugin/driver-worker.ts',
     'describe-worker': 'daemon/registry/plugin/describe-worker.ts',

@@ -13,7 +13,7 @@ import { summaryOf, type BundleSources } from './bundle/desktop-bundle.ts';
 import { restartArguments, type CommandLine } from './command-line.ts';
 import { openLocalDaemon } from './daemon/local-daemon.ts';
 import { ownLauncher } from './daemon/own-program.ts';
-import { daemonPlaces, ensureConfigFile } from './daemon/places.ts';
+import { daemonPlaces, ensureConfigFile } from './daemon/paths.ts';
 import { showAbout } from './desktop/about.ts';
 import { setApplicationMenu } from './desktop/application-menu.ts';
 import { desktopHandlers } from './desktop/desktop-handlers.ts';

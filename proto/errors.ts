@@ -131,7 +131,7 @@ export const errorTable = {
   'join.refused-merge': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'join.bad-answer': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
 
-  // Invitations, and who belongs to a closed pool (daemon/pool).
+  // Invitations, and who belongs to a closed pool (daemon/mesh/trust).
   'invite.no-code': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
   'invite.cut-code': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
   'invite.misread-code': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
@@ -204,7 +204,7 @@ export const errorTable = {
 
   'notify.no-receiver': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
 
-  // The page that the daemon serves (daemon/web).
+  // The page that the daemon serves (daemon/api/web).
   'ui.not-served': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'ui.not-built': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'ui.no-session': { grpc: 'UNAUTHENTICATED', exit: 'permission' },

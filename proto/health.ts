@@ -1,5 +1,5 @@
 // The health of a syncer, as shown by the command line, the tray and the page. The daemon determines the conditions
-// (daemon/health) and sends texts by their keys, so that each reader sees them in their own language.
+// (daemon/monitor/health) and sends texts by their keys, so that each reader sees them in their own language.
 
 import type { Argument, Text } from './gen/syncer/control/v1/control.ts';
 import { redact } from './redact.ts';

@@ -3,7 +3,7 @@
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { aboutKey, configKeys } from '../config/keys.ts';
 import { configFileOf, type ConfigInput, type LoadedConfig } from '../config/load.ts';
-import { loadChecked } from '../wiring/load-checked.ts';
+import { loadChecked } from '../app/load-checked.ts';
 import { createSealing } from '../config/sealing.ts';
 import { sealingKey } from '../../proto/sealing-key.ts';
 import { servicePaths, type ServicePaths } from '../../proto/service/paths.ts';

@@ -6,12 +6,12 @@ import { controlAddress } from '../../proto/control/address.ts';
 import { holdDataDir } from '../config/data-dir.ts';
 import { thisMachine } from '../config/machine.ts';
 import { rememberName } from '../config/site-name.ts';
-import { fixtureBackend } from '../control/backend.fixture.ts';
-import type { ControlBackend } from '../control/ports.ts';
-import { syncStatus } from '../control/samples.fixture.ts';
-import { startControlServer } from '../control/server.ts';
+import { fixtureBackend } from '../api/control/backend.fixture.ts';
+import type { ControlBackend } from '../api/control/ports.ts';
+import { syncStatus } from '../api/control/samples.fixture.ts';
+import { startControlServer } from '../api/control/server.ts';
 import { locateDaemon, type DaemonWish } from './locate.ts';
-import { pageCarrier } from './page-carrier.ts';
+import { pageCarrier } from './http-transport.ts';
 
 let home: string;
 let stops: (() => unknown)[];

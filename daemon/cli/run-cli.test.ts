@@ -14,9 +14,9 @@ import {
   messageFrame,
   webContentType,
 } from '../../proto/control/web-frames.ts';
-import { fixtureBackend, type FixtureBackend } from '../control/backend.fixture.ts';
-import { instanceRow, peerStatus, syncStatus } from '../control/samples.fixture.ts';
-import { startControlServer, type ControlServer } from '../control/server.ts';
+import { fixtureBackend, type FixtureBackend } from '../api/control/backend.fixture.ts';
+import { instanceRow, peerStatus, syncStatus } from '../api/control/samples.fixture.ts';
+import { startControlServer, type ControlServer } from '../api/control/server.ts';
 import { systemClock, type Clock } from '../support/clock.ts';
 import { commands } from './commands.ts';
 import { runCli } from './run-cli.ts';

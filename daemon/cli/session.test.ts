@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { controlAddress } from '../../proto/control/address.ts';
 import { createTranslator } from '../../proto/translate.ts';
-import { fixtureBackend } from '../control/backend.fixture.ts';
-import { startControlServer } from '../control/server.ts';
+import { fixtureBackend } from '../api/control/backend.fixture.ts';
+import { startControlServer } from '../api/control/server.ts';
 import type { CliIo } from './io.ts';
 import { createSession } from './session.ts';
 

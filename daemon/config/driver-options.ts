@@ -10,7 +10,7 @@ import type { DriverDescription, LocalText } from '../registry/plugin/definition
 import { takesCredentials } from '../registry/plugin/option-values.ts';
 import { shapeOfOptions } from '../registry/settings.ts';
 import { nearest } from '../support/nearest.ts';
-import { asMeant } from './as-meant.ts';
+import { asMeant } from './coerce.ts';
 import { checkValue } from './check.ts';
 import { checkForKind, checkLogin } from './kind-rules.ts';
 import type { RawValue } from './layers.ts';

@@ -4,7 +4,7 @@
 import path from 'node:path';
 import * as z from 'zod';
 import { SyncerError } from '../../proto/errors.ts';
-import { asMeant } from './as-meant.ts';
+import { asMeant } from './coerce.ts';
 import { checkValue } from './check.ts';
 import { combinationProblems } from './combinations.ts';
 import { optionsKey, readDriverOptions } from './driver-options.ts';
@@ -71,7 +71,7 @@ export interface ConfigEntry {
   readonly key: string;
   /** As written, or `<redacted>` for a secret, or `undefined` without a value. */
   readonly value: unknown;
-  /** What a daemon uses instead of a default that does not apply yet (wiring/loopback-only.ts). */
+  /** What a daemon uses instead of a default that does not apply yet (mesh/loopback-only.ts). */
   readonly effective?: string;
   readonly source: ValueSource;
   /** The description of a driver's key. All others are described in the catalogue. */

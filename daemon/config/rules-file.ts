@@ -2,7 +2,7 @@
 
 import { isMap } from 'yaml';
 import type { Rules } from '../model/rules.ts';
-import { asMeant } from './as-meant.ts';
+import { asMeant } from './coerce.ts';
 import { checkValue } from './check.ts';
 import { capped, type ConfigProblem, type ValueSource } from './problems.ts';
 import { rulesSchema } from './schema.ts';

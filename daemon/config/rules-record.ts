@@ -10,7 +10,7 @@ import type { ConfigEntry } from './load.ts';
 
 const values = z.record(z.string(), z.unknown());
 
-/** The rules of a site as its replicas share them (cluster/site-rules.ts). */
+/** The rules of a site as its replicas share them (ha/site-rules.ts). */
 export const siteRulesSchema = z.object({
   values,
   /** Chosen when the site first shares rules. Revisions are only comparable under the same id. */

@@ -9,7 +9,7 @@ import {
   withPlainSigns,
   withUsualPort,
 } from '../../proto/typed-text.ts';
-import { asMeant } from './as-meant.ts';
+import { asMeant } from './coerce.ts';
 import { optionsKey } from './driver-options.ts';
 import type { ConfigKey } from './keys.ts';
 import type { Layer, RawValue } from './layers.ts';

@@ -21,7 +21,7 @@ export interface Tenant {
   readonly project: string;
 }
 
-/** How to correct a typed text (as-meant.ts). */
+/** How to correct a typed text (coerce.ts). */
 export type TextForm =
   /** Any characters, unchanged. */
   | { readonly kind: 'name' }

@@ -55,22 +55,22 @@ export {
   type ReadingTrouble,
   type Snapshot,
   type SnapshotFeed,
-} from '../registry/common/snapshot-feed.ts';
-export { createRoundLoop, type RoundLoop } from '../registry/common/round-loop.ts';
-export { createLeaseTable, type LeaseTable } from '../registry/common/lease-table.ts';
-export { createKeyedLock, type KeyedLock } from '../registry/common/keyed-lock.ts';
-export { eachLimited } from '../registry/common/each-limited.ts';
-export { inBatches } from '../registry/common/batches.ts';
-export { isOfNacosSync, markForNacosSync } from '../registry/common/nacos-sync.ts';
-export { refusalToRemove, refusalToReplace } from '../registry/common/ownership.ts';
+} from '../registry/informer/snapshot-feed.ts';
+export { createRoundLoop, type RoundLoop } from '../registry/informer/poll-loop.ts';
+export { createLeaseTable, type LeaseTable } from '../registry/writer/lease-table.ts';
+export { createKeyedLock, type KeyedLock } from '../support/keyed-lock.ts';
+export { eachLimited } from '../registry/each-limited.ts';
+export { inBatches } from '../support/batches.ts';
+export { isOfNacosSync, markForNacosSync } from '../registry/codec/nacos-sync.ts';
+export { refusalToRemove, refusalToReplace } from '../registry/writer/ownership.ts';
 export {
   conflict,
   done,
   notOurs,
   tooLarge,
   type Failed,
-} from '../registry/common/write-failure.ts';
-export { classifyError, type CallFailure } from '../registry/common/call-failure.ts';
+} from '../registry/http/write-failure.ts';
+export { classifyError, type CallFailure } from '../registry/http/call-failure.ts';
 export { backoff, type Backoff } from '../support/backoff.ts';
 export { sleep, systemClock, type Clock, type Timer } from '../support/clock.ts';
 export { silentLogger, type Logger } from '../support/logger.ts';

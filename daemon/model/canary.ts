@@ -1,4 +1,4 @@
-// Recognises the canary (sync/canary.ts), whichever site wrote it. Drivers report it, because it measures how fast they
+// Recognises the canary (sync/measure/canary.ts), whichever site wrote it. Drivers report it, because it measures how fast they
 // notice changes. But no decision may wait for it, count it, or take it as proof that a registry has kept its data.
 
 import type { Instance, Service, ServiceKey } from './service.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { packBytes } from '../support/texts.ts';
+import { packBytes } from '../support/compact-strings.ts';
 import {
   decodeInstance,
   decodeService,

@@ -7,7 +7,7 @@ import {
   Service as ServiceMessage,
   type Pair,
 } from '../../proto/gen/syncer/replication/v1/replication.ts';
-import { sharedText, textWithin, unpackBytes } from '../support/texts.ts';
+import { sharedText, textWithin, unpackBytes } from '../support/compact-strings.ts';
 import type { HealthCheck, Instance, InstanceStatus, Service, StringMap } from './service.ts';
 
 /** Thrown for an invalid payload; `message` names the field and its value. */

@@ -67,7 +67,7 @@ export interface ExportHealth {
   readonly limited?: boolean | undefined;
 }
 
-/** When a site's registry accepted the last change of the canary (sync/canary.ts), as in `ExportRecord`. */
+/** When a site's registry accepted the last change of the canary (sync/measure/canary.ts), as in `ExportRecord`. */
 export interface CanaryChange {
   readonly originTimeMs: number;
   readonly spreadMs: number;
@@ -88,7 +88,7 @@ export interface Position {
 
 export const bucketCount = 256;
 
-/** The export log of this cluster, as replication reads it. Implemented by `sync/export-log.ts`. */
+/** The export log of this cluster, as replication reads it. Implemented by `sync/export/export-log.ts`. */
 export interface ExportSource {
   readonly cluster: string;
   readonly epoch: string;
@@ -118,7 +118,7 @@ export interface ExportSource {
   offerFor?(cluster: string): ExportSource;
 }
 
-/** Receives the export of one peer from replication. Implemented by `sync/peer-state.ts`. */
+/** Receives the export of one peer from replication. Implemented by `sync/peers/peer-state.ts`. */
 export interface ImportSink {
   readonly cluster: string;
   /** Where to resume, or `undefined` for a snapshot. */

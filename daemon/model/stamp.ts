@@ -1,7 +1,7 @@
 // The stamp: properties that mark copies, and services created by a syncer.
 // With hyphens, because Consul allows no dots, and short, because Nacos has 1,024 characters for everything.
 
-import { sharedText } from '../support/texts.ts';
+import { sharedText } from '../support/compact-strings.ts';
 import type { HealthCheck, StringMap } from './service.ts';
 
 export const stampKeys = {
@@ -12,7 +12,7 @@ export const stampKeys = {
   epoch: 'syncer-epoch',
   /** The origin's own health check (`push/30/3`), because the copy's lease is ours. */
   originHealth: 'syncer-origin-health',
-  /** Marks the canary (sync/canary.ts). Its text differs with every change. */
+  /** Marks the canary (sync/measure/canary.ts). Its text differs with every change. */
   canary: 'syncer-canary',
 } as const;
 

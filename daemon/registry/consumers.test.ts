@@ -4,15 +4,15 @@
 import { describe, expect, it } from 'vitest';
 import type { Instance, ServiceKey } from '../model/service.ts';
 import { stampInstance } from '../model/stamp.ts';
-import * as consul from './consul/codec.ts';
-import * as consulId from './consul/service-id.ts';
-import { decodeInstances } from './consul/wire.ts';
-import * as eureka from './eureka/codec.ts';
-import * as eurekaId from './eureka/service-id.ts';
-import { decodeSingle, encodeRegistration } from './eureka/wire.ts';
-import * as nacos from './nacos/codec.ts';
-import * as nacosId from './nacos/service-id.ts';
-import { writeSpring } from './zookeeper/layouts/spring-cloud.ts';
+import * as consul from './drivers/consul/codec.ts';
+import * as consulId from './drivers/consul/service-id.ts';
+import { decodeInstances } from './drivers/consul/wire.ts';
+import * as eureka from './drivers/eureka/codec.ts';
+import * as eurekaId from './drivers/eureka/service-id.ts';
+import { decodeSingle, encodeRegistration } from './drivers/eureka/wire.ts';
+import * as nacos from './drivers/nacos/codec.ts';
+import * as nacosId from './drivers/nacos/service-id.ts';
+import { writeSpring } from './drivers/zookeeper/layouts/spring-cloud.ts';
 
 /** `https://host:port`, or `hidden`. */
 type Called = string;

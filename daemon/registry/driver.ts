@@ -5,7 +5,7 @@ import type { RemovalProof } from '../model/records.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
-import type { BackgroundWrites } from './common/background-writes.ts';
+import type { BackgroundWrites } from './writer/background-writes.ts';
 
 /** What a driver takes from the world. */
 export interface DriverEnvironment {
@@ -182,7 +182,7 @@ export interface RegistryDriver {
   /**
    * Observes until `stop`: calls the observer with the whole view, then with changes. A registry
    * that is absent at start is waited for. A removal is reported only when it is proven
-   * (`common/trust.ts`); else the condition becomes `unknown`.
+   * (`informer/trust.ts`); else the condition becomes `unknown`.
    *
    * `memory` is what an earlier run has left: a registry that is empty at the first look, and of
    * which something is known, has lost it; one of which nothing is known may always have been empty.

@@ -5,16 +5,16 @@ import fc from 'fast-check';
 import { format } from 'prettier';
 import { expect, it } from 'vitest';
 import type { Instance, ServiceKey } from '../model/service.ts';
-import * as consul from './consul/codec.ts';
-import * as consulId from './consul/service-id.ts';
-import * as eureka from './eureka/codec.ts';
-import * as eurekaId from './eureka/service-id.ts';
+import * as consul from './drivers/consul/codec.ts';
+import * as consulId from './drivers/consul/service-id.ts';
+import * as eureka from './drivers/eureka/codec.ts';
+import * as eurekaId from './drivers/eureka/service-id.ts';
 import { fieldsPage, kindFields, kindNames, type KindName } from './fields.ts';
-import * as kubernetes from './kubernetes/codec.ts';
-import { sliceShape } from './kubernetes/objects.ts';
-import * as nacos from './nacos/codec.ts';
-import * as nacosId from './nacos/service-id.ts';
-import { readRecord, recordText } from './zookeeper/records.ts';
+import * as kubernetes from './drivers/kubernetes/codec.ts';
+import { sliceShape } from './drivers/kubernetes/wire.ts';
+import * as nacos from './drivers/nacos/codec.ts';
+import * as nacosId from './drivers/nacos/service-id.ts';
+import { readRecord, recordText } from './drivers/zookeeper/records.ts';
 
 /** Writes an instance as a copy under the service of `key`, and reads it again. */
 const through: Readonly<Record<KindName, (instance: Instance, key: ServiceKey) => Instance>> = {

@@ -2,13 +2,13 @@
 // of it between any two kinds. The page fields.md is made of this; tests hold both to the codecs.
 
 import type { Instance, Service } from '../model/service.ts';
-import type { FieldRow, FieldRows, Survival } from './common/field-rows.ts';
-import * as consul from './consul/field-table.ts';
-import * as eureka from './eureka/field-table.ts';
-import * as kubernetes from './kubernetes/field-table.ts';
-import * as nacos from './nacos/field-table.ts';
-import * as servicecenter from './servicecenter/field-table.ts';
-import * as zookeeper from './zookeeper/field-table.ts';
+import type { FieldRow, FieldRows, Survival } from './codec/field-rows.ts';
+import * as consul from './drivers/consul/field-table.ts';
+import * as eureka from './drivers/eureka/field-table.ts';
+import * as kubernetes from './drivers/kubernetes/field-table.ts';
+import * as nacos from './drivers/nacos/field-table.ts';
+import * as servicecenter from './drivers/servicecenter/field-table.ts';
+import * as zookeeper from './drivers/zookeeper/field-table.ts';
 
 interface KindFields extends FieldRows {
   readonly title: string;

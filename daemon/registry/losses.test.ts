@@ -6,13 +6,13 @@ import { stampInstance } from '../model/stamp.ts';
 import { systemClock } from '../support/clock.ts';
 import { silentLogger } from '../support/logger.ts';
 import { seededRandom } from '../support/random.ts';
-import { driver as consul } from './consul/driver.ts';
+import { driver as consul } from './drivers/consul/index.ts';
 import type { RegistryDriver } from './driver.ts';
-import { driver as eureka } from './eureka/driver.ts';
+import { driver as eureka } from './drivers/eureka/index.ts';
 import { runInProcess } from './plugin/in-process.ts';
-import { driver as nacos } from './nacos/driver.ts';
+import { driver as nacos } from './drivers/nacos/index.ts';
 import { lossesByRules } from './plugin/content-rules.ts';
-import { driver as servicecenter } from './servicecenter/driver.ts';
+import { driver as servicecenter } from './drivers/servicecenter/index.ts';
 
 const environment = { clock: systemClock, random: seededRandom(1), logger: silentLogger };
 const options = { addresses: ['http://127.0.0.1:1'] };

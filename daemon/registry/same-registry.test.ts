@@ -7,7 +7,7 @@ import { silentLogger as logger } from '../support/logger.ts';
 import { systemRandom } from '../support/random.ts';
 import type { RegistryCondition } from './driver.ts';
 import { createDriver } from './drivers.ts';
-import { FakeApiServer } from './kubernetes/fake-api-server.fixture.ts';
+import { FakeApiServer } from './drivers/kubernetes/fake-api-server.fixture.ts';
 import { requireSameRegistry } from './same-registry.ts';
 
 let dataDir: string;

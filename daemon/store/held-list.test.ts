@@ -8,7 +8,7 @@ import { systemRandom } from '../support/random.ts';
 import { describeHeldContract, sampleHeld } from './held-contract.ts';
 import { openHeldList } from './held-list.ts';
 import type { Store } from './ports.ts';
-import { openSqliteStore } from './sqlite-store.ts';
+import { openSqliteStore } from './sqlite/store.ts';
 
 const parts = { clock: systemClock, random: systemRandom, logger: silentLogger };
 

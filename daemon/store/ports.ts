@@ -99,7 +99,7 @@ export interface HeldStore {
 
 /**
  * The list of held removals: that of a single syncer (`held-list.ts`), or the common one of all replicas
- * (`etcd-held.ts`).
+ * (`etcd/held.ts`).
  */
 export interface HeldList {
   /** By `id`. */

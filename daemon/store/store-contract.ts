@@ -1,4 +1,4 @@
-// The tests for every store. `sqlite-store.test.ts` runs them, as does every other implementation
+// The tests for every store. `sqlite/store.test.ts` runs them, as does every other implementation
 // of the interface.
 
 import fc from 'fast-check';

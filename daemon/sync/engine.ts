@@ -1,381 +1,315 @@
-// The interface of this folder to the rest of the daemon: the export for replication, a sink per peer, and everything
-// that a person may ask or order. `sync-engine.ts` implements it, and `control/` shows it.
+// Creates the sync engine of one registry, and connects its parts.
+//
+//   an event            events.ts       updates what is known, and marks the services that it affects
+//   a person's order    commands.ts       does the same
+//   a moment later      reconciler.ts   plans the marked services, and queues writes
+//   as fast as allowed  apply/write-queue.ts  apply/writer.ts writes; the view shows accepted writes at once
 
-import type { Steps } from '../support/steps.ts';
-import type { DifferenceFigures, LagFigures } from '../model/import-report.ts';
-import type { ObjectiveStatus } from '../model/objective.ts';
-import type { Person } from '../model/person.ts';
-import type { Reason } from '../model/reason.ts';
-import type {
-  ExportRecord,
-  ExportSource,
-  ImportSink,
-  LinkState,
-  SiteLink,
-} from '../model/records.ts';
-import type { GuardLimits, Rules } from '../model/rules.ts';
-import type { Instance, Service, ServiceKey } from '../model/service.ts';
-import type { RegistryCondition, RegistryFacts } from '../registry/driver.ts';
-import type { Excess } from './capacity.ts';
-import type { ClosingService } from './closing.ts';
-import type { ContestFigures } from './contests.ts';
-import type { Incident } from './incidents.ts';
-import type { AuditEntry, HeldRemoval } from '../store/ports.ts';
+import type { Objective } from '../model/objective.ts';
+import type { ImportSink } from '../model/records.ts';
+import type { GuardLimits, Rule, Rules } from '../model/rules.ts';
+import type { RegistryCondition, RegistryDriver } from '../registry/driver.ts';
+import { sampleOf } from '../model/registry-sample.ts';
+import { openHeldList } from '../store/held-list.ts';
+import { ownOrders, type OrderStore } from '../store/overrides.ts';
+import type { HeldList, Store } from '../store/ports.ts';
+import type { Clock, Timer } from '../support/clock.ts';
+import type { Logger } from '../support/logger.ts';
+import type { Random } from '../support/random.ts';
+import { AbsenceWatch } from './plan/absence-watch.ts';
+import { Canary } from './measure/canary.ts';
+import { roomFor } from './peers/capacity.ts';
+import { Contests } from './apply/tamper-detector.ts';
+import { DecisionLog } from './history/decision-log.ts';
+import type { SyncEngine } from './types.ts';
+import { Events } from './events.ts';
+import { ExportMirror } from './export/follower-log.ts';
+import { Exporter } from './export/exporter.ts';
+import { HeldRemovals } from './removal/held-removals.ts';
+import { Known } from './plan/state.ts';
+import { Leading } from './leadership.ts';
+import { LeaseKeeper } from './apply/lease-keeper.ts';
+import { Noticing } from './measure/detection-lag.ts';
+import { Objectives } from './measure/objectives.ts';
+import { OfferingLog } from './export/offers.ts';
+import { createOrders } from './commands.ts';
+import { OwnersWait } from './recovery-wait.ts';
+import { PeerRegistry } from './peers/peer-registry.ts';
+import { placeOf, type Place } from './rules/address-scope.ts';
+import { Plans } from './plan/dirty-set.ts';
+import { createQuestions, importReport, type QuestionedParts } from './views/queries.ts';
+import { Reach } from './measure/reachability.ts';
+import { ReadBack } from './measure/read-back.ts';
+import { Reconciler } from './reconciler.ts';
+import type { Knock } from './removal/refused-endpoints.ts';
+import { recallRegistry, registryMemory } from './local/registry-memory.ts';
+import { Shown } from './apply/write-verifier.ts';
+import { isLeftToItsLease } from './plan/orphaned-copies.ts';
+import { withheldRules } from './export/inferred-rules.ts';
+import { WriteQueue } from './apply/write-queue.ts';
+import { WriterEpoch, type SyncRole } from './local/writer-epoch.ts';
+import { Writer } from './apply/writer.ts';
 
-export interface PeerStatus extends Partial<DifferenceFigures> {
+export interface SyncEngineOptions {
+  /** This cluster's name. */
   readonly cluster: string;
-  readonly link: LinkState;
-  readonly linkReason: string;
-  readonly sinceMs: number;
-  /** Last heartbeat or record, milliseconds since 1970; `undefined` if there was none in this process. */
-  readonly lastHeardMs: number | undefined;
-  /** False if it did not connect to an earlier process here either. */
-  readonly wasHeard?: boolean;
-  /**
-   * For a site that was absent before this process started, and has not connected since: from when, in milliseconds since
-   * 1970, and whether it had said goodbye.
-   */
-  readonly absence?: { readonly sinceMs: number; readonly isMeant: boolean } | undefined;
-  readonly originHealth: 'healthy' | 'unknown';
-  readonly originReason: string;
-  /** When it was last proven that consumers here find what the peer exports. */
-  readonly provenEqualMs: number | undefined;
-  readonly clockOffsetMs: number | undefined;
-  readonly roundTripMs: number | undefined;
-  /** Whether its whole export has arrived. */
-  readonly isWhole?: boolean;
-  /** Set while its export is refused, because there is no memory for it. */
-  readonly excess?: Excess | undefined;
-  /** Records held of the peer's export. */
-  readonly services: number;
-  readonly instances: number;
-  /** Copies in the local registry, and those still to be written. */
-  readonly copies: number;
-  readonly pending: number;
-  /** For how long the oldest of them has been due. */
-  readonly pendingForMs?: number | undefined;
-  readonly held: number;
-  /** When its first copies are removed if it stays silent, milliseconds since 1970. */
-  readonly expiresAtMs: number | undefined;
-  /** The return that it announced, milliseconds since 1970, if any. */
-  readonly awayUntilMs?: number | undefined;
-  readonly paused: boolean;
-  /** Milliseconds since 1970; missing if it is not paused, or the time is not known. */
-  readonly pausedSinceMs?: number | undefined;
-  /** When the pause ends by itself; missing if it lasts until somebody resumes. */
-  readonly pausedUntilMs?: number | undefined;
-  /** From a change in the origin's registry until consumers here can read it. */
-  readonly lag: LagFigures;
-  /** Instances of its registry that its rules do not export; missing if it does not report this. */
-  readonly withheld?: number | undefined;
-  /** Its links to other sites; missing if it does not report them. */
-  readonly links?: readonly SiteLink[] | undefined;
-  /** Missing if it has no objective. */
-  readonly objective?: ObjectiveStatus | undefined;
+  readonly driver: RegistryDriver;
+  readonly store: Store;
+  readonly rules: Rules;
+  readonly limits: GuardLimits;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** How fast changes should arrive here, by cluster, with `*` for all others. */
+  readonly objectives?: Readonly<Record<string, Objective>>;
+  /** A site without measurements for this long is measured with the canary. 0, or a missing value, turns that off. */
+  readonly canaryMs?: number;
+  /** How many records there is memory for (peers/capacity.ts). Default: any number. */
+  readonly capacity?: number;
+  /** Missing for a single syncer, which always writes. */
+  readonly role?: SyncRole;
+  /** The held removals of all replicas. Default: this syncer's own, in its store. */
+  readonly held?: HeldList;
+  /** Orders from people at any replica. Default: this syncer's own, in its store. */
+  readonly orders?: OrderStore;
+  /** Checks whether anything listens at the endpoint of a copy. If missing, nothing is checked. */
+  readonly knock?: Knock;
+  /** Whether we may connect to a host that a cluster exports. Default: wherever rules/address-scope.ts allows it. */
+  readonly mayTry?: (cluster: string, host: string) => boolean;
 }
 
-export interface SyncStatus {
-  readonly cluster: string;
-  readonly role: 'leader' | 'follower';
-  readonly registry: RegistryFacts;
+/** The engine of one of several replicas. */
+export interface ReplicaEngine extends SyncEngine {
+  /** Receives the leader's export while this replica is a follower. */
+  readonly exportMirror: ImportSink;
+  /** Whether the registry has been read completely once. */
+  readonly viewed: boolean;
+  /** The condition of the registry; cheaper than `status()`. */
   readonly condition: RegistryCondition;
-  readonly conditionSinceMs: number;
-  readonly pausedAll: boolean;
-  /** As for a peer. */
-  readonly pausedSinceMs?: number | undefined;
-  readonly pausedUntilMs?: number | undefined;
-  /** True after `syncer withdraw`: all copies are removed, and none is written. */
-  readonly withdrawn?: boolean;
-  /** Sites that a person has closed and that have not connected since. */
-  readonly retired?: readonly string[];
-  readonly nativeServices: number;
-  readonly nativeInstances: number;
-  readonly foreignServices: number;
-  readonly foreignInstances: number;
-  /** Copies of this site's own instances, which another syncer has written into this registry. */
-  readonly ownCopies?: number;
-  readonly exportedServices: number;
-  readonly exportedInstances: number;
-  readonly exportEpoch: string;
-  readonly exportRevision: number;
-  readonly queue: {
-    readonly waiting: number;
-    readonly inFlight: number;
-    readonly writesPerSecond: number;
-    /** At the present rate; `undefined` if nothing is waiting or no rate is known. */
-    readonly etaMs: number | undefined;
-    /** Set while the registry cannot keep up: how long the oldest write has been waiting. */
-    readonly backlogMs?: number | undefined;
+  /** The highest writer epoch in any stamp in the registry. */
+  readonly newestEpoch: number;
+  /** A sample of the registry's content (model/registry-sample.ts); empty while that is unknown. */
+  readonly registrySample: string;
+  /** Export rules that withhold what the former leader withheld (export/inferred-rules.ts). */
+  withheldRules(): readonly Rule[];
+}
+
+/** Interval of the periodic work. */
+const housekeepingMs = 5_000;
+/** State key: the revision of the export when the registry's witnesses were last stored. */
+const witnessedKey = 'export/witnessed';
+
+/** Creates the engine; nothing happens before `start`. */
+export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
+  const {
+    cluster,
+    driver,
+    store,
+    clock,
+    random,
+    logger,
+    knock,
+    role,
+    capacity = Infinity,
+  } = options;
+  const listeners = new Set<() => void>();
+  const changed = (): void => {
+    for (const listener of [...listeners]) listener();
   };
-  readonly leases: {
-    readonly kept: number;
-    /** Share of the last round that was renewed before two thirds of the lease had passed, 0 to 1. */
-    readonly inTimeShare: number | undefined;
-    /** Number of leases that the last round renewed; missing: there was none. */
-    readonly renewed?: number | undefined;
-    readonly lastRoundMs: number | undefined;
+
+  // State
+  const orderStore = options.orders ?? ownOrders(store);
+  const peers: PeerRegistry = new PeerRegistry(store, orderStore, clock, {
+    serviceChanged: (peer, service) => events.peerServiceChanged(peer, service),
+    peerChanged: (peer) => events.peerChanged(peer),
+    reportTo: (peer) => importReport(parts, peer),
+    roomFor: (peer) => roomFor(peer, peers.all, log.size, capacity),
+    isAnswering: () => known.isAnswering,
+    canaryChanged: (peer, change) => void canary.follow(peer, change),
+  });
+  const known: Known = new Known({
+    ...{ cluster, peers, driver, clock, rules: options.rules, limits: options.limits },
+    outOfReach: (copy) => reach.provenOf(copy),
+  });
+  const plans = new Plans(known, clock, (copy) => reach.findingOf(copy) !== undefined);
+  const decisions = new DecisionLog(store, clock);
+  const held = new HeldRemovals(clock, decisions.add, known.view);
+  const epoch = new WriterEpoch(store, role);
+
+  // Export
+  const log = new OfferingLog(cluster, store);
+  const exporter = new Exporter(log, known.view, known.rules, role === undefined);
+  const mirror = new ExportMirror(log, () => !known.leads, clock);
+
+  // Written copies
+  const copiesLost: Events['copiesLost'] = (refs) => events.copiesLost(refs);
+  const leases = new LeaseKeeper({
+    ...{ driver, clock, random, missing: copiesLost },
+    isLeft: (ref) => isLeftToItsLease(known, ref),
+  });
+  const noticing = new Noticing(clock);
+  const shown = new Shown({
+    ...{ driver, clock, missing: copiesLost },
+    answering: () => known.isAnswering,
+    isAlone: () => queue.inFlight + queue.waiting <= 1,
+    noticed: (lagMs) => noticing.add(lagMs),
+    found: (copy, leftFrom) => events.copyFound(copy, leftFrom),
+  });
+  const contests = new Contests(clock, (id) => known.view.byId(id)?.service.name);
+  const { canaryMs: quietMs = 0 } = options;
+  const readBack = new ReadBack(driver, clock, quietMs);
+  const canary = new Canary({ known, driver, clock, logger, log, readBack, epoch, quietMs });
+  const objectives = new Objectives(options.objectives ?? {}, store, clock);
+  const endpointPlace = (peer: string, endpoint: string): Place | undefined => {
+    const place = placeOf(endpoint);
+    const mayTry = place !== undefined && options.mayTry?.(peer, place.host) !== false;
+    return mayTry ? place : undefined;
   };
-  readonly peers: readonly PeerStatus[];
-  readonly conflicts: number;
-  /** Copies that somebody else removes or changes again and again; missing if there are none. */
-  readonly contested?: ContestFigures | undefined;
-  /** What is wrong with the store (disk full, ...), if anything. */
-  readonly storeTrouble: string | undefined;
+  const reach: Reach = new Reach({
+    ...{ clock, knock, placeOf: endpointPlace },
+    clusters: () => known.view.clusters(),
+    servicesOf: (name) => known.view.keysWithCopiesOf(name),
+    planOf: (keyText) => plans.of(keyText)?.plan,
+    isOurs: () => known.leads,
+    changed: (keyText) => plans.touch(keyText),
+  });
+
+  // Planning and writing
+  const queue = new WriteQueue({
+    ...{ clock, random, writesPerCall: driver.writesPerCall, progressed: changed },
+    failed(job, failure) {
+      reconciler.failed(job, failure);
+      logger.debug({ key: job.key, ...failure }, 'a write failed');
+    },
+  });
+  const writer = new Writer({
+    ...{ clock, driver, store, known, plans, held, epoch, decisions },
+    ...{ leases, readBack, shown, contests },
+  });
+  const reconciler: Reconciler = new Reconciler({
+    ...{ known, plans, held, queue, writer, decisions, clock, knock, changed },
+    placeOf: endpointPlace,
+  });
+  const absenceWatch = new AbsenceWatch(known, plans, clock);
+  const leading = new Leading({
+    ...{ store, clock, random, logger, role, known, plans },
+    ...{ log, exporter, mirror, queue, leases, changed },
+  });
+
+  const events: Events = new Events({
+    ...{ known, plans, driver, clock, logger, log, exporter, epoch, queue, leases },
+    ...{ shown, noticing, canary, contests, decisions, leading, reconciler, changed },
+  });
+  const { ordered, heldChanged, endPauses, ...orders } = createOrders({
+    ...{ known, plans, held, queue, leases, exporter, decisions, canary, clock, changed },
+  });
+  const ownersWait = new OwnersWait({ known, driver, orderStore, decisions, clock });
+  const parts: QuestionedParts = {
+    ...{ known, plans, driver, store, clock, role, log, queue, leases, held },
+    ...{ readBack, objectives, contests, decisions, epoch, reach },
+  };
+
+  const noteWitnesses = registryMemory(driver, store);
+  let witnessed: number | undefined;
+  const noteRegistry = (): void => {
+    if (!known.isAnswering) return;
+    noteWitnesses();
+    // The log of a follower may be ahead of its view.
+    if (!known.leads || log.revision === witnessed || driver.witnesses?.() === undefined) return;
+    witnessed = log.revision;
+    store.putState(witnessedKey, String(witnessed));
+  };
+  let housekeeping: Timer | undefined;
+  const keepHouse = (): void => {
+    peers.keepHeard();
+    endPauses();
+    decisions.keep();
+    const seen = objectives.observed(peers, readBack, known.isAnswering);
+    objectives.look(known.leads ? seen : undefined);
+    canary.look();
+    noteRegistry();
+    housekeeping = clock.after(housekeepingMs, keepHouse);
+  };
+  const stopListening: (() => void)[] = [];
+  let sample = { changes: -1, text: '' };
+
+  return {
+    ...createQuestions(parts),
+    ...orders,
+    stopWaiting: (by) => ownersWait.stop(by),
+    exportSource: log,
+    exportMirror: mirror,
+    withheldRules: () => withheldRules(known, log),
+    get incidents() {
+      return decisions.incidents;
+    },
+    get viewed() {
+      return known.viewed;
+    },
+    get condition() {
+      return known.condition;
+    },
+    get newestEpoch() {
+      return known.view.newestEpoch;
+    },
+    get registrySample() {
+      if (!known.viewed || !known.isAnswering) return '';
+      const { nativeChanges: changes } = known.view;
+      if (sample.changes !== changes) sample = { changes, text: sampleOf(known.view.natives()) };
+      return sample.text;
+    },
+
+    async start() {
+      const state = await store.loadState();
+      await decisions.load(state);
+      objectives.load(state);
+      await log.load(state, random, role !== undefined);
+      exporter.witnessedUpTo(Number(state.get(witnessedKey) ?? 0));
+      const heldList = options.held ?? (await openHeldList(store));
+      stopListening.push(held.use(heldList, heldChanged));
+      peers.load(state);
+      stopListening.push(orderStore.onChange(ordered));
+      stopListening.push(orderStore.onChange((key, value) => ownersWait.ordered(key, value)));
+      epoch.load(state);
+      const mappings = await store.loadMappings();
+      leading.remember(mappings);
+      if (role !== undefined) stopListening.push(role.onChange(() => leading.apply()));
+      absenceWatch.start();
+      reach.start();
+      keepHouse();
+      const remembered = log.ghostKeys();
+      driver.start(events, recallRegistry(state, remembered.length + mappings.length, remembered));
+    },
+
+    async stop(drainMs) {
+      for (const stop of stopListening) stop();
+      reconciler.stop();
+      absenceWatch.stop();
+      housekeeping?.cancel();
+      await queue.drain(drainMs);
+      await canary.stop();
+      leases.stop();
+      readBack.stop();
+      shown.stop();
+      reach.stop();
+      noteRegistry();
+      await driver.stop();
+      peers.keepHeard();
+      decisions.stop();
+      objectives.keep();
+      await store.flush();
+    },
+
+    peer(name) {
+      const peer = peers.get(name);
+      // The driver reads less often while there is no other cluster.
+      driver.awaited?.(peers.all.size > 0);
+      return peer;
+    },
+
+    onChange(listener) {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+  };
 }
-
-export interface ServiceRow extends ServiceKey {
-  readonly serviceId: string;
-  /** Who made the service in the local registry; `native` for an application. */
-  readonly madeBy: string;
-  readonly nativeInstances: number;
-  /** Cluster → copies of its instances. */
-  readonly foreignInstances: Readonly<Record<string, number>>;
-}
-
-/** A service that applications have registered here, or that a peer exports, under its local name. */
-export interface KnownService extends ServiceKey {
-  readonly cluster: string;
-  /** Its name in its own registry. */
-  readonly origin: ServiceKey;
-  readonly instances: number;
-  /** False if a rule excludes it: a native one from the export, a peer's from the import. */
-  readonly included: boolean;
-  /** Name of the rule that decided this, or its place in the configuration; empty if none matched. */
-  readonly rule: string;
-  /** Set if an export rule offers it to some clusters only. */
-  readonly offeredTo?: readonly string[] | undefined;
-}
-
-export interface InstanceRow {
-  readonly key: ServiceKey;
-  readonly instance: Instance;
-  /** Our own cluster's name for a native one. */
-  readonly originCluster: string;
-  readonly originServiceId: string;
-  readonly originInstanceId: string;
-  readonly state:
-    /** Registered by an application. */
-    | 'native'
-    /** A copy that equals its origin. */
-    | 'in-sync'
-    /** Waits in the write queue, or failed and is retried. */
-    | 'pending'
-    /** The origin is silent; the copy is kept for now. */
-    | 'kept'
-    /** Its removal waits for a person. */
-    | 'held'
-    | 'quarantined'
-    /** Known from the peer, and left out by a rule or a conflict. */
-    | 'left-out';
-  /** `undefined` if the state needs no explanation. */
-  readonly stateReason: Reason | undefined;
-  /** End of the copy's lease as we last renewed it, milliseconds since 1970. */
-  readonly leaseUntilMs: number | undefined;
-  /** When the absence policy removes it, if its origin stays silent. */
-  readonly expiresAtMs: number | undefined;
-  /** When we first saw this content. */
-  readonly sinceMs: number;
-  /** Why its endpoints cannot be reached; missing if they can, or if that is not known. */
-  readonly unreachable?: Reason | undefined;
-}
-
-/** How what consumers here see of an instance differs from its origin. */
-export type DifferenceKind =
-  /** Not written yet. */
-  | 'waiting'
-  /** Not written, because a person has paused the import. */
-  | 'paused'
-  /** The registry refuses it. */
-  | 'refused'
-  /** Its removal waits for a person, or a person keeps it. */
-  | 'held'
-  /** Its origin no longer exports it, and there is no proof yet that it has left. */
-  | 'dead-copy'
-  /** Left out by a rule here. */
-  | 'excluded'
-  /** Another instance has its endpoint. */
-  | 'conflict'
-  /** Its record from the origin is invalid. */
-  | 'unreadable'
-  /** It is here, and nobody can reach it. */
-  | 'unreachable';
-
-export interface Difference {
-  readonly kind: DifferenceKind;
-  readonly row: InstanceRow;
-  readonly reason: Reason;
-  /** Since when they differ, as far as known here, milliseconds since 1970. */
-  readonly sinceMs: number;
-}
-
-/** One step of the answer to "why is this here, or not?". */
-export interface ExplainStep {
-  readonly timeMs: number | undefined;
-  /** Stable code (`native`, `exported`, `export-rule`, `received`, `import-rule`, `conflict`, `written`, ...). */
-  readonly code: string;
-  readonly text: Reason;
-}
-
-export interface Explanation {
-  readonly subject: string;
-  /** What was found: a service, an instance, nothing. */
-  readonly found: 'service' | 'instance' | 'nothing';
-  /** The short answer, one sentence each. */
-  readonly verdict: readonly Reason[];
-  readonly steps: readonly ExplainStep[];
-  readonly history: readonly AuditEntry[];
-}
-
-export type PlanAction =
-  | 'create-service'
-  | 'update-service'
-  | 'remove-service'
-  | 'release-service'
-  | 'add'
-  | 'update'
-  | 'remove';
-
-export interface PlanItem {
-  readonly action: PlanAction;
-  readonly cluster: string;
-  readonly service: ServiceKey;
-  readonly originInstanceId: string;
-  readonly instanceId: string;
-  /** For example: new at its origin, removed there, excluded by a rule. */
-  readonly reason: Reason;
-  /** True for a removal that waits for a person. */
-  readonly held: boolean;
-  /** Names of the fields that differ, for updates. */
-  readonly changes: readonly string[];
-  /** For an instance that is added or changed: its new endpoints, and its present ones. */
-  readonly endpoints?: readonly string[];
-  readonly endpointsBefore?: readonly string[];
-}
-
-export interface PlanView {
-  readonly items: readonly PlanItem[];
-  /** Instances that are as they should be. */
-  readonly unchanged: number;
-  /** Known from peers and left out, by reason. */
-  readonly leftOut: readonly { readonly reason: Reason; readonly count: number }[];
-  /** Rules that apply to no service that is known now. */
-  readonly idleRules?: readonly string[];
-  /** For a plan with other rules: native services that other clusters would lose, with the number of instances. */
-  readonly withdrawn?: readonly { readonly service: ServiceKey; readonly count: number }[];
-  readonly offers?: readonly Offer[];
-}
-
-/** Native services that the same rule decided about, and the sites that get them. */
-export interface Offer {
-  /** Every site gets them, including those that join later. */
-  readonly everybody: boolean;
-  /** Otherwise, the known sites that get them; empty if none does. */
-  readonly clusters: readonly string[];
-  /** The rule that decided; empty if there is none. */
-  readonly rule: string;
-  readonly services: readonly ServiceKey[];
-  readonly instances: number;
-}
-
-/** An answer to a `syncer-lookup` query. */
-export interface LookupHit {
-  readonly service: Service;
-  readonly instances: readonly Instance[];
-}
-
-/** A removal that waits for a person, or that a person has decided. */
-export interface HeldRow extends HeldRemoval {
-  /** Name of the copy's service; empty if the copy has just gone. */
-  readonly service: string;
-  /** The address of the copy; empty if it has none, or has just gone. */
-  readonly endpoint: string;
-}
-
-/** Read-only requests (questions.ts). */
-export interface Questions {
-  status(): SyncStatus;
-  services(): readonly ServiceRow[];
-  /**
-   * Everything that is registered here or exported by peers, including services without instances and excluded ones.
-   */
-  knownServices(): Iterable<KnownService>;
-  /** All rows that match the filter, unsorted; `control/` sorts and pages them. */
-  instances(filter: InstanceFilter): Iterable<InstanceRow>;
-  /** Where consumers here see something different from consumers at the origin, for one cluster or for all. */
-  differences(cluster: string | undefined): Iterable<Difference>;
-  explain(subject: string): Promise<Explanation>;
-  /** What would be written now, or with `rules`, what these rules would change. Writes nothing. */
-  plan(rules?: Rules): PlanView;
-  /** The same in steps of one service, between which other work may run. */
-  planInSteps(rules?: Rules): Steps<PlanView>;
-  held(): readonly HeldRow[];
-  /** What `close` would remove. */
-  closing(cluster: string | undefined): readonly ClosingService[];
-  /** Services of our export (by exact name, or `*` for all) with their instances. */
-  lookup(service: string, instance: string | undefined): Iterable<LookupHit>;
-  /** The same of what a cluster offers to this one, or of our whole export, including services for some clusters only. */
-  lookupOffered(
-    cluster: string,
-    service: string,
-    instance: string | undefined,
-  ): Iterable<LookupHit>;
-  /** One record of our export by its key, or `undefined`. */
-  exported(key: string): ExportRecord | undefined;
-}
-
-/** Requests that change something (orders.ts). */
-export interface Orders {
-  setRules(rules: Rules, limits: GuardLimits): void;
-  /**
-   * Stops writing for one peer, or for all, until `untilMs` (milliseconds since 1970) if given. Leases are still
-   * renewed.
-   */
-  pause(cluster: string | undefined, untilMs?: number, by?: Person): void;
-  resume(cluster: string | undefined, by?: Person): void;
-  /**
-   * Allows held removals. Returns how many, once the decision is stored. Rejects with `store.unwritable` or
-   * `cluster.undecided`.
-   */
-  approve(selection: HeldSelection, by?: Person): Promise<number>;
-  /** Keeps the copies until `untilMs`, or until their origin names them again. Returns and rejects like `approve`. */
-  keep(selection: HeldSelection, untilMs: number | undefined, by?: Person): Promise<number>;
-  /**
-   * Removes everything that came from a site, until it connects again (`syncer retire`), or all copies, until `reopen`
-   * (`syncer withdraw`). It continues after a restart; `closing` shows what is left to do.
-   */
-  close(cluster: string | undefined, by?: Person): void;
-  reopen(cluster: string | undefined, by?: Person): void;
-  /**
-   * Makes the copies here outlive an absence of this syncer: extends their leases, if necessary beyond the absence
-   * policy. Returns how many will still end too early, because the registry allows no longer lease.
-   */
-  outlast(durationMs: number): Promise<number>;
-}
-
-export interface SyncEngine extends Questions, Orders {
-  readonly exportSource: ExportSource;
-  /** What happened here, newest first. */
-  readonly incidents: readonly Incident[];
-  /** Loads the store, starts the driver, and keeps the registry in sync from then on. */
-  start(): Promise<void>;
-  /** Drains the write queue for up to `drainMs`, then stops. Removes nothing. */
-  stop(drainMs: number): Promise<void>;
-  /**
-   * Ends the wait for applications to register again: what is missing is exported as absent. Returns false if there was
-   * no such wait. Rejects with `registry.still-waiting`.
-   */
-  stopWaiting(by?: Person): Promise<boolean>;
-  /** Returns the sink for a peer's export; created on first use. */
-  peer(cluster: string): ImportSink;
-  onChange(listener: () => void): () => void;
-}
-
-export interface InstanceFilter {
-  readonly cluster?: string;
-  readonly state?: InstanceRow['state'] | 'unreachable';
-  /** Part of a service name, id, endpoint or host name, ignoring case. */
-  readonly text?: string;
-}
-
-export type HeldSelection =
-  { readonly ids: readonly string[] } | { readonly cluster: string } | { readonly all: true };

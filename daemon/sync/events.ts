@@ -1,5 +1,5 @@
 // Everything that happens arrives here, whether in the local registry, at other sites or to our own writes. Each event
-// updates what is known (known.ts) and touches the affected services (plans.ts). reconciler.ts then decides what to do.
+// updates what is known (plan/state.ts) and touches the affected services (plan/dirty-set.ts). reconciler.ts then decides what to do.
 
 import type { SiteLink } from '../model/records.ts';
 import { leaseSecondsOf, type Instance, type Service } from '../model/service.ts';
@@ -12,24 +12,24 @@ import type {
 } from '../registry/driver.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
-import type { Canary } from './canary.ts';
-import type { Contests } from './contests.ts';
-import type { DecisionLog } from './decision-log.ts';
-import type { ExportLog } from './export-log.ts';
-import type { Exporter } from './exporter.ts';
-import { mayHaveLost } from './guard.ts';
-import type { Known } from './known.ts';
-import type { Leading } from './leading.ts';
-import type { LeaseKeeper } from './lease-keeper.ts';
-import type { Noticing } from './noticing.ts';
-import type { PeerService } from './peer-records.ts';
-import type { PeerState } from './peer-state.ts';
-import type { Plans } from './plans.ts';
+import type { Canary } from './measure/canary.ts';
+import type { Contests } from './apply/tamper-detector.ts';
+import type { DecisionLog } from './history/decision-log.ts';
+import type { ExportLog } from './export/export-log.ts';
+import type { Exporter } from './export/exporter.ts';
+import { mayHaveLost } from './plan/guard.ts';
+import type { Known } from './plan/state.ts';
+import type { Leading } from './leadership.ts';
+import type { LeaseKeeper } from './apply/lease-keeper.ts';
+import type { Noticing } from './measure/detection-lag.ts';
+import type { PeerService } from './peers/peer-records.ts';
+import type { PeerState } from './peers/peer-state.ts';
+import type { Plans } from './plan/dirty-set.ts';
 import type { Reconciler } from './reconciler.ts';
-import { refOf } from './service-writer.ts';
-import type { Shown } from './shown.ts';
-import type { WriteQueue } from './write-queue.ts';
-import type { WriterEpoch } from './writer-epoch.ts';
+import { refOf } from './apply/service-writer.ts';
+import type { Shown } from './apply/write-verifier.ts';
+import type { WriteQueue } from './apply/write-queue.ts';
+import type { WriterEpoch } from './local/writer-epoch.ts';
 
 /** How many links we report to other sites at most. More cannot be drawn (renderer/topology). */
 const linksTold = 10;

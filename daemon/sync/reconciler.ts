@@ -4,19 +4,19 @@
 import { because, type Reason } from '../model/reason.ts';
 import type { WriteFailure } from '../registry/driver.ts';
 import type { Clock } from '../support/clock.ts';
-import { AbsenceGuard } from './absence-guard.ts';
-import type { DecisionLog } from './decision-log.ts';
-import { isOfSnapshot } from './desired.ts';
-import { groundOf } from './evidence.ts';
-import type { HeldRemovals } from './held-removals.ts';
-import type { Known } from './known.ts';
-import type { LostCopy } from './lost-copies.ts';
-import type { Place } from './places.ts';
-import { planOf, type ServicePlan, type Unwanted } from './plan.ts';
-import type { Plans } from './plans.ts';
-import { RefusedEndpoints, type Knock } from './refused-endpoints.ts';
-import { copyJobKey, failureReason, isStopped, type Writer } from './writer.ts';
-import type { WriteJob, WriteQueue } from './write-queue.ts';
+import { AbsenceGuard } from './removal/absence-guard.ts';
+import type { DecisionLog } from './history/decision-log.ts';
+import { isOfSnapshot } from './plan/desired.ts';
+import { groundOf } from './plan/evidence.ts';
+import type { HeldRemovals } from './removal/held-removals.ts';
+import type { Known } from './plan/state.ts';
+import type { LostCopy } from './local/lost-copies.ts';
+import type { Place } from './rules/address-scope.ts';
+import { planOf, type ServicePlan, type Unwanted } from './plan/plan.ts';
+import type { Plans } from './plan/dirty-set.ts';
+import { RefusedEndpoints, type Knock } from './removal/refused-endpoints.ts';
+import { copyJobKey, failureReason, isStopped, type Writer } from './apply/writer.ts';
+import type { WriteJob, WriteQueue } from './apply/write-queue.ts';
 
 export interface ReconcilerOptions {
   readonly known: Known;

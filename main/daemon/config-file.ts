@@ -16,7 +16,7 @@ import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts'
 import { renameWithRetry } from '../../proto/replace-file.ts';
 import * as z from 'zod';
 import type { EndedRun } from './launcher.ts';
-import { ensureConfigFile } from './places.ts';
+import { ensureConfigFile } from './paths.ts';
 
 type ConfigHandlers = Pick<
   DaemonHandlers,

@@ -8,7 +8,7 @@ import type { SystemService } from '../../proto/service/service.ts';
 import { configFileHandlers, configWithOrWithoutDaemon } from './config-file.ts';
 import { createDaemonLink, lookAt, type DaemonLink } from './daemon-link.ts';
 import type { Launcher } from './launcher.ts';
-import type { DaemonPlaces } from './places.ts';
+import type { DaemonPlaces } from './paths.ts';
 import { superviseService, type ServiceSupervisor } from './service-supervisor.ts';
 import { createSupervisor, type Supervisor } from './supervisor.ts';
 

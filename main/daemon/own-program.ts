@@ -8,7 +8,7 @@ import { systemKeychain } from '../secrets/keychain.ts';
 import { openSealingKey } from '../secrets/sealing-key.ts';
 import { nodeLauncher, utilityLauncher, type DaemonProgram, type Launcher } from './launcher.ts';
 import { proxyUrlOf } from './messages.ts';
-import type { DaemonPlaces } from './places.ts';
+import type { DaemonPlaces } from './paths.ts';
 
 export function ownLauncher(layout: Layout, places: DaemonPlaces, profile: string): Launcher {
   /** Requested again until there is one, because the keychain may be unlocked later. */

@@ -3,7 +3,7 @@
 import type { Peer, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderSentence } from '../../proto/health.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
-import { lastWordOf } from '../../proto/ipc/last-word.ts';
+import { lastWordOf } from '../../proto/ipc/exit-error.ts';
 import {
   nextUpdateStep,
   updateSentence,

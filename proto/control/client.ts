@@ -6,8 +6,8 @@ import { SyncerError } from '../errors.ts';
 import type { ControlAddress } from './address.ts';
 import { controlApi } from './api-version.ts';
 import { thisAccount, type Caller } from './caller.ts';
-import { usualTimeoutMs, type Carrier } from './carrier.ts';
-import { socketCarrier } from './socket-carrier.ts';
+import { usualTimeoutMs, type Carrier } from './transport.ts';
+import { socketCarrier } from './socket-transport.ts';
 
 type Methods = typeof ControlServiceService;
 

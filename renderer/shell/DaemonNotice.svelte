@@ -1,6 +1,6 @@
 <!-- Explains why the figures are not up to date: no connection, or no daemon. -->
 <script lang="ts">
-  import { lastWordOf } from '../../proto/ipc/last-word.ts';
+  import { lastWordOf } from '../../proto/ipc/exit-error.ts';
   import type { MessageKey } from '../../proto/translate.ts';
   import Button from '../components/Button.svelte';
   import Notice from '../components/Notice.svelte';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { formatDuration, renderText } from '../../proto/health.ts';
-  import { lastWordOf } from '../../proto/ipc/last-word.ts';
+  import { lastWordOf } from '../../proto/ipc/exit-error.ts';
   import type { MessageKey } from '../../proto/translate.ts';
   import Button from '../components/Button.svelte';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';

@@ -1,15 +1,15 @@
 // The process of generated-peer.ts. Its argument is the order as JSON. It sends its gossip address
 // to its parent, and ends on SIGTERM or when its parent is gone.
 
-import { netTransport } from '../../daemon/gossip/transport/net-transport.ts';
-import { createInProcessPool } from '../../daemon/gossip/worker/in-process-pool.ts';
-import { createGossipPool } from '../../daemon/gossip/worker/worker-pool.ts';
+import { netTransport } from '../../daemon/mesh/gossip/transport/net-transport.ts';
+import { createInProcessPool } from '../../daemon/mesh/gossip/worker/in-process-pool.ts';
+import { createGossipPool } from '../../daemon/mesh/gossip/worker/worker-pool.ts';
 import { hostPort } from '../../daemon/support/address.ts';
-import { readTags, writeTags } from '../../daemon/membership/tags.ts';
+import { readTags, writeTags } from '../../daemon/mesh/membership/tags.ts';
 import { encodeInstance, encodeService } from '../../daemon/model/record-codec.ts';
 import { instanceRecordKey, serviceRecordKey } from '../../daemon/model/records.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
-import { defaultLimits } from '../../daemon/replication/limits.ts';
+import { defaultLimits } from '../../daemon/mesh/replication/limits.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';

@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { copyProductionTree, sqliteAddon } from '../../build/package/production-tree.ts';
 import { thisMachine } from '../../build/package/target.ts';
-import { readMappingFile } from '../../daemon/store/mapping-file.ts';
+import { readMappingFile } from '../../daemon/store/sqlite/mapping-file.ts';
 import { exitCodes } from '../../proto/errors.ts';
 import { startApplications } from '../support/application.ts';
 import { testAuthority } from '../support/certificates.ts';

@@ -10,7 +10,7 @@ import path from 'node:path';
 import { Etcd3 } from 'etcd3';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createEtcdClient, type EtcdAccess } from '../../daemon/support/etcd/client.ts';
-import { createEtcdEndpoints } from '../../daemon/cluster/etcd-endpoints.ts';
+import { createEtcdEndpoints } from '../../daemon/ha/etcd-member/endpoints.ts';
 import { readRenewable } from '../../daemon/support/renewed-certificates.ts';
 import {
   testAuthority,

@@ -9,7 +9,7 @@ import path from 'node:path';
 import { Etcd3, Range } from 'etcd3';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { createEtcdClient, type EtcdClient } from '../../daemon/support/etcd/client.ts';
-import { startUpkeep } from '../../daemon/cluster/upkeep.ts';
+import { startUpkeep } from '../../daemon/ha/etcd-member/maintenance.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';

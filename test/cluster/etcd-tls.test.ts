@@ -3,7 +3,7 @@
 // @module-tag etcd
 
 import { expect, it, onTestFinished } from 'vitest';
-import { makeSiteKey } from '../../daemon/pool/site-key.ts';
+import { makeSiteKey } from '../../daemon/mesh/trust/site-key.ts';
 import { mappingsAgree } from '../support/mapping-check.ts';
 import { certificateOf, secure, settled, statusSays, waysIn } from '../support/encrypted-site.ts';
 import { poll } from '../support/poll.ts';

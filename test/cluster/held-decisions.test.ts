@@ -1,10 +1,10 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
-import { MemoryEtcd } from '../../daemon/cluster/etcd.fixture.ts';
+import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
 import { because } from '../../daemon/model/reason.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import { EtcdHeldList } from '../../daemon/store/etcd-held.ts';
+import { EtcdHeldList } from '../../daemon/store/etcd/held.ts';
 import type { HeldRemoval } from '../../daemon/store/ports.ts';
 
 const waiting: HeldRemoval = {

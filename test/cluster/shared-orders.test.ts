@@ -1,10 +1,10 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
-import { MemoryEtcd } from '../../daemon/cluster/etcd.fixture.ts';
+import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import { EtcdOrders } from '../../daemon/store/etcd-orders.ts';
-import { isOrder } from '../../daemon/store/orders.ts';
+import { EtcdOrders } from '../../daemon/store/etcd/overrides.ts';
+import { isOrder } from '../../daemon/store/overrides.ts';
 
 let clock: VirtualClock;
 let etcd: MemoryEtcd;

@@ -2,11 +2,11 @@
 
 import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { MemoryEtcd } from '../../daemon/cluster/etcd.fixture.ts';
-import { epochKey } from '../../daemon/cluster/terms.ts';
-import { ordersPrefix } from '../../daemon/store/etcd-orders.ts';
-import { loadChecked } from '../../daemon/wiring/load-checked.ts';
-import { migrateRules } from '../../daemon/wiring/migrate-rules.ts';
+import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
+import { epochKey } from '../../daemon/ha/election/terms.ts';
+import { ordersPrefix } from '../../daemon/store/etcd/overrides.ts';
+import { loadChecked } from '../../daemon/app/load-checked.ts';
+import { migrateRules } from '../../daemon/ha/migrate/rules.ts';
 import { lose } from '../fail-closed/disk.ts';
 import { excluding, fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
 

@@ -5,8 +5,8 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { netTransport } from '../../daemon/gossip/transport/net-transport.ts';
-import { createInProcessPool } from '../../daemon/gossip/worker/in-process-pool.ts';
+import { netTransport } from '../../daemon/mesh/gossip/transport/net-transport.ts';
+import { createInProcessPool } from '../../daemon/mesh/gossip/worker/in-process-pool.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';

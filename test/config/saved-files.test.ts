@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readConfigText } from '../../daemon/config/machine.ts';
 import { describeProblem } from '../../daemon/config/problems.ts';
 import { readPem } from '../../daemon/support/pem-file.ts';
-import { loadChecked } from '../../daemon/wiring/load-checked.ts';
+import { loadChecked } from '../../daemon/app/load-checked.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import { testAuthority, type CertificateFiles } from '../support/certificates.ts';
 

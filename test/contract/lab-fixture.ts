@@ -1,7 +1,7 @@
 // The contract suite's fixture over the lab registry.
 
 import { startLabRegistry, type LabOptions } from '../../daemon/lab/lab.ts';
-import { driver as servicecenter } from '../../daemon/registry/servicecenter/driver.ts';
+import { driver as servicecenter } from '../../daemon/registry/drivers/servicecenter/index.ts';
 import { runInProcess } from '../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';

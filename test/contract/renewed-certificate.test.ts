@@ -8,8 +8,8 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { testAuthority } from '../support/certificates.ts';
 import { readRenewable } from '../../daemon/support/renewed-certificates.ts';
-import { exchange } from '../../daemon/registry/common/exchange.ts';
-import { createHttpPools } from '../../daemon/registry/common/http-pools.ts';
+import { exchange } from '../../daemon/registry/http/exchange.ts';
+import { createHttpPools } from '../../daemon/registry/http/pools.ts';
 
 it('uses a certificate renewed on disk, and names the expired one', async () => {
   const root = mkdtempSync(path.join(tmpdir(), 'syncer-pools-'));

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startLabRegistry } from '../../daemon/lab/lab.ts';
 import { stampInstance } from '../../daemon/model/stamp.ts';
 import { runInProcess } from '../../daemon/registry/plugin/in-process.ts';
-import { driver as servicecenter } from '../../daemon/registry/servicecenter/driver.ts';
+import { driver as servicecenter } from '../../daemon/registry/drivers/servicecenter/index.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';

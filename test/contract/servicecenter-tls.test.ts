@@ -9,7 +9,7 @@ import { createServer, type TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startLabRegistry, type LabRegistry } from '../../daemon/lab/lab.ts';
 import type { RegistryAccess } from '../../daemon/registry/access.ts';
-import { driver as servicecenter } from '../../daemon/registry/servicecenter/driver.ts';
+import { driver as servicecenter } from '../../daemon/registry/drivers/servicecenter/index.ts';
 import { runInProcess } from '../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';

@@ -2,18 +2,18 @@
 
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { Storage } from '../../daemon/control/ports.ts';
-import { storageConditions } from '../../daemon/health/storage-conditions.ts';
+import type { Storage } from '../../daemon/api/control/ports.ts';
+import { storageConditions } from '../../daemon/monitor/health/storage-conditions.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import type { Store } from '../../daemon/store/ports.ts';
-import { openSqliteStore } from '../../daemon/store/sqlite-store.ts';
+import { openSqliteStore } from '../../daemon/store/sqlite/store.ts';
 import { silentLogger as logger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import type { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import type { SyncEngine } from '../../daemon/sync/engine.ts';
-import { incidentText } from '../../daemon/sync/incident-text.ts';
-import { createSyncEngine } from '../../daemon/sync/sync-engine.ts';
-import { watchStorage } from '../../daemon/wiring/storage.ts';
+import type { SyncEngine } from '../../daemon/sync/types.ts';
+import { incidentText } from '../../daemon/sync/history/incident-text.ts';
+import { createSyncEngine } from '../../daemon/sync/engine.ts';
+import { watchStorage } from '../../daemon/api/control/durability-check.ts';
 import { renderSentence, renderText } from '../../proto/health.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import { ModelDriver } from '../simulation/model-driver.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readCode, writeCode } from '../../daemon/pool/code.ts';
+import { readCode, writeCode } from '../../daemon/mesh/trust/code.ts';
 import { backUp, blockWrites, damage, empty, lose } from './disk.ts';
 import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';
 import { row } from './table.ts';

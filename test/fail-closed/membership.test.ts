@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { findMarkers, markClosed } from '../../daemon/pool/closed-marker.ts';
+import { findMarkers, markClosed } from '../../daemon/mesh/trust/closed-marker.ts';
 import { backUp, blockWrites, damage, empty, lose, newDataDir } from './disk.ts';
 import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';
 import { row } from './table.ts';

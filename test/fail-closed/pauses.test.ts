@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { watchStorage } from '../../daemon/wiring/storage.ts';
+import { watchStorage } from '../../daemon/api/control/durability-check.ts';
 import { backUp, copyOf, damage, empty, lose } from './disk.ts';
 import { startImporter, type Importer } from './importer.ts';
 import { row } from './table.ts';

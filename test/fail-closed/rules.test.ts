@@ -1,7 +1,7 @@
 import { cpSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { rulesRecordFile } from '../../daemon/config/rules-record.ts';
-import { loadChecked } from '../../daemon/wiring/load-checked.ts';
+import { loadChecked } from '../../daemon/app/load-checked.ts';
 import { excluding, fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
 import { backUp, blockWrites, damage, empty, lose } from './disk.ts';
 import { row } from './table.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { compareTokens } from '../../daemon/pool/shared-tokens.ts';
+import { compareTokens } from '../../daemon/mesh/trust/shared-tokens.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { backUp, blockWrites, damage, empty, lose } from './disk.ts';
 import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';

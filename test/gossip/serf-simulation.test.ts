@@ -5,11 +5,11 @@ import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { randomInt, seededRandom, type Random } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import { memberlistConfig } from '../../daemon/gossip/memberlist/config.ts';
-import { Memberlist } from '../../daemon/gossip/memberlist/memberlist.ts';
-import type { PoolEvent } from '../../daemon/gossip/pool.ts';
-import { fairWeather, MemoryNetwork } from '../../daemon/gossip/transport/memory-transport.ts';
-import { Serf } from '../../daemon/gossip/serf/serf.ts';
+import { memberlistConfig } from '../../daemon/mesh/gossip/memberlist/config.ts';
+import { Memberlist } from '../../daemon/mesh/gossip/memberlist/memberlist.ts';
+import type { PoolEvent } from '../../daemon/mesh/gossip/pool.ts';
+import { fairWeather, MemoryNetwork } from '../../daemon/mesh/gossip/transport/memory-transport.ts';
+import { Serf } from '../../daemon/mesh/gossip/serf/serf.ts';
 
 const seeds = Number(process.env.TEST_SEEDS);
 const steps = 12;

@@ -3,9 +3,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import { roomFor } from '../../daemon/sync/capacity.ts';
-import { PeerState } from '../../daemon/sync/peer-state.ts';
-import { RelayedExports } from '../../daemon/sync/relayed-exports.ts';
+import { roomFor } from '../../daemon/sync/peers/capacity.ts';
+import { PeerState } from '../../daemon/sync/peers/peer-state.ts';
+import { RelayedExports } from '../../daemon/sync/export/relayed-exports.ts';
 import { MemoryExport } from './models/memory-export.ts';
 import { MemoryLink } from './models/memory-link.ts';
 import { payload } from './models/site.ts';

@@ -7,8 +7,8 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { encodeImporterFrame } from '../../daemon/replication/frame-codec.ts';
-import { replicationService } from '../../daemon/replication/grpc-service.ts';
+import { encodeImporterFrame } from '../../daemon/mesh/replication/frame-codec.ts';
+import { replicationService } from '../../daemon/mesh/replication/grpc-service.ts';
 import { poll } from '../support/poll.ts';
 import { fill, isEqual, newState, payload, startSite } from './models/site.ts';
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { systemClock } from '../../daemon/support/clock.ts';
-import { RelayedExports } from '../../daemon/sync/relayed-exports.ts';
+import { RelayedExports } from '../../daemon/sync/export/relayed-exports.ts';
 import { poll } from '../support/poll.ts';
 import { fill, isEqual, newState, payload, startSite, type Site } from './models/site.ts';
 

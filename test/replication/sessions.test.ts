@@ -3,7 +3,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { ReplicationLimits } from '../../daemon/replication/limits.ts';
+import type { ReplicationLimits } from '../../daemon/mesh/replication/limits.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { MemoryExport } from './models/memory-export.ts';
 import { MemoryImport } from './models/memory-import.ts';

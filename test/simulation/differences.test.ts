@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../daemon/model/reason.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
-import type { Knock } from '../../daemon/sync/refused-endpoints.ts';
-import type { ReplicaEngine } from '../../daemon/sync/sync-engine.ts';
+import type { Knock } from '../../daemon/sync/removal/refused-endpoints.ts';
+import type { ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { instanceRecord, setUp } from './one-engine.ts';
 
 const kinds = (engine: ReplicaEngine): readonly string[] =>

@@ -1,7 +1,7 @@
 // A simulated registry: services, instances, leases, and the ways in which a registry fails. It
 // records every write by applications and syncers, to check the invariants.
 
-import { writesAtOnce } from '../../daemon/sync/write-pace.ts';
+import { writesAtOnce } from '../../daemon/sync/apply/rate-limiter.ts';
 import { hash } from 'node:crypto';
 import {
   leaseSecondsOf,
@@ -51,7 +51,7 @@ export class ModelRegistry {
   #busyUntilMs = 0;
   /** Number of starts. A reader sees a restart only as a gap. */
   starts = 1;
-  /** When syncers last put each instance, as many times as one may at once (daemon/sync/write-pace.ts). */
+  /** When syncers last put each instance, as many times as one may at once (daemon/sync/apply/rate-limiter.ts). */
   readonly #puts = new Map<string, { readonly writer: number; readonly atMs: number }[]>();
   readonly violations: string[] = [];
   writes = 0;

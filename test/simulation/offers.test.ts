@@ -5,10 +5,10 @@ import { decodeInstance } from '../../daemon/model/record-codec.ts';
 import { defaultRules, type Rules } from '../../daemon/model/rules.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import { Exporter } from '../../daemon/sync/exporter.ts';
-import { LocalView } from '../../daemon/sync/local-view.ts';
-import { OfferingLog } from '../../daemon/sync/offers.ts';
-import { compileRules } from '../../daemon/sync/rules.ts';
+import { Exporter } from '../../daemon/sync/export/exporter.ts';
+import { LocalView } from '../../daemon/sync/local/local-view.ts';
+import { OfferingLog } from '../../daemon/sync/export/offers.ts';
+import { compileRules } from '../../daemon/sync/rules/rules.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { instanceRecord, service } from './one-engine.ts';
 

@@ -1,7 +1,7 @@
 // Instances restart with new addresses faster than the registry here takes writes.
 
 import { expect, it } from 'vitest';
-import { backlogConditions } from '../../daemon/health/sync-conditions.ts';
+import { backlogConditions } from '../../daemon/monitor/health/sync-conditions.ts';
 import { readInstanceStamp } from '../../daemon/model/stamp.ts';
 import { instanceRecord, setUp } from './one-engine.ts';
 

@@ -2,12 +2,12 @@
 
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import type { Instance } from '../../daemon/model/service.ts';
-import { createSnapshotFeed } from '../../daemon/registry/common/snapshot-feed.ts';
+import { createSnapshotFeed } from '../../daemon/registry/informer/snapshot-feed.ts';
 import type { RegistryDriver } from '../../daemon/registry/driver.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import { createSyncEngine, type SyncEngineOptions } from '../../daemon/sync/sync-engine.ts';
+import { createSyncEngine, type SyncEngineOptions } from '../../daemon/sync/engine.ts';
 import { MemoryStore, type MemoryDisk } from './memory-store.ts';
 import { service } from './one-engine.ts';
 

@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect } from 'vitest';
-import { ownServerName } from '../../daemon/cluster/etcd-certificates.ts';
-import { memberAccess } from '../../daemon/cluster/etcd-member.ts';
-import { askVersion } from '../../daemon/cluster/etcd-version.ts';
+import { ownServerName } from '../../daemon/ha/etcd-member/certificates.ts';
+import { memberAccess } from '../../daemon/ha/etcd-member/member.ts';
+import { askVersion } from '../../daemon/ha/etcd-member/version.ts';
 import { createEtcdClient, type EtcdAccess } from '../../daemon/support/etcd/client.ts';
 import type { TlsTexts } from '../../daemon/support/renewed-certificates.ts';
 import { controlAddress } from '../../proto/control/address.ts';

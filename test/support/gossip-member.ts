@@ -4,9 +4,9 @@
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
-import { netTransport } from '../../daemon/gossip/transport/net-transport.ts';
-import type { GossipPool, PoolEvent, PoolSettings } from '../../daemon/gossip/pool.ts';
-import { createInProcessPool } from '../../daemon/gossip/worker/in-process-pool.ts';
+import { netTransport } from '../../daemon/mesh/gossip/transport/net-transport.ts';
+import type { GossipPool, PoolEvent, PoolSettings } from '../../daemon/mesh/gossip/pool.ts';
+import { createInProcessPool } from '../../daemon/mesh/gossip/worker/in-process-pool.ts';
 
 /** A request from the parent. `node` names a member in this process. */
 export type MemberRequest =

@@ -2,7 +2,7 @@
 
 import { mkdirSync } from 'node:fs';
 import { createEtcdClient } from '../../daemon/support/etcd/client.ts';
-import { startEtcdMember, type EtcdMember } from '../../daemon/cluster/etcd-member.ts';
+import { startEtcdMember, type EtcdMember } from '../../daemon/ha/etcd-member/member.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';

@@ -1,9 +1,9 @@
 // Prints the mapping in an etcd as JSON (argument: its URL, or the directory of a replica's member). It is a program of its own, because some etcds
 // accept clients only from their own host.
 
-import { memberAccess } from '../../daemon/cluster/etcd-member.ts';
+import { memberAccess } from '../../daemon/ha/etcd-member/member.ts';
 import { createEtcdClient } from '../../daemon/support/etcd/client.ts';
-import { readMappingSnapshot } from '../../daemon/store/etcd-snapshot.ts';
+import { readMappingSnapshot } from '../../daemon/store/etcd/snapshot.ts';
 
 const place = process.argv[2] ?? '';
 const client = createEtcdClient(

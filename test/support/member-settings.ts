@@ -1,6 +1,6 @@
 // The settings of a gossip member that a test or a benchmark runs.
 
-import type { PoolSettings } from '../../daemon/gossip/pool.ts';
+import type { PoolSettings } from '../../daemon/mesh/gossip/pool.ts';
 
 /** Returns those of a member on loopback, without tags, keys and files. */
 export function memberSettings(node: string, changes: Partial<PoolSettings> = {}): PoolSettings {

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Agent, request } from 'undici';
 import { stringify } from 'yaml';
-import type { EtcdMember } from '../../daemon/cluster/etcd-member.ts';
+import type { EtcdMember } from '../../daemon/ha/etcd-member/member.ts';
 import type { CertificateFiles } from './certificates.ts';
 import { freePort } from './free-port.ts';
 import { startLoneEtcd } from './lone-etcd.ts';

@@ -6,10 +6,10 @@ import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { exitCodes } from '../../../proto/errors.ts';
-import type { ClusterOperations, ReplicaRow } from '../../cluster/operations.ts';
-import type { Spare } from '../../cluster/trouble.ts';
-import { fixtureBackend, type FixtureBackend } from '../../control/backend.fixture.ts';
-import { startControlServer, type ControlServer } from '../../control/server.ts';
+import type { ClusterOperations, ReplicaRow } from '../../ha/operations.ts';
+import type { Spare } from '../../ha/diagnosis.ts';
+import { fixtureBackend, type FixtureBackend } from '../../api/control/backend.fixture.ts';
+import { startControlServer, type ControlServer } from '../../api/control/server.ts';
 import { systemClock } from '../../support/clock.ts';
 import { runCli } from '../run-cli.ts';
 

@@ -13,15 +13,15 @@ import type {
   ConfigEdit,
   ConfigOutcome,
   ConfigVerdict,
-} from '../../control/ports.ts';
-import { createConfigAccess } from '../../wiring/config-access.ts';
-import { lockedMistake } from '../../wiring/config-mistakes.ts';
+} from '../../api/control/ports.ts';
+import { createConfigAccess } from '../../config/live/access.ts';
+import { lockedMistake } from '../../config/live/errors.ts';
 import { textOption, type CommandSpec, type OptionSpec, type OptionValues } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { canAsk, isConfirmed } from '../confirm.ts';
 import { tellLosses } from '../losses.ts';
 import { mistakesJson, sayProblems, tellMistakes } from '../problem-list.ts';
-import { readGiven } from '../read-given.ts';
+import { readGiven } from '../read-file.ts';
 import { changesOf, mistakesFrom, runningConfig, verdictOf } from '../running-config.ts';
 import type { Session } from '../session.ts';
 

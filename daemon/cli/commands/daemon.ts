@@ -28,7 +28,7 @@ export const daemonCommand: CommandSpec = {
     }
     tellNotices(session, [...notices, ...(await serviceNotices(config, session.version))]);
     // Loaded here, so that the other commands start without the daemon's parts.
-    const { runDaemon } = await import('../../run-daemon.ts');
+    const { runDaemon } = await import('../../app/run-daemon.ts');
     const { interrupt, outliveOutput } = session.io;
     // The log must not end what it reports on.
     outliveOutput?.();

@@ -11,7 +11,7 @@ import { configInput, configOptions, loadFrom, orOfService } from '../config-opt
 import { refused } from '../problem-list.ts';
 import type { Session } from '../session.ts';
 import { configFileOf } from '../../config/load.ts';
-import { compareText } from '../../support/compare-text.ts';
+import { compareText } from '../../support/compare-strings.ts';
 import { markOf } from '../style.ts';
 
 export const doctorOptions = [
@@ -64,8 +64,8 @@ export async function localResults(
   const { config, problems, entries } = loadFrom(given, session.io);
   if (config === undefined) throw refused(session, problems);
   // Loaded here, so that the other commands start without the daemon's parts.
-  const { runChecks } = await import('../../diagnostics/run-checks.ts');
-  const { checkContextOf } = await import('../../wiring/check-context.ts');
+  const { runChecks } = await import('../../monitor/diagnostics/run-checks.ts');
+  const { checkContextOf } = await import('../../monitor/diagnostics/context.ts');
   const set = entries.filter(({ source }) => !['default', 'derived'].includes(source.kind));
   const file = configFileOf(configInput(given, session.io));
   const keys = set.map(({ key }) => key);

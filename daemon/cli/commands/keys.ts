@@ -5,7 +5,7 @@ import type { KeysResponse } from '../../../proto/gen/syncer/control/v1/control.
 import type { MessageKey } from '../../../proto/translate.ts';
 import { withoutQuotes } from '../../../proto/typed-text.ts';
 import { textOption, type CommandSpec } from '../command.ts';
-import { readGiven } from '../read-given.ts';
+import { readGiven } from '../read-file.ts';
 import type { Session } from '../session.ts';
 
 const keyTimeoutMs = 60_000;

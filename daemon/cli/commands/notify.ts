@@ -1,7 +1,7 @@
 // `syncer notify`: sends a test message to every webhook. Needs no daemon.
 
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
-import { receiversOf } from '../../notify/receivers.ts';
+import { receiversOf } from '../../monitor/notify/receivers.ts';
 import type { CommandSpec } from '../command.ts';
 import { configOptions, loadFrom, orOfService } from '../config-options.ts';
 import { refused } from '../problem-list.ts';
@@ -30,7 +30,7 @@ export const notifyCommand: CommandSpec = {
     if (receiversOf(notify).length === 0) throw new SyncerError('notify.no-receiver');
     const { version } = session;
     // Loaded here, because it is large and no other command needs it.
-    const { sendTest } = await import('../../notify/notifier.ts');
+    const { sendTest } = await import('../../monitor/notify/notifier.ts');
     const results = await sendTest(notify, { cluster, node, version, clock: session.io.clock });
     if (session.json) {
       const rows = results.map(({ receiver: { host, form, key }, result }) => ({

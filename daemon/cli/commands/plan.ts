@@ -5,7 +5,7 @@ import type { Offer, PlanItem } from '../../../proto/gen/syncer/control/v1/contr
 import { serviceTitle } from '../../model/service.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { sayProblems } from '../problem-list.ts';
-import { readGiven } from '../read-given.ts';
+import { readGiven } from '../read-file.ts';
 import type { Session } from '../session.ts';
 
 export const planCommand: CommandSpec = {

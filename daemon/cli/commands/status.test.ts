@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { controlAddress } from '../../../proto/control/address.ts';
-import { fixtureBackend } from '../../control/backend.fixture.ts';
-import { startControlServer } from '../../control/server.ts';
+import { fixtureBackend } from '../../api/control/backend.fixture.ts';
+import { startControlServer } from '../../api/control/server.ts';
 import { systemClock } from '../../support/clock.ts';
 import { runCli } from '../run-cli.ts';
 

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { loadConfig } from '../../config/load.ts';
 import { thisMachine } from '../../config/machine.ts';
 import { startLabRegistry, type LabRegistry } from '../../lab/lab.ts';
-import { LogRing } from '../../observability/log-ring.ts';
+import { LogRing } from '../../monitor/observability/log-ring.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { createSyncer } from '../../syncer.ts';
-import { createConfigAccess } from '../../wiring/config-access.ts';
+import { createSyncer } from '../../app/syncer.ts';
+import { createConfigAccess } from '../../config/live/access.ts';
 
 export interface DemoSite {
   readonly cluster: string;

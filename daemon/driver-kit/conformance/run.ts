@@ -1,7 +1,7 @@
 // Runs the suite without a test framework. Each test has a deadline and a transcript.
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { eachLimited } from '../../registry/common/each-limited.ts';
+import { eachLimited } from '../../registry/each-limited.ts';
 import { expect } from './expectation.ts';
 import type { Lacks, RegistryFixture } from './fixture.ts';
 import { withHarness, type Harness, type PromiseContext } from './harness.ts';

@@ -2,7 +2,7 @@
 // instance in its own thread, and cannot wait for that of the driver.
 
 import type { Instance, InstanceStatus } from '../../model/service.ts';
-import { lossesBetween } from '../common/field-rows.ts';
+import { lossesBetween } from '../codec/field-rows.ts';
 import type { Loss } from '../driver.ts';
 
 /** An empty object means that the registry stores everything unchanged. */

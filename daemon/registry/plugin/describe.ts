@@ -2,7 +2,7 @@
 // configuration is checked with it before anything else runs.
 
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import { readDescription } from './border.ts';
+import { readDescription } from './validation.ts';
 import type { DriverDescription } from './definition.ts';
 import type { DriverLocation } from './locate.ts';
 

@@ -13,9 +13,9 @@ import type {
   RegistryMemory,
   WriteResult,
 } from '../driver.ts';
-import { firstIssue, messageShape, writeResultShape, type CallName, type Frame } from './border.ts';
+import { firstIssue, messageShape, writeResultShape, type CallName, type Frame } from './validation.ts';
 import type { PluginLimits } from './limits.ts';
-import type { Order, WorkerSettings } from './orders.ts';
+import type { Order, WorkerSettings } from './commands.ts';
 
 /** A fault of a driver, with a code for programs. */
 export interface DriverFault {

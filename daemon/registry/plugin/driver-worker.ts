@@ -9,7 +9,7 @@ import { systemRandom } from '../../support/random.ts';
 import { errorTextOf, type PluginDriver } from './definition.ts';
 import { loadDefinition } from './load-definition.ts';
 import { completeOptions } from './option-values.ts';
-import type { Order, WorkerSettings } from './orders.ts';
+import type { Order, WorkerSettings } from './commands.ts';
 
 /** Items per message. With a higher value, the syncer's thread pauses less often, but for longer. */
 const frameItems = 2_000;

@@ -1,7 +1,7 @@
 // Imports a driver's module. Runs only in the driver's own thread, so that errors, output and timers of the module stay
 // there.
 
-import { readDescription } from './border.ts';
+import { readDescription } from './validation.ts';
 import type { DriverDefinition, DriverDescription } from './definition.ts';
 import { provideKit } from './provide-kit.ts';
 

@@ -2,7 +2,7 @@
 
 import type { RegistryAccess } from '../access.ts';
 import { shapeOfOptions } from '../settings.ts';
-import { firstIssue } from './border.ts';
+import { firstIssue } from './validation.ts';
 import type { DriverDescription, OptionValues } from './definition.ts';
 
 /** Throws an error that names the first mistake. */

@@ -6,10 +6,10 @@ import { readInstanceStamp } from '../../model/stamp.ts';
 import { backoff } from '../../support/backoff.ts';
 import type { Timer } from '../../support/clock.ts';
 import type { RegistryAccess } from '../access.ts';
-import { conditionTeller } from '../common/condition-teller.ts';
-import { conditionOf } from '../common/condition.ts';
-import { eachLimited } from '../common/each-limited.ts';
-import { instanceKey } from '../common/instance-texts.ts';
+import { conditionTeller } from '../informer/condition-reporter.ts';
+import { conditionOf } from '../informer/condition.ts';
+import { eachLimited } from '../each-limited.ts';
+import { instanceKey } from '../codec/instance-fields.ts';
 import type {
   DriverEnvironment,
   InstanceRef,
@@ -21,7 +21,7 @@ import type {
   RegistryObserver,
   WriteResult,
 } from '../driver.ts';
-import type { CallName } from './border.ts';
+import type { CallName } from './validation.ts';
 import { applyContentRules, lossesByRules } from './content-rules.ts';
 import type { DriverDescription } from './definition.ts';
 import { DriverThread, type DriverFault } from './driver-thread.ts';

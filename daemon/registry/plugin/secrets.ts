@@ -2,7 +2,7 @@
 
 import { isSecretName, redact, redactValues } from '../../../proto/redact.ts';
 import type { DriverDescription } from './definition.ts';
-import type { WorkerSettings } from './orders.ts';
+import type { WorkerSettings } from './commands.ts';
 
 /** Returns the login, and the options that the driver declares as secret. */
 export function secretsOf(

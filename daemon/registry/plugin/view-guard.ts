@@ -5,10 +5,10 @@
 import { isCanary, isCanaryService } from '../../model/canary.ts';
 import { leaseSecondsOf, type Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
-import { heldTogether, type Held, type Hold } from '../common/condition.ts';
-import { instanceKey } from '../common/instance-texts.ts';
-import { isMassLoss, lossWindow } from '../common/loss-window.ts';
-import { copyWaitMs } from '../common/trust.ts';
+import { heldTogether, type Held, type Hold } from '../informer/condition.ts';
+import { instanceKey } from '../codec/instance-fields.ts';
+import { isMassLoss, lossWindow } from '../informer/loss-window.ts';
+import { copyWaitMs } from '../informer/trust.ts';
 import type { InstanceRef, RegistryChange, ServiceRef, UnknownReason } from '../driver.ts';
 
 /** A registry removes an instance a little later than its lease ends. */

@@ -3,7 +3,7 @@
 
 import { AlarmAction, EtcdPermissionDeniedError, type IOptions } from 'etcd3';
 import type { EtcdEntry, EtcdKv, EtcdWatch } from './kv.ts';
-import { trustSystemAuthorities } from '../system-authorities.ts';
+import { trustSystemAuthorities } from '../system-ca.ts';
 import type { TlsTexts } from '../renewed-certificates.ts';
 import { EtcdCalls } from './calls.ts';
 import { rangeMethod, transactionMethod, type WatchAnswer } from './wire.ts';

@@ -2,13 +2,13 @@
 // etcd member at once), after both froze, and after the syncer was stopped gracefully. It is measured from outside: an
 // instance is registered at another site at that moment, and the time runs until the site's own registry has its copy.
 // The limit is the same without a failure. The next leader reports how long each step took, from the first sign on
-// (cluster/hand-over-times.ts).
+// (ha/election/failover-times.ts).
 
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { Etcd3 } from 'etcd3';
-import { clientUrlFile } from '../../../daemon/cluster/etcd-member.ts';
+import { clientUrlFile } from '../../../daemon/ha/etcd-member/member.ts';
 import { startDaemon } from '../../support/daemon.ts';
 import { poll } from '../../support/poll.ts';
 import { startApplications } from '../../support/application.ts';

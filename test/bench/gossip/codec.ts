@@ -1,9 +1,9 @@
 // Measures the throughput of the codec and of LZW with typical messages of a pool.
 
-import { pushPull, userEvent } from '../../../daemon/gossip/serf/messages.ts';
-import { encodeTags } from '../../../daemon/gossip/serf/tags.ts';
-import { compressLzw, decompressLzw } from '../../../daemon/gossip/wire/lzw.ts';
-import { alive, pushNodeState } from '../../../daemon/gossip/wire/messages.ts';
+import { pushPull, userEvent } from '../../../daemon/mesh/gossip/serf/messages.ts';
+import { encodeTags } from '../../../daemon/mesh/gossip/serf/tags.ts';
+import { compressLzw, decompressLzw } from '../../../daemon/mesh/gossip/wire/lzw.ts';
+import { alive, pushNodeState } from '../../../daemon/mesh/gossip/wire/messages.ts';
 import { round } from './weigh.ts';
 
 const seconds = 1;

@@ -3,7 +3,7 @@
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { MsgpackWriter } from '../../../daemon/gossip/wire/msgpack.ts';
+import { MsgpackWriter } from '../../../daemon/mesh/gossip/wire/msgpack.ts';
 
 /** The values of a command, with serf's own names. */
 type Value = string | number | boolean | Uint8Array | readonly string[];

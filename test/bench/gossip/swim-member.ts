@@ -5,7 +5,7 @@ import type { EventEmitter } from 'node:events';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { PoolSettings } from '../../../daemon/gossip/pool.ts';
+import type { PoolSettings } from '../../../daemon/mesh/gossip/pool.ts';
 import { freePort } from '../../support/free-port.ts';
 import type { MemberRequest } from '../../support/gossip-member.ts';
 

@@ -2,8 +2,8 @@
 // checking or storing anything.
 
 import { Pool } from 'undici';
-import { inBatches } from '../../../daemon/registry/common/batches.ts';
-import { eachLimited } from '../../../daemon/registry/common/each-limited.ts';
+import { inBatches } from '../../../daemon/support/batches.ts';
+import { eachLimited } from '../../../daemon/registry/each-limited.ts';
 import type { Kind } from '../../interop/kinds/kind-of-site.ts';
 
 type Json = Record<string, any>;

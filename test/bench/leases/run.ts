@@ -18,7 +18,7 @@ import { importing, importLimitMs, imports, peer, services } from './lab-import.
 const sizes = { full: 300, quick: 40 };
 /** Shorter than the time between two renewals of one lease, so that the load is steady. */
 const windowSeconds = 15;
-/** After a start all leases are renewed within 30 s (daemon/sync/lease-keeper.ts). */
+/** After a start all leases are renewed within 30 s (daemon/sync/apply/lease-keeper.ts). */
 const startSpreadSeconds = 30;
 /** SDKs renew every 30 s (servicecenter.md §5, the default health check). */
 const singleIntervalSeconds = 30;

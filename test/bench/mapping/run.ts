@@ -5,8 +5,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { mappingsPerCommit } from '../../../daemon/store/etcd-mapping.ts';
-import { batchesAtOnce } from '../../../daemon/store/mapping-wishes.ts';
+import { mappingsPerCommit } from '../../../daemon/store/etcd/mapping.ts';
+import { batchesAtOnce } from '../../../daemon/store/etcd/pending-writes.ts';
 import { startLoneEtcd } from '../../support/lone-etcd.ts';
 import { goal, type BenchContext } from '../bench.ts';
 import { distribution } from '../statistics.ts';

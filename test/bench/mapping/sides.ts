@@ -9,11 +9,11 @@ import {
   changeWrites,
   keyedChange,
   mappingsPerCommit,
-} from '../../../daemon/store/etcd-mapping.ts';
-import { batchesAtOnce } from '../../../daemon/store/mapping-wishes.ts';
-import { createEtcdStore, type EtcdStore } from '../../../daemon/store/etcd-store.ts';
+} from '../../../daemon/store/etcd/mapping.ts';
+import { batchesAtOnce } from '../../../daemon/store/etcd/pending-writes.ts';
+import { createEtcdStore, type EtcdStore } from '../../../daemon/store/etcd/store.ts';
 import type { Mapping } from '../../../daemon/store/ports.ts';
-import { openSqliteStore } from '../../../daemon/store/sqlite-store.ts';
+import { openSqliteStore } from '../../../daemon/store/sqlite/store.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';

@@ -1,20 +1,20 @@
 // One replica of the model: the real election, fence, hand-over and store on a simulated process, network
 // and disk. A simple loop that writes what is missing takes the place of the sync engine.
 
-import { fenceDriver } from '../../../daemon/cluster/fence.ts';
-import { Leadership } from '../../../daemon/cluster/leadership.ts';
-import { watchRegistryReach } from '../../../daemon/cluster/registry-reach.ts';
-import type { GossipPool } from '../../../daemon/gossip/pool.ts';
+import { fenceDriver } from '../../../daemon/ha/election/fence.ts';
+import { Leadership } from '../../../daemon/ha/election/leadership.ts';
+import { watchRegistryReach } from '../../../daemon/ha/election/registry-health.ts';
+import type { GossipPool } from '../../../daemon/mesh/gossip/pool.ts';
 import { because } from '../../../daemon/model/reason.ts';
 import type { RegistryDriver } from '../../../daemon/registry/driver.ts';
-import { EtcdHeldList } from '../../../daemon/store/etcd-held.ts';
-import { createEtcdStore, type EtcdStore } from '../../../daemon/store/etcd-store.ts';
+import { EtcdHeldList } from '../../../daemon/store/etcd/held.ts';
+import { createEtcdStore, type EtcdStore } from '../../../daemon/store/etcd/store.ts';
 import type { Mapping } from '../../../daemon/store/ports.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import type { Random } from '../../../daemon/support/random.ts';
 import type { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
-import { HeldRemovals } from '../../../daemon/sync/held-removals.ts';
-import { rebuildMappings } from '../../../daemon/sync/mappings.ts';
+import { HeldRemovals } from '../../../daemon/sync/removal/held-removals.ts';
+import { rebuildMappings } from '../../../daemon/sync/apply/mappings.ts';
 import { MemoryStore, type MemoryDisk } from '../../simulation/memory-store.ts';
 import type { EtcdLink, ModelEtcd } from './etcd-model.ts';
 import type { Link } from './network.ts';
@@ -158,7 +158,7 @@ export class ModelReplica {
       const copies = await registry.read(this.process, registryLink);
       this.#readMs = this.process.monotonicMs();
       if (this.#view === undefined || writes === this.#writes) this.#view = new Map(copies);
-      // Like the engine when it begins to lead, and some time later (sync/leading.ts).
+      // Like the engine when it begins to lead, and some time later (sync/leadership.ts).
       if (since === '' || since !== this.#term) return;
       const { lease, nextMs } = this.#rebuilt;
       if (lease !== since || this.process.monotonicMs() >= nextMs) await this.#rebuild();

@@ -1,10 +1,10 @@
 // A site of three in the model: its faults, and what must hold during them and after everything has healed.
 
 import { SyncerError } from '../../../proto/errors.ts';
-import { leaderKey } from '../../../daemon/cluster/keys.ts';
-import type { IncomingQuery, QueryOptions, QueryOutcome } from '../../../daemon/gossip/pool.ts';
-import { factsPrefix, originalKey, originalPrefix } from '../../../daemon/store/etcd-mapping.ts';
-import { readMappingSnapshot } from '../../../daemon/store/etcd-snapshot.ts';
+import { leaderKey } from '../../../daemon/ha/keys.ts';
+import type { IncomingQuery, QueryOptions, QueryOutcome } from '../../../daemon/mesh/gossip/pool.ts';
+import { factsPrefix, originalKey, originalPrefix } from '../../../daemon/store/etcd/mapping.ts';
+import { readMappingSnapshot } from '../../../daemon/store/etcd/snapshot.ts';
 import type { HeldRemoval, Mapping } from '../../../daemon/store/ports.ts';
 import { seededRandom, type Random } from '../../../daemon/support/random.ts';
 import { VirtualClock } from '../../../daemon/support/virtual-clock.ts';

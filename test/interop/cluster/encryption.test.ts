@@ -5,7 +5,7 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readSiteKey } from '../../../daemon/pool/site-key.ts';
+import { readSiteKey } from '../../../daemon/mesh/trust/site-key.ts';
 import type { InviteResponse, State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { goesOn, nothingHappened, wasUnnoticed } from '../../support/cluster-checks.ts';
 import {

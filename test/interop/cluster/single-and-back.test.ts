@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { EtcdMember } from '../../../daemon/cluster/etcd-member.ts';
+import type { EtcdMember } from '../../../daemon/ha/etcd-member/member.ts';
 import { goesOn, wasUnnoticed } from '../../support/cluster-checks.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { startLoneEtcd } from '../../support/lone-etcd.ts';

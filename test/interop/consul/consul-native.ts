@@ -4,13 +4,13 @@
 
 import { leaseSecondsOf, type Instance, type Service } from '../../../daemon/model/service.ts';
 import type { InstanceRef, ServiceRef } from '../../../daemon/registry/driver.ts';
-import { contentTextOf } from '../../../daemon/registry/common/service-content.ts';
-import { encodeInstance, entryIdOf } from '../../../daemon/registry/consul/codec.ts';
+import { contentTextOf } from '../../../daemon/registry/codec/service-content.ts';
+import { encodeInstance, entryIdOf } from '../../../daemon/registry/drivers/consul/codec.ts';
 import {
   identityFor,
   parseServiceId,
   serviceIdOf,
-} from '../../../daemon/registry/consul/service-id.ts';
+} from '../../../daemon/registry/drivers/consul/service-id.ts';
 import { sampleInstance, type NativeApplication } from '../../contract/native-application.ts';
 
 /** In Consul, a service needs an instance. This one only keeps the service there. */

@@ -1,7 +1,7 @@
 // The fixture of the contract suite for a real Consul that keeps its data.
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { driver as consul } from '../../../daemon/registry/consul/driver.ts';
+import { driver as consul } from '../../../daemon/registry/drivers/consul/index.ts';
 import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { driver as consulDriver } from '../../../daemon/registry/consul/driver.ts';
+import { driver as consulDriver } from '../../../daemon/registry/drivers/consul/index.ts';
 import { sampleService } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { testAuthority } from '../../support/certificates.ts';

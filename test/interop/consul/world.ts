@@ -2,7 +2,7 @@
 
 import { onTestFinished } from 'vitest';
 import type { Instance, Service } from '../../../daemon/model/service.ts';
-import { driver as consulDriver } from '../../../daemon/registry/consul/driver.ts';
+import { driver as consulDriver } from '../../../daemon/registry/drivers/consul/index.ts';
 import type { RegistryMemory, ServiceRef } from '../../../daemon/registry/driver.ts';
 import { sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';

@@ -4,18 +4,18 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Instance, Service } from '../../../daemon/model/service.ts';
 import type { InstanceRef, ServiceRef } from '../../../daemon/registry/driver.ts';
-import { decodeInstance, encodeInstance } from '../../../daemon/registry/eureka/codec.ts';
-import { contentTextOf } from '../../../daemon/registry/common/service-content.ts';
+import { decodeInstance, encodeInstance } from '../../../daemon/registry/drivers/eureka/codec.ts';
+import { contentTextOf } from '../../../daemon/registry/codec/service-content.ts';
 import {
   identityFor,
   parseServiceId,
   serviceIdOf,
-} from '../../../daemon/registry/eureka/service-id.ts';
+} from '../../../daemon/registry/drivers/eureka/service-id.ts';
 import {
   decodeApplication,
   encodeRegistration,
   type EurekaInstance,
-} from '../../../daemon/registry/eureka/wire.ts';
+} from '../../../daemon/registry/drivers/eureka/wire.ts';
 import { sampleInstance, type NativeApplication } from '../../contract/native-application.ts';
 
 /** In Eureka, a service needs an instance. This one only keeps the service there, with a lease of ten days. */

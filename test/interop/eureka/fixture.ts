@@ -3,7 +3,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { RegistryCondition, RegistryDriver } from '../../../daemon/registry/driver.ts';
-import { driver as eureka } from '../../../daemon/registry/eureka/driver.ts';
+import { driver as eureka } from '../../../daemon/registry/drivers/eureka/index.ts';
 import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';

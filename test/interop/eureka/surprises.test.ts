@@ -3,7 +3,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { driver as eureka } from '../../../daemon/registry/eureka/driver.ts';
+import { driver as eureka } from '../../../daemon/registry/drivers/eureka/index.ts';
 import { freePort } from '../../support/free-port.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';

@@ -3,7 +3,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { usualAddress } from '../../../daemon/registry/kubernetes/find-context.ts';
+import { usualAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
 import { javaMissing } from '../../support/java-process.ts';
 import { pathFrom } from '../../support/missing.ts';
 import { serviceCenterBinary } from '../../support/servicecenter.ts';

@@ -1,10 +1,10 @@
 // A site with a real ZooKeeper. Its applications register like Spring Cloud.
 
-import { ZooKeeperClient } from '../../../daemon/registry/zookeeper/client/client.ts';
+import { ZooKeeperClient } from '../../../daemon/registry/drivers/zookeeper/client/client.ts';
 import {
   ZooKeeperError,
   type Session,
-} from '../../../daemon/registry/zookeeper/client/protocol.ts';
+} from '../../../daemon/registry/drivers/zookeeper/client/protocol.ts';
 import { readZooKeeper } from '../../support/checker/read-zookeeper.ts';
 import { layLine } from '../eureka/cut-line.ts';
 import { startZooKeeper } from '../zookeeper/zookeeper-server.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { usualAddress } from '../../../daemon/registry/kubernetes/find-context.ts';
+import { usualAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
 import { startApplications, type Applications } from '../../support/application.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { skipNote } from '../../support/missing.ts';

@@ -2,16 +2,16 @@
 // the driver documents. Kubernetes has no leases, so this file removes instances that were not renewed in time, as a
 // controller would.
 
-import { contentTextOf } from '../../../daemon/registry/common/service-content.ts';
-import { encodeSlice, prefixed, sliceNameOf } from '../../../daemon/registry/kubernetes/codec.ts';
-import { standingOf } from '../../../daemon/registry/kubernetes/ports.ts';
+import { contentTextOf } from '../../../daemon/registry/codec/service-content.ts';
+import { encodeSlice, prefixed, sliceNameOf } from '../../../daemon/registry/drivers/kubernetes/codec.ts';
+import { standingOf } from '../../../daemon/registry/drivers/kubernetes/ports.ts';
 import {
   asObjectName,
   identityAnnotations,
   parseServiceId,
   serviceIdOf,
   type Identity,
-} from '../../../daemon/registry/kubernetes/service-id.ts';
+} from '../../../daemon/registry/drivers/kubernetes/service-id.ts';
 import { leaseSecondsOf, type Instance, type Service } from '../../../daemon/model/service.ts';
 import type { InstanceRef, ServiceRef } from '../../../daemon/registry/driver.ts';
 import type { NativeApplication } from '../../contract/native-application.ts';

@@ -1,12 +1,12 @@
 // A cluster of two Nacos servers like in production: default settings, a required login, and a user with the fewest
-// rights that work. daemon/registry/nacos/cluster.test.ts is a quick test with a simulated cluster.
+// rights that work. daemon/registry/drivers/nacos/cluster.test.ts is a quick test with a simulated cluster.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { stampInstance } from '../../../daemon/model/stamp.ts';
 import type { Instance } from '../../../daemon/model/service.ts';
 import type { WriteResult } from '../../../daemon/registry/driver.ts';
-import { driver as nacosDriver } from '../../../daemon/registry/nacos/driver.ts';
+import { driver as nacosDriver } from '../../../daemon/registry/drivers/nacos/index.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { startGateway } from '../../support/gateway.ts';

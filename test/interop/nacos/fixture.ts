@@ -3,7 +3,7 @@
 // driver, this is the same. surprises.test.ts restarts real servers.
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { driver as nacosDriver } from '../../../daemon/registry/nacos/driver.ts';
+import { driver as nacosDriver } from '../../../daemon/registry/drivers/nacos/index.ts';
 import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';

@@ -4,16 +4,16 @@
 
 import type { Instance, Service } from '../../../daemon/model/service.ts';
 import type { InstanceRef, ServiceRef } from '../../../daemon/registry/driver.ts';
-import { createApi, type NacosApi } from '../../../daemon/registry/nacos/api.ts';
-import { encodeInstance, idOf, sameRegistration } from '../../../daemon/registry/nacos/codec.ts';
-import { createHttpClient } from '../../../daemon/registry/nacos/http-client.ts';
-import { nacosSettings } from '../../../daemon/registry/nacos/options.ts';
+import { createApi, type NacosApi } from '../../../daemon/registry/drivers/nacos/api.ts';
+import { encodeInstance, idOf, sameRegistration } from '../../../daemon/registry/drivers/nacos/codec.ts';
+import { createHttpClient } from '../../../daemon/registry/drivers/nacos/client.ts';
+import { nacosSettings } from '../../../daemon/registry/drivers/nacos/options.ts';
 import {
   identityFor,
   parseServiceId,
   serviceIdOf,
-} from '../../../daemon/registry/nacos/service-id.ts';
-import type { NacosInstance } from '../../../daemon/registry/nacos/wire.ts';
+} from '../../../daemon/registry/drivers/nacos/service-id.ts';
+import type { NacosInstance } from '../../../daemon/registry/drivers/nacos/wire.ts';
 import { sampleInstance, type NativeApplication } from '../../contract/native-application.ts';
 import { poll } from '../../support/poll.ts';
 

@@ -3,7 +3,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { driver as nacos } from '../../../daemon/registry/nacos/driver.ts';
+import { driver as nacos } from '../../../daemon/registry/drivers/nacos/index.ts';
 import { sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { startGateway } from '../../support/gateway.ts';

@@ -4,7 +4,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Instance } from '../../../daemon/model/service.ts';
-import { driver as nacosDriver } from '../../../daemon/registry/nacos/driver.ts';
+import { driver as nacosDriver } from '../../../daemon/registry/drivers/nacos/index.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { skipNote } from '../../support/missing.ts';

@@ -1,7 +1,7 @@
 // User events and queries between real serf agents and our members, in both directions.
 
 import { describe, expect, it } from 'vitest';
-import type { QueryOptions, QueryOutcome } from '../../../daemon/gossip/pool.ts';
+import type { QueryOptions, QueryOutcome } from '../../../daemon/mesh/gossip/pool.ts';
 import { poll } from '../../support/poll.ts';
 import { serfUnavailable, type SerfAgent } from '../../support/serf-agent.ts';
 import { spreadMs, startAgent, startOurs, startSix, weSee, type Ours } from './pool-of-six.ts';

@@ -2,9 +2,9 @@
 
 import { connect } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { pushNodeState, pushPullHeader } from '../../../daemon/gossip/wire/messages.ts';
-import { pushPull } from '../../../daemon/gossip/serf/messages.ts';
-import { encodeTags } from '../../../daemon/gossip/serf/tags.ts';
+import { pushNodeState, pushPullHeader } from '../../../daemon/mesh/gossip/wire/messages.ts';
+import { pushPull } from '../../../daemon/mesh/gossip/serf/messages.ts';
+import { encodeTags } from '../../../daemon/mesh/gossip/serf/tags.ts';
 import { poll } from '../../support/poll.ts';
 import { serfUnavailable } from '../../support/serf-agent.ts';
 import { spreadMs, startAgent, startOurs } from './pool-of-six.ts';

@@ -9,8 +9,8 @@ import type {
   MemberStatus,
   PoolEvent,
   PoolSettings,
-} from '../../../daemon/gossip/pool.ts';
-import { createGossipPool } from '../../../daemon/gossip/worker/worker-pool.ts';
+} from '../../../daemon/mesh/gossip/pool.ts';
+import { createGossipPool } from '../../../daemon/mesh/gossip/worker/worker-pool.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { MemberProcess } from '../../support/member-process.ts';

@@ -1,7 +1,7 @@
 // The driver watches the etcd in which a real ServiceCenter stores its data.
 
 import { expect, it, onTestFinished } from 'vitest';
-import { driver as servicecenter } from '../../../daemon/registry/servicecenter/driver.ts';
+import { driver as servicecenter } from '../../../daemon/registry/drivers/servicecenter/index.ts';
 import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';

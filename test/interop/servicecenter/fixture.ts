@@ -1,7 +1,7 @@
 // The fixture of the contract suite for a real ServiceCenter.
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { driver as servicecenter } from '../../../daemon/registry/servicecenter/driver.ts';
+import { driver as servicecenter } from '../../../daemon/registry/drivers/servicecenter/index.ts';
 import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';

@@ -5,7 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { stampInstance } from '../../../daemon/model/stamp.ts';
 import type { RegistryDriver } from '../../../daemon/registry/driver.ts';
-import { driver as servicecenter } from '../../../daemon/registry/servicecenter/driver.ts';
+import { driver as servicecenter } from '../../../daemon/registry/drivers/servicecenter/index.ts';
 import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';

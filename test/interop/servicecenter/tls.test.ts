@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { stampInstance } from '../../../daemon/model/stamp.ts';
 import type { RegistryAccess } from '../../../daemon/registry/access.ts';
-import { driver as servicecenter } from '../../../daemon/registry/servicecenter/driver.ts';
+import { driver as servicecenter } from '../../../daemon/registry/drivers/servicecenter/index.ts';
 import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createDriver } from '../../../daemon/registry/drivers.ts';
-import { ZooKeeperClient } from '../../../daemon/registry/zookeeper/client/client.ts';
+import { ZooKeeperClient } from '../../../daemon/registry/drivers/zookeeper/client/client.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';

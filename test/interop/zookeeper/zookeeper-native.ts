@@ -4,20 +4,20 @@
 import type { Instance, Service } from '../../../daemon/model/service.ts';
 import { readInstanceStamp } from '../../../daemon/model/stamp.ts';
 import type { InstanceRef, ServiceRef } from '../../../daemon/registry/driver.ts';
-import { dataCenterText, healthText } from '../../../daemon/registry/common/instance-texts.ts';
-import { contentTextOf } from '../../../daemon/registry/common/service-content.ts';
-import { ZooKeeperClient } from '../../../daemon/registry/zookeeper/client/client.ts';
+import { dataCenterText, healthText } from '../../../daemon/registry/codec/instance-fields.ts';
+import { contentTextOf } from '../../../daemon/registry/codec/service-content.ts';
+import { ZooKeeperClient } from '../../../daemon/registry/drivers/zookeeper/client/client.ts';
 import {
   ZooKeeperError,
   type Session,
-} from '../../../daemon/registry/zookeeper/client/protocol.ts';
+} from '../../../daemon/registry/drivers/zookeeper/client/protocol.ts';
 import {
   chassisFolder,
   writeChassis,
-} from '../../../daemon/registry/zookeeper/layouts/java-chassis.ts';
-import { saidKeys } from '../../../daemon/registry/zookeeper/layouts/native.ts';
-import { nodeName, recordText } from '../../../daemon/registry/zookeeper/records.ts';
-import { serviceIdOf } from '../../../daemon/registry/zookeeper/service-id.ts';
+} from '../../../daemon/registry/drivers/zookeeper/layouts/java-chassis.ts';
+import { saidKeys } from '../../../daemon/registry/drivers/zookeeper/layouts/native.ts';
+import { nodeName, recordText } from '../../../daemon/registry/drivers/zookeeper/records.ts';
+import { serviceIdOf } from '../../../daemon/registry/drivers/zookeeper/service-id.ts';
 import { leaseSecondsOf } from '../../../daemon/model/service.ts';
 import { sampleInstance, type NativeApplication } from '../../contract/native-application.ts';
 

@@ -8,13 +8,13 @@ import {
   decodeImporterFrame,
   encodeExporterFrame,
   encodeImporterFrame,
-} from '../../../daemon/replication/frame-codec.ts';
-import { ExportEdges } from '../../../daemon/replication/export-edges.ts';
-import type { StreamEnd } from '../../../daemon/replication/frames.ts';
-import { ImportEdge } from '../../../daemon/replication/import-edge.ts';
-import { defaultLimits } from '../../../daemon/replication/limits.ts';
-import type { ReplicationLimits } from '../../../daemon/replication/limits.ts';
-import type { VersionRange } from '../../../daemon/replication/versions.ts';
+} from '../../../daemon/mesh/replication/frame-codec.ts';
+import { ExportEdges } from '../../../daemon/mesh/replication/export-edges.ts';
+import type { StreamEnd } from '../../../daemon/mesh/replication/frames.ts';
+import { ImportEdge } from '../../../daemon/mesh/replication/import-edge.ts';
+import { defaultLimits } from '../../../daemon/mesh/replication/limits.ts';
+import type { ReplicationLimits } from '../../../daemon/mesh/replication/limits.ts';
+import type { VersionRange } from '../../../daemon/mesh/replication/versions.ts';
 import type { Clock } from '../../../daemon/support/clock.ts';
 import type { MemoryExport } from './memory-export.ts';
 

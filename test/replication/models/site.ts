@@ -1,7 +1,7 @@
 // A site of a test: an export, a sink per peer, and real replication on a free loopback port.
 
-import { createReplication } from '../../../daemon/replication/replication.ts';
-import type { Replication, ReplicationOptions } from '../../../daemon/replication/replication.ts';
+import { createReplication } from '../../../daemon/mesh/replication/replication.ts';
+import type { Replication, ReplicationOptions } from '../../../daemon/mesh/replication/replication.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';

@@ -1,5 +1,5 @@
 // Reads the contents of a Eureka in the format of the checker. It shares no code with the
-// product. daemon/registry/eureka/README.md documents the keys.
+// product. daemon/registry/drivers/eureka/README.md documents the keys.
 
 import { placeIn } from './common-words.ts';
 import { addService, serviceSaidBy } from './implied-services.ts';

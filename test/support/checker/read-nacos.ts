@@ -1,5 +1,5 @@
 // Reads the contents of a Nacos in the format of the checker. It shares no code with the
-// product. daemon/registry/nacos/README.md documents the keys.
+// product. daemon/registry/drivers/nacos/README.md documents the keys.
 
 import { idText, placeIn, saidVersion } from './common-words.ts';
 import { addService, impliedService } from './implied-services.ts';

@@ -1,8 +1,8 @@
 // Reads what consumers of Spring Cloud find in a ZooKeeper, in the format of the checker. It shares only the plain
-// ZooKeeper client with the product. daemon/registry/zookeeper/README.md documents the nodes.
+// ZooKeeper client with the product. daemon/registry/drivers/zookeeper/README.md documents the nodes.
 
-import { ZooKeeperClient } from '../../../daemon/registry/zookeeper/client/client.ts';
-import { ZooKeeperError } from '../../../daemon/registry/zookeeper/client/protocol.ts';
+import { ZooKeeperClient } from '../../../daemon/registry/drivers/zookeeper/client/client.ts';
+import { ZooKeeperError } from '../../../daemon/registry/drivers/zookeeper/client/protocol.ts';
 import { commonContent, idText, keyText, saidVersion } from './common-words.ts';
 import { addService, impliedService } from './implied-services.ts';
 import {

@@ -2,12 +2,12 @@
 // daemon's own code, so that the page meets the real behaviour; orders change what is shown next.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listInstances, findInstance } from '../../../daemon/control/instance-list.ts';
-import { viewInstance, viewInstanceDetail, viewService } from '../../../daemon/control/row-view.ts';
-import { listServices } from '../../../daemon/control/service-list.ts';
-import type { InstanceFilter, InstanceRow } from '../../../daemon/sync/engine.ts';
-import { suggest } from '../../../daemon/control/suggest.ts';
-import { why } from '../../../daemon/control/why.ts';
+import { listInstances, findInstance } from '../../../daemon/api/control/instance-list.ts';
+import { viewInstance, viewInstanceDetail, viewService } from '../../../daemon/api/control/row-view.ts';
+import { listServices } from '../../../daemon/api/control/service-list.ts';
+import type { InstanceFilter, InstanceRow } from '../../../daemon/sync/types.ts';
+import { suggest } from '../../../daemon/api/control/suggest.ts';
+import { why } from '../../../daemon/api/control/why.ts';
 import type {
   HeldRemoval,
   PauseResponse,

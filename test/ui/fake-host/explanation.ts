@@ -1,6 +1,6 @@
 // Why an instance of the fake daemon is here, step by step.
 
-import type { InstanceRow } from '../../../daemon/sync/engine.ts';
+import type { InstanceRow } from '../../../daemon/sync/types.ts';
 import type { Explanation, Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
 

@@ -1,8 +1,8 @@
 // What the fake daemon has recorded: changes, incidents, log lines, checks.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { viewIncident } from '../../../daemon/control/row-view.ts';
-import { Incidents } from '../../../daemon/sync/incidents.ts';
+import { viewIncident } from '../../../daemon/api/control/row-view.ts';
+import { Incidents } from '../../../daemon/sync/history/incidents.ts';
 import type { Activity, Incident } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonHandlers } from '../../../proto/ipc/contract.ts';
 import type { Scenario } from './scenario.ts';

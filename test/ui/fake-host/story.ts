@@ -7,7 +7,7 @@ import type {
   Text,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
-import type { InstanceRow } from '../../../daemon/sync/engine.ts';
+import type { InstanceRow } from '../../../daemon/sync/types.ts';
 import { randomOf, type Scenario } from './scenario.ts';
 
 /** Returns the audit log, newest first. */

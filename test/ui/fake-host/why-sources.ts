@@ -1,7 +1,7 @@
 // What the answers to "Why can't I reach …?" are found from, of the fake daemon: the page meets real answers.
 
-import type { WhySources } from '../../../daemon/control/why.ts';
-import type { InstanceRow, KnownService, SyncStatus } from '../../../daemon/sync/engine.ts';
+import type { WhySources } from '../../../daemon/api/control/why.ts';
+import type { InstanceRow, KnownService, SyncStatus } from '../../../daemon/sync/types.ts';
 import type { Activity, State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
 import { ownCluster } from './sites.ts';

@@ -1,0 +1,39 @@
+// Builds sign-in from the configuration.
+
+import { hostname } from 'node:os';
+import type { SyncerError } from '../../../proto/errors.ts';
+import type { Config } from '../../config/schema.ts';
+import { createSignIn, type SignIn } from './sign-in.ts';
+import { hostPort, isLoopback, isWildcard } from '../../support/address.ts';
+import type { Clock } from '../../support/clock.ts';
+
+/** Returns `undefined` if no provider is configured. */
+export function signInOf(ui: Config['ui'], clock: Clock): SignIn | undefined {
+  const { issuer, clientId, secret, secretFile, ca } = ui.signIn;
+  if (issuer === undefined || clientId === undefined) return undefined;
+  const { claim, scopes, domains, trustEmail, administrators, operators, viewers } = ui.signIn;
+  const allowed = { administrator: administrators, operator: operators, viewer: viewers };
+  const provider = { issuer, clientId, secret, secretFile, ca };
+  return createSignIn({ ...provider, claim, scopes, domains, trustEmail, allowed }, clock);
+}
+
+/** Tries the sign-in for `syncer doctor`. Rejects with what keeps everybody out. */
+export async function probeSignIn(
+  ui: Config['ui'],
+  clock: Clock,
+): Promise<{
+  readonly clockOffsetMs: number | undefined;
+  readonly warning: SyncerError | undefined;
+}> {
+  const found = await signInOf(ui, clock)?.probe(`${ui.url ?? likelyUrl(ui)}sign-in/done`);
+  const { clockOffsetMs, redirectRefusal, risk } = found ?? {};
+  // Without `ui.url`, people may use another name for this machine than the one that was tried.
+  if (redirectRefusal !== undefined && ui.url !== undefined) throw redirectRefusal;
+  return { clockOffsetMs, warning: risk ?? redirectRefusal };
+}
+
+function likelyUrl({ bind }: Config['ui']): string {
+  const { host = '', port = 0 } = bind ?? {};
+  if (isLoopback(host)) return `http://${hostPort(host, port)}/`;
+  return `https://${hostPort(isWildcard(host) ? hostname() : host, port)}/`;
+}

@@ -1,0 +1,297 @@
+// Tokens identify scripts and people on other machines. A secret has 256 random bits, and only its hash is stored, so
+// the file lets nobody in.
+
+import { createHash, randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import * as z from 'zod';
+import { isRole, roles, type Role } from '../../../proto/control/roles.ts';
+import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import { renameWithRetry } from '../../../proto/replace-file.ts';
+import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Clock } from '../../support/clock.ts';
+import { Expiry } from '../../support/expiry.ts';
+import type { Logger } from '../../support/logger.ts';
+import { StoredFile } from '../../support/stored-file.ts';
+
+export interface Token {
+  /** A unique name for people. */
+  readonly name: string;
+  readonly role: Role;
+  readonly createdMs: number;
+  /** If missing, it never expires. */
+  readonly expiresMs?: number;
+  /** It was seen to have expired, so no clock revives it. */
+  readonly isOver?: boolean;
+  /** Exact to a minute; missing if it was never used. */
+  readonly usedMs?: number;
+  /** Who made it. */
+  readonly by: Person;
+}
+
+/** Secret scanners recognise a leaked token by this. */
+const secretPrefix = 'syncer_';
+const formatVersion = 1;
+const person = z.object({ name: z.string(), via: z.string(), role: z.string() });
+const keptTokens = z.object({
+  format: z.number(),
+  tokens: z.array(
+    z.object({
+      hash: z.string(),
+      name: z.string(),
+      role: z.enum(roles),
+      createdMs: z.number(),
+      expiresMs: z.number().exactOptional(),
+      isOver: z.boolean().exactOptional(),
+      usedMs: z.number().exactOptional(),
+      by: person,
+    }),
+  ),
+  /** Kept because another syncer of this site may still have them. */
+  withdrawn: z
+    .array(z.object({ hash: z.string(), expiresMs: z.number().exactOptional() }))
+    .default([]),
+});
+type Kept = z.output<typeof keptTokens>;
+/** Each takes about 300 bytes. */
+const largestCount = 1_000;
+/** How many withdrawn tokens are remembered. */
+const mostWithdrawn = 10_000;
+/** How exactly the last use is known. A lower value writes the file more often. */
+const usedWithinMs = 60_000;
+/** How far the clock may be behind that of the syncer that made a token. */
+const clockToleranceMs = 86_400_000;
+
+type TokenMap = ReadonlyMap<string, Token>;
+type Withdrawals = ReadonlyMap<string, Pick<Token, 'expiresMs'>>;
+
+export class Tokens {
+  readonly #file: StoredFile;
+  readonly #expiry: Expiry;
+  readonly #clock: Clock;
+  readonly #listeners = new Set<() => void>();
+  /** By the hash of their secret. */
+  #tokens: TokenMap;
+  #withdrawn: Withdrawals;
+  /** Names whose withdrawal the disk refused at first. A person repeats the command until it is stored. */
+  readonly #unreported = new Set<string>();
+
+  /** Throws `store.unreadable` or `store.newer-version`. */
+  constructor(file: string, clock: Clock, logger: Logger) {
+    this.#file = new StoredFile(file);
+    this.#expiry = new Expiry(clock, clockToleranceMs);
+    this.#clock = clock;
+    const { tokens, withdrawn } = readTokens(file, clock, logger);
+    this.#tokens = byHash(tokens);
+    this.#withdrawn = byHash(withdrawn);
+    this.upkeep();
+  }
+
+  /** Why a withdrawal is not stored, if that is so. */
+  get trouble(): string | undefined {
+    return this.#file.trouble;
+  }
+
+  /** Stores which tokens have expired, and what the disk has refused. Call it every few seconds. */
+  upkeep(): void {
+    const due = [...this.#tokens].filter(([, one]) => one.isOver !== true && this.#isOver(one));
+    const marked = due.map(([hash, token]) => [hash, { ...token, isOver: true }] as const);
+    if (due.length > 0) this.#save(new Map([...this.#tokens, ...marked]));
+    else this.#file.retry();
+  }
+
+  /** Called when one was made or withdrawn, here or at another syncer of this site. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** All tokens. An expired one is listed until another takes its name. */
+  get all(): readonly Token[] {
+    const nowMs = this.#clock.nowMs();
+    // Readers compare the end with the clock, which may have been set back since.
+    return [...this.#tokens.values()].map((token) =>
+      token.isOver === true
+        ? { ...token, expiresMs: Math.min(token.expiresMs ?? 0, nowMs) }
+        : token,
+    );
+  }
+
+  /**
+   * Makes a token and returns its secret, which nobody can read again. Throws `request.wrong-argument`,
+   * `token.exists`, `token.too-many` or `store.unwritable`.
+   */
+  create(wish: { name: string; role: string; forMs: number | undefined; by: Person }): {
+    readonly token: Token;
+    readonly secret: string;
+  } {
+    const { name, role, forMs, by } = wish;
+    if (!/^[\p{L}\p{N}][\p{L}\p{N} ._@-]{0,63}$/u.test(name)) {
+      throw wrongArgument('name', name, '1 to 64 letters, digits, blanks and . _ @ -');
+    }
+    if (!isRole(role)) throw wrongArgument('role', role, 'viewer, operator, administrator');
+    if (forMs !== undefined && !(forMs >= 1_000))
+      throw wrongArgument('for', String(forMs), '1s or more');
+    const nowMs = this.#clock.nowMs();
+    const others = [...this.#tokens].filter(([, token]) => token.name !== name);
+    if (others.length < this.#tokens.size && this.#find(name)) {
+      throw new SyncerError('token.exists', { name });
+    }
+    if (others.length >= largestCount) {
+      throw new SyncerError('token.too-many', { limit: largestCount });
+    }
+    const secret = secretPrefix + randomBytes(32).toString('base64url');
+    const end = forMs === undefined ? {} : { expiresMs: nowMs + forMs };
+    const token: Token = { name, role, createdMs: nowMs, ...end, by };
+    const tokens = new Map([...others, [hashOf(secret), token]]);
+    this.#file.write(textOf(tokens, this.#withdrawn));
+    this.#tokens = tokens;
+    this.upkeep();
+    this.#tell();
+    return { token, secret };
+  }
+
+  /** Withdraws a token at once. Throws `token.unknown`, or `store.not-durable`, after which it is withdrawn, too. */
+  withdraw(name: string): void {
+    const gone = [...this.#tokens].filter(([, token]) => token.name === name);
+    if (gone.length === 0 && !this.#unreported.has(name)) {
+      throw new SyncerError('token.unknown', { name });
+    }
+    const left = [...this.#tokens].filter(([, token]) => token.name !== name);
+    this.#save(new Map(left), new Map([...this.#withdrawn, ...gone]));
+    this.#tell();
+    this.#unreported.add(name);
+    this.#file.confirm();
+    this.#unreported.delete(name);
+  }
+
+  /** All valid tokens and withdrawals. Syncers that know the same have the same text. */
+  get list(): string {
+    const tokens = rowsOf(this.#tokens).filter((one) => this.counts(one));
+    const withdrawn = rowsOf(this.#withdrawn).filter(
+      ({ expiresMs = Infinity }) => this.#clock.nowMs() < expiresMs,
+    );
+    return JSON.stringify(keptTokens.parse({ format: formatVersion, tokens, withdrawn }));
+  }
+
+  /** Takes in the list of another syncer of this site. */
+  learn(list: string): void {
+    const told = keptTokens.safeParse(parsed(list));
+    if (!told.success || told.data.format > formatVersion) return;
+    const withdrawn = new Map([...this.#withdrawn, ...byHash(told.data.withdrawn)]);
+    const tokens = new Map(this.#tokens);
+    for (const [hash, token] of byHash(told.data.tokens)) {
+      const own = tokens.get(hash);
+      const { usedMs = 0 } = token;
+      if (own === undefined && this.counts(token)) tokens.set(hash, token);
+      if (own !== undefined && usedMs > (own.usedMs ?? 0)) tokens.set(hash, { ...own, usedMs });
+    }
+    for (const hash of withdrawn.keys()) tokens.delete(hash);
+    const before = [...this.#tokens.keys()].sort().join();
+    this.#save(tokens, withdrawn);
+    if ([...tokens.keys()].sort().join() !== before) this.#tell();
+  }
+
+  /** Returns the id of a secret's token; `undefined` if it was withdrawn, has expired or is unknown. */
+  idOf(secret: string): string | undefined {
+    const id = hashOf(secret);
+    const token = this.get(id);
+    if (token === undefined) return undefined;
+    const usedMs = this.#clock.nowMs();
+    if (usedMs - (token.usedMs ?? 0) > usedWithinMs) {
+      this.#save(new Map(this.#tokens).set(id, { ...token, usedMs }));
+    }
+    return id;
+  }
+
+  /** Returns the token as long as it is valid. */
+  get(id: string): Token | undefined {
+    const token = this.#tokens.get(id);
+    return token !== undefined && this.counts(token) ? token : undefined;
+  }
+
+  #find(name: string): boolean {
+    return this.all.some((token) => token.name === name && this.counts(token));
+  }
+
+  /** Whether a token is within its lifetime. */
+  counts(token: Token): boolean {
+    const { createdMs: fromMs, expiresMs: untilMs } = token;
+    if (untilMs === undefined) return true;
+    return !this.#isOver(token) && !this.#expiry.isEarly({ fromMs, untilMs });
+  }
+
+  #isOver({ name, createdMs: fromMs, expiresMs: untilMs, isOver = false }: Token): boolean {
+    if (untilMs === undefined) return false;
+    return isOver || this.#expiry.isOver(`${name} ${fromMs} ${untilMs}`, { fromMs, untilMs });
+  }
+
+  #tell(): void {
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** Takes effect even on a full disk, which must neither delay a withdrawal nor lock anybody out. */
+  #save(tokens: TokenMap, withdrawn = this.#withdrawn): void {
+    this.#tokens = tokens;
+    // Not by their expiry: a clock that is ahead would drop them too early.
+    this.#withdrawn = new Map([...withdrawn].slice(-mostWithdrawn));
+    this.#file.save(textOf(this.#tokens, this.#withdrawn));
+  }
+}
+
+function textOf(tokens: TokenMap, withdrawn: Withdrawals): string {
+  const kept = {
+    format: formatVersion,
+    tokens: rowsOf(tokens),
+    // The oldest first, which is the next to be forgotten.
+    withdrawn: [...withdrawn].map(([hash, row]) => ({ ...row, hash })),
+  };
+  return `${JSON.stringify(keptTokens.parse(kept), undefined, 2)}\n`;
+}
+
+function byHash<Row extends { readonly hash: string }>(
+  rows: readonly Row[],
+): ReadonlyMap<string, Omit<Row, 'hash'>> {
+  return new Map(rows.map(({ hash, ...row }) => [hash, row]));
+}
+
+function rowsOf<Row extends object>(rows: ReadonlyMap<string, Row>): (Row & { hash: string })[] {
+  return [...rows].sort(([a], [b]) => (a < b ? -1 : 1)).map(([hash, row]) => ({ ...row, hash }));
+}
+
+/** A damaged file is set aside. Then no token works, which is better than one that was withdrawn. */
+function readTokens(file: string, clock: Clock, logger: Logger): Kept {
+  const none: Kept = { format: formatVersion, tokens: [], withdrawn: [] };
+  let text: string;
+  try {
+    text = readFileSync(file, 'utf8');
+  } catch (thrown) {
+    if (thrown instanceof Error && 'code' in thrown && thrown.code === 'ENOENT') return none;
+    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    throw new SyncerError('store.unreadable', { file, reason }, thrown);
+  }
+  const kept = keptTokens.safeParse(parsed(text));
+  if (!kept.success) {
+    const aside = `${file}.broken-${clock.nowMs()}`;
+    renameWithRetry(file, aside);
+    logger.error({ aside }, 'the tokens were damaged, and none counts any more: make new ones');
+    return none;
+  }
+  const { format } = kept.data;
+  if (format > formatVersion) {
+    throw new SyncerError('store.newer-version', { file, found: format, known: formatVersion });
+  }
+  return kept.data;
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** The time of a look-up by hash reveals nothing about the secret. */
+function hashOf(secret: string): string {
+  return createHash('sha256').update(secret).digest('base64url');
+}

@@ -1,0 +1,333 @@
+// A daemon for tests of the control API and the command line. Tests set its answers, and every
+// order is recorded.
+
+import { because } from '../../model/reason.ts';
+import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
+import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
+import { silentLogger } from '../../support/logger.ts';
+import { systemClock } from '../../support/clock.ts';
+import { createPeople } from '../auth/auth.ts';
+import type { LogEntry } from '../../monitor/observability/log-ring.ts';
+import type { ConfigView, ControlBackend } from './ports.ts';
+import { instanceRow, lag, poolMember, startedMs, syncStatus } from './samples.fixture.ts';
+
+export interface FixtureBackend extends ControlBackend {
+  /** The orders so far, such as `pause shanghai`. */
+  readonly orders: string[];
+  /** Entries that the API itself has recorded. */
+  readonly record: string[];
+  status: SyncStatus;
+  rows: readonly InstanceRow[];
+  members: readonly PoolMember[];
+  /** `undefined` at first, as for a single syncer. */
+  replicas: ControlBackend['replicas'];
+  /** Reports a change to the watchers. */
+  changed(): void;
+  /** Writes one line to the log. */
+  log(entry: LogEntry): void;
+}
+
+/** Returns a backend. `more` replaces parts of its engine or pool. */
+export function fixtureBackend(
+  dataDirectory: string,
+  more: { readonly engine?: Partial<SyncEngine>; readonly pool?: Partial<GossipPool> } = {},
+): FixtureBackend {
+  const orders: string[] = [];
+  const record: string[] = [];
+  const changeListeners = new Set<() => void>();
+  const logListeners = new Set<(entry: LogEntry) => void>();
+  const kept: LogEntry[] = [];
+  const order = (text: string): void => void orders.push(text);
+  const listen = (listener: () => void): (() => void) => {
+    changeListeners.add(listener);
+    return () => changeListeners.delete(listener);
+  };
+
+  const backend: FixtureBackend = {
+    orders,
+    record,
+    status: syncStatus(),
+    rows: [],
+    members: [poolMember('bj-1', 'beijing'), poolMember('sh-1', 'shanghai')],
+    identity: { cluster: 'beijing', node: 'bj-1', version: '9.9.9', startedMs, dataDirectory },
+    engine: engineOf(() => backend, order, listen, more.engine),
+    pool: poolOf(() => backend, order, more.pool),
+    storage: {
+      state: () => ({}),
+      confirmOrders: async () => undefined,
+      flush: async () => undefined,
+    },
+    poolDesk: {
+      view: () => ({ standing: 'open', sites: [], waiting: [], expelledBy: '', expelled: [] }),
+      invite: async () => ({ code: 'ABCDE', expiresMs: 1, addresses: [], restarts: false }),
+      join: async ({ code }) => {
+        order(`join ${code}`);
+        return { site: 'shanghai', sites: ['shanghai', 'beijing'] };
+      },
+      expel: async ({ site, removeCopies }) => {
+        order(`expel ${site}${removeCopies ? ' and its copies' : ''}`);
+        return { invited: [], told: 1, present: 1 };
+      },
+      secure: async () => ({ pool: undefined, invitations: [], restarts: false }),
+    },
+    people: createPeople(dataDirectory, systemClock, silentLogger),
+    audit: {
+      append: ({ action, by }) => void record.push(`${action} by ${by?.name ?? 'nobody'}`),
+      read: async ({ cluster, limit }) =>
+        [
+          {
+            timeMs: startedMs,
+            action: 'removed',
+            cluster: 'shanghai',
+            service: 'payments',
+            instance: 'i-7',
+            reason: because('tombstone', { revision: 812 }),
+          },
+        ]
+          .filter((entry) => cluster === undefined || entry.cluster === cluster)
+          .slice(0, limit),
+    },
+    logs: {
+      recent: () => kept,
+      onLine: (listener) => {
+        logListeners.add(listener);
+        return () => logListeners.delete(listener);
+      },
+    },
+    config: {
+      standing: () => ({ mistakes: [], restartKeys: [], waiting: 0 }),
+      view: (): ConfigView => ({
+        version: 'v1',
+        file: '',
+        previousVersion: undefined,
+        secretsSealed: false,
+        values: [{ key: 'node', value: 'bj-1', source: '--node', locked: true, live: false }],
+      }),
+      validate: () => ({ problems: [], restartKeys: [] }),
+      apply: async () => ({ version: 'v2', problems: [], restartKeys: ['node'] }),
+      rollBack: async () => ({ version: 'v1', problems: [], restartKeys: [] }),
+    },
+    clock: systemClock,
+    logger: silentLogger,
+    replicas: undefined,
+    joinState: () => ({
+      addresses: ['10.0.0.11:30190'],
+      state: 'joined',
+      attempts: 1,
+      failures: [],
+    }),
+    poolView: () => ({ peers: [], conflicts: [], replicas: [] }),
+    troubles: () => [],
+    peerRegistryKinds: () => new Map([['shanghai', 'eureka']]),
+    certificates: () => [],
+    failingWebhooks: () => [],
+    exportLinks: () => [
+      {
+        cluster: 'shanghai',
+        state: 'connected',
+        reason: '',
+        sinceMs: startedMs,
+        transport: 'subscribe',
+        acknowledgedRevision: 812,
+        provenEqualMs: startedMs,
+        roundTripMs: 3,
+        report: { copies: 12, paused: false, lag: { ...lag, p50Ms: 91 } },
+      },
+    ],
+    checkContext: () => ({
+      clock: systemClock,
+      dataDirectory,
+      storeFile: `${dataDirectory}/absent.db`,
+      bind: { host: '127.0.0.1', port: 0 },
+      rpc: { host: '127.0.0.1', port: 0 },
+      guarded: { gossip: false, rpc: false },
+      advertise: undefined,
+      joinAddresses: [],
+      registryAddresses: [],
+      askDriver: undefined,
+      etcd: undefined,
+      running: {
+        ...{ node: 'bj-1', sync: backend.status, members: backend.members },
+        etcd: undefined,
+      },
+    }),
+    lookup: async () => ({ records: [], nextPageToken: '', total: 0, keptBack: false }),
+    onChange: listen,
+    uiLink: () => ({ url: 'http://127.0.0.1:30193/open/once', expiresMs: startedMs + 300_000 }),
+    shutdown: (reason) => order(`shutdown ${reason}`),
+    restart: () => order('restart'),
+    accept: () => ({ site: '', registry: '' }),
+    closeSite: (cluster, isOpen) => order(`${isOpen ? 'reopen' : 'close'} ${cluster ?? 'all'}`),
+    leave: async (forMs) => {
+      order(forMs === undefined ? 'leave' : `leave ${forMs}`);
+      return 0;
+    },
+    changed: () => changeListeners.forEach((listener) => listener()),
+    log: (entry) => {
+      kept.push(entry);
+      logListeners.forEach((listener) => listener(entry));
+    },
+  };
+  return backend;
+}
+
+const never = (): never => {
+  throw new Error('the control API must not call this');
+};
+
+function engineOf(
+  backend: () => FixtureBackend,
+  order: (text: string) => void,
+  listen: (listener: () => void) => () => void,
+  more: Partial<SyncEngine> = {},
+): SyncEngine {
+  return {
+    incidents: [],
+    get exportSource(): never {
+      return never();
+    },
+    start: never,
+    stop: never,
+    peer: never,
+    setRules: never,
+    outlast: never,
+    close: never,
+    reopen: never,
+    closing: (cluster) =>
+      cluster === 'wuhan' || cluster === undefined
+        ? [{ ...instanceRow(1).key, copies: 3, isRemoved: true }]
+        : [],
+    status: () => backend().status,
+    services: () => [
+      {
+        ...instanceRow(1).key,
+        name: 'payments',
+        serviceId: 's-1',
+        madeBy: 'native',
+        nativeInstances: 2,
+        foreignInstances: { shanghai: 3 },
+      },
+      {
+        ...instanceRow(1).key,
+        name: 'Orders',
+        serviceId: 's-2',
+        madeBy: 'shanghai',
+        nativeInstances: 0,
+        foreignInstances: { shanghai: 5, 'lab-1': 1 },
+      },
+    ],
+    knownServices: () =>
+      ['beijing', 'shanghai'].map((cluster) => {
+        const key = { ...instanceRow(1).key, name: 'payments' };
+        return { ...key, cluster, origin: key, instances: 2, included: true, rule: '' };
+      }),
+    differences: () => [],
+    instances: ({ cluster, state, text }) =>
+      backend().rows.filter(
+        (row) =>
+          (cluster === undefined || row.originCluster === cluster) &&
+          (state === undefined || row.state === state) &&
+          (text === undefined ||
+            row.key.name.includes(text) ||
+            row.instance.instanceId.includes(text) ||
+            row.originInstanceId.includes(text)),
+      ),
+    explain: async (subject) => {
+      const none = { subject, steps: [], history: [] };
+      if (subject !== 'payments') {
+        return { ...none, found: 'nothing', verdict: [because('verdict-nothing')] };
+      }
+      const steps = [{ timeMs: startedMs, code: 'native', text: because('application-in-it') }];
+      const verdict = [because('verdict-service', { natives: 2, copies: 3 })];
+      return { ...none, found: 'service', verdict, steps };
+    },
+    plan: (rules) => ({
+      items: [
+        {
+          action: 'remove',
+          cluster: 'shanghai',
+          service: instanceRow(1).key,
+          originInstanceId: 'o-1',
+          instanceId: 'i-1',
+          reason:
+            rules === undefined
+              ? because('tombstone', { revision: 812 })
+              : because('excluded', { rule: 'no-lab' }),
+          held: false,
+          changes: [],
+        },
+      ],
+      unchanged: 211,
+      leftOut: [{ reason: because('excluded', { rule: 'no-lab' }), count: 2 }],
+      offers: [
+        {
+          ...{ everybody: false, clusters: ['shanghai'], rule: 'for-shanghai' },
+          ...{ services: [instanceRow(1).key], instances: 3 },
+        },
+      ],
+    }),
+    *planInSteps(rules) {
+      yield;
+      return this.plan(rules);
+    },
+    held: () => [
+      {
+        id: '3f1c',
+        cluster: 'shanghai',
+        originServiceId: 's-1',
+        originInstanceId: 'o-1',
+        heldSinceMs: startedMs,
+        reason: because('absent', { cluster: 'shanghai' }),
+        decision: 'waiting',
+        service: 'orders',
+        endpoint: 'rest://10.1.0.7:8080',
+      },
+    ],
+    approve: async (selection) => {
+      order(`approve ${JSON.stringify(selection)}`);
+      return 1;
+    },
+    keep: async (selection, untilMs) => {
+      order(`keep ${JSON.stringify(selection)} ${untilMs === undefined ? 'always' : 'until'}`);
+      return 1;
+    },
+    pause: (cluster, _untilMs, by) =>
+      order(`pause ${cluster ?? 'all'}${by?.via === 'token' ? ` by ${by.name}` : ''}`),
+    stopWaiting: () => Promise.resolve(false),
+    resume: (cluster) => order(`resume ${cluster ?? 'all'}`),
+    lookup: () => [],
+    lookupOffered: () => [],
+    exported: () => undefined,
+    onChange: listen,
+    ...more,
+  };
+}
+
+function poolOf(
+  backend: () => FixtureBackend,
+  order: (text: string) => void,
+  more: Partial<GossipPool> = {},
+): GossipPool {
+  return {
+    node: 'bj-1',
+    start: never,
+    join: never,
+    leave: never,
+    close: never,
+    ping: never,
+    setTags: never,
+    setKeys: never,
+    sendEvent: never,
+    answer: never,
+    stats: never,
+    onEvent: never,
+    members: () => backend().members,
+    forceLeave: async (node, prune) => order(`force-leave ${node}${prune ? ' prune' : ''}`),
+    query: async () => ({ acks: [], responses: [], asked: 2 }),
+    keys: async (operation, key) => {
+      order(`keys ${operation} ${key ?? ''}`.trim());
+      return { asked: 2, answered: 2, errors: {}, keys: { AAAA: 2 }, primaryKeys: { AAAA: 2 } };
+    },
+    ...more,
+  };
+}

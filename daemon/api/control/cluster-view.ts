@@ -1,0 +1,46 @@
+// The replicas of this cluster as the control API shows them.
+
+import type { ClusterState } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import { textOf } from '../../../proto/health.ts';
+import { encryptionText, leadCondition } from '../../monitor/health/cluster-conditions.ts';
+import type { ClusterOperations } from '../../ha/operations.ts';
+import type { ControlBackend } from './ports.ts';
+
+/** Returns the operations of cluster mode. Throws `cluster.single-mode`. */
+export function replicasOf(backend: ControlBackend): ClusterOperations {
+  if (backend.replicas === undefined) throw new SyncerError('cluster.single-mode');
+  return backend.replicas;
+}
+
+/** Returns the state of the cluster, or only the mode and identity of a single syncer. */
+export function viewCluster(backend: ControlBackend): ClusterState {
+  const { cluster, node } = backend.identity;
+  const { role } = backend.engine.status();
+  const view = backend.replicas?.view();
+  if (view === undefined) {
+    // A single syncer always leads. A replica has no view while it is a duplicate, or waits for an invitation.
+    return { mode: role === 'leader' ? 'single' : 'cluster', cluster, node, role, replicas: [] };
+  }
+  const { leader, replicas, etcd, encryption, mapping, trouble, spare, leaderlessMs } = view;
+  const nowMs = backend.clock.nowMs();
+  return {
+    mode: 'cluster',
+    cluster,
+    node,
+    role,
+    ...(leader === undefined ? {} : { leader: leader.node, epoch: leader.epoch }),
+    replicas: replicas.map((one) => ({ ...one })),
+    etcd: { ...etcd, encrypted: encryption.encrypted, encryptedText: encryptionText(encryption) },
+    mapping: {
+      state: mapping.state,
+      detail: mapping.detail,
+      waiting: mapping.waiting,
+      unreadable: [...mapping.unreadable],
+    },
+    trouble:
+      trouble === undefined ? undefined : leadCondition(cluster, trouble, leaderlessMs, nowMs).text,
+    oneMayFail: spare.type === 'yes' || spare.type === 'foreign',
+    oneMayFailText: textOf('health.spare', { answering: 0, members: 0, ...spare }),
+  };
+}

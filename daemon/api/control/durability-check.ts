@@ -1,0 +1,76 @@
+// Tells the control API whether decisions are on the disk, so that a command reports success only for those that are.
+
+import { SyncerError } from '../../../proto/errors.ts';
+import type { Storage, StorageState } from './ports.ts';
+import { because } from '../../model/reason.ts';
+import type { Store } from '../../store/ports.ts';
+import type { Clock } from '../../support/clock.ts';
+
+/** A part that keeps decisions in a `StoredFile`. */
+interface FileOwner {
+  readonly trouble: string | undefined;
+  upkeep(): void;
+}
+
+export interface StorageParts {
+  /** The store on this machine's disk. */
+  readonly store: Pick<Store, 'flush' | 'origin' | 'audit' | 'trouble'>;
+  /** In cluster mode, an order is durable once etcd has it. */
+  readonly sharedOrders: { flush(): Promise<void> } | undefined;
+  readonly files: readonly FileOwner[];
+  readonly markers: StorageState['markers'];
+  readonly clock: Clock;
+}
+
+/** How soon a refused write is tried again, and an expiry is stored. */
+const upkeepMs = 3_000;
+
+/** Call it before sync starts, which makes an incident of a loss that is recorded here. */
+export function watchStorage(parts: StorageParts): Storage & { stop(): void } {
+  const { store, sharedOrders, files, markers, clock } = parts;
+  const lost = recordLoss(store, clock.nowMs());
+  const unsaved = (): string | undefined =>
+    files.find((file) => file.trouble !== undefined)?.trouble;
+  const upkeep = (): void => {
+    for (const file of files) file.upkeep();
+  };
+  const repeat = (): void => {
+    timer = clock.after(upkeepMs, repeat);
+    upkeep();
+  };
+  let timer = clock.after(upkeepMs, repeat);
+
+  return {
+    state: () => ({ unsaved: unsaved(), lost, markers }),
+    async confirmOrders() {
+      await store.flush().catch((error: unknown) => {
+        if (!(error instanceof SyncerError)) throw error;
+        throw new SyncerError('store.not-durable', error.parameters, error);
+      });
+      await sharedOrders?.flush().catch((error: unknown) => {
+        const reason = error instanceof Error ? error.message : String(error);
+        throw new SyncerError('store.not-shared', { reason }, error);
+      });
+    },
+    async flush() {
+      upkeep();
+      const refusal = await store.flush().then(
+        () => undefined,
+        () => store.trouble,
+      );
+      return unsaved() ?? refusal;
+    },
+    stop() {
+      timer.cancel();
+      upkeep();
+    },
+  };
+}
+
+function recordLoss({ origin, audit }: StorageParts['store'], atMs: number): StorageState['lost'] {
+  if (origin.kind !== 'rebuilt') return undefined;
+  const facts = { detail: origin.detail, orders: origin.hasOrders === true ? 'kept' : 'lost' };
+  const reason = because('state-lost', { ...facts, how: `orders_${facts.orders}` });
+  audit.append({ timeMs: atMs, action: 'started', cluster: '', service: '', instance: '', reason });
+  return { atMs, ...facts };
+}

@@ -1,0 +1,89 @@
+// The list of instances, filtered, sorted and paged by the daemon.
+
+import type { InstanceFilter, InstanceRow, SyncEngine } from '../../sync/types.ts';
+import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import type { TakenPage } from './page.ts';
+import { takeSortedPage, type Columns, type PageWish } from './page-request.ts';
+import { compareText } from '../../support/compare-strings.ts';
+
+/** The columns that the list can be sorted by. Unknown times come last. */
+const columns: Columns<InstanceRow> = {
+  service: (row) => row.key.name,
+  app: (row) => row.key.app,
+  environment: (row) => row.key.environment,
+  version: (row) => row.key.version,
+  instance_id: (row) => row.instance.instanceId,
+  endpoint: (row) => row.instance.endpoints[0] ?? '',
+  host_name: (row) => row.instance.hostName,
+  status: (row) => row.instance.status,
+  origin_cluster: (row) => row.originCluster,
+  state: (row) => row.state,
+  lease_until: (row) => row.leaseUntilMs ?? Number.MAX_VALUE,
+  expires_at: (row) => row.expiresAtMs ?? Number.MAX_VALUE,
+  since: (row) => row.sinceMs,
+};
+
+const states: Readonly<Record<NonNullable<InstanceFilter['state']>, true>> = {
+  native: true,
+  'in-sync': true,
+  pending: true,
+  kept: true,
+  held: true,
+  quarantined: true,
+  'left-out': true,
+  unreachable: true,
+};
+
+/** The request of a client. Empty texts do not filter. */
+export interface InstanceListWish {
+  readonly text: string;
+  readonly cluster: string;
+  readonly state: string;
+  readonly page: PageWish | undefined;
+}
+
+/** Returns one page, and the number of all matching rows. */
+export function listInstances(
+  engine: Pick<SyncEngine, 'instances'>,
+  wish: InstanceListWish,
+): TakenPage<InstanceRow> {
+  return takeSortedPage(engine.instances(filterOf(wish)), wish.page, columns, byIdentity);
+}
+
+function filterOf(wish: InstanceListWish): InstanceFilter {
+  return {
+    ...(wish.text === '' ? {} : { text: wish.text }),
+    ...(wish.cluster === '' ? {} : { cluster: wish.cluster }),
+    ...(wish.state === '' ? {} : { state: stateOf(wish.state) }),
+  };
+}
+
+function stateOf(text: string): NonNullable<InstanceFilter['state']> {
+  if (Object.hasOwn(states, text)) return text as NonNullable<InstanceFilter['state']>;
+  throw wrongArgument('state', text, Object.keys(states).join(', '));
+}
+
+/** Sorts by service first, because instance ids are only unique within one. */
+function byIdentity(left: InstanceRow, right: InstanceRow): number {
+  return (
+    compareText(left.key.name, right.key.name) ||
+    compareText(left.instance.serviceId, right.instance.serviceId) ||
+    compareText(left.instance.instanceId, right.instance.instanceId) ||
+    compareText(left.originCluster, right.originCluster) ||
+    compareText(left.originInstanceId, right.originInstanceId)
+  );
+}
+
+/** Returns the row with this id, here or at its origin. Throws `request.not-found`. */
+export function findInstance(
+  engine: Pick<SyncEngine, 'instances'>,
+  instanceId: string,
+  serviceId: string,
+): InstanceRow {
+  for (const row of engine.instances({ text: instanceId })) {
+    const ids = [row.instance.instanceId, row.originInstanceId];
+    const services = [row.instance.serviceId, row.originServiceId];
+    if (ids.includes(instanceId) && (serviceId === '' || services.includes(serviceId))) return row;
+  }
+  throw new SyncerError('request.not-found', { kind: 'instance', name: instanceId });
+}

@@ -1,0 +1,123 @@
+// Finds the clusters that have a service or an instance (`syncer-lookup`). The question is a gossip
+// query, because that reaches every cluster at once. Records that do not fit into an answer are
+// fetched over RPC.
+//
+// The payload of the query is a LookupRequest of replication. The answer is a LookupResponse with
+// as many records as fit, and the total. A serf query response may have 1,024 bytes (serf.md,
+// queries).
+
+import {
+  decodeInstance,
+  decodeService,
+  encodeInstance,
+  encodeService,
+} from '../../model/record-codec.ts';
+import { instanceRecordKey, serviceRecordKey } from '../../model/records.ts';
+import type { Instance, Service } from '../../model/service.ts';
+import type { LookupHit, SyncEngine } from '../../sync/types.ts';
+import type { IncomingQuery } from '../../mesh/gossip/pool.ts';
+import {
+  Kind,
+  LookupRequest,
+  LookupResponse,
+  Record as LookupRecord,
+} from '../../../proto/gen/syncer/replication/v1/replication.ts';
+
+export const lookupQuery = 'syncer-lookup';
+
+/** The bytes of an answer that remain after serf's own fields (id, node name, flags). */
+const answerBudgetBytes = 800;
+
+/** Returns the payload of the query. */
+export function encodeLookup(service: string, instance: string): Uint8Array {
+  return LookupRequest.encode({ service, instance, pageToken: '', pageSize: 0 }).finish();
+}
+
+/**
+ * Answers a query from this cluster's export. Returns nothing if the payload is invalid or the
+ * service is unknown, because silence costs the asking site less than fifty empty answers.
+ */
+export function answerLookup(
+  engine: Pick<SyncEngine, 'lookup'>,
+  query: IncomingQuery,
+): Uint8Array | undefined {
+  const request = parse(() => LookupRequest.decode(query.payload));
+  if (request === undefined || request.service === '') return undefined;
+  const records: LookupRecord[] = [];
+  let total = 0;
+  let bytes = 0;
+  let fits = true;
+  for (const record of exportedRecords(engine, request)) {
+    total += 1;
+    // Tag and length of a record take up to 4 bytes.
+    bytes += LookupRecord.encode(record).finish().length + 4;
+    // Stop at the first record that does not fit, because an instance is useless without its
+    // service.
+    fits &&= bytes <= answerBudgetBytes;
+    if (fits) records.push(record);
+  }
+  if (total === 0) return undefined;
+  return LookupResponse.encode({ records, nextPageToken: '', total, keptBack: false }).finish();
+}
+
+/** Yields what this cluster exports of a service, or of one of its instances. */
+export function* exportedRecords(
+  engine: Pick<SyncEngine, 'lookup'>,
+  { service, instance }: Pick<LookupRequest, 'service' | 'instance'>,
+): Generator<LookupRecord> {
+  const hits = engine.lookup(service, instance === '' ? undefined : instance);
+  for (const hit of hits) yield* recordsOf(hit);
+}
+
+/** Returns the response in an answer, or `undefined` if it is invalid. */
+export function decodeAnswer(payload: Uint8Array): LookupResponse | undefined {
+  return parse(() => LookupResponse.decode(payload));
+}
+
+/** Returns the services and instances in records, without unreadable ones. */
+export function hitsOf(records: readonly LookupRecord[]): readonly LookupHit[] {
+  const services = new Map<string, { service: Service; instances: Instance[] }>();
+  for (const record of records) {
+    if (record.kind === Kind.SERVICE) {
+      const service = parse(() => decodeService(record.payload));
+      if (service !== undefined) services.set(service.serviceId, { service, instances: [] });
+    } else if (record.kind === Kind.INSTANCE) {
+      const instance = parse(() => decodeInstance(record.payload));
+      if (instance !== undefined) services.get(instance.serviceId)?.instances.push(instance);
+    }
+  }
+  return [...services.values()];
+}
+
+/** Yields a service without its longer fields, and then its instances without their properties. */
+function* recordsOf({ service, instances }: LookupHit): Generator<LookupRecord> {
+  const brief: Service = {
+    ...service,
+    description: '',
+    properties: {},
+    tags: {},
+    schemas: [],
+    paths: [],
+  };
+  yield recordOf(Kind.SERVICE, serviceRecordKey(service), encodeService(brief));
+  for (const instance of instances) {
+    yield recordOf(
+      Kind.INSTANCE,
+      instanceRecordKey(instance),
+      encodeInstance({ ...instance, properties: {} }),
+    );
+  }
+}
+
+function recordOf(kind: Kind, key: string, payload: Uint8Array): LookupRecord {
+  const unsaid = { revision: 0, hash: 0, originTimeMs: 0, offeredTo: [] };
+  return { ...unsaid, kind, key, payload: Buffer.from(payload) };
+}
+
+function parse<T>(decode: () => T): T | undefined {
+  try {
+    return decode();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,57 @@
+// Sorts a list by the requested column, and returns one page of it.
+
+import { wrongArgument } from '../../../proto/errors.ts';
+import { takePage, type Compare, type Page, type TakenPage } from './page.ts';
+
+export interface PageWish {
+  readonly offset: number;
+  /** 0 for the usual number. */
+  readonly limit: number;
+  readonly sortBy: string;
+  readonly descending: boolean;
+}
+
+const usualLimit = 200;
+/** The most rows in one answer. Larger answers would hold up all others on the socket. */
+const largestLimit = 10_000;
+
+/** Returns the page with its defaults. Throws `request.wrong-argument`. */
+export function pageOf(wish: PageWish | undefined): Page & Pick<PageWish, 'sortBy' | 'descending'> {
+  if (wish === undefined) return { offset: 0, limit: usualLimit, sortBy: '', descending: false };
+  if (wish.limit > largestLimit) {
+    throw wrongArgument('limit', wish.limit, `1..${largestLimit}`);
+  }
+  return { ...wish, limit: wish.limit === 0 ? usualLimit : wish.limit };
+}
+
+/** The columns by which a list can be sorted. */
+export type Columns<Row> = Readonly<Record<string, (row: Row) => string | number>>;
+
+/** Returns the requested page of `rows`. `byIdentity` sorts rows with equal cells. */
+export function takeSortedPage<Row>(
+  rows: Iterable<Row>,
+  wish: PageWish | undefined,
+  columns: Columns<Row>,
+  byIdentity: Compare<Row>,
+): TakenPage<Row> {
+  const { sortBy, descending, ...page } = pageOf(wish);
+  const column = columns[sortBy === '' ? 'service' : sortBy];
+  if (column === undefined) throw wrongArgument('sort_by', sortBy, Object.keys(columns).join(', '));
+  /**
+   * Reads each cell once, because some are costly, and remaining times would differ between two
+   * reads.
+   */
+  const withCells = function* (): Iterable<{ readonly row: Row; readonly cell: string | number }> {
+    for (const row of rows) yield { row, cell: column(row) };
+  };
+  const sign = descending ? -1 : 1;
+  const taken = takePage(
+    withCells(),
+    (left, right) => {
+      if (left.cell === right.cell) return byIdentity(left.row, right.row);
+      return left.cell < right.cell ? -sign : sign;
+    },
+    page,
+  );
+  return { rows: taken.rows.map(({ row }) => row), total: taken.total };
+}

@@ -1,0 +1,69 @@
+// Look-ups between clusters: answers those of peers from our export, and asks peers for the control API.
+
+import type {
+  LookupRequest,
+  LookupResponse,
+} from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import { instanceRecordKey, serviceRecordKey, type ExportRecord } from '../../model/records.ts';
+import type { LookupSource } from '../../mesh/replication/lookup.ts';
+import type { Replication } from '../../mesh/replication/replication.ts';
+import type { SyncEngine } from '../../sync/types.ts';
+
+/** Returns the records of our export that a look-up asks for: each service, then its instances. */
+export function lookupSource(engine: SyncEngine, own: string): LookupSource {
+  return {
+    find({ service, instance }) {
+      const wanted = instance === '' ? undefined : instance;
+      const found: ExportRecord[] = [];
+      for (const hit of engine.lookup(service === '' ? '*' : service, wanted)) {
+        const keys = [serviceRecordKey(hit.service), ...hit.instances.map(instanceRecordKey)];
+        for (const key of keys) {
+          const record = engine.exported(key);
+          if (record !== undefined) found.push(record);
+        }
+      }
+      return found;
+    },
+    keepsBack(service) {
+      for (const { cluster, name, included, instances } of engine.knownServices()) {
+        if (cluster === own && name === service && !included && instances > 0) return true;
+      }
+      return false;
+    },
+  };
+}
+
+/** The most records that one look-up returns. A higher value lets a broad question take more memory. */
+const largestLookup = 5_000;
+const usualTimeoutMs = 10_000;
+
+/** Asks a peer what it exports, and returns everything in one page for the control API. */
+export async function lookupAtPeer(
+  replication: Replication,
+  cluster: string,
+  request: LookupRequest,
+  timeoutMs = usualTimeoutMs,
+): Promise<LookupResponse> {
+  const { service, instance } = request;
+  const { records, total, keptBack } = await replication.lookup(
+    cluster,
+    { service, instance },
+    largestLookup,
+    timeoutMs,
+  );
+  // Services first: an instance is useless without its service.
+  const ordered = [...records].sort(
+    (a, b) => Number(b.kind === 'service') - Number(a.kind === 'service'),
+  );
+  return {
+    records: ordered.map((record) => ({
+      ...record,
+      offeredTo: [],
+      kind: record.kind === 'service' ? 1 : 2,
+      payload: Buffer.from(record.payload),
+    })),
+    nextPageToken: '',
+    total,
+    keptBack,
+  };
+}

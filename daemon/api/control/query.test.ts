@@ -1,0 +1,66 @@
+import { expect, it } from 'vitest';
+import { createTranslator } from '../../../proto/translate.ts';
+import type { GossipPool } from '../../mesh/gossip/pool.ts';
+import type { SyncEngine } from '../../sync/types.ts';
+import { fixtureBackend } from './backend.fixture.ts';
+import { answerLookup } from './lookup.ts';
+import { runQuery } from './query.ts';
+import { instanceRow } from './samples.fixture.ts';
+
+/** Returns a backend of beijing. `from` answers its queries, with more instances than fit into one answer. */
+function backend(from: string, isForSomeSites = false) {
+  const { key, instance } = instanceRow(1);
+  const service = {
+    ...{ ...key, serviceId: instance.serviceId, description: '', level: '', alias: '', status: '' },
+    ...{ schemas: [], paths: [], properties: {}, tags: {}, framework: undefined },
+  };
+  const instances = Array.from({ length: 40 }, (_, index) => ({
+    ...instance,
+    instanceId: `i-${index}`,
+  }));
+  const origin = from === 'bj-1' ? 'beijing' : 'shanghai';
+  const engine: Partial<SyncEngine> = {
+    lookup: () => (isForSomeSites ? [] : [{ service, instances }]) as never,
+    lookupOffered: (cluster) => (cluster === origin ? [{ service, instances }] : []) as never,
+  };
+  const pool: Partial<GossipPool> = {
+    query: async (name, payload) => {
+      const answer = answerLookup(engine as SyncEngine, { name, payload, from });
+      return { asked: 1, acks: [from], responses: answer ? [{ from, payload: answer }] : [] };
+    },
+  };
+  return fixtureBackend('/tmp', { engine, pool });
+}
+
+const request = { service: 'payments', instance: '', timeoutMs: 0, limit: 0 };
+
+it('has all instances of its own site, which is no peer that could be asked', async () => {
+  const { answers } = await runQuery(backend('bj-1'), request);
+  expect(answers).toMatchObject([{ cluster: 'beijing', total: 41, truncated: false, error: '' }]);
+  expect(answers[0]?.hits[0]?.instances).toHaveLength(40);
+});
+
+it.each([
+  ['bj-1', 'beijing'],
+  ['sh-1', 'shanghai'],
+])(
+  'finds a service that %s offers to some sites only, including this one',
+  async (node, cluster) => {
+    const { answers } = await runQuery(backend(node, true), { ...request, limit: 11 });
+    expect(answers).toMatchObject([{ cluster, node, total: 41, truncated: true }]);
+    expect(answers[0]?.hits[0]?.instances).toHaveLength(10);
+  },
+);
+
+it('passes on why a site did not answer, for the reader to get in words', async () => {
+  const cause = new Error(
+    '14 UNAVAILABLE: No connection established. Last error: connect ECONNREFUSED 10.0.0.1:80',
+  );
+  const lookup = () => Promise.reject(new Error('no member answered', { cause }));
+  const { answers } = await runQuery({ ...backend('sh-1'), lookup }, request);
+  const [{ cluster, error: detail }] = answers as [(typeof answers)[0]];
+  expect(detail).toBe('connect ECONNREFUSED 10.0.0.1:80');
+  expect(createTranslator('zh-CN')('cli.say.query-failed', { cluster, detail })).toBe(
+    '无法从 shanghai 获取其余记录：10.0.0.1:80 拒绝连接',
+  );
+});

@@ -1,0 +1,136 @@
+// Converts rows of lists to messages.
+
+import type { ServiceKey } from '../../model/service.ts';
+import type {
+  ExplainStep,
+  Explanation,
+  InstanceRow,
+  PlanItem,
+  PlanView,
+  ServiceRow,
+} from '../../sync/types.ts';
+import { incidentText } from '../../sync/history/incident-text.ts';
+import type { Incident } from '../../sync/history/incidents.ts';
+import type { Token } from '../auth/tokens.ts';
+import type { AuditEntry } from '../../store/ports.ts';
+import type {
+  Activity,
+  Explanation as ExplanationMessage,
+  Incident as IncidentMessage,
+  ExplainStep as ExplainStepMessage,
+  InstanceDetail,
+  InstanceRow as InstanceRowMessage,
+  PlanItem as PlanItemMessage,
+  PlanResponse,
+  ServiceKey as ServiceKeyMessage,
+  ServiceRow as ServiceRowMessage,
+  Token as TokenMessage,
+} from '../../../proto/gen/syncer/control/v1/control.ts';
+
+export function viewService(row: ServiceRow): ServiceRowMessage {
+  return {
+    key: viewKey(row),
+    serviceId: row.serviceId,
+    madeBy: row.madeBy,
+    nativeInstances: row.nativeInstances,
+    foreignInstances: { ...row.foreignInstances },
+  };
+}
+
+export function viewInstance(row: InstanceRow): InstanceRowMessage {
+  return {
+    key: viewKey(row.key),
+    serviceId: row.instance.serviceId,
+    instanceId: row.instance.instanceId,
+    endpoints: [...row.instance.endpoints],
+    hostName: row.instance.hostName,
+    status: row.instance.status,
+    originCluster: row.originCluster,
+    originServiceId: row.originServiceId,
+    originInstanceId: row.originInstanceId,
+    state: row.state,
+    stateReason: row.stateReason,
+    leaseUntilMs: row.leaseUntilMs,
+    expiresAtMs: row.expiresAtMs,
+    sinceMs: row.sinceMs,
+    unreachable: row.unreachable,
+  };
+}
+
+export function viewInstanceDetail(row: InstanceRow): InstanceDetail {
+  const { instance } = row;
+  const check = instance.healthCheck;
+  return {
+    row: viewInstance(row),
+    properties: { ...instance.properties },
+    version: instance.version,
+    healthCheck: check && {
+      mode: check.mode,
+      port: check.port,
+      intervalSeconds: check.interval,
+      times: check.times,
+      url: check.url,
+    },
+    dataCenterInfo: instance.dataCenterInfo && { ...instance.dataCenterInfo },
+  };
+}
+
+export function viewExplanation(explanation: Explanation): ExplanationMessage {
+  return {
+    subject: explanation.subject,
+    found: explanation.found,
+    verdict: [...explanation.verdict],
+    steps: explanation.steps.map(viewStep),
+    history: explanation.history.map(viewActivity),
+  };
+}
+
+export function viewActivity(entry: AuditEntry): Activity {
+  return { ...entry, by: entry.by };
+}
+
+export function viewToken(token: Token): TokenMessage {
+  return { ...token, by: { ...token.by } };
+}
+
+export function viewIncident(incident: Incident): IncidentMessage {
+  const { id, kind, cluster, fromMs, toMs, deeds } = incident;
+  const lastMs = Math.max(toMs ?? fromMs, ...Object.values(deeds).map((deed) => deed.lastMs));
+  return { id, kind, cluster, fromMs, toMs, lastMs, text: [...incidentText(incident)] };
+}
+
+export function viewPlan(plan: PlanView): PlanResponse {
+  return {
+    items: plan.items.map(viewPlanItem),
+    unchanged: plan.unchanged,
+    leftOut: plan.leftOut.map((left) => ({ ...left })),
+    problems: [],
+    idleRules: [...(plan.idleRules ?? [])],
+    offers: (plan.offers ?? []).map((offer) => ({
+      ...offer,
+      clusters: [...offer.clusters],
+      services: offer.services.map(viewKey),
+    })),
+  };
+}
+
+function viewStep(step: ExplainStep): ExplainStepMessage {
+  return { timeMs: step.timeMs, code: step.code, text: step.text };
+}
+
+function viewPlanItem(item: PlanItem): PlanItemMessage {
+  const { service, changes, endpoints = [], endpointsBefore = [] } = item;
+  return {
+    ...item,
+    service: viewKey(service),
+    changes: [...changes],
+    endpoints: [...endpoints],
+    endpointsBefore: [...endpointsBefore],
+  };
+}
+
+/** Returns only the identity of a service. */
+export function viewKey(key: ServiceKey): ServiceKeyMessage {
+  const { domain, project, environment, app, name, version } = key;
+  return { domain, project, environment, app, name, version };
+}

@@ -1,0 +1,67 @@
+// What other rules would remove: copies here, and our own services at other clusters.
+
+import type { RuleLoss } from './ports.ts';
+import type { GuardLimits, Rules } from '../../model/rules.ts';
+import { serviceTitle } from '../../model/service.ts';
+import type { SyncEngine } from '../../sync/types.ts';
+import { judgeAbsences } from '../../sync/plan/guard.ts';
+import type { ReplicaEngine } from '../../sync/engine.ts';
+
+/** Returns the copies that `rules` would remove and the present rules would not, the most first. */
+export function lossesUnder(engine: Pick<SyncEngine, 'plan'>, rules: Rules): readonly RuleLoss[] {
+  const going = new Set(engine.plan().items.map(({ action, instanceId }) => action + instanceId));
+  const losses = new Map<string, RuleLoss>();
+  const add = (service: string, cluster: string, count: number): void => {
+    const id = `${cluster} ${service}`;
+    losses.set(id, { service, cluster, count: (losses.get(id)?.count ?? 0) + count });
+  };
+  const { items, withdrawn = [] } = engine.plan(rules);
+  for (const { action, instanceId, service, cluster } of items) {
+    if (action !== 'remove' || going.has(action + instanceId)) continue;
+    add(serviceTitle(service), cluster, 1);
+  }
+  for (const { service, count } of withdrawn) add(serviceTitle(service), '', count);
+  return [...losses.values()].sort((a, b) => b.count - a.count);
+}
+
+/**
+ * How long changed rules wait after a start until the registry has been read and the other sites have connected. It has
+ * to be shorter than `startGraceMs` (sync/rules/absence.ts): the new rules may be there to keep the copies of a silent site.
+ */
+const patienceMs = 30_000;
+
+/** Returns whether `lossesUnder` knows the copies and what rules would do to them, or has waited long enough for it. */
+export function knowsLosses(
+  engine: Pick<ReplicaEngine, 'status' | 'viewed'>,
+  nowMs: number,
+): boolean {
+  const { conditionSinceMs, peers } = engine.status();
+  if (!engine.viewed) return nowMs - conditionSinceMs >= patienceMs;
+  return peers.every(({ copies, link, isWhole, sinceMs }) => {
+    const isAbsent = link !== 'connected' && nowMs - sinceMs >= patienceMs;
+    return copies === 0 || isWhole === true || isAbsent;
+  });
+}
+
+/**
+ * Returns whether a person has to agree, because more copies of one site would go than the guard allows without proof.
+ * Our services at other sites are judged together.
+ */
+export function isMassLoss(
+  engine: Pick<SyncEngine, 'status'>,
+  losses: readonly RuleLoss[],
+  limits: GuardLimits,
+): boolean {
+  const { peers, exportedInstances } = engine.status();
+  const copiesOf = new Map(peers.map(({ cluster, copies }) => [cluster, copies]));
+  return [...new Set(losses.map(({ cluster }) => cluster))].some((cluster) => {
+    const lost = countOf(losses.filter((loss) => loss.cluster === cluster));
+    const copies = cluster === '' ? exportedInstances : (copiesOf.get(cluster) ?? 0);
+    return judgeAbsences({ lost, copies, limits }) !== undefined;
+  });
+}
+
+/** Returns how many copies go in all. */
+export function countOf(losses: readonly RuleLoss[]): number {
+  return losses.reduce((sum, { count }) => sum + count, 0);
+}

@@ -1,0 +1,159 @@
+// Turns plain functions into gRPC handlers with errors, cancellation and back-pressure.
+
+import type {
+  handleServerStreamingCall,
+  handleUnaryCall,
+  Metadata,
+  ServerWritableStream,
+} from '@grpc/grpc-js';
+import { once } from 'node:events';
+import { asSyncerError, SyncerError } from '../../../proto/errors.ts';
+import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { callerOf, thisAccount } from '../../../proto/control/caller.ts';
+import { neededRoles, suffices, type ControlMethod, type Role } from '../../../proto/control/roles.ts';
+import type { Access } from '../auth/auth.ts';
+import { toServiceError } from '../../../proto/control/error-transport.ts';
+import type { ControlBackend } from './ports.ts';
+import { RequestScheduler } from './scheduler.ts';
+
+/** The longest name or search text in a read-only request. Only the rules of a plan may be longer. */
+const maxTextLength = 4_096;
+/** The longest list in a read-only request. */
+const maxListLength = 1_000;
+
+/** Runs more work of a read-only request in its caller's turn (scheduler.ts). */
+export type InTurn = <Result>(work: () => Result | Promise<Result>) => Promise<Result>;
+
+/**
+ * Makes handlers that check the role (`neededRoles`) and log our own bugs. Mistakes of the caller
+ * are only reported to the caller.
+ */
+export interface Serve {
+  unary<Request, Response>(
+    answer: (
+      request: Request,
+      signal: AbortSignal,
+      by: Person,
+      inTurn: InTurn,
+    ) => Response | Promise<Response>,
+  ): handleUnaryCall<Request, Response>;
+  stream<Request, Response>(
+    answer: (request: Request, signal: AbortSignal, inTurn: InTurn) => AsyncIterable<Response>,
+  ): handleServerStreamingCall<Request, Response>;
+}
+
+/** Returns the functions that make handlers. `closing` ends streams when the server stops. */
+export function createServe(
+  {
+    logger,
+    people,
+    identity,
+    clock,
+  }: Pick<ControlBackend, 'logger' | 'people' | 'identity' | 'clock'>,
+  closing: AbortSignal,
+): Serve {
+  const scheduler = new RequestScheduler(clock);
+  const turnOf =
+    ({ name }: Person, signal: AbortSignal): InTurn =>
+    (work) =>
+      scheduler.run(name, signal, work);
+
+  const failure = (thrown: unknown): ReturnType<typeof toServiceError> => {
+    const isCancelled = thrown instanceof Error && thrown.name === 'AbortError';
+    const error = isCancelled ? new SyncerError('request.cancelled') : asSyncerError(thrown);
+    if (error.code === 'internal.bug') {
+      logger.error({ err: thrown }, 'a request of the control API failed');
+    }
+    return toServiceError(error);
+  };
+
+  const admit = (call: Asked): Access => {
+    const access = people.accessOf(callerOf(call.metadata) ?? thisAccount());
+    const needed = neededRoles[methodOf(call)];
+    if (!suffices(access.person.role, needed)) throw refusal(access.person, needed, identity.node);
+    if (isReadOnly(call)) checkSize(call.request);
+    return access;
+  };
+
+  return {
+    unary: (answer) => (call, callback) => {
+      const cancelled = new AbortController();
+      call.on('cancelled', () => cancelled.abort());
+      void (async () => {
+        const { person } = admit(call);
+        const inTurn = turnOf(person, cancelled.signal);
+        const work = () => answer(call.request, cancelled.signal, person, inTurn);
+        // An order never waits for those who only look.
+        return isReadOnly(call) ? inTurn(work) : work();
+      })().then(
+        // Encoding a long list costs as much as making it.
+        (response) => scheduler.charge(() => callback(null, response)),
+        (thrown: unknown) => callback(failure(thrown)),
+      );
+    },
+    stream: (answer) => (call) => {
+      const cancelled = new AbortController();
+      call.on('cancelled', () => cancelled.abort());
+      void (async () => {
+        const { isLive, person } = admit(call);
+        const life = people.lives.open(isLive);
+        const signal = AbortSignal.any([cancelled.signal, closing, life.signal]);
+        try {
+          await pump(call, answer(call.request, signal, turnOf(person, signal)), signal);
+        } finally {
+          life.end();
+        }
+        if (life.signal.aborted) throw new SyncerError('access.token');
+      })().then(
+        () => call.end(),
+        (thrown: unknown) => call.emit('error', failure(thrown)),
+      );
+    },
+  };
+}
+
+/** Returns an error with the missing role and the node, whose administrators can grant it. */
+export function refusal({ name, role }: Person, needed: Role, node: string): SyncerError {
+  return new SyncerError('access.role', { name, role, needed, node });
+}
+
+interface Asked {
+  readonly metadata: Metadata;
+  readonly request: unknown;
+  getPath(): string;
+}
+
+/** Returns `listHeld` for `/syncer.control.v1.ControlService/ListHeld`. */
+function methodOf(call: Asked): ControlMethod {
+  const name = call.getPath().split('/').at(-1) ?? '';
+  return (name.charAt(0).toLowerCase() + name.slice(1)) as ControlMethod;
+}
+
+function isReadOnly(call: Asked): boolean {
+  return neededRoles[methodOf(call)] === 'viewer';
+}
+
+/** Throws for texts and lists that are too long to search for. */
+function checkSize(message: unknown): void {
+  for (const [field, value] of Object.entries(message as Record<string, unknown>)) {
+    if (field === 'rules' || value === undefined || value === null) continue;
+    const limit = typeof value === 'string' ? maxTextLength : maxListLength;
+    if ((typeof value === 'string' || Array.isArray(value)) && value.length > limit) {
+      throw new SyncerError('request.too-long', { field, length: value.length, limit });
+    }
+    if (typeof value === 'object') checkSize(value);
+  }
+}
+
+async function pump<Request, Response>(
+  call: ServerWritableStream<Request, Response>,
+  source: AsyncIterable<Response>,
+  signal: AbortSignal,
+): Promise<void> {
+  for await (const message of source) {
+    if (signal.aborted) return;
+    if (call.write(message)) continue;
+    // A reader that has left never drains.
+    await once(call, 'drain', { signal }).catch(() => undefined);
+  }
+}

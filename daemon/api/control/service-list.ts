@@ -1,0 +1,50 @@
+// The list of services, filtered, sorted and paged by the daemon.
+
+import type { ServiceRow, SyncEngine } from '../../sync/types.ts';
+import type { TakenPage } from './page.ts';
+import { takeSortedPage, type Columns, type PageWish } from './page-request.ts';
+
+const columns: Columns<ServiceRow> = {
+  service: (row) => row.name,
+  app: (row) => row.app,
+  environment: (row) => row.environment,
+  version: (row) => row.version,
+  native: (row) => row.nativeInstances,
+  foreign: foreignCount,
+  made_by: (row) => row.madeBy,
+};
+
+/** Returns the number of copies of a service from all clusters. */
+function foreignCount(row: Pick<ServiceRow, 'foreignInstances'>): number {
+  return Object.values(row.foreignInstances).reduce((sum, count) => sum + count, 0);
+}
+
+/** Returns one page, and the number of all matching rows. */
+export function listServices(
+  engine: Pick<SyncEngine, 'services' | 'status'>,
+  wish: { readonly text: string; readonly cluster: string; readonly page: PageWish | undefined },
+): TakenPage<ServiceRow> {
+  const text = wish.text.toLowerCase();
+  const own = engine.status().cluster;
+  const rows = engine
+    .services()
+    .filter((row) => matchesText(row, text) && matchesCluster(row, wish.cluster, own));
+  return takeSortedPage(rows, wish.page, columns, byIdentity);
+}
+
+function matchesText(row: ServiceRow, text: string): boolean {
+  if (text === '') return true;
+  return [row.name, row.app, row.serviceId].some((field) => field.toLowerCase().includes(text));
+}
+
+function matchesCluster(row: ServiceRow, cluster: string, own: string): boolean {
+  if (cluster === '') return true;
+  if (cluster === own) return row.nativeInstances > 0;
+  return (row.foreignInstances[cluster] ?? 0) > 0;
+}
+
+function byIdentity(left: ServiceRow, right: ServiceRow): number {
+  const a = `${left.name}|${left.app}|${left.environment}|${left.version}|${left.serviceId}`;
+  const b = `${right.name}|${right.app}|${right.environment}|${right.version}|${right.serviceId}`;
+  return a < b ? -1 : a > b ? 1 : 0;
+}

@@ -1,0 +1,294 @@
+// The state of the daemon for the control API: sync, pool and health. Figures that were not
+// measured are missing.
+
+import { assess, type HealthInput } from '../../monitor/health/assess.ts';
+import { incidentOf } from '../../monitor/health/incident-of.ts';
+import type { LeadView } from '../../monitor/health/cluster-conditions.ts';
+import type { Condition } from '../../monitor/health/condition.ts';
+import { isRefused } from '../../monitor/health/peer-conditions.ts';
+import { overallOf, probes, sentence } from '../../monitor/health/summary.ts';
+import { readTags } from '../../mesh/membership/tags.ts';
+import type { LagFigures } from '../../model/import-report.ts';
+import type { SiteLink } from '../../model/records.ts';
+import type { PoolMember } from '../../mesh/gossip/pool.ts';
+import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
+import { incidentText } from '../../sync/history/incident-text.ts';
+import type {
+  Figures,
+  Lag,
+  Link,
+  Member,
+  Members,
+  Peer,
+  Registry,
+  State,
+  Summary,
+} from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { ControlBackend, ExportLink } from './ports.ts';
+
+/** Returns the whole present state. */
+export function viewState(backend: ControlBackend): State {
+  const nowMs = backend.clock.nowMs();
+  const sync = backend.engine.status();
+  return {
+    nowMs,
+    identity: {
+      cluster: backend.identity.cluster,
+      node: backend.identity.node,
+      version: backend.identity.version,
+      startedMs: backend.identity.startedMs,
+      role: sync.role,
+    },
+    summary: viewSummary(backend, sync, nowMs),
+    registry: viewRegistry(sync),
+    figures: viewFigures(sync),
+    peers: { peers: viewPeers(backend, sync) },
+    links: { links: viewLinks(backend, sync) },
+    members: viewMembers(backend),
+    pool: backend.poolDesk.view(),
+  };
+}
+
+/** Returns all problems, the worst first. */
+export function conditionsOf(
+  backend: ControlBackend,
+  sync = backend.engine.status(),
+  nowMs = backend.clock.nowMs(),
+): readonly Condition[] {
+  return assess({
+    nowMs,
+    node: backend.identity.node,
+    sync,
+    ...sitesNotTaking(backend.exportLinks()),
+    exportLinks: backend.exportLinks(),
+    members: backend.pool?.members(),
+    join: backend.joinState(),
+    view: backend.poolView(),
+    lead: leadOf(backend),
+    certificates: backend.certificates(),
+    pool: backend.poolDesk.view(),
+    storage: backend.storage.state(),
+    poolSite: backend.identity.poolSite,
+    troubles: backend.troubles(),
+    webhooks: backend.failingWebhooks(),
+    config: backend.config.standing(),
+  });
+}
+
+/** Returns the sites that take nothing from here: a person has paused the import, or they have too little memory. */
+export function sitesNotTaking(
+  links: readonly ExportLink[],
+): Required<Pick<HealthInput, 'pausedThere' | 'refusedThere'>> {
+  const inState = (state: string) => links.filter((link) => stateOf(link) === state);
+  return {
+    pausedThere: inState('paused').map(({ cluster, pausedSinceMs: sinceMs }) => ({
+      cluster,
+      ...(sinceMs === undefined ? {} : { sinceMs }),
+    })),
+    refusedThere: inState('refused').map(({ cluster }) => cluster),
+  };
+}
+
+/** Returns the state of our export to a site. An open stream does not mean that the site takes anything. */
+function stateOf({ state, report }: ExportLink): string {
+  if (state !== 'connected') return state;
+  return report?.paused === true ? 'paused' : report?.refused === true ? 'refused' : state;
+}
+
+function viewSummary(backend: ControlBackend, sync: SyncStatus, nowMs: number): Summary {
+  const conditions = conditionsOf(backend, sync, nowMs);
+  return {
+    overall: overallOf(sync, conditions, nowMs),
+    sentence: [...sentence(sync, conditions, nowMs)],
+    conditions: conditions.map(({ clause: _, ...condition }) => {
+      const incident = incidentOf(condition, backend.engine.incidents);
+      return {
+        ...condition,
+        incident:
+          incident?.toMs !== undefined || incident === undefined ? [] : [...incidentText(incident)],
+      };
+    }),
+    ...probes(sync),
+  };
+}
+
+/** Returns who leads, as far as this replica knows, or `undefined` for a single syncer. */
+function leadOf(backend: ControlBackend): LeadView | undefined {
+  const view = backend.replicas?.view();
+  if (view === undefined) return undefined;
+  const { trouble, leaderlessMs, encryption } = view;
+  return { cluster: backend.identity.cluster, trouble, leaderlessMs, encryption };
+}
+
+function viewRegistry(sync: SyncStatus): Registry {
+  const { condition, registry } = sync;
+  const known = condition.state === 'answering';
+  return {
+    kind: registry.kind,
+    address: registry.address,
+    version: registry.version,
+    findings: { ...registry.findings },
+    state: condition.state,
+    reason: known ? '' : condition.reason,
+    detail: known ? '' : condition.detail,
+    sinceMs: sync.conditionSinceMs,
+    roundMs: registry.roundMs,
+    intervalMs: registry.intervalMs,
+  };
+}
+
+function viewFigures(sync: SyncStatus): Figures {
+  return {
+    pausedAll: sync.pausedAll,
+    pausedSinceMs: sync.pausedSinceMs,
+    pausedUntilMs: sync.pausedUntilMs,
+    withdrawn: sync.withdrawn === true,
+    nativeServices: sync.nativeServices,
+    nativeInstances: sync.nativeInstances,
+    foreignServices: sync.foreignServices,
+    foreignInstances: sync.foreignInstances,
+    exportedServices: sync.exportedServices,
+    exportedInstances: sync.exportedInstances,
+    exportEpoch: sync.exportEpoch,
+    exportRevision: sync.exportRevision,
+    queueWaiting: sync.queue.waiting,
+    queueInFlight: sync.queue.inFlight,
+    writesPerSecond: sync.queue.writesPerSecond,
+    etaMs: sync.queue.etaMs,
+    leasesKept: sync.leases.kept,
+    leasesInTimeShare: sync.leases.inTimeShare,
+    leasesLastRoundMs: sync.leases.lastRoundMs,
+    held: sync.peers.reduce((sum, peer) => sum + peer.held, 0),
+    conflicts: sync.conflicts,
+    storeTrouble: sync.storeTrouble,
+    lag: slowestLag(sync.peers),
+  };
+}
+
+function viewPeers(backend: ControlBackend, sync: SyncStatus): Peer[] {
+  const kinds = backend.peerRegistryKinds();
+  return sync.peers.map((peer) => ({
+    ...peer,
+    roundTripMs: measuredNow(peer, peer.roundTripMs),
+    clockOffsetMs: measuredNow(peer, peer.clockOffsetMs),
+    registryKind: kinds.get(peer.cluster) ?? '',
+    links: peer.links && { links: peer.links.map((link) => linkBetween(link, peer.cluster)) },
+  }));
+}
+
+/** What was measured on a broken link is outdated. */
+function measuredNow({ link }: PeerStatus, ms: number | undefined): number | undefined {
+  return link === 'connected' ? ms : undefined;
+}
+
+/**
+ * Returns the figures of the slowest link, because an average would hide it. Links that are broken
+ * or paused are left out, because their figures are old.
+ */
+function slowestLag(peers: readonly PeerStatus[]): Lag | undefined {
+  const measured = peers
+    .filter(({ link, paused, lag }) => link === 'connected' && !paused && lag.samples > 0)
+    .map(({ lag }) => lag);
+  const first = measured[0];
+  if (first === undefined) return undefined;
+  return {
+    windowSeconds: Math.max(...measured.map(({ windowSeconds }) => windowSeconds)),
+    samples: measured.reduce((sum, lag) => sum + lag.samples, 0),
+    ...slowest(measured, 'p50Ms', 'p50ErrorMs'),
+    ...slowest(measured, 'p99Ms', 'p99ErrorMs'),
+    ...slowest(measured, 'worstMs', 'worstErrorMs'),
+    lastSampleMs: Math.max(...measured.map(({ lastSampleMs }) => lastSampleMs ?? 0)),
+  };
+}
+
+/** Returns the highest value of a figure, with its uncertainty. */
+function slowest(
+  lags: readonly LagFigures[],
+  figure: 'p50Ms' | 'p99Ms' | 'worstMs',
+  error: 'p50ErrorMs' | 'p99ErrorMs' | 'worstErrorMs',
+): Partial<Lag> {
+  const [first, ...rest] = lags.filter((lag) => lag[figure] !== undefined);
+  if (first === undefined) return {};
+  const found = rest.reduce((a, b) => ((b[figure] ?? 0) > (a[figure] ?? 0) ? b : a), first);
+  return { [figure]: found[figure], [error]: found[error] };
+}
+
+/** Returns the links of both directions: our imports, and those of our export. */
+function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
+  const own = sync.cluster;
+  const incoming = sync.peers.map((peer): Link => ({
+    from: peer.cluster,
+    to: own,
+    state: peer.paused || sync.pausedAll ? 'paused' : isRefused(peer) ? 'refused' : peer.link,
+    reason: peer.linkReason,
+    sinceMs: peer.pausedSinceMs ?? peer.sinceMs,
+    instances: peer.copies,
+    lag: peer.lag,
+    provenEqualMs: peer.provenEqualMs,
+    roundTripMs: measuredNow(peer, peer.roundTripMs),
+    acknowledgedRevision: undefined,
+    transport: peer.link === 'connected' ? 'subscribe' : '',
+    differences: peer.differences,
+    leftOut: peer.leftOut,
+    unreachable: peer.unreachable,
+  }));
+  const outgoing = backend.exportLinks().map((link): Link => ({
+    from: own,
+    to: link.cluster,
+    state: stateOf(link),
+    reason: link.reason,
+    sinceMs: (link.state === 'connected' ? link.pausedSinceMs : undefined) ?? link.sinceMs,
+    // The peer itself reports how many copies it has, and how fast they were.
+    instances: link.state === 'connected' ? link.report?.copies : undefined,
+    lag: link.report?.lag,
+    provenEqualMs: link.provenEqualMs,
+    roundTripMs: link.roundTripMs,
+    acknowledgedRevision: link.acknowledgedRevision,
+    transport: link.state === 'connected' ? link.transport : '',
+    differences: link.report?.differences,
+    leftOut: link.report?.leftOut,
+    unreachable: link.report?.unreachable,
+  }));
+  return [...incoming, ...outgoing];
+}
+
+/** Returns a link between two other sites, as the peer at its end reports it. */
+function linkBetween({ cluster: from, state, sinceMs }: SiteLink, to: string): Link {
+  const unsaid = { reason: '', transport: '', lag: undefined };
+  return { ...unsaid, from, to, state, sinceMs };
+}
+
+function viewMembers(backend: ControlBackend): Members {
+  const join = backend.joinState();
+  return {
+    members: listMembers(backend),
+    joinState: backend.pool === undefined ? 'off' : (join?.state ?? 'alone'),
+    joinFailures: (join?.failures ?? []).map((failure) => ({ ...failure })),
+  };
+}
+
+/** Returns the members of the pool: this one first, then by cluster and name. */
+export function listMembers(backend: ControlBackend): Member[] {
+  const { pool } = backend;
+  if (pool === undefined) return [];
+  const order = (member: Member): string =>
+    `${member.self ? 0 : 1}|${member.cluster}|${member.name}`;
+  return pool
+    .members()
+    .map((member) => viewMember(member, member.name === pool.node))
+    .sort((a, b) => (order(a) < order(b) ? -1 : 1));
+}
+
+function viewMember(member: PoolMember, self: boolean): Member {
+  return {
+    name: member.name,
+    address: member.address,
+    port: member.port,
+    status: member.status,
+    tags: { ...member.tags },
+    cluster: readTags(member)?.cluster ?? '',
+    roundTripMs: self ? undefined : member.roundTripMs,
+    sinceMs: member.sinceMs,
+    self,
+  };
+}

@@ -1,0 +1,51 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { createSessions } from './sessions.ts';
+
+it('keeps a session over a restart until it expires, without its secret in the file', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'syncer-sessions-'));
+  try {
+    const file = join(folder, 'page-sessions.json');
+    const clock = new VirtualClock();
+    const guest = { person: { name: 'li', via: 'local', role: 'viewer' }, sinceMs: 0 };
+    const first = createSessions(clock, () => true, file);
+    const { secret = '', lifeMs = 0 } = first.open(first.makeLink(guest).secret) ?? {};
+    const name = first.find(secret)?.name;
+    expect(name).toBeDefined();
+    expect(readFileSync(file, 'utf8')).not.toContain(secret);
+    const [kept = ''] = Object.keys(JSON.parse(readFileSync(file, 'utf8')) as object);
+    const restarted = createSessions(clock, () => true, file);
+    expect(restarted.find(secret)).toMatchObject({ name, person: guest.person });
+    expect(restarted.find(kept)).toBeUndefined();
+    clock.advance(lifeMs);
+    expect(createSessions(clock, () => true, file).find(secret)).toBeUndefined();
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+function storedSession() {
+  const folder = mkdtempSync(join(tmpdir(), 'syncer-sessions-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'page-sessions.json');
+  const restart = () => createSessions(new VirtualClock(), () => true, file);
+  const guest = { person: { name: 'li', via: 'sign-in', role: 'viewer' }, sinceMs: 0 };
+  return { file, restart, secret: restart().begin(guest, 'the.id.token').secret };
+}
+
+it('keeps the ID token for the sign-out, encrypted', () => {
+  const { file, restart, secret } = storedSession();
+  expect(readFileSync(file, 'utf8')).not.toContain('the.id.token');
+  expect(restart().end(secret)).toBe('the.id.token');
+});
+
+it('does not bring a session back whose end could not be written', () => {
+  const { file, restart, secret } = storedSession();
+  // Nothing can be written where the draft of the file belongs.
+  mkdirSync(`${file}.new`);
+  restart().end(secret);
+  expect(restart().find(secret)).toBeUndefined();
+});

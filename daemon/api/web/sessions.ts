@@ -1,0 +1,152 @@
+// Manages sign-in links and sessions. A link works once and starts a session, which the browser keeps in a
+// cookie. Both secrets have 256 random bits. Only their hashes are stored, so that a memory dump or
+// the sessions file is of no use to an attacker. Sessions survive a restart, so open pages keep working.
+
+import { createHash, createHmac, randomBytes } from 'node:crypto';
+import { readFileSync, rmSync } from 'node:fs';
+import * as z from 'zod';
+import { replaceFile } from '../../../proto/replace-file.ts';
+import { createSealing, type Sealing } from '../../config/sealing.ts';
+import type { Access } from '../auth/auth.ts';
+import type { Clock } from '../../support/clock.ts';
+
+/** How long a link is valid. Short, because links stay visible in the terminal. */
+const linkLifeMs = 5 * 60_000;
+/** How long a session lasts. Limits the risk of a browser that is left open. */
+const sessionLifeMs = 12 * 60 * 60_000;
+/** Maximum number of links, and of sessions. Then the oldest is removed. Each needs about 300 bytes. */
+const maxCount = 1_000;
+
+const person = z.object({ name: z.string(), via: z.string(), role: z.string() });
+const keptGuest = z.object({
+  person,
+  sinceMs: z.number(),
+  groups: z.array(z.string()).exactOptional(),
+  policyId: z.string().exactOptional(),
+  /** The provider's ID token, encrypted with the secret of the session. */
+  sealedToken: z.string().exactOptional(),
+});
+
+/** The person of a link or session. */
+export type Guest = z.infer<typeof keptGuest>;
+
+const unnamed = { name: '', via: 'local', role: 'administrator' };
+const keptSession = z.union([
+  // Versions without roles stored only the end. These sessions came from `syncer ui`.
+  z.number().transform((endMs) => ({ endMs, sinceMs: 0, person: unnamed })),
+  keptGuest.extend({ endMs: z.number() }),
+]);
+type Kept = Guest & { readonly endMs: number };
+
+export interface OpenedSession {
+  readonly secret: string;
+  readonly lifeMs: number;
+}
+
+export interface Sessions {
+  /** Returns a secret that `open` accepts once, until `expiresMs`. */
+  makeLink(guest: Guest): { readonly secret: string; readonly expiresMs: number };
+  /** Starts a session with the secret of a link. Returns undefined if it is used, expired or wrong. */
+  open(linkSecret: string): OpenedSession | undefined;
+  /** Starts a session for a person whose identity was checked. */
+  begin(guest: Guest, idToken?: string): OpenedSession;
+  /** Returns the person and a unique name for the session, or undefined if there is no such session. */
+  find(secret: string): (Access & { readonly name: string }) | undefined;
+  /** Ends a session, and returns the ID token that it began with, if any. */
+  end(secret: string): string | undefined;
+}
+
+/**
+ * `mayStill` returns whether the guest still has access. `file` stores the sessions; without it, they end
+ * when the daemon stops.
+ */
+export function createSessions(
+  clock: Clock,
+  mayStill: (guest: Guest) => boolean,
+  file?: string,
+): Sessions {
+  /** Maps the hash of each secret to its link. The oldest is first. */
+  const links = new Map<string, Kept>();
+  const sessions = new Map<string, Kept>(file === undefined ? [] : readSessions(file));
+  const save = (): boolean => file === undefined || writeSessions(file, sessions);
+
+  const issue = (kept: Map<string, Kept>, guest: Guest, lifeMs: number, idToken?: string) => {
+    const secret = randomBytes(32).toString('base64url');
+    const token = idToken === undefined ? {} : { sealedToken: sealingOf(secret).seal(idToken) };
+    const expiresMs = clock.nowMs() + lifeMs;
+    kept.set(hashOf(secret), { ...guest, ...token, endMs: expiresMs });
+    for (const [hash, { endMs }] of kept) {
+      if (endMs > clock.nowMs() && kept.size <= maxCount) break;
+      kept.delete(hash);
+    }
+    return { secret, expiresMs };
+  };
+  const findValid = (kept: ReadonlyMap<string, Kept>, hash: string): Kept | undefined => {
+    const found = kept.get(hash);
+    return found !== undefined && found.endMs > clock.nowMs() && mayStill(found)
+      ? found
+      : undefined;
+  };
+  const begin = (guest: Guest, idToken?: string): OpenedSession => {
+    const { secret } = issue(sessions, guest, sessionLifeMs, idToken);
+    save();
+    return { secret, lifeMs: sessionLifeMs };
+  };
+
+  return {
+    makeLink: (guest) => issue(links, guest, linkLifeMs),
+    open(linkSecret) {
+      const hash = hashOf(linkSecret);
+      const guest = findValid(links, hash);
+      links.delete(hash);
+      return guest === undefined ? undefined : begin(guest);
+    },
+    begin,
+    find(secret) {
+      const name = hashOf(secret);
+      const found = findValid(sessions, name);
+      if (found === undefined) return undefined;
+      return { name, person: found.person, isLive: () => findValid(sessions, name) !== undefined };
+    },
+    end(secret) {
+      const { sealedToken } = sessions.get(hashOf(secret)) ?? {};
+      sessions.delete(hashOf(secret));
+      // A restart must not bring the session back. Removing a file works even on a full disk.
+      if (!save() && file !== undefined) rmSync(file, { force: true });
+      return sealedToken === undefined ? undefined : sealingOf(secret).open(sealedToken);
+    },
+  };
+}
+
+/** Returns the hash of a secret. Lookups by hash do not leak the secret through their timing. */
+function hashOf(secret: string): string {
+  return createHash('sha256').update(secret).digest('base64url');
+}
+
+/** The key differs from the stored hash, so only the browser's cookie opens what it encrypts. */
+function sealingOf(secret: string): Sealing {
+  return createSealing(createHmac('sha256', secret).update('id-token').digest());
+}
+
+/** Returns the stored sessions, or none if the file cannot be read. People can then sign in again. */
+function readSessions(file: string): readonly (readonly [string, Kept])[] {
+  try {
+    const kept = JSON.parse(readFileSync(file, 'utf8')) as Readonly<Record<string, unknown>>;
+    return Object.entries(kept).flatMap(([hash, value]) => {
+      const session = keptSession.safeParse(value);
+      return session.success ? [[hash, session.data] as const] : [];
+    });
+  } catch {
+    return [];
+  }
+}
+
+function writeSessions(file: string, sessions: ReadonlyMap<string, Kept>): boolean {
+  try {
+    replaceFile(file, JSON.stringify(Object.fromEntries(sessions)));
+    return true;
+  } catch {
+    // For example a full disk. The sessions still work, but end when the daemon stops.
+    return false;
+  }
+}

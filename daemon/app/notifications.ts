@@ -1,0 +1,45 @@
+// Connects the notifier to the conditions of the daemon, and to the other replicas.
+
+import { join } from 'node:path';
+import type { Config } from '../config/schema.ts';
+import type { ControlBackend } from '../api/control/ports.ts';
+import { conditionsOf } from '../api/control/state-view.ts';
+import { incidentOf } from '../monitor/health/incident-of.ts';
+import { startNotifier, type Notifier } from '../monitor/notify/notifier.ts';
+import { gossipReceipts } from '../monitor/notify/receipts.ts';
+import { receiversOf } from '../monitor/notify/receivers.ts';
+import type { Logger } from '../support/logger.ts';
+import type { Random } from '../support/random.ts';
+import { incidentText } from '../sync/history/incident-text.ts';
+
+/** Notifies the configured webhooks, if there are any. */
+export function notifyPeople(
+  { notify, dataDir }: Config,
+  backend: ControlBackend,
+  parts: { readonly random: Random; readonly logger: Logger },
+): Notifier | undefined {
+  if (receiversOf(notify).length === 0) return undefined;
+  const { identity, engine, replicas, pool, clock } = backend;
+  const { cluster, node, version } = identity;
+  const others = (): readonly string[] =>
+    (backend.poolView()?.replicas ?? [])
+      .filter(({ name, status }) => status === 'alive' && name !== node)
+      .map(({ name }) => name);
+  /** While no replica leads, one of them still has to report that. */
+  const isFirstOfLeaderless = (): boolean => {
+    if (replicas === undefined || replicas.view().leader !== undefined) return false;
+    return others().every((name) => node < name);
+  };
+  return startNotifier(notify, {
+    ...{ cluster, node, version, clock, ...parts },
+    file: join(dataDir, 'notified.json'),
+    conditions: () => conditionsOf(backend),
+    incident: (matter) => {
+      const incident = incidentOf(matter, engine.incidents);
+      return incident === undefined ? [] : incidentText(incident);
+    },
+    speaks: () => engine.status().role === 'leader' || isFirstOfLeaderless(),
+    receipts:
+      replicas === undefined || pool === undefined ? undefined : gossipReceipts(pool, others),
+  });
+}

@@ -1,0 +1,186 @@
+// What `syncer daemon` runs: logging first, then the syncer, until somebody ends it.
+
+import { join } from 'node:path';
+import { asSyncerError, exitCodes, type SyncerError } from '../../proto/errors.ts';
+import type { ConfigInput, LoadedConfig } from '../config/load.ts';
+import { rememberNode } from '../config/node-name.ts';
+import type { Config } from '../config/schema.ts';
+import { createLogger } from '../monitor/observability/logger.ts';
+import { LogRing } from '../monitor/observability/log-ring.ts';
+import { RotatingFile } from '../monitor/observability/rotating-file.ts';
+import { createSyncer, type Syncer } from './syncer.ts';
+import { systemClock } from '../support/clock.ts';
+import type { Logger } from '../support/logger.ts';
+import { createConfigAccess } from '../config/live/access.ts';
+import { dataDirGone } from './data-dir-watch.ts';
+import { followConfig } from '../config/live/watcher.ts';
+import { loadChecked } from './load-checked.ts';
+import { secretsOf } from './log-secrets.ts';
+import { countOf } from '../api/control/rules-change.ts';
+import { openRules } from '../config/live/active-rules.ts';
+
+export interface DaemonRun {
+  readonly config: Config;
+  readonly loaded: LoadedConfig;
+  readonly input: ConfigInput;
+  readonly version: string;
+  /** Aborted by SIGINT and SIGTERM. */
+  readonly interrupt: AbortSignal;
+}
+
+/**
+ * Runs a daemon until it ends, and returns the exit code. Rejects with a `SyncerError` if it cannot start. If a
+ * person restarts it with a changed configuration that does not start, it continues with the previous one.
+ */
+export async function runDaemon(run: DaemonRun): Promise<number> {
+  let present: OneRun = run;
+  let before: DaemonRun | undefined;
+  for (;;) {
+    try {
+      const ended = await runOnce(present);
+      if (ended !== 'restart') return ended;
+      before = present;
+      const loaded = loadChecked(run.input);
+      present = loaded.config === undefined ? before : { ...run, loaded, config: loaded.config };
+    } catch (error) {
+      if (before === undefined) throw error;
+      present = { ...before, failure: asSyncerError(error) };
+      before = undefined;
+    }
+  }
+}
+
+interface OneRun extends DaemonRun {
+  /** Why the previous start failed. */
+  readonly failure?: SyncerError;
+}
+
+/** Returns the exit code, or `restart`. */
+async function runOnce(run: OneRun): Promise<number | 'restart'> {
+  const { interrupt, failure } = run;
+  const inForce = await openRules(run, (error) =>
+    logger.warn({ error: String(error) }, 'the rules in force could not be stored'),
+  );
+  const config = { ...run.config, ...inForce.config };
+  const ring = new LogRing();
+  const logger = createLogger({
+    level: config.log.level,
+    format: config.log.format,
+    output: process.stdout,
+    ring,
+    ...(config.log.file ? { file: logFile(config) } : {}),
+    secrets: secretsOf(config),
+  });
+  if (failure !== undefined) {
+    logger.error(
+      { failure: failure.message },
+      `the daemon cannot start with the changed configuration, and uses the previous one: ${failure.message}`,
+    );
+  }
+  const configAccess = createConfigAccess({
+    input: run.input,
+    loaded: run.loaded,
+    rules: inForce,
+    ...(failure === undefined ? {} : { failure }),
+    onApplied({ rules, guard, log }) {
+      logger.setLevel(log.level);
+      syncer.setRules(rules, guard);
+    },
+    losses: ({ rules }) => syncer.lossesUnder(rules),
+    knowsLosses: () => syncer.knowsLosses(),
+    copiesAtStake({ rules, guard }) {
+      const losses = syncer.lossesUnder(rules);
+      const copies = countOf(losses);
+      if (copies === 0) return 0;
+      logger.warn(
+        { copies, services: losses.slice(0, 100) },
+        `the changed rules remove ${copies} copies`,
+      );
+      return syncer.isMassLoss(losses, guard) ? copies : 0;
+    },
+  });
+  const syncer = createSyncer(config, {
+    version: run.version,
+    logger,
+    logs: ring,
+    configAccess,
+    rules: inForce,
+  });
+  const starting = syncer.start();
+  const addresses = await Promise.race([starting, aborted(interrupt)]);
+  if (typeof addresses === 'string') {
+    // Do not wait for a start that hangs.
+    starting.catch((error: unknown) => logger.debug({ error: String(error) }, 'start interrupted'));
+    await endSoon(syncer, logger);
+    return exitCodes.ok;
+  }
+  keepNodeName(config.dataDir, run.loaded, logger);
+  logger.info(
+    { ...addresses, version: run.version, cluster: config.clusterName, node: config.node },
+    'ready',
+  );
+  inForce.started();
+  if (inForce.isUnjudged) {
+    const text =
+      'the rules have changed since the last run: the old ones apply until all sites are heard';
+    logger.info({}, text);
+  }
+  const unfollow = followConfig(configAccess, { clock: systemClock, logger });
+  const directory = dataDirGone(config.dataDir, systemClock);
+  const reason = await Promise.race([syncer.asked, aborted(interrupt), directory.gone]);
+  if (reason === 'data-dir-gone') {
+    logger.error({ directory: config.dataDir }, 'the data directory is gone: restart the daemon');
+  }
+  logger.info({ reason }, `stopping: ${reason}`);
+  unfollow();
+  directory.stop();
+  if (reason === 'restart') {
+    await stopHeld(syncer);
+    logger.info({}, 'stopped, and restarting');
+    return 'restart';
+  }
+  await endSoon(syncer, logger);
+  if (reason === 'data-dir-gone') return exitCodes.io;
+  return reason === 'evicted' || reason === 'refused' ? exitCodes.config : exitCodes.ok;
+}
+
+/** Only after a successful start: a second daemon that fails on the ports of the first must not claim a directory. */
+function keepNodeName(dataDir: string, { nodeRecord }: LoadedConfig, logger: Logger): void {
+  try {
+    if (nodeRecord !== undefined) rememberNode(dataDir, nodeRecord);
+  } catch (error) {
+    logger.warn({ error: String(error) }, 'the name of this node could not be stored');
+  }
+}
+
+/** The process ends at the latest this long after everything was stopped. */
+const lingerMs = 5_000;
+
+/** Stops the syncer, and ends the process even if something still keeps it alive. */
+async function endSoon(syncer: Syncer, logger: Logger): Promise<void> {
+  await stopHeld(syncer);
+  logger.info({}, 'stopped');
+  setTimeout(() => process.exit(), lingerMs).unref();
+}
+
+/** Keeps the process alive while the syncer stops: its own timers do not, and after a leave nothing else does. */
+async function stopHeld(syncer: Syncer): Promise<void> {
+  const hold = setInterval(() => undefined, 60_000);
+  await syncer.stop();
+  clearInterval(hold);
+}
+
+function aborted(signal: AbortSignal): Promise<string> {
+  return new Promise((resolve) => {
+    if (signal.aborted) resolve('interrupted');
+    else signal.addEventListener('abort', () => resolve('interrupted'), { once: true });
+  });
+}
+
+function logFile({ dataDir, log }: Config): RotatingFile {
+  return new RotatingFile({
+    file: join(dataDir, 'syncer.log'),
+    maxBytes: log.fileMaxMb * 1024 * 1024,
+    kept: log.filesKept,
+  });
+}

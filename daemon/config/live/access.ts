@@ -1,0 +1,295 @@
+// The configuration, as the control API and `syncer config` read and change it. Comments stay, a change is checked as a
+// whole before anything is written, and the version before it is kept beside the file, so that any process can go back
+// to it.
+
+import { SyncerError } from '../../../proto/errors.ts';
+import { isFileNamed, type ConfigInput, type LoadedConfig } from '../load.ts';
+import { redacted, sourceName, type ConfigProblem } from '../problems.ts';
+import {
+  differingKeys,
+  exportKey,
+  isOfRules,
+  pickValues,
+  ruleKeys,
+  ruleValuesOf,
+  type RuleConfig,
+} from '../rule-values.ts';
+import type { Config } from '../schema.ts';
+import type {
+  ApplyOptions,
+  ConfigAccess,
+  ConfigEdit,
+  ConfigOutcome,
+  ConfigStanding,
+  ConfigVerdict,
+  ConfigView,
+  RuleLoss,
+} from '../../api/control/ports.ts';
+import type { LocalText } from '../../registry/plugin/definition.ts';
+import { changedKeys, isLive, isLocked } from './diff.ts';
+import { ConfigFile } from './file.ts';
+import type { FollowedFile } from './watcher.ts';
+import { lockedMistake, mistakeOf, noFile } from './errors.ts';
+import { versionOf } from './edit.ts';
+import { RulesInForce, ruleSettingsOf, type RuleChange } from './active-rules.ts';
+
+export interface ConfigAccessOptions {
+  /** What the configuration was loaded from; flags and environment do not change any more. */
+  readonly input: ConfigInput;
+  readonly loaded: LoadedConfig;
+  /** Called with the configuration in force after each change of a live key. */
+  readonly onApplied: (config: Config) => void;
+  /** Returns how many copies these rules would remove, or 0 if they are too few to ask a person. */
+  readonly copiesAtStake?: (rules: RuleConfig) => number;
+  /** Whether enough is known to tell. If not, changed rules have no effect yet. */
+  readonly knowsLosses?: () => boolean;
+  /** Default: those of `loaded`. */
+  readonly rules?: RulesInForce;
+  /** The copies that these rules would remove, by service. */
+  readonly losses?: (rules: RuleConfig) => readonly RuleLoss[];
+  /** Judges changes in place of `input`: the daemon that reads the file, which has flags and variables of its own. */
+  readonly judge?: (edits: readonly ConfigEdit[]) => Promise<ConfigVerdict>;
+  /** Why the start with the present file failed; `loaded` is then the configuration before it. */
+  readonly failure?: ConfigProblem;
+}
+
+/** The configuration of a daemon. Others may change its file, too. */
+export interface FollowedConfig extends ConfigAccess, FollowedFile {}
+
+/** A change that a person has ordered. */
+interface Order extends ApplyOptions {
+  readonly expectedVersion: string;
+  readonly edits: readonly ConfigEdit[];
+  readonly candidateOf: (text: string) => string;
+  readonly judged: ConfigVerdict | undefined;
+}
+
+/** Returns access to the configuration of a daemon, whether it is running or not. */
+export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig {
+  const { input, loaded: atStart } = options;
+  const file = new ConfigFile(input);
+  const settingsOf = (loaded: LoadedConfig, text = '') => ruleSettingsOf(loaded, file.path, text);
+  const rules = options.rules ?? new RulesInForce({ node: '', settings: settingsOf(atStart) });
+  let log = atStart.config?.log;
+  let mistakes: readonly ConfigProblem[] = options.failure === undefined ? [] : [options.failure];
+  /** Why the last change of rules is not in etcd. */
+  let unshared: string | undefined;
+  /** Viewers ask often, and loading many rules takes long. */
+  let viewed: { text: string | undefined; loaded: LoadedConfig; isSealed: boolean } | undefined;
+
+  const restartKeysOf = (after: LoadedConfig): readonly string[] =>
+    changedKeys(atStart, after).filter((key) => !isLive(key));
+  // The change that made the start fail is still in the file.
+  let restartKeys = options.failure === undefined ? [] : restartKeysOf(file.load(file.read()));
+
+  const announce = (): void => {
+    if (atStart.config && log) options.onApplied({ ...atStart.config, ...rules.config, log });
+  };
+  rules.onChange(announce);
+
+  const standing = (): ConfigStanding => {
+    const { waiting, ...rest } = rules.standing();
+    const isUnshared = rules.isUnjudged && unshared !== undefined;
+    return { mistakes, restartKeys, waiting, rules: { ...rest, ...(isUnshared && { unshared }) } };
+  };
+
+  /** It also changes with the rules of the site, so that a page with outdated ones cannot overwrite them. */
+  const versionWith = (text = ''): string => {
+    const overridden = pickValues(rules.values, rules.overridden);
+    if (rules.overridden.length === 0) return versionOf(text);
+    return `${versionOf(text)}-${versionOf(JSON.stringify(overridden))}`;
+  };
+
+  /** Returns the keys that a person wants exactly as they are in `after`. Without edits, that confirms what waits. */
+  const orderedKeys = (after: LoadedConfig, edits: readonly ConfigEdit[]): readonly string[] => {
+    if (edits.length === 0) return rules.editedKeys(settingsOf(after));
+    return ruleKeys.filter((key) => edits.some((edit) => `${key}.`.startsWith(`${edit.key}.`)));
+  };
+
+  const verdictOf = (
+    after: LoadedConfig,
+    text: string | undefined,
+    edits: readonly ConfigEdit[],
+  ): ConfigVerdict => {
+    const locked = after.entries.filter(
+      ({ key, source }) => isLocked(source) && edits.some((edit) => edit.key === key),
+    );
+    const problems = [...(file.path === '' ? [noFile] : []), ...after.problems].map(mistakeOf);
+    const change = rules.changeOf(settingsOf(after, text), orderedKeys(after, edits));
+    const areOthers =
+      after.config && Object.keys(change.values).some((key) => key.startsWith('rules.'));
+    return {
+      problems: [
+        ...locked.map(({ key, source }) => lockedMistake(key, sourceName(source))),
+        ...problems,
+      ],
+      restartKeys: restartKeysOf(after),
+      losses: areOthers === true ? (options.losses?.(rules.configAfter(change)) ?? []) : [],
+    };
+  };
+
+  /** The edits that lead to another version. Hidden values are left out. */
+  const editsTo = (after: LoadedConfig): readonly ConfigEdit[] => {
+    const changed = new Set(changedKeys(file.load(file.read()), after));
+    return after.entries.flatMap(({ key, value, source }) =>
+      !changed.has(key) || value === redacted
+        ? []
+        : [{ key, value: source.kind === 'file' ? value : undefined }],
+    );
+  };
+
+  /** Applies everything but the rules. */
+  const accept = (after: LoadedConfig): void => {
+    mistakes = [];
+    restartKeys = restartKeysOf(after);
+    if (log === undefined || after.config === undefined) return;
+    if (after.config.log.level === log.level) return;
+    log = { ...log, level: after.config.log.level };
+    announce();
+  };
+
+  /** Applies the rules, or lets them wait for a person. Rejects with `cluster.rules-unshared`. */
+  const acceptRules = async (changeOf: () => RuleChange, isConfirmed: boolean): Promise<void> => {
+    try {
+      const { settings, values } = changeOf();
+      rules.read(settings);
+      if (Object.keys(values).length > 0) await rules.refresh();
+      const change = changeOf();
+      const isAsked = !isConfirmed && Object.keys(change.values).length > 0;
+      const copies = isAsked ? (options.copiesAtStake?.(rules.configAfter(change)) ?? 0) : 0;
+      if (copies > 0) rules.hold(change, copies);
+      else await rules.commit(change);
+      unshared = undefined;
+    } catch (error) {
+      unshared = String(error instanceof SyncerError ? error.parameters.reason : error);
+      throw error;
+    }
+  };
+
+  const carryOut = async (order: Order): Promise<ConfigOutcome> => {
+    const { expectedVersion, edits, judged } = order;
+    // Before anything is written, so that a change that cannot be shared leaves nothing behind.
+    if (edits.some(({ key }) => isOfRules(`${key}.`))) await rules.refresh();
+    const text = file.read();
+    const version = versionWith(text);
+    // Another process does not know the rules of the site.
+    const expected = options.rules === undefined ? expectedVersion.split('-')[0] : expectedVersion;
+    if (expected !== version) {
+      const parameters = { expected: expectedVersion, found: version };
+      throw new SyncerError('config.changed-meanwhile', parameters);
+    }
+    const candidate = text === undefined ? undefined : file.sealed(order.candidateOf(text));
+    const after = file.load(candidate);
+    const verdict = judged ?? verdictOf(after, candidate, edits);
+    if (text === undefined || candidate === undefined || verdict.problems.length > 0) {
+      return { ...verdict, version };
+    }
+    const ordered = new Set(order.overwrites === true ? ruleKeys : orderedKeys(after, edits));
+    if (
+      candidate !== text ||
+      (edits.length > 0 && rules.overridden.some((key) => ordered.has(key)))
+    ) {
+      // Going back restores the rules that were in force, which may not be those that the file had.
+      const overridden = rules.overridden.filter((key) => ordered.has(key));
+      const inForce = overridden.map((key) => ({ key, value: rules.values[key] }));
+      file.write(candidate, file.edited(text, inForce));
+    }
+    accept(after);
+    const settings = settingsOf(after, candidate);
+    const isRelease = edits.length === 0 && rules.standing().withheld !== undefined;
+    const changeOf = (): RuleChange => {
+      const change = rules.changeOf(settings, [...ordered]);
+      const released = isRelease ? pickValues(rules.values, [exportKey]) : {};
+      return { ...change, values: { ...released, ...change.values } };
+    };
+    await acceptRules(changeOf, order.isUnconfirmed !== true).catch((error: unknown) => {
+      // Otherwise the order was about other keys, and the status reports the rules.
+      if (ordered.size > 0 || isRelease) throw error;
+    });
+    return { ...verdict, version: versionWith(candidate) };
+  };
+
+  const view = (): ConfigView => {
+    const text = file.read();
+    if (viewed === undefined || viewed.text !== text) {
+      const isSealed = input.sealing !== undefined && text !== undefined;
+      viewed = { text, loaded: file.load(text), isSealed: isSealed && file.sealed(text) === text };
+    }
+    const { entries } = viewed.loaded;
+    const previous = file.previous();
+    // Rules that wait for a decision about their removals are shown as the file has them.
+    const isJudged = rules.standing().waiting === 0 && !rules.isUnjudged;
+    const unused = isJudged ? differingKeys(ruleValuesOf(entries), rules.values) : rules.overridden;
+    const isUnread = (key: string): boolean =>
+      mistakes.length === 0 && rules.isUnread(entries, key);
+    return {
+      version: versionWith(text),
+      file: file.path,
+      previousVersion: previous === undefined ? undefined : versionOf(previous),
+      secretsSealed: viewed.isSealed,
+      sharesRules: rules.isShared || rules.overridden.length > 0,
+      values: entries.map(({ key, value, effective, source, about }) => ({
+        key,
+        value: value === redacted ? '(hidden)' : value,
+        source:
+          source.kind === 'default' || source.kind === 'derived' ? source.kind : sourceName(source),
+        ...(unused.includes(key) && !isUnread(key) && { value: rules.values[key], source: 'site' }),
+        locked: file.path === '' || isLocked(source),
+        live: isLive(key),
+        ...(effective === undefined ? {} : { effective }),
+        ...(about === undefined ? {} : { about: textsOf(about) }),
+      })),
+    };
+  };
+
+  return {
+    file: file.path,
+    isUntaken: () => rules.isUnjudged,
+    standing,
+    view,
+    mayTake() {
+      if (options.knowsLosses?.() !== false) return true;
+      const after = file.load(file.read());
+      return after.config === undefined || rules.editedKeys(settingsOf(after)).length === 0;
+    },
+    async take() {
+      const text = file.read();
+      // A named file that is gone is a mistake, not an empty one.
+      const after = file.load(text === '' && isFileNamed(input) ? undefined : text);
+      if (after.config === undefined) {
+        mistakes = after.problems;
+        return standing();
+      }
+      accept(after);
+      const settings = settingsOf(after, text);
+      // The status reports a failure, and the follower tries again.
+      await acceptRules(() => rules.changeOf(settings), false).catch(() => undefined);
+      return standing();
+    },
+    validate(edits) {
+      const text = file.read();
+      const candidate = text === undefined ? undefined : file.edited(text, edits);
+      return verdictOf(file.load(candidate), candidate, edits);
+    },
+    async apply(expectedVersion, edits, how = {}) {
+      const judged = await options.judge?.(edits);
+      const candidateOf = (text: string): string => file.edited(text, edits);
+      return carryOut({ ...how, expectedVersion, edits, candidateOf, judged });
+    },
+    async rollBack(expectedVersion) {
+      const previous = file.previous();
+      if (previous === undefined) {
+        const parameters = { expected: expectedVersion, found: 'none' };
+        throw new SyncerError('config.changed-meanwhile', parameters);
+      }
+      const edits = editsTo(file.load(previous));
+      const judged = await options.judge?.(edits);
+      return carryOut({ expectedVersion, edits, candidateOf: () => previous, judged });
+    },
+  };
+}
+
+function textsOf(about: LocalText): Readonly<Record<string, string>> {
+  const chinese = about['zh-CN'];
+  return { en: about.en, ...(chinese === undefined ? {} : { 'zh-CN': chinese }) };
+}

@@ -1,0 +1,32 @@
+// Which keys differ between two configurations, and which of them take effect without a restart.
+
+import type { ConfigEntry, LoadedConfig } from '../load.ts';
+import { redacted } from '../problems.ts';
+import { isOfRules } from '../rule-values.ts';
+
+/** Keys that take effect at once. All others need a restart. */
+export function isLive(key: string): boolean {
+  return key === 'log.level' || isOfRules(key);
+}
+
+export function isLocked({ kind }: ConfigEntry['source']): boolean {
+  return kind === 'flag' || kind === 'environment';
+}
+
+/** Returns the keys whose values differ. */
+export function changedKeys(before: LoadedConfig, after: LoadedConfig): readonly string[] {
+  const old = new Map(before.entries.map((entry) => [entry.key, comparable(before, entry)]));
+  return after.entries
+    .filter((entry) => old.get(entry.key) !== comparable(after, entry))
+    .map(({ key }) => key);
+}
+
+/** A secret is displayed as hidden, but compared by its value. */
+function comparable({ config }: LoadedConfig, { key, value }: ConfigEntry): string | undefined {
+  if (value !== redacted) return JSON.stringify(value);
+  let found: unknown = config;
+  for (const name of key.split('.')) {
+    found = typeof found === 'object' && found !== null ? Reflect.get(found, name) : undefined;
+  }
+  return JSON.stringify(found);
+}

@@ -1,0 +1,35 @@
+// Mistakes of the configuration file as a whole, and all mistakes as the control API reports them.
+
+import { createTranslator } from '../../../proto/translate.ts';
+import { findKey } from '../keys.ts';
+import type { ConfigProblem } from '../problems.ts';
+import type { ConfigMistake } from '../../api/control/ports.ts';
+
+const english = createTranslator('en');
+
+/** The mistake of changing a key in the file that a flag or a variable sets. */
+export function lockedMistake(key: string, source: string): ConfigMistake {
+  const parameters = { key, value: '', source, nearest: 'locked' };
+  return { code: 'config.wrong-value', parameters, key };
+}
+
+/** A daemon that was started without a file has nowhere to keep a change. */
+export const noFile: ConfigProblem = {
+  code: 'config.missing-value',
+  parameters: { key: '--config', source: 'daemon' },
+  expects: { key: 'config.expects.config-file', parameters: {} },
+};
+
+/** Returns a problem with the key that it is about, if it is one. */
+export function mistakeOf(problem: ConfigProblem): ConfigMistake {
+  const key = String(problem.parameters.key ?? '');
+  const { expects } = problem;
+  const expected =
+    expects === undefined ? {} : { expected: english(expects.key, expects.parameters) };
+  return {
+    code: problem.code,
+    parameters: { ...problem.parameters, ...expected },
+    key: findKey(key) === undefined ? '' : key,
+    ...(expects === undefined ? {} : { expects }),
+  };
+}

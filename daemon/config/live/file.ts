@@ -1,0 +1,91 @@
+// The configuration file and its previous version, as texts. It is read again each time, because a person may edit it.
+
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { isBlank } from '../file-outline.ts';
+import { configFileOf, type ConfigInput, type LoadedConfig } from '../load.ts';
+import { redacted } from '../problems.ts';
+import { defaultRuleValues, differingKeys } from '../rule-values.ts';
+import { readRulesRecord } from '../rules-record.ts';
+import { optionBefore } from '../typed-value.ts';
+import type { ConfigEdit } from '../../api/control/ports.ts';
+import { driverNames } from '../../registry/driver-names.ts';
+import { makeDirectory } from '../../support/make-directory.ts';
+import { editedText, sealedText } from './edit.ts';
+import { loadChecked } from '../../app/load-checked.ts';
+import { replaceConfig } from './replace.ts';
+
+export class ConfigFile {
+  /** Empty if there is none. */
+  readonly path: string;
+  readonly #input: ConfigInput;
+
+  constructor(input: ConfigInput) {
+    this.#input = input;
+    this.path = configFileOf(input) ?? '';
+  }
+
+  /** Returns `undefined` if the file cannot be read. Loading it reports why. */
+  read(path = this.path): string | undefined {
+    if (this.path === '' || !existsSync(path)) return '';
+    try {
+      return this.#input.readFile(path);
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Returns the version before the last change, if there is one. */
+  previous(): string | undefined {
+    const path = `${this.path}.previous`;
+    const text = existsSync(path) ? this.read(path) : undefined;
+    // Going back to no settings is deliberate, and must not look like a file that lost its content.
+    return text !== undefined && isBlank(text) ? `${text}{}\n` : text;
+  }
+
+  /** Loads the configuration as if the file had this text. */
+  load(text: string | undefined): LoadedConfig {
+    const input = this.#input;
+    if (text === undefined || this.path === '') return loadChecked(input);
+    return loadChecked({
+      ...input,
+      readFile: (path) => (path === this.path ? text : input.readFile(path)),
+    });
+  }
+
+  edited(text: string, edits: readonly ConfigEdit[]): string {
+    if (edits.length === 0) return text;
+    const loaded = this.load(text);
+    const kind = loaded.entries.find(({ key }) => key === 'registry.kind')?.value;
+    // An option that means the same as an edited key would hide the edit, so it is removed.
+    const hiding = driverNames.some((name) => name === kind)
+      ? edits.map(({ key }) => optionBefore(key)).filter((key) => key !== undefined)
+      : [];
+    const removals = hiding.map((key) => ({ key, value: undefined }));
+    return editedText(text, [...removals, ...this.#lostRules(loaded), ...edits]);
+  }
+
+  /** With a key to seal with, no secret is written as plain text. */
+  sealed(text: string): string {
+    const { sealing } = this.#input;
+    if (sealing === undefined) return text;
+    const secrets = this.load(text).entries.filter(({ value }) => value === redacted);
+    const keys = secrets.map(({ key }) => key);
+    return sealedText(text, keys, sealing);
+  }
+
+  /** Throws `settings.unwritable`. */
+  write(text: string, previous: string): void {
+    makeDirectory(dirname(this.path));
+    replaceConfig(`${this.path}.previous`, this.sealed(previous), this.path);
+    replaceConfig(this.path, text, this.path);
+  }
+
+  /** An edit makes a damaged file valid again, so it has to bring back the rules that the file has lost. */
+  #lostRules({ problems, entries }: LoadedConfig): readonly ConfigEdit[] {
+    if (!problems.some(({ code }) => code === 'config.damaged')) return [];
+    const dataDir = String(entries.find(({ key }) => key === 'dataDir')?.value);
+    const values = readRulesRecord(dataDir)?.settings.values ?? defaultRuleValues;
+    return differingKeys(values, defaultRuleValues).map((key) => ({ key, value: values[key] }));
+  }
+}

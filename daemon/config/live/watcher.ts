@@ -1,0 +1,91 @@
+// Follows the configuration file while the daemon runs: applies what can be applied at once, and reports the rest. A
+// file that is wrong, gone or half written changes nothing.
+
+import { statSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { createTranslator } from '../../../proto/translate.ts';
+import { describeProblem } from '../problems.ts';
+import type { ConfigStanding } from '../../api/control/ports.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+
+/** Between looks at the file. Polled, because mounted settings are swapped by links. */
+const lookEveryMs = 2_000;
+
+const english = createTranslator('en', 'verbatim');
+
+export interface FollowedFile {
+  readonly file: string;
+  /** Whether it has changed rules that are still to be judged: from before the start, or because etcd was away. */
+  readonly isUntaken: () => boolean;
+  /** Whether the changes can be judged now. */
+  readonly mayTake: () => boolean;
+  /** Applies the file as it is now, and returns the result. */
+  readonly take: () => Promise<ConfigStanding>;
+}
+
+/** Follows the file. Returns a function that ends this. */
+export function followConfig(
+  { file, isUntaken, mayTake, take }: FollowedFile,
+  parts: { readonly clock: Clock; readonly logger: Logger },
+): () => void {
+  // Without a file, flags and variables may have changed before the start.
+  if (file === '' && !isUntaken()) return () => undefined;
+  let taken = stampOf(file);
+  let seen = taken;
+  let last: ConfigStanding | undefined;
+  let timer: Timer | undefined;
+  const look = async (): Promise<void> => {
+    const stamp = stampOf(file);
+    const isChanged = stamp !== taken;
+    const isDue = isChanged || (isUntaken() && (last?.mistakes ?? []).length === 0);
+    // Only a file that has stopped changing is read: an editor may still be writing.
+    if (isDue && stamp === seen && mayTake()) {
+      taken = stamp;
+      const standing = await take();
+      if (isChanged || !isDeepStrictEqual(standing, last)) report(standing, parts.logger, file);
+      last = standing;
+    }
+    seen = stamp;
+    if (timer !== undefined) timer = parts.clock.after(lookEveryMs, () => void look());
+  };
+  timer = parts.clock.after(lookEveryMs, () => void look());
+  return () => {
+    timer?.cancel();
+    timer = undefined;
+  };
+}
+
+function report(
+  { mistakes, restartKeys, waiting, rules }: ConfigStanding,
+  logger: Logger,
+  file: string,
+): void {
+  if (mistakes.length > 0) {
+    const texts = mistakes.map((mistake) => describeProblem(mistake, english).text);
+    logger.warn(
+      { file, mistakes: texts },
+      `the changed configuration is not used: ${texts.join(' ')}`,
+    );
+    return;
+  }
+  logger.info({ file, restartKeys }, 'the configuration was read again');
+  if (restartKeys.length > 0) {
+    logger.warn({ restartKeys }, `these keys wait for a restart: ${restartKeys.join(', ')}`);
+  }
+  const { doubt, unshared } = rules ?? {};
+  if (waiting > 0 || doubt !== undefined) {
+    logger.warn({ copies: waiting, doubt }, 'the changed rules wait for "syncer config apply"');
+  }
+  if (unshared !== undefined) logger.warn({ reason: unshared }, 'the changed rules wait for etcd');
+}
+
+/** Changes whenever the file is written, in whatever way; `gone` if there is none. */
+function stampOf(file: string): string {
+  try {
+    const { mtimeMs, size, ino } = statSync(file);
+    return `${mtimeMs} ${size} ${ino}`;
+  } catch {
+    return 'gone';
+  }
+}

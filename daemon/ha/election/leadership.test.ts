@@ -1,0 +1,419 @@
+// Leadership with an in-memory etcd on a virtual clock: the next leader after deaths, hand-overs,
+// hanging watches and a lost quorum, and when it may write.
+
+import { describe, expect, it } from 'vitest';
+import { silentLogger } from '../../support/logger.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { longValidityMs, writeValidityMs, type LeaderEntry } from './election.ts';
+import { MemoryEtcd } from '../etcd.fixture.ts';
+import { singleKey } from '../keys.ts';
+import { Leadership } from './leadership.ts';
+import type { WritePermit } from './permits.ts';
+import type { Verdict } from '../failure-detector/confirmation.ts';
+import { singleWrite } from '../standalone.ts';
+
+interface Replica {
+  readonly node: string;
+  readonly leadership: Leadership;
+  /** Its watches deliver nothing more. */
+  watchHangs: boolean;
+  /** It reaches no etcd. */
+  cut: boolean;
+  /** Its commits reach etcd this much later. */
+  commitsLateMs: number;
+  /** etcd refuses its commits until then, as during an election of etcd's members. */
+  refusedUntilMs: number;
+  /** etcd makes its next commit, but the answer is lost. */
+  isUnsaid: boolean;
+  readonly epochs: number[];
+}
+
+function cluster(probe: Verdict = 'dead', later: readonly string[] = []) {
+  const clock = new VirtualClock();
+  const memory = new MemoryEtcd(clock);
+  const verdicts = new Map<string, Verdict>();
+  const replicas = ['one', 'two', 'three'].map((node): Replica => {
+    const epochs: number[] = [];
+    const client = memory.client(() => replica.watchHangs || replica.cut);
+    const reach =
+      <A extends unknown[], T>(call: (...args: A) => Promise<T>) =>
+      (...args: A): Promise<T> =>
+        replica.cut ? Promise.reject(new Error('no route')) : call(...args);
+    const leadership = new Leadership({
+      node,
+      etcd: {
+        ...client,
+        get: reach(client.get),
+        commit: reach(async (...args: Parameters<typeof client.commit>) => {
+          await new Promise<void>((resolve) => void clock.after(replica.commitsLateMs, resolve));
+          if (clock.monotonicMs() < replica.refusedUntilMs) throw new Error('leader changed');
+          const answer = await client.commit(...args);
+          if (!replica.isUnsaid) return answer;
+          replica.isUnsaid = false;
+          throw new Error('leader changed');
+        }),
+        grant: reach(client.grant),
+        keepAlive: reach(client.keepAlive),
+        revoke: reach(client.revoke),
+        unheardMs: reach(client.unheardMs),
+      },
+      able: () => true,
+      newestEpoch: () => 0,
+      probe: (asked) => Promise.resolve(verdicts.get(asked) ?? probe),
+      settled: () => Promise.resolve(),
+      suspects: () => false,
+      changed: (leader: LeaderEntry | undefined, leads) => {
+        if (leads && leader !== undefined) epochs.push(leader.epoch);
+      },
+      clock,
+      logger: silentLogger,
+    });
+    const replica: Replica = {
+      node,
+      leadership,
+      watchHangs: false,
+      cut: false,
+      commitsLateMs: 0,
+      refusedUntilMs: 0,
+      isUnsaid: false,
+      epochs,
+    };
+    return replica;
+  });
+  const leaders = (): Replica[] => replicas.filter(({ leadership }) => leadership.leads);
+  /** Waits until there is exactly one leader other than `than`, and returns it. */
+  const leader = async (than?: Replica, limitMs = 30_000): Promise<Replica> => {
+    const others = (): Replica[] => leaders().filter((one) => one !== than);
+    expect(await clock.runUntil(() => others().length === 1, limitMs)).toBe(true);
+    return others()[0]!;
+  };
+  const mayWrite = async ({ leadership }: Replica, limitMs: number): Promise<number> => {
+    const fromMs = clock.monotonicMs();
+    let permit: WritePermit | undefined;
+    void leadership.begin(new AbortController().signal).then((given) => (permit = given));
+    expect(await clock.runUntil(() => permit !== undefined, limitMs)).toBe(true);
+    permit?.end();
+    return clock.monotonicMs() - fromMs;
+  };
+  for (const { leadership, node } of replicas) if (!later.includes(node)) leadership.start();
+  return { clock, memory, replicas, verdicts, leaders, leader, mayWrite };
+}
+
+describe('leadership', () => {
+  it('stays with one replica', async () => {
+    const { clock, leaders, leader } = cluster();
+    const first = await leader();
+    await clock.advanceAsync(60_000);
+    expect(leaders()).toEqual([first]);
+    expect(first.epochs).toEqual([1]);
+  });
+
+  it('passes on within 0.1 s when its holder stops, and the next leader writes at once', async () => {
+    const { clock, leader, mayWrite } = cluster();
+    const first = await leader();
+    const fromMs = clock.monotonicMs();
+    const stopped = first.leadership.resign();
+    const next = await leader(first);
+    expect(await mayWrite(next, 5_000)).toBeLessThan(100);
+    expect(clock.monotonicMs() - fromMs).toBeLessThan(100);
+    expect(next.epochs).toEqual([2]);
+    await clock.advanceAsync(2_000);
+    await stopped;
+  });
+
+  it('passes on without a pause while another replica starts', async () => {
+    const { clock, replicas, leader, mayWrite } = cluster('dead', ['three']);
+    const first = await leader();
+    await clock.advanceAsync(5_000);
+    const newcomer = replicas[2]!;
+    newcomer.commitsLateMs = 20;
+    newcomer.leadership.start();
+    await clock.advanceAsync(1);
+    for (const replica of replicas) replica.commitsLateMs = replica === first ? 0 : 20;
+    const fromMs = clock.monotonicMs();
+    void first.leadership.resign();
+    await mayWrite(await leader(first), 5_000);
+    expect(clock.monotonicMs() - fromMs).toBeLessThan(300);
+  });
+
+  it('passes on without a pause while etcd changes its own leader', async () => {
+    const { clock, leader, mayWrite } = cluster();
+    const first = await leader();
+    await clock.advanceAsync(5_000);
+    first.refusedUntilMs = clock.monotonicMs() + 150;
+    const fromMs = clock.monotonicMs();
+    void first.leadership.resign();
+    await mayWrite(await leader(first), 5_000);
+    expect(clock.monotonicMs() - fromMs).toBeLessThan(300);
+  });
+
+  it('passes on without a pause though the answer to the winning commit is lost', async () => {
+    const { clock, replicas, leader, mayWrite } = cluster();
+    const first = await leader();
+    await clock.advanceAsync(5_000);
+    for (const replica of replicas) replica.isUnsaid = replica !== first;
+    const fromMs = clock.monotonicMs();
+    void first.leadership.resign();
+    const next = await leader(first);
+    await mayWrite(next, 5_000);
+    expect(clock.monotonicMs() - fromMs).toBeLessThan(300);
+    // No other term was won in between, which the next leader would have to wait for.
+    expect(next.epochs).toEqual([2]);
+  });
+
+  it('does not wait for a dead leader, though etcd does not record its death', async () => {
+    const { clock, replicas, leader, mayWrite } = cluster('dead');
+    const first = await leader();
+    await clock.advanceAsync(5_000);
+    first.cut = true;
+    const fromMs = clock.monotonicMs();
+    const others = replicas.filter((replica) => replica !== first);
+    // Longer than a commit to etcd is repeated.
+    for (const replica of others) replica.refusedUntilMs = fromMs + 600;
+    for (const { leadership } of others) leadership.doubt(first.node);
+    await mayWrite(await leader(first), 5_000);
+    expect(clock.monotonicMs() - fromMs).toBeLessThan(1_200);
+  });
+
+  it('passes on when the watches of the other replicas hang', async () => {
+    const { replicas, leader } = cluster();
+    const first = await leader();
+    for (const replica of replicas) replica.watchHangs = true;
+    void first.leadership.resign();
+    const next = await leader(first, 5_000);
+    expect(next.epochs).toEqual([2]);
+  });
+
+  it('passes on when two signs show that its holder is dead', async () => {
+    const { clock, replicas, leader, mayWrite } = cluster('dead');
+    const first = await leader();
+    await clock.advanceAsync(5_000);
+    first.cut = true;
+    const fromMs = clock.monotonicMs();
+    for (const { leadership } of replicas) {
+      if (leadership !== first.leadership) leadership.doubt(first.node);
+    }
+    const next = await leader(first);
+    await mayWrite(next, 5_000);
+    expect(clock.monotonicMs() - fromMs).toBeLessThan(200);
+  });
+
+  it('waits until a silent leader may no longer write', async () => {
+    const { clock, replicas, leader, mayWrite } = cluster('silent');
+    const first = await leader();
+    await clock.advanceAsync(5_000);
+    first.cut = true;
+    const writesUntil = clock.monotonicMs() + writeValidityMs;
+    for (const { leadership } of replicas) {
+      if (leadership !== first.leadership) leadership.doubt(first.node);
+    }
+    const next = await leader(first);
+    await mayWrite(next, 5_000);
+    expect(clock.monotonicMs()).toBeGreaterThanOrEqual(writesUntil);
+    expect(first.leadership.mayRenew()).toBe(true);
+  });
+
+  it('passes on as soon as etcd answers again, though it could not confirm the silence', async () => {
+    const { clock, memory, replicas, leader, leaders } = cluster('unconfirmed');
+    const first = await leader();
+    await clock.advanceAsync(5_000);
+    first.cut = true;
+    memory.away = true;
+    for (const replica of replicas) if (replica !== first) replica.leadership.doubt(first.node);
+    await clock.advanceAsync(1_500);
+    expect(leaders()).toEqual([first]);
+    memory.away = false;
+    await leader(first, 1_000);
+  });
+
+  it('stays when the doubted leader answers', async () => {
+    const { clock, replicas, leader, leaders } = cluster('answers');
+    const first = await leader();
+    for (let round = 0; round < 10; round += 1) {
+      for (const { leadership } of replicas) leadership.doubt(first.node);
+      await clock.advanceAsync(500);
+    }
+    expect(leaders()).toEqual([first]);
+  });
+
+  it('stays while etcd is away, and its holder renews leases', async () => {
+    const { clock, memory, leaders, leader } = cluster();
+    const first = await leader();
+    memory.away = true;
+    await clock.advanceAsync(300_000);
+    expect(leaders()).toEqual([first]);
+    expect(first.leadership.mayRenew()).toBe(true);
+    const signal = AbortSignal.abort();
+    expect(await first.leadership.begin(signal)).toBeUndefined();
+    memory.away = false;
+    await leader();
+    await clock.advanceAsync(10_000);
+    expect(leaders()).toHaveLength(1);
+  });
+
+  it('is handed over by a replica that keeps running and does not take it back', async () => {
+    const { clock, leader, leaders } = cluster();
+    const first = await leader();
+    void first.leadership.handOver();
+    const next = await leader(first, 1_000);
+    await clock.advanceAsync(60_000);
+    expect(leaders()).toEqual([next]);
+  });
+
+  it('belongs to no replica while etcd names a single syncer', async () => {
+    const { clock, memory, leaders, leader } = cluster();
+    const etcd = memory.client();
+    const recorded = etcd.commit([], [singleWrite('one')]);
+    await clock.advanceAsync(30_000);
+    expect((await recorded).succeeded).toBe(true);
+    expect(leaders()).toEqual([]);
+    const cleared = etcd.commit([], [{ type: 'delete', key: singleKey }]);
+    await leader();
+    expect((await cleared).succeeded).toBe(true);
+  });
+
+  it('waits for a leader that went silent two terms ago, though the last one is dead', async () => {
+    const { clock, replicas, verdicts, leader, mayWrite } = cluster('silent');
+    const first = await leader();
+    await clock.advanceAsync(5_000);
+    first.cut = true;
+    const writesUntil = clock.monotonicMs() + writeValidityMs;
+    for (const { leadership } of replicas) {
+      if (leadership !== first.leadership) leadership.doubt(first.node);
+    }
+    const second = await leader(first);
+    second.cut = true;
+    verdicts.set(second.node, 'dead');
+    const third = replicas.find((one) => one !== first && one !== second)!;
+    const heard = (): boolean => third.leadership.leader?.node === second.node;
+    expect(await clock.runUntil(heard, 1_000)).toBe(true);
+    // Its own late campaign is over.
+    await clock.advanceAsync(50);
+    third.leadership.doubt(second.node);
+    expect(await clock.runUntil(() => third.leadership.leads, 1_000)).toBe(true);
+    expect(clock.monotonicMs()).toBeLessThan(writesUntil);
+    await mayWrite(third, 5_000);
+    expect(clock.monotonicMs()).toBeGreaterThanOrEqual(writesUntil);
+  });
+
+  it('waits no longer for two leaders that went silent in a row', async () => {
+    const { clock, replicas, leader, mayWrite } = cluster('silent');
+    const first = await leader();
+    await clock.advanceAsync(5_000);
+    first.cut = true;
+    for (const { leadership } of replicas) {
+      if (leadership !== first.leadership) leadership.doubt(first.node);
+    }
+    const second = await leader(first);
+    const begunMs = clock.monotonicMs();
+    const third = replicas.find((one) => one !== first && one !== second)!;
+    await clock.advanceAsync(500);
+    second.cut = true;
+    third.leadership.doubt(second.node);
+    expect(await clock.runUntil(() => third.leadership.leads, 1_000)).toBe(true);
+    await mayWrite(third, 5_000);
+    // When the second term began, the first leader had already lost its key. Its last request may take 250 ms more, and
+    // a waiting write checks every 100 ms.
+    expect(clock.monotonicMs() - begunMs).toBeLessThanOrEqual(longValidityMs + 350);
+  });
+
+  it('waits from the answer on, because the last leader may have been heard until then', async () => {
+    const { clock, memory, replicas, leader, mayWrite } = cluster('silent');
+    const first = await leader();
+    await clock.advanceAsync(5_000);
+    // The commits of the others reach etcd late, and the first leader may be heard until then.
+    for (const replica of replicas) if (replica !== first) replica.commitsLateMs = 1_200;
+    const doubting = replicas.find((one) => one !== first)!;
+    const renewedMs = clock.monotonicMs();
+    first.cut = true;
+    doubting.leadership.doubt(first.node);
+    const second = await leader(first);
+    await mayWrite(second, 10_000);
+    expect(clock.monotonicMs()).toBeGreaterThanOrEqual(renewedMs + 1_200 + writeValidityMs);
+    expect(memory.away).toBe(false);
+  });
+
+  it('waits for a write under way, and otherwise ends without a mark', async () => {
+    const { clock, leader, mayWrite } = cluster();
+    const first = await leader();
+    const signal = new AbortController().signal;
+    let permit: WritePermit | undefined;
+    void first.leadership.begin(signal).then((given) => (permit = given));
+    await clock.advanceAsync(10);
+    expect(permit?.signal.aborted).toBe(false);
+    const fromMs = clock.monotonicMs();
+    void first.leadership.handOver();
+    await clock.advanceAsync(50);
+    // The write may continue, and no other may begin.
+    expect(first.leadership.leads).toBe(true);
+    expect(permit?.signal.aborted).toBe(false);
+    expect(await first.leadership.begin(signal)).toBeUndefined();
+    const second = await leader(first, 5_000);
+    // It took too long, so it must stop, and the next leader waits for its last request.
+    expect(permit?.signal.aborted).toBe(true);
+    await mayWrite(second, 5_000);
+    expect(clock.monotonicMs() - fromMs).toBeGreaterThanOrEqual(writeValidityMs);
+  });
+
+  it('passes on without a pause though a write ends slowly', async () => {
+    const { clock, leader, mayWrite } = cluster();
+    const first = await leader();
+    await clock.advanceAsync(5_000);
+    let permit: WritePermit | undefined;
+    void first.leadership.begin(new AbortController().signal).then((given) => (permit = given));
+    await clock.advanceAsync(10);
+    const fromMs = clock.monotonicMs();
+    void first.leadership.handOver();
+    await clock.advanceAsync(400);
+    // Its request is answered, and it may send no other.
+    expect(permit?.signal.aborted).toBe(true);
+    permit?.end();
+    await mayWrite(await leader(first), 5_000);
+    expect(clock.monotonicMs() - fromMs).toBeLessThan(500);
+  });
+
+  it('keeps writing while etcd is slow, and the next leader waits longer', async () => {
+    const { clock, memory, replicas, leader, mayWrite } = cluster('silent');
+    const first = await leader();
+    memory.latencyMs = 230;
+    await clock.advanceAsync(10_000);
+    for (let look = 0; look < 20; look += 1) {
+      await clock.advanceAsync(173);
+      expect(await mayWrite(first, 10)).toBe(0);
+    }
+    memory.latencyMs = 1;
+    first.cut = true;
+    const writesUntil = clock.monotonicMs() + longValidityMs - 700;
+    for (const { leadership } of replicas) {
+      if (leadership !== first.leadership) leadership.doubt(first.node);
+    }
+    await mayWrite(await leader(first), 5_000);
+    expect(clock.monotonicMs()).toBeGreaterThanOrEqual(writesUntil);
+  });
+
+  it('is not taken for cut off from etcd when only the longer validity is refused', async () => {
+    const { clock, memory, leader } = cluster();
+    const first = await leader();
+    memory.latencyMs = 230;
+    first.refusedUntilMs = Number.POSITIVE_INFINITY;
+    await clock.advanceAsync(10_000);
+    // Without etcd, leases may always be renewed. With a slow etcd, they may not while the right to
+    // write has run out.
+    const mayRenew = new Set<boolean>();
+    for (let look = 0; look < 50; look += 1) {
+      await clock.advanceAsync(41);
+      mayRenew.add(first.leadership.mayRenew());
+    }
+    expect(mayRenew).toContain(false);
+  });
+
+  it('is given back by a campaign that ends after its replica has stopped', async () => {
+    const { clock, memory, replicas, leader } = cluster();
+    memory.latencyMs = 100;
+    await clock.advanceAsync(250);
+    const stopping = replicas.slice(0, 2);
+    for (const { leadership } of stopping) void leadership.resign();
+    const next = await leader(undefined, 3_000);
+    expect(next).toBe(replicas[2]);
+  });
+});

@@ -1,0 +1,393 @@
+// Performs the effects of the election (`election.ts`): the leader's key and lease in etcd, the
+// timers, and the probe of a doubted leader.
+
+import type { EtcdGuard } from '../../support/etcd/kv.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import {
+  following,
+  longValidityMs,
+  mayRenew,
+  mayWrite,
+  step,
+  writeValidityMs,
+  type ElectionEffect,
+  type ElectionEvent,
+  type LeaderEntry,
+} from './election.ts';
+import type { Fence } from './fence.ts';
+import { HandOverTimes } from './failover-times.ts';
+import { leaderKey } from '../keys.ts';
+import { LeaderKey } from './leader-key.ts';
+import { WritePermits, type WritePermit } from './permits.ts';
+import type { Verdict } from '../failure-detector/confirmation.ts';
+import { epochKey, guardOf, Terms, type TermsEtcd } from './terms.ts';
+
+/** How often a leader renews its right to write, well within `writeValidityMs`. */
+const keepEveryMs = 250;
+/**
+ * After this many slow answers in a row, a leader records that it writes for longer after each
+ * renewal.
+ */
+const slowAnswersLimit = 4;
+/** How long a replica that handed the lead over does not campaign. */
+const yieldMs = 5_000;
+/** How long a stop waits for a campaign under way. After that, its lease ends by itself. */
+const campaignEndsMs = 1_000;
+/**
+ * How long a leader that gives the lead back waits for its writes under way, and then again for
+ * their last requests. A higher value allows a hand-over without a pause with a slower registry,
+ * but the hand-over takes longer if the registry does not answer.
+ */
+const drainMs = 250;
+
+export interface LeadershipOptions {
+  readonly node: string;
+  readonly etcd: TermsEtcd;
+  /** Whether this replica could lead, because it has read its registry. */
+  readonly able: () => boolean;
+  /**
+   * The newest epoch known from elsewhere, such as stamps or earlier runs. The next one will be
+   * higher.
+   */
+  readonly newestEpoch: () => number;
+  /** Checks a doubted leader in another way than the first sign. */
+  readonly probe: (node: string) => Promise<Verdict>;
+  /** Whether the first sign that the leader is lost still holds. Asked repeatedly. */
+  readonly suspects: (leader: LeaderEntry) => boolean;
+  readonly changed: (leader: LeaderEntry | undefined, leads: boolean) => void;
+  /**
+   * Resolves when everything written is in etcd, or after a moment. Called before the lead is given
+   * back.
+   */
+  readonly settled: () => Promise<unknown>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class Leadership implements Fence {
+  readonly #options: LeadershipOptions;
+  #state;
+  #timer: Timer | undefined;
+  #stopped = false;
+  #keeping = false;
+  #slowAnswers = 0;
+  /** No campaign begins before this time, because the lead was handed over. */
+  #yieldsUntilMs = Number.NEGATIVE_INFINITY;
+  #campaigning: Promise<void> = Promise.resolve();
+  #changedMs: number;
+  /** The lease of the term that is being given back. No write begins in it. */
+  #ending: string | undefined;
+  readonly #key: LeaderKey;
+  readonly #permits: WritePermits;
+  readonly #terms: Terms;
+  readonly #times: HandOverTimes;
+
+  constructor(options: LeadershipOptions) {
+    const { node, etcd, clock, logger } = options;
+    this.#options = options;
+    this.#terms = new Terms(node, etcd, clock);
+    this.#times = new HandOverTimes(clock);
+    this.#state = following(node);
+    this.#key = new LeaderKey({
+      ...{ etcd, clock, logger },
+      seen: (leader, revision) => {
+        // Our own key, which is about to be deleted.
+        if (!this.leads && leader !== undefined && leader.lease === this.#ending) return;
+        this.#feed({ type: 'seen', leader, revision });
+      },
+      answered: () => this.#able(),
+    });
+    this.#changedMs = this.#nowMs;
+    this.#permits = new WritePermits({
+      term: () => {
+        const { leader } = this.#state;
+        return this.leads && leader?.lease !== this.#ending ? leader : undefined;
+      },
+      mayBegin: () => mayWrite(this.#state, this.#nowMs),
+      mayGoOn: (lease) => this.#state.leader?.lease === lease && mayWrite(this.#state, this.#nowMs),
+      clock,
+    });
+  }
+
+  get #nowMs(): number {
+    return this.#options.clock.monotonicMs();
+  }
+
+  get leader(): LeaderEntry | undefined {
+    return this.#state.leader;
+  }
+  get leads(): boolean {
+    return this.#state.phase === 'leading';
+  }
+  /** How long nobody has led, as far as is known. `undefined` if somebody leads. */
+  get leaderlessMs(): number | undefined {
+    if (this.#state.leader !== undefined) return undefined;
+    return this.#nowMs - this.#changedMs;
+  }
+  get revisionBefore(): number {
+    return this.#key.revisionBefore;
+  }
+  get foreign(): string | undefined {
+    return this.#key.foreign;
+  }
+  /** The guard for writes to etcd. `undefined` if this replica does not lead. */
+  get guard(): EtcdGuard | undefined {
+    const { leader } = this.#state;
+    if (!this.leads || leader === undefined) return undefined;
+    return guardOf(leader);
+  }
+
+  start(): void {
+    void this.#key.follow();
+    this.#tick();
+  }
+
+  /** Gives the lead back and stops for good. */
+  async resign(): Promise<void> {
+    this.#stopped = true;
+    this.#timer?.cancel();
+    this.#key.stop();
+    await this.#giveBack({ type: 'resign' });
+    await Promise.race([
+      this.#campaigning,
+      new Promise<void>((resolve) => void this.#options.clock.after(campaignEndsMs, resolve)),
+    ]);
+  }
+
+  /** Hands the lead over and keeps running. Returns false if this replica does not lead. */
+  async handOver(): Promise<boolean> {
+    if (!this.leads) return false;
+    this.#yieldsUntilMs = this.#nowMs + yieldMs;
+    await this.#giveBack({ type: 'yield' });
+    return true;
+  }
+
+  /**
+   * Stops writing, and then records in etcd that this term is over, so that the next one begins at
+   * once. It is not recorded if a write of this or an earlier leader may still be under way; then
+   * the next leader waits.
+   */
+  async #giveBack(event: ElectionEvent): Promise<void> {
+    const { etcd, settled } = this.#options;
+    const lease = this.leads ? this.#state.leader?.lease : undefined;
+    let isDrained = false;
+    if (lease !== undefined) {
+      this.#ending = lease;
+      this.#permits.wake();
+      isDrained = await this.#permits.drained(drainMs);
+      await settled();
+    }
+    const { guard } = this;
+    const { leader, cleared } = this.#state;
+    this.#feed(event, false);
+    // The lead was lost meanwhile, or never held.
+    if (guard === undefined || lease === undefined || leader?.lease !== lease) return;
+    // From now on, writes end with the request that they have sent.
+    isDrained ||= await this.#permits.drained(drainMs);
+    if (isDrained && cleared) {
+      // Without this, the next leader waits until this one may no longer write.
+      await this.#terms.giveBack(guard, lease);
+    }
+    await etcd.revoke(lease).catch(() => undefined);
+  }
+
+  /** Called when `able` may give another answer. */
+  reconsider(): void {
+    if (!this.leads) this.#able();
+  }
+
+  /** Reports a first sign that a replica is dead. */
+  doubt(node: string): void {
+    const { leader } = this.#state;
+    if (leader?.node === node) this.#times.doubted(leader.lease);
+    this.#feed({ type: 'doubt', node });
+  }
+
+  begin(signal: AbortSignal): Promise<WritePermit | undefined> {
+    return this.#permits.begin(signal);
+  }
+
+  mayRenew(): boolean {
+    return mayRenew(this.#state, this.#nowMs);
+  }
+
+  #feed(event: ElectionEvent, perform = true): void {
+    const before = this.#state;
+    const { state, effects } = step(before, event);
+    this.#state = state;
+    for (const effect of effects) if (perform || effect.type === 'follow') this.#perform(effect);
+    if (before.leader?.lease !== state.leader?.lease) {
+      this.#changedMs = this.#nowMs;
+      if (state.leader !== undefined) this.#terms.noteBegun(state.leader);
+      // The watch may report our own key before the campaign ends.
+      const node = state.leader?.node;
+      if (node !== undefined && node !== state.node) this.#times.doubted(undefined);
+    }
+    if (before.leader?.lease !== state.leader?.lease || before.phase !== state.phase) {
+      this.#options.changed(state.leader, this.leads);
+    }
+    this.#permits.wake();
+  }
+
+  #perform(effect: ElectionEffect): void {
+    const { logger, node } = this.#options;
+    switch (effect.type) {
+      case 'campaign':
+        this.#campaigning = this.#campaign();
+        return;
+      case 'lead':
+        this.#slowAnswers = 0;
+        logger.info(
+          { epoch: effect.leader.epoch, ...this.#times.take(this.#state.writesFromMs) },
+          `${node} leads`,
+        );
+        if (!this.#keeping) void this.#keep();
+        return;
+      case 'depose':
+        void this.#depose(effect.leader);
+        return;
+      case 'clear':
+        void this.#clear(effect.leader);
+        return;
+      case 'follow':
+        logger.info({ reason: effect.reason }, `${node} leads no more: ${effect.reason}`);
+        return;
+      case 'probe':
+        void this.#probe(effect.leader);
+        return;
+      case 'revoke':
+        this.#options.etcd.revoke(effect.lease).catch((error: unknown) => {
+          logger.debug({ error: String(error) }, 'could not revoke a lease');
+        });
+        return;
+    }
+  }
+
+  #able(): void {
+    if (this.#stopped || this.#nowMs < this.#yieldsUntilMs) return;
+    this.#feed({ type: 'able', able: this.#options.able() });
+  }
+
+  #tick(): void {
+    if (this.#stopped) return;
+    this.#able();
+    const { leader } = this.#state;
+    if (!this.leads && leader !== undefined && this.#options.suspects(leader)) {
+      this.doubt(leader.node);
+    }
+    if (this.leads && !this.#keeping) void this.#keep();
+    if (!this.leads) this.#key.look();
+    this.#timer = this.#options.clock.after(keepEveryMs, () => this.#tick());
+  }
+
+  async #keep(): Promise<void> {
+    const sentMs = this.#nowMs;
+    this.#keeping = true;
+    if (await this.#renew(sentMs)) await this.#pace(this.#nowMs - sentMs);
+    this.#keeping = false;
+  }
+
+  /** Renews the lease and the right to write. Returns false if that failed. */
+  async #renew(sentMs: number): Promise<boolean> {
+    const { etcd } = this.#options;
+    const lease = this.#state.leader?.lease ?? '';
+    try {
+      const seconds = await etcd.keepAlive(lease);
+      if (seconds <= 0) {
+        this.#feed({ type: 'lease-gone', lease });
+        return false;
+      }
+      // The order matters: a replica that removes the key then asks when the lease was last renewed,
+      // and so knows until when we may write. Reading the key also needs a quorum, which renewing a
+      // lease does not.
+      const { entry, revision } = await etcd.get(leaderKey);
+      this.#key.take(entry, revision);
+      this.#feed({ type: 'kept', lease, sentMs, ttlMs: seconds * 1000 });
+      return true;
+    } catch {
+      this.#feed({ type: 'keep-failed' });
+      return false;
+    }
+  }
+
+  /** If etcd is slow repeatedly, the right to write would end before it is renewed. */
+  async #pace(tookMs: number): Promise<void> {
+    const { leader } = this.#state;
+    const { logger } = this.#options;
+    this.#slowAnswers = tookMs > writeValidityMs / 2 ? this.#slowAnswers + 1 : 0;
+    if (this.#slowAnswers < slowAnswersLimit || !this.leads || leader === undefined) return;
+    if (leader.validityMs === longValidityMs) return;
+    try {
+      if (!(await this.#terms.bePatient(leader))) return;
+    } catch (error) {
+      // Repeated after the next slow answer.
+      logger.debug({ error: String(error) }, 'could not record in etcd that this leader is slow');
+      return;
+    }
+    this.#feed({ type: 'valid-for', lease: leader.lease, validityMs: longValidityMs });
+    logger.info(
+      { tookMs: Math.round(tookMs) },
+      'etcd answers slowly: a hand-over from this leader would take longer',
+    );
+  }
+
+  async #clear(leader: LeaderEntry): Promise<void> {
+    const { lease } = leader;
+    try {
+      if (await this.#terms.clear(leader)) this.#feed({ type: 'cleared', lease });
+    } catch (error) {
+      // Repeated after the next renewal.
+      this.#options.logger.debug(
+        { error: String(error) },
+        'could not record in etcd that no earlier leader writes',
+      );
+    }
+  }
+
+  async #probe(leader: LeaderEntry): Promise<void> {
+    const { probe, logger } = this.#options;
+    const verdict = await probe(leader.node);
+    if (verdict === 'answers') {
+      this.#times.doubted(undefined);
+      this.#feed({ type: 'doubt-refuted', lease: leader.lease });
+      return;
+    }
+    // An unconfirmed leader is deposed too, as soon as etcd answers: etcd may have lost its own leader
+    // on the same machine.
+    const text =
+      verdict === 'unconfirmed' ? 'does not answer, and neither does etcd' : `is ${verdict}`;
+    logger.warn({ leader: leader.node, verdict }, `the leader ${leader.node} ${text}`);
+    if (verdict === 'dead') this.#terms.noteDead(leader);
+    this.#times.reached('certainMs', leader.lease);
+    this.#feed({ type: 'doubt-confirmed', lease: leader.lease });
+  }
+
+  /** Removes the key of a leader that is dead or silent, and campaigns at once. */
+  async #depose(leader: LeaderEntry): Promise<void> {
+    const { lease } = leader;
+    const revision = await this.#terms.depose(leader).catch(() => undefined);
+    this.#times.reached('freeMs', lease);
+    if (typeof revision === 'number') {
+      this.#feed({ type: 'seen', leader: undefined, revision });
+      this.#able();
+      return;
+    }
+    // Allows another probe if it still leads.
+    this.#feed({ type: 'doubt-refuted', lease });
+    void this.#key.read();
+  }
+
+  async #campaign(): Promise<void> {
+    const { newestEpoch, logger } = this.#options;
+    try {
+      const outcome = await this.#terms.campaign(newestEpoch());
+      this.#key.noteOwn(epochKey);
+      this.#feed(outcome);
+    } catch (error) {
+      logger.debug({ error: String(error) }, 'campaigning failed');
+      this.#key.noteForeign(error);
+      this.#feed({ type: 'not-won' });
+    }
+  }
+}

@@ -1,0 +1,138 @@
+// Registers a replica in etcd while it runs. This ensures that an etcd serves one cluster with one
+// registry and at most three replicas. The entry ends with the replica's lease.
+
+import { SyncerError } from '../../../proto/errors.ts';
+import { ownPrefix } from '../../store/etcd/mapping.ts';
+import type { EtcdEntry } from '../../support/etcd/kv.ts';
+import { grpcReason } from '../../support/grpc-reason.ts';
+import { sleep, type Clock } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { EtcdClient } from '../../support/etcd/client.ts';
+import { isSupportedEtcd } from '../etcd-member/version.ts';
+import { clusterKey } from '../keys.ts';
+
+export interface Registrant {
+  readonly cluster: string;
+  readonly node: string;
+  readonly registry: string;
+  /** Set if it runs a member. etcd admits three of those, whatever entries their predecessors have left. */
+  readonly isMember?: boolean;
+}
+
+const replicaPrefix = `${ownPrefix}replicas/`;
+const maxReplicas = 3;
+/** How long a dead replica keeps its place. A higher value tolerates longer failures of etcd. */
+const leaseSeconds = 30;
+const keepMs = 5_000;
+const retryMs = 500;
+
+type RegistrationEtcd = Pick<
+  EtcdClient,
+  'status' | 'get' | 'read' | 'commit' | 'grant' | 'keepAlive' | 'revoke'
+>;
+
+export interface Registration {
+  /** Frees the place at once for another replica. Never rejects. */
+  leave(): Promise<void>;
+}
+
+/**
+ * Registers a replica and keeps it registered until `signal` aborts. Resolves after the first
+ * registration. Rejects with `etcd.unsupported`, `cluster.other-cluster`, `cluster.other-registry`
+ * or `cluster.fourth-replica`. Retries while etcd does not answer.
+ */
+export async function register(
+  etcd: RegistrationEtcd,
+  who: Registrant,
+  parts: { readonly clock: Clock; readonly logger: Logger; readonly signal: AbortSignal },
+): Promise<Registration> {
+  const { clock, logger, signal } = parts;
+  let said = '';
+  for (;;) {
+    try {
+      return keep(etcd, who, await enter(etcd, who), parts);
+    } catch (error) {
+      if (error instanceof SyncerError) throw error;
+      const text = grpcReason(error);
+      if (text !== said) logger.warn({ error: text }, `could not register in etcd: ${text}`);
+      said = text;
+    }
+    await sleep(clock, retryMs, signal);
+  }
+}
+
+function keep(
+  etcd: RegistrationEtcd,
+  who: Registrant,
+  first: string,
+  { clock, logger, signal }: Parameters<typeof register>[2],
+): Registration {
+  let lease = first;
+  const renew = async (): Promise<void> => {
+    try {
+      // The lease is gone: etcd was away for longer than it lasts, or lost its data.
+      if ((await etcd.keepAlive(lease)) <= 0) lease = await enter(etcd, who);
+    } catch (error) {
+      logger.debug({ error: String(error) }, 'could not renew the registration in etcd');
+    }
+    if (!signal.aborted) clock.after(keepMs, () => void renew());
+  };
+  clock.after(keepMs, () => void renew());
+  return { leave: () => etcd.revoke(lease).catch(() => undefined) };
+}
+
+/** Writes the replica's entry and checks the others. Returns its lease. */
+async function enter(etcd: RegistrationEtcd, who: Registrant): Promise<string> {
+  const { version } = await etcd.status();
+  if (version !== '' && !isSupportedEtcd(version)) {
+    throw new SyncerError('etcd.unsupported', { binary: '--etcd-addr', version });
+  }
+  await etcd.commit(
+    [{ key: clusterKey, createdRevision: 0 }],
+    [{ type: 'put', key: clusterKey, value: who.cluster }],
+  );
+  const { entry } = await etcd.get(clusterKey);
+  const other = entry === undefined ? who.cluster : Buffer.from(entry.value).toString();
+  if (other !== who.cluster) {
+    throw new SyncerError('cluster.other-cluster', { cluster: who.cluster, other });
+  }
+  const lease = await etcd.grant(leaseSeconds);
+  try {
+    const { registry } = who;
+    const value = JSON.stringify({ registry });
+    await etcd.commit([], [{ type: 'put', key: replicaPrefix + who.node, value, lease }]);
+    judge((await etcd.read(replicaPrefix)).entries, who);
+    return lease;
+  } catch (error) {
+    await etcd.revoke(lease).catch(() => undefined);
+    throw error;
+  }
+}
+
+/** Throws if this replica may not stay. Of several that register at once, the earlier ones stay. */
+function judge(entries: readonly EtcdEntry[], who: Registrant): void {
+  const own = entries.find(({ key }) => key === replicaPrefix + who.node);
+  const before = entries.filter(
+    (one) => own !== undefined && one.createdRevision < own.createdRevision,
+  );
+  const differs = before.find(({ value }) => registryOf(value) !== who.registry);
+  if (differs !== undefined) {
+    throw new SyncerError('cluster.other-registry', { node: nodeOf(differs) });
+  }
+  if (who.isMember !== true && before.length >= maxReplicas) {
+    const members = before.map(nodeOf).sort().join(', ');
+    throw new SyncerError('cluster.fourth-replica', { node: who.node, members });
+  }
+}
+
+function nodeOf({ key }: EtcdEntry): string {
+  return key.slice(replicaPrefix.length);
+}
+
+function registryOf(value: Uint8Array): string {
+  try {
+    return (JSON.parse(Buffer.from(value).toString()) as { registry: string }).registry;
+  } catch {
+    return '';
+  }
+}

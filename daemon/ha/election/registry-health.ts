@@ -1,0 +1,99 @@
+// A leader that gets no usable answer from its registry hands over to a replica that does. Otherwise the leases
+// of all copies would expire while the others are idle. It asks them over gossip first, so that the
+// next leader does reach the registry.
+
+import type { GossipPool } from '../../mesh/gossip/pool.ts';
+import type { RegistryCondition } from '../../registry/driver.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import { isAway } from '../../sync/plan/guard.ts';
+
+export interface RegistryReachParts {
+  readonly pool: Pick<GossipPool, 'answer' | 'query'>;
+  /** Whether the registry serves this replica (`isServed`). */
+  readonly reaches: () => boolean;
+  readonly leads: () => boolean;
+  /** Whether no leader is known. Then the others are asked too, so that the reason can be shown. */
+  readonly nobodyLeads: () => boolean;
+  /** Names of the other live replicas. */
+  readonly others: () => readonly string[];
+  readonly handOver: () => Promise<unknown>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const query = 'syncer-registry-reach';
+const queryMs = 1_500;
+const lookMs = 500;
+/**
+ * How long the registry must be away before the leader looks for another one. A higher value
+ * tolerates longer restarts of the registry, but it must stay far below the shortest lease of a
+ * copy (30 s).
+ */
+const patienceMs = 3_000;
+/** How long to wait before the others are asked again. */
+const againMs = 5_000;
+const yes = 'reached';
+
+/**
+ * Whether a replica with this condition of its registry can serve the site. Each may use another server or login, and
+ * one that is refused, or gets only errors, cannot renew leases either.
+ */
+export function isServed(condition: RegistryCondition | undefined): boolean {
+  return condition !== undefined && !isAway(condition);
+}
+
+export interface RegistryReach {
+  /** Whether the registry answered the others when they were last asked. */
+  readonly others: ReadonlyMap<string, boolean>;
+}
+
+/** Watches until `signal` aborts, and answers the same question of other replicas. */
+export function watchRegistryReach(parts: RegistryReachParts, signal: AbortSignal): RegistryReach {
+  const { pool, clock, logger } = parts;
+  let awaySinceMs: number | undefined;
+  let askFromMs = 0;
+  const heard = new Map<string, boolean>();
+
+  pool.answer(query, ({ from }) =>
+    parts.others().includes(from) ? Buffer.from(parts.reaches() ? yes : 'away') : undefined,
+  );
+
+  const offer = async (): Promise<void> => {
+    const filterNodes = parts.others();
+    if (filterNodes.length === 0) return;
+    const { responses } = await pool.query(query, new Uint8Array(), {
+      ...{ timeoutMs: queryMs, filterNodes },
+    });
+    heard.clear();
+    for (const { from, payload } of responses) {
+      heard.set(from, Buffer.from(payload).toString() === yes);
+    }
+    const better = responses.find(({ from }) => heard.get(from) === true);
+    if (better === undefined || !parts.leads() || parts.reaches()) return;
+    logger.warn(
+      { replica: better.from },
+      `the registry does not answer this leader, and answers ${better.from}: the lead is handed over`,
+    );
+    await parts.handOver();
+  };
+
+  const look = (): void => {
+    if (signal.aborted) return;
+    const nowMs = clock.monotonicMs();
+    if (parts.reaches() || !(parts.leads() || parts.nobodyLeads())) awaySinceMs = undefined;
+    else awaySinceMs ??= nowMs;
+    if (awaySinceMs !== undefined && nowMs - awaySinceMs >= patienceMs && nowMs >= askFromMs) {
+      askFromMs = nowMs + againMs;
+      offer().catch((error: unknown) => {
+        logger.debug(
+          { error: String(error) },
+          'could not ask the other replicas whether the registry answers',
+        );
+      });
+    }
+    clock.after(lookMs, look);
+  };
+  look();
+  return { others: heard };
+}

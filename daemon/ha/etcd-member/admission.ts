@@ -1,0 +1,107 @@
+// Admits a replica to a running etcd cluster: a third one, or one that lost its data directory.
+// Several replicas may handle the same request at once, so each step is safe to repeat.
+
+import { ownPrefix } from '../../store/etcd/mapping.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { EtcdClient, EtcdMemberEntry } from '../../support/etcd/client.ts';
+import { isTlsMember, withScheme } from './peers.ts';
+import type { FoundingPlan } from './bootstrap-paxos.ts';
+
+export interface Joiner {
+  readonly name: string;
+  readonly peerUrl: string;
+  /** Identifies its data directory. A new value means that the old data is lost. */
+  readonly incarnation: string;
+}
+
+export type Admission =
+  | { readonly type: 'admitted'; readonly initialCluster: FoundingPlan }
+  | { readonly type: 'refused'; readonly members: string };
+
+/**
+ * The member that an incarnation was admitted as. Stored before the joiner gets the answer, so
+ * before it starts.
+ */
+interface Taken {
+  readonly incarnation: string;
+  readonly memberId: string;
+}
+
+export const maxMembers = 3;
+const takenPrefix = `${ownPrefix}members/`;
+
+/** Decides what to do with a joiner. */
+function judgeJoiner(
+  members: readonly EtcdMemberEntry[],
+  joiner: Joiner,
+  taken: Taken | undefined,
+):
+  | { readonly type: 'add' }
+  /** It was admitted before, as this member. */
+  | { readonly type: 'known'; readonly id: string }
+  /** It lost its data, so its old member is removed first. */
+  | { readonly type: 'replace'; readonly id: string }
+  | { readonly type: 'refuse' } {
+  const same = members.find(
+    ({ name, peerUrls }) => name === joiner.name || peerUrls.includes(joiner.peerUrl),
+  );
+  if (same === undefined) return { type: members.length < maxMembers ? 'add' : 'refuse' };
+  if (same.name !== joiner.name && same.name !== '') return { type: 'refuse' };
+  const isItself =
+    taken?.memberId === same.id
+      ? taken.incarnation === joiner.incarnation
+      : // Another replica added it a moment ago. It has no name before it starts.
+        same.name === '';
+  return isItself && same.peerUrls.includes(joiner.peerUrl)
+    ? { type: 'known', id: same.id }
+    : { type: 'replace', id: same.id };
+}
+
+/** Admits the joiner or refuses it. Rejects if etcd does not answer. */
+export async function admit(
+  etcd: Pick<EtcdClient, 'members' | 'addMember' | 'removeMember' | 'get' | 'commit'>,
+  asking: Joiner,
+  logger: Logger,
+): Promise<Admission> {
+  const key = takenPrefix + asking.name;
+  // The order matters: the entry of a running member was stored before the member started.
+  let members = await etcd.members();
+  const { entry } = await etcd.get(key);
+  // Once a member uses TLS, no new one is dialled in plain text.
+  const joiner = members.some(isTlsMember)
+    ? { ...asking, peerUrl: withScheme(asking.peerUrl, true) }
+    : asking;
+  const verdict = judgeJoiner(members, joiner, readTaken(entry?.value));
+  if (verdict.type === 'refuse') {
+    return { type: 'refused', members: members.map(({ name }) => name).join(', ') };
+  }
+  if (verdict.type === 'replace') {
+    logger.warn(
+      { ...joiner },
+      `${joiner.name} comes without its data: its etcd member is replaced`,
+    );
+    await etcd.removeMember(verdict.id);
+  }
+  if (verdict.type !== 'known') members = await etcd.addMember(joiner.peerUrl);
+  const own = members.find(({ peerUrls }) => peerUrls.includes(joiner.peerUrl));
+  if (own === undefined) throw new Error(`etcd has no member at ${joiner.peerUrl}`);
+  const taken: Taken = { incarnation: joiner.incarnation, memberId: own.id };
+  await etcd.commit([], [{ type: 'put', key, value: JSON.stringify(taken) }]);
+  return {
+    type: 'admitted',
+    initialCluster: members.map(({ id, name, peerUrls }) => ({
+      // etcd compares only the addresses, and a member that never started has no name.
+      name: id === own.id ? joiner.name : name === '' ? id : name,
+      peerUrl: peerUrls[0] ?? '',
+    })),
+  };
+}
+
+/** Forgets which member a replica was admitted as, after that member is removed. */
+export async function forgetTaken(etcd: Pick<EtcdClient, 'commit'>, name: string): Promise<void> {
+  await etcd.commit([], [{ type: 'delete', key: takenPrefix + name }]);
+}
+
+function readTaken(value: Uint8Array | undefined): Taken | undefined {
+  return value === undefined ? undefined : (JSON.parse(Buffer.from(value).toString()) as Taken);
+}

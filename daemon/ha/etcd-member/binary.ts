@@ -1,0 +1,102 @@
+// Finds the etcd program of a replica: the configured one, else the one on the PATH, else the one
+// in the package.
+
+import { execFile } from 'node:child_process';
+import { accessSync, constants, readFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { SyncerError } from '../../../proto/errors.ts';
+import { isSupportedEtcd } from './version.ts';
+
+export interface EtcdProgram {
+  readonly file: string;
+  readonly version: string;
+}
+
+/** The default of `cluster.etcdBinary`. */
+const anyEtcd = 'etcd';
+const programEnding = process.platform === 'win32' ? '.exe' : '';
+
+/** Returns the error if there is no etcd, without starting one. */
+export function missingEtcd(binary: string): SyncerError | undefined {
+  const folders = /[/\\]/.test(binary) ? [''] : (process.env.PATH ?? '').split(path.delimiter);
+  const ends = ['', programEnding];
+  const places = folders.flatMap((folder) => ends.map((end) => path.join(folder, binary + end)));
+  if (places.some(isProgram)) return undefined;
+  if (binary === anyEtcd && packagedEtcd() !== undefined) return undefined;
+  return missing(binary, 'there is no such program');
+}
+
+function isProgram(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return statSync(file).isFile();
+  } catch {
+    return false;
+  }
+}
+
+function missing(binary: string, reason: string, cause?: unknown): SyncerError {
+  return new SyncerError('etcd.missing', { binary, reason, command: installCommand() }, cause);
+}
+
+/** Finds a supported etcd. Rejects with `etcd.missing` or `etcd.unsupported`. */
+export async function findEtcd(binary: string): Promise<EtcdProgram> {
+  try {
+    return await ask(binary);
+  } catch (error) {
+    const packaged = binary === anyEtcd ? packagedEtcd() : undefined;
+    if (packaged === undefined) throw error;
+    return ask(packaged);
+  }
+}
+
+async function ask(binary: string): Promise<EtcdProgram> {
+  let text: string;
+  try {
+    // A virus scanner may read the whole program before its first start.
+    const options = { timeout: 30_000, windowsHide: true };
+    text = (await promisify(execFile)(binary, ['--version'], options)).stdout;
+  } catch (error) {
+    const reason = (error instanceof Error ? error.message : String(error)).split('\n')[0] ?? '';
+    throw missing(binary, reason, error);
+  }
+  const version = /etcd Version: (\S+)/.exec(text)?.[1] ?? '';
+  if (!isSupportedEtcd(version)) {
+    const found = version === '' ? (text.split('\n')[0] ?? '') : version;
+    throw new SyncerError('etcd.unsupported', { binary, version: found });
+  }
+  return { file: binary, version };
+}
+
+/** Returns the etcd of the package, beside `daemon` or, in a checkout, in `dist`. */
+function packagedEtcd(): string | undefined {
+  return ['../etcd/etcd', '../../etcd/etcd', '../../../dist/etcd/etcd']
+    .map((place) => fileURLToPath(new URL(place + programEnding, import.meta.url)))
+    .find(isProgram);
+}
+
+/** By the family of a system (`ID` and `ID_LIKE` of os-release). */
+const installers: Readonly<Record<string, string>> = {
+  debian: 'sudo apt-get install etcd-server',
+  fedora: 'sudo dnf install etcd',
+  suse: 'sudo zypper install etcd',
+  darwin: 'brew install etcd',
+};
+
+/** Returns the command that installs etcd on this machine, or `none` if no package is known. */
+function installCommand(): string {
+  const families = process.platform === 'darwin' ? ['darwin'] : familiesOf('/etc/os-release');
+  const known = families.find((family) => family in installers);
+  return known === undefined ? 'none' : (installers[known] ?? 'none');
+}
+
+function familiesOf(file: string): readonly string[] {
+  try {
+    const lines = readFileSync(file, 'utf8').matchAll(/^ID(?:_LIKE)?=(.*)$/gm);
+    return [...lines].flatMap(([, names = '']) => names.replaceAll('"', '').split(' '));
+  } catch {
+    return [];
+  }
+}

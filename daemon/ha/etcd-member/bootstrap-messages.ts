@@ -1,0 +1,98 @@
+// The questions and answers by which replicas found their etcd and join it. They travel over gossip, where every site
+// of the pool can claim any name. So a replica with a key signs them, and once its etcd is encrypted it ignores those
+// that no replica of its site has signed.
+
+import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
+import type { RootId } from '../../mesh/trust/site-key.ts';
+import type { Logger } from '../../support/logger.ts';
+import { maxMembers, type Admission, type Joiner } from './admission.ts';
+import type { EtcdCertificates } from './certificates.ts';
+import type { FoundingReply, FoundingRequest } from './bootstrap-paxos.ts';
+
+export type Question =
+  | { readonly cluster: string; readonly founding: FoundingRequest }
+  | { readonly cluster: string; readonly join: Joiner };
+
+export type Answer =
+  | { readonly founding: FoundingReply }
+  | { readonly admission: Admission }
+  | { readonly nothing: true };
+
+/** Fields beside those of the message, which older versions ignore. */
+interface Envelope {
+  /** Set if the sender's etcd is encrypted. */
+  readonly tls?: true;
+  readonly signature?: string;
+}
+
+export interface MessageOptions {
+  readonly node: string;
+  readonly pool: GossipPool;
+  /** Live replicas of our cluster, including this one. */
+  readonly replicas: () => readonly PoolMember[];
+  /** `undefined` in an open pool. */
+  readonly certificates: Pick<EtcdCertificates, 'sign' | 'signerOf'> | undefined;
+  /** `signer` is the root that has signed the question, if any. */
+  readonly answer: (question: Question, signer: RootId | undefined) => Promise<Answer>;
+  readonly isEncrypted: () => boolean;
+  /** Called if a replica of this site has answered that its etcd is encrypted. */
+  readonly learnEncrypted: () => void;
+  readonly logger: Logger;
+}
+
+export type Ask = (
+  question: Question,
+) => Promise<readonly { readonly from: string; readonly answer: Answer }[]>;
+
+const queryName = 'syncer-etcd-formation';
+const queryMs = 1_500;
+
+/** Answers the other replicas from now on, and returns the function that asks them. */
+export function exchangeMessages(options: MessageOptions): Ask {
+  const { node, pool, certificates, isEncrypted, logger } = options;
+  /** The prefix keeps a signature from counting for anything else that the key signs. */
+  const signedText = (content: object): string => `${queryName} ${JSON.stringify(content)}`;
+
+  const write = (message: Question | Answer): Buffer => {
+    const content = { ...message, ...(isEncrypted() ? { tls: true } : {}) };
+    const signature = certificates?.sign(signedText(content));
+    return Buffer.from(JSON.stringify({ ...content, signature }));
+  };
+
+  const read = (payload: Uint8Array) => {
+    const { signature, ...content } = JSON.parse(Buffer.from(payload).toString()) as Envelope;
+    const signer =
+      signature === undefined ? undefined : certificates?.signerOf(signedText(content), signature);
+    return { content, signer };
+  };
+
+  pool.answer(queryName, async ({ payload, from }) => {
+    try {
+      if (!options.replicas().some(({ name }) => name === from)) return undefined;
+      const { content, signer } = read(payload);
+      // So two replicas that were downgraded found a new etcd. Beside a third one, they would be a second cluster.
+      const isSurplus = 'founding' in content && options.replicas().length > maxMembers;
+      if (signer === undefined && isEncrypted() && !isSurplus) return undefined;
+      return write(await options.answer(content as Question, signer));
+    } catch (error) {
+      logger.debug({ from, error: String(error) }, 'could not answer a question about etcd');
+      return undefined;
+    }
+  });
+
+  return async (question) => {
+    const filterNodes = options.replicas().flatMap(({ name }) => (name === node ? [] : [name]));
+    if (filterNodes.length === 0) return [];
+    const { responses } = await pool.query(queryName, write(question), {
+      timeoutMs: queryMs,
+      filterNodes,
+    });
+    const answers = responses.map(({ from, payload }) => ({ from, ...read(payload) }));
+    if (answers.some(({ content, signer }) => content.tls === true && signer !== undefined)) {
+      options.learnEncrypted();
+    }
+    return answers
+      .filter(({ signer }) => signer !== undefined || !isEncrypted())
+      .map(({ from, content }) => ({ from, answer: content as Answer }));
+  };
+}

@@ -1,0 +1,340 @@
+// How a replica gets its etcd member: from its disk, by founding a cluster over gossip
+// (`bootstrap-paxos.ts`), or by joining a running one. The result is on disk before etcd starts.
+
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { SyncerError } from '../../../proto/errors.ts';
+import { renameWithRetry, replaceFile } from '../../../proto/replace-file.ts';
+import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
+import { readTags } from '../../mesh/membership/tags.ts';
+import type { RootId } from '../../mesh/trust/site-key.ts';
+import { readAddress } from '../../support/address.ts';
+import { sleep, type Clock } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import { randomInt, type Random } from '../../support/random.ts';
+import { admit, maxMembers } from './admission.ts';
+import type { EtcdClient } from '../../support/etcd/client.ts';
+import type { EtcdCertificates } from './certificates.ts';
+import { checkNeighbours, fitting, isTlsUrl, peerUrlOf } from './peers.ts';
+import { exchangeMessages, type Answer, type Question } from './bootstrap-messages.ts';
+import {
+  afterAccept,
+  afterPrepare,
+  answerFounding,
+  foundingQuorum,
+  unfounded,
+  type FromReplica,
+  type FoundingPlan,
+  type FoundingRequest,
+  type FoundingState,
+} from './bootstrap-paxos.ts';
+
+/** The initial cluster that etcd starts with. */
+export interface Formed {
+  readonly initialCluster: FoundingPlan;
+  readonly initialState: 'new' | 'existing';
+}
+
+interface Kept {
+  /** Created with the data directory. A new value means that the old data is lost. */
+  readonly incarnation: string;
+  readonly founding: FoundingState;
+  readonly formed: Formed | undefined;
+  /** The etcd that last ran on the data, if known. */
+  readonly version?: string | undefined;
+  /** Its etcd member was removed or never started. It has to join, and may not found a cluster. */
+  readonly outside: boolean;
+  /** Its member listens with TLS. Nothing takes this back, except a person who deletes the directory. */
+  readonly tls?: boolean;
+}
+
+export interface FormationOptions {
+  readonly cluster: string;
+  readonly node: string;
+  readonly pool: GossipPool;
+  /** `etcd` below the data directory. */
+  readonly directory: string;
+  /** Live replicas of our cluster, including this one. */
+  readonly replicas: () => readonly PoolMember[];
+  /** Returns the version of the program that will be started. */
+  readonly version: () => Promise<string>;
+  /** Our own etcd once it runs. Then we can admit others. */
+  readonly etcd: () => EtcdClient | undefined;
+  /** Missing in an open pool. */
+  readonly certificates?: EtcdCertificates | undefined;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+const fileName = 'formation.json';
+/**
+ * How long two replicas wait for a third. A higher value founds more clusters with three members at
+ * once, which keep their quorum when one fails. A cluster of two waits this long once.
+ */
+const settleMs = 6_000;
+const roundMs = 500;
+/** A replica that waits to be admitted asks again within this time. */
+const askedAgainMs = 30_000;
+
+export interface Formation {
+  /** What `formed` is waiting for, for people. */
+  readonly waitsFor: string;
+  /**
+   * Why our etcd will never have a quorum again, and what to do: most of its members are back without their data, or
+   * it is encrypted and this replica has no key. `undefined` if that is not so.
+   */
+  readonly stranded: string | undefined;
+  /**
+   * Resolves when etcd may start. Rejects with `cluster.fourth-replica`, `etcd.apart` or
+   * `etcd.data-apart`, or if aborted.
+   */
+  formed(): Promise<Formed & { readonly tls: boolean }>;
+  /** From its next start on, the member listens with TLS. Throws if that cannot be stored. */
+  encrypt(): void;
+  /**
+   * Called if etcd could not start as it was formed. The next `formed` asks the others again. With
+   * `removed`, its member was removed from the cluster and its data is useless.
+   */
+  lost(how: 'removed' | 'never-started'): void;
+}
+
+/** Returns the formation, which answers the other replicas from now on. */
+export function createFormation(options: FormationOptions): Formation {
+  const { cluster, node, pool, certificates, clock, logger, signal } = options;
+  const file = path.join(options.directory, fileName);
+  mkdirSync(options.directory, { recursive: true, mode: 0o700 });
+  let kept = load(file, options.random);
+  let waitsFor = 'a second replica of this cluster';
+  /** When replicas without data last asked our etcd in vain to admit them. */
+  const notAdmitted = new Map<string, number>();
+
+  const keep = (changed: Partial<Kept>): void => {
+    replaceFile(file, JSON.stringify({ ...kept, ...changed }, undefined, 2));
+    kept = { ...kept, ...changed };
+  };
+  const encrypt = (): void => {
+    if (kept.tls !== true) keep({ tls: true });
+  };
+  const lacksKey = (): boolean => kept.tls === true && certificates === undefined;
+
+  const answer = async (question: Question, signer?: RootId): Promise<Answer> => {
+    if (question.cluster !== cluster) return { nothing: true };
+    if ('join' in question) {
+      const etcd = options.etcd();
+      if (etcd === undefined) return { nothing: true };
+      // A member that ours does not trust yet could not start, and might cost the quorum.
+      const isTrusted = certificates?.loaded.some((root) => root === signer) === true;
+      if (kept.tls === true && !isTrusted) return { nothing: true };
+      notAdmitted.set(question.join.name, clock.monotonicMs());
+      const admission = await admit(etcd, question.join, logger);
+      notAdmitted.clear();
+      return { admission };
+    }
+    const { state, reply } = answerFounding(kept.founding, question.founding);
+    if (state !== kept.founding) keep({ founding: state });
+    return { founding: reply };
+  };
+
+  const ask = exchangeMessages({
+    ...{ node, pool, certificates, answer, logger },
+    replicas: options.replicas,
+    isEncrypted: () => kept.tls === true,
+    learnEncrypted: encrypt,
+  });
+
+  const askFounding = async (founding: FoundingRequest): Promise<readonly FromReplica[]> => {
+    const own = { from: node, answer: await answer({ cluster, founding }) };
+    const others = await ask({ cluster, founding });
+    return [own, ...others].flatMap((one) =>
+      'founding' in one.answer ? [{ from: one.from, reply: one.answer.founding }] : [],
+    );
+  };
+
+  const decide = (plan: FoundingPlan): void => {
+    if (kept.founding.decided === undefined) {
+      keep({ founding: answerFounding(kept.founding, { type: 'decided', plan }).state });
+    }
+    logger.info({ plan }, 'the etcd cluster is agreed on');
+  };
+
+  /** Rejects if this version of etcd is incompatible with the others or with our data. */
+  const check = async (version: string): Promise<void> => {
+    const { areEncrypted } = await checkNeighbours({
+      ...{ node, version, before: kept.version, replicas: options.replicas() },
+      directory: options.directory,
+      founders: kept.formed?.initialCluster ?? [],
+      tls: certificates?.peerTls,
+    });
+    // Also after a restore from before the change-over, the member must not open its port again.
+    if (areEncrypted) encrypt();
+  };
+
+  /** A new etcd is encrypted from the start, unless a replica is not able to. Another site cannot pose as one. */
+  const foundsEncrypted = (): boolean => {
+    if (kept.tls === true) return true;
+    if (certificates === undefined) return false;
+    return options
+      .replicas()
+      .filter(({ name }) => !certificates.isPoolClosed || certificates.isAdmitted(name))
+      .every((one) => readTags(one)?.etcdTls === true);
+  };
+
+  /**
+   * Tries once to found the cluster. Fails if another replica has a higher ballot or a majority is
+   * missing. Returns the highest round that was seen.
+   */
+  const propose = async (round: number): Promise<number> => {
+    const own = planOf(fitting(options.replicas()), foundsEncrypted());
+    const ballot = { round, node };
+    const promises = await askFounding({ type: 'prepare', ballot });
+    const prepared = afterPrepare(
+      own,
+      promises.map(({ reply }) => reply),
+    );
+    if (prepared.type === 'failed') return prepared.highest;
+    if (prepared.type === 'decided') {
+      decide(prepared.plan);
+      return round;
+    }
+    const { plan } = prepared;
+    const outcome = afterAccept(plan, await askFounding({ type: 'accept', ballot, plan }));
+    if (outcome.type === 'failed') return outcome.highest;
+    decide(outcome.plan);
+    await askFounding({ type: 'decided', plan: outcome.plan });
+    return round;
+  };
+
+  const join = async (): Promise<Formed | undefined> => {
+    const self = options.replicas().find(({ name }) => name === node);
+    if (self === undefined) return undefined;
+    const { incarnation } = kept;
+    const joiner = { name: node, peerUrl: peerUrlOf(self, kept.tls === true), incarnation };
+    const answers = await ask({ cluster, join: joiner });
+    for (const { answer: one } of answers) {
+      if (!('admission' in one)) continue;
+      const { admission } = one;
+      if (admission.type === 'refused') {
+        throw new SyncerError('cluster.fourth-replica', { node, members: admission.members });
+      }
+      return { initialCluster: admission.initialCluster, initialState: 'existing' };
+    }
+    return undefined;
+  };
+
+  const form = async (): Promise<Formed> => {
+    const version = await options.version();
+    let round = 0;
+    let companySinceMs: number | undefined;
+    for (;;) {
+      await sleep(clock, roundMs, signal);
+      await check(version);
+      const { decided } = kept.founding;
+      // A replica that did not vote for the decision may have lost the data of a member that ran
+      // before.
+      const founds = !kept.outside && hasAgreed(kept.founding, node);
+      if (decided !== undefined && founds) {
+        keep({ formed: { initialCluster: decided, initialState: 'new' } });
+      } else {
+        // A running cluster may admit us.
+        const joined = await join();
+        if (joined !== undefined) keep({ formed: joined });
+      }
+      if (kept.formed !== undefined) return kept.formed;
+      const names = fitting(options.replicas()).map(({ name }) => name);
+      if (names.length < foundingQuorum) {
+        companySinceMs = undefined;
+        continue;
+      }
+      companySinceMs ??= clock.monotonicMs();
+      waitsFor = `the agreement of ${names.join(', ')}`;
+      // The first replica by name proposes. The others only do so if it does not.
+      const patienceMs = settleMs + 6_000 * names.indexOf(node);
+      const waitedMs = clock.monotonicMs() - companySinceMs;
+      if (names.length < maxMembers && waitedMs < settleMs) continue;
+      if (decided !== undefined || (names[0] !== node && waitedMs < patienceMs)) continue;
+      round = Math.max(await propose(round + 1), round + 1);
+    }
+  };
+
+  return {
+    get waitsFor() {
+      return waitsFor;
+    },
+    get stranded() {
+      if (lacksKey()) {
+        return (
+          `it is encrypted, but this syncer has no key of a closed pool. Run “syncer invite” at another replica, ` +
+          `and “syncer join” here. To go back to plain text, stop all replicas, and delete ${options.directory} on each`
+        );
+      }
+      const sinceMs = clock.monotonicMs() - askedAgainMs;
+      const names = [...notAdmitted].flatMap(([name, atMs]) => (atMs > sinceMs ? [name] : []));
+      // One of three without its data is admitted by the other two.
+      if (names.length < maxMembers - 1) return undefined;
+      return (
+        `${names.sort().join(', ')} came without the data of this etcd, which therefore has no quorum. ` +
+        `If that data is lost, stop this syncer, delete ${options.directory}, and start it again`
+      );
+    },
+    async formed() {
+      const formed = kept.formed ?? (await form());
+      if (formed.initialCluster.some(({ peerUrl }) => isTlsUrl(peerUrl))) encrypt();
+      // The daemon keeps running, so that `syncer join` can give it a key. That restarts it.
+      while (lacksKey()) await sleep(clock, roundMs, signal);
+      const version = await options.version();
+      await check(version);
+      if (version !== kept.version) keep({ version });
+      return { ...formed, tls: kept.tls === true };
+    },
+    encrypt,
+    lost(how) {
+      if (how === 'removed') {
+        const member = path.join(options.directory, 'member');
+        rmSync(`${member}.removed`, { recursive: true, force: true });
+        renameWithRetry(member, `${member}.removed`);
+      }
+      const incarnation = how === 'removed' ? newIncarnation(options.random) : kept.incarnation;
+      const version = how === 'removed' ? undefined : kept.version;
+      keep({ incarnation, version, formed: undefined, outside: true });
+    },
+  };
+}
+
+/** Returns whether this replica voted for the decision and is one of its members. */
+function hasAgreed({ accepted, decided }: FoundingState, node: string): boolean {
+  if (decided?.some(({ name }) => name === node) !== true) return false;
+  return JSON.stringify(accepted?.plan) === JSON.stringify(decided);
+}
+
+function newIncarnation(random: Random): string {
+  return Array.from({ length: 4 }, () => randomInt(random, 0x1_0000).toString(16)).join('-');
+}
+
+/** Returns at most three members, in the same order on every replica. */
+function planOf(replicas: readonly PoolMember[], tls: boolean): FoundingPlan {
+  return replicas
+    .map((member) => ({ name: member.name, peerUrl: peerUrlOf(member, tls) }))
+    .sort((left, right) => (left.name < right.name ? -1 : 1))
+    .slice(0, maxMembers);
+}
+
+/** Returns the host by which the other etcd members know ours. `undefined` before it has been formed. */
+export function formedHost(directory: string, node: string, random: Random): string | undefined {
+  const { formed } = load(path.join(directory, fileName), random);
+  const own = formed?.initialCluster.find(({ name }) => name === node);
+  return own && readAddress(own.peerUrl).host;
+}
+
+function load(file: string, random: Random): Kept {
+  try {
+    return JSON.parse(readFileSync(file, 'utf8')) as Kept;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
+      const incarnation = newIncarnation(random);
+      return { incarnation, founding: unfounded, formed: undefined, outside: false };
+    }
+    throw new SyncerError('data-dir.unusable', { directory: file, reason: String(error) }, error);
+  }
+}

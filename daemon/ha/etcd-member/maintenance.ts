@@ -1,0 +1,177 @@
+// Looks after a replica's etcd: who its members are, where its leader is, and the size of its file,
+// which only shrinks when it is defragmented.
+
+import { ownPrefix } from '../../store/etcd/mapping.ts';
+import { grpcReason } from '../../support/grpc-reason.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { Random } from '../../support/random.ts';
+import type { EtcdClient, EtcdMemberEntry } from '../../support/etcd/client.ts';
+import type { EtcdCertificates } from './certificates.ts';
+import { answeringOf } from './peers.ts';
+
+/** etcd as this replica sees it. */
+export interface EtcdView {
+  /** Why it does not answer, for people. `undefined` if it answers. */
+  readonly trouble: string | undefined;
+  /** How many members answer their peers. `undefined` if they are not ours. */
+  readonly answering: number | undefined;
+  /** From the last answer. */
+  readonly members: readonly EtcdMemberEntry[];
+  readonly version: string;
+  readonly dbBytes: number;
+}
+
+export interface Upkeep {
+  readonly view: EtcdView;
+  stop(): void;
+}
+
+/** How often etcd is asked for its members. A higher value shows an older list. */
+const lookMs = 2_000;
+/** How often our leader checks whether etcd's leader is on the same machine. */
+const moveMs = 500;
+const noMember = { memberId: '', leaderId: '' };
+const defragmentEveryMs = 3_600_000;
+/** A smaller file is not worth the pause for defragmenting. */
+const smallBytes = 64 * 1024 * 1024;
+/**
+ * The file is defragmented when it is this many times larger than its content. The leader waits
+ * longer, because defragmenting delays it.
+ */
+const looseFactor = { follower: 2, leader: 4 };
+
+/** For people, because we cannot repair an etcd that is not ours. */
+const fullWords =
+  'its database has reached its quota: defragment it, and run "etcdctl alarm disarm"';
+/**
+ * How often a full member of our own is defragmented. Without this limit it could be busy with
+ * nothing else.
+ */
+const makeRoomEveryMs = 60_000;
+
+/**
+ * Looks after etcd until stopped. `own` means that the member is ours, so that we maintain its
+ * file.
+ */
+export function startUpkeep(options: {
+  readonly etcd: Pick<
+    EtcdClient,
+    'get' | 'members' | 'status' | 'moveLeader' | 'defragment' | 'isFull' | 'endFull'
+  >;
+  readonly own: boolean;
+  /** Of our own member in a closed pool. */
+  readonly certificates?: Pick<EtcdCertificates, 'peerTls'> | undefined;
+  readonly leads: () => boolean;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}): Upkeep {
+  const { etcd, own, leads, clock, random, logger } = options;
+  let view: EtcdView = {
+    trouble: 'not asked yet',
+    answering: undefined,
+    members: [],
+    version: '',
+    dbBytes: 0,
+  };
+  let stopped = false;
+  let timer: Timer | undefined;
+  let moving: Timer | undefined;
+  // At a random time, so that the three members do not defragment at once. A member answers nobody
+  // meanwhile.
+  let defragmentAtMs = clock.monotonicMs() + defragmentEveryMs * (0.5 + random.next());
+
+  let makeRoomAtMs = 0;
+
+  const reached = (members: readonly EtcdMemberEntry[]) =>
+    answeringOf(members, options.certificates?.peerTls);
+  const countAnswering = async (members: readonly EtcdMemberEntry[]) =>
+    own && members.length > 0 ? (await reached(members)).length : undefined;
+
+  const look = async (): Promise<void> => {
+    try {
+      const [members, { version, dbBytes, usedBytes }, , isFull] = await Promise.all([
+        etcd.members(),
+        etcd.status(),
+        // A member answers the other calls by itself; this one needs a quorum.
+        etcd.get(ownPrefix),
+        etcd.isFull(),
+      ]);
+      const before = namesOf(view.members);
+      const trouble = isFull ? fullWords : undefined;
+      if (isFull && trouble !== view.trouble) logger.error({ dbBytes }, fullWords);
+      view = { trouble, answering: await countAnswering(members), members, version, dbBytes };
+      if (namesOf(members) !== before) {
+        logger.info({ members, version }, `the members of etcd: ${namesOf(members)}`);
+      }
+      const loose = looseFactor[leads() ? 'leader' : 'follower'];
+      if (own && clock.monotonicMs() >= defragmentAtMs) {
+        defragmentAtMs = clock.monotonicMs() + defragmentEveryMs;
+        if (dbBytes > smallBytes && dbBytes > loose * usedBytes) await defragment(dbBytes);
+      }
+      if (own && isFull && clock.monotonicMs() >= makeRoomAtMs) {
+        makeRoomAtMs = clock.monotonicMs() + makeRoomEveryMs;
+        await defragment(dbBytes);
+        await etcd.endFull();
+      }
+    } catch (error) {
+      const trouble = grpcReason(error);
+      if (trouble !== view.trouble) logger.warn({ trouble }, `etcd does not answer: ${trouble}`);
+      view = { ...view, trouble, answering: await countAnswering(view.members) };
+    }
+    if (!stopped) timer = clock.after(lookMs, () => void look());
+  };
+
+  /** The member that was to lead etcd last. */
+  let triedId = '';
+  /**
+   * Moves etcd's lead away from the machine of our leader. If both were lost together, etcd would
+   * first elect for a second before a replica could lead.
+   */
+  const leadElsewhere = async (): Promise<void> => {
+    try {
+      const { memberId, leaderId } = leads() ? await etcd.status() : noMember;
+      if (memberId !== '' && memberId === leaderId) {
+        const others = (await reached(view.members)).filter(({ id }) => id !== memberId);
+        // One that was away cannot lead before it has caught up.
+        const other = others.find(({ id }) => id !== triedId) ?? others[0];
+        if (other !== undefined) {
+          triedId = other.id;
+          await etcd.moveLeader(other.id);
+          logger.info({ to: other.name }, `${other.name} leads the members of etcd now`);
+        }
+      }
+    } catch (error) {
+      logger.debug({ error: grpcReason(error) }, 'could not move the lead of etcd');
+    }
+    if (!stopped) moving = clock.after(moveMs, () => void leadElsewhere());
+  };
+
+  const defragment = async (dbBytes: number): Promise<void> => {
+    const sinceMs = clock.monotonicMs();
+    await etcd.defragment();
+    const tookMs = Math.round(clock.monotonicMs() - sinceMs);
+    logger.info({ dbBytes, tookMs }, `etcd was defragmented in ${tookMs} ms`);
+  };
+
+  void look().then(() => (own ? leadElsewhere() : undefined));
+  return {
+    get view() {
+      return view;
+    },
+    stop() {
+      stopped = true;
+      timer?.cancel();
+      moving?.cancel();
+    },
+  };
+}
+
+/** Returns the names of the members. A member that has not started has none yet. */
+function namesOf(members: readonly EtcdMemberEntry[]): string {
+  return members
+    .map(({ name }) => (name === '' ? '(not started)' : name))
+    .sort()
+    .join(', ');
+}

@@ -1,0 +1,134 @@
+// The etcd that replicas run themselves, as one of them sees it: the program, the formation, the member, and its
+// encryption in a closed pool.
+
+import path from 'node:path';
+import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { EtcdAccess, EtcdClient } from '../../support/etcd/client.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { Random } from '../../support/random.ts';
+import { EtcdCertificates, type SitePool } from './certificates.ts';
+import { keepEncrypted, type EncryptionOptions, type EncryptionView } from './encryption.ts';
+import { memberAccess, startEtcdMember, type EtcdMember } from './member.ts';
+import { peerUrlOf } from './peers.ts';
+import { findEtcd } from './binary.ts';
+import { createFormation, formedHost, type Formation } from './bootstrap.ts';
+
+export interface OwnEtcdOptions {
+  readonly cluster: string;
+  readonly node: string;
+  readonly dataDir: string;
+  readonly etcdBinary: string;
+  readonly listenHost: string;
+  /** `undefined` if the pool is open. */
+  readonly closedPool?: SitePool | undefined;
+  /** Live replicas of our cluster, including this one. */
+  readonly replicas: () => readonly PoolMember[];
+  /** The client of the member, once it runs. */
+  readonly client: () => EtcdClient | undefined;
+  /** Called if the member will not start again. */
+  readonly failed: (error: unknown) => void;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+export interface OwnEtcd {
+  /** The version of the program. */
+  readonly version: string;
+  /** The address at which the other replicas expect the member, if it has run before. */
+  readonly host: string | undefined;
+  /** `undefined` if the pool is open. */
+  readonly certificates: EtcdCertificates | undefined;
+  readonly hasStarted: boolean;
+  /** Why the member does not run or will never have a quorum, for people. */
+  readonly trouble: string | undefined;
+  /** What its first start waits for, for people. */
+  readonly waitsFor: string;
+  readonly encryption: EncryptionView;
+  /** Forms the cluster or joins it, starts the member, and returns the access to it. */
+  start(pool: GossipPool): Promise<EtcdAccess>;
+  /** Call it after `start`. Does nothing in an open pool. */
+  keepEncrypted(parts: Pick<EncryptionOptions, 'etcd' | 'etcdView' | 'leader' | 'handOver'>): void;
+  stop(): Promise<void>;
+}
+
+/** Rejects with `etcd.missing` or `etcd.unsupported`. */
+export async function prepareOwnEtcd(options: OwnEtcdOptions): Promise<OwnEtcd> {
+  const { cluster, node, closedPool, replicas, clock, random, logger, signal } = options;
+  const directory = path.join(options.dataDir, 'etcd');
+  let program = await findEtcd(options.etcdBinary);
+  const host = formedHost(directory, node, random);
+  const hosts = new Set(host === undefined ? [] : [host]);
+  const self = (): PoolMember | undefined => replicas().find(({ name }) => name === node);
+  const knownHosts = (): readonly string[] => {
+    const address = self()?.address;
+    if (address !== undefined) hosts.add(address);
+    return [...hosts];
+  };
+  const certificates = closedPool && new EtcdCertificates(closedPool, directory, knownHosts, clock);
+  let formation: Formation | undefined;
+  let member: EtcdMember | undefined;
+  let encryption: (() => EncryptionView) | undefined;
+
+  return {
+    version: program.version,
+    host,
+    certificates,
+    get hasStarted() {
+      return member !== undefined;
+    },
+    get trouble() {
+      return member?.trouble ?? formation?.stranded;
+    },
+    get waitsFor() {
+      return formation?.waitsFor ?? 'starting';
+    },
+    get encryption(): EncryptionView {
+      return certificates === undefined && member !== undefined
+        ? { encrypted: false, reason: 'open', nodes: [] }
+        : (encryption?.() ?? { encrypted: undefined, reason: 'none', nodes: [] });
+    },
+
+    async start(pool) {
+      const forming = createFormation({
+        ...{ cluster, node, pool, directory, replicas, certificates },
+        ...{ clock, random, logger, signal },
+        etcd: options.client,
+        async version() {
+          // Another version may have been installed since the last start.
+          program = await findEtcd(options.etcdBinary);
+          return program.version;
+        },
+      });
+      formation = forming;
+      await forming.formed();
+      const own = self();
+      if (own === undefined) throw new Error('this replica is not in its own pool');
+      member = await startEtcdMember(
+        {
+          ...{ directory, listenHost: options.listenHost, failed: options.failed },
+          ...{ name: node, peerUrl: peerUrlOf(own, false), token: cluster },
+          program: () => program.file,
+          tlsFlags: certificates && (() => certificates.prepareStart(program.version)),
+          formed: () => forming.formed(),
+          lost: (how) => forming.lost(how),
+        },
+        options,
+      );
+      return memberAccess(directory);
+    },
+
+    keepEncrypted(parts) {
+      if (certificates === undefined || member === undefined) return;
+      const encrypt = (): void => formation?.encrypt();
+      encryption = keepEncrypted(
+        { ...parts, node, certificates, member, encrypt, replicas, clock, logger },
+        signal,
+      );
+    },
+
+    stop: async () => member?.stop(),
+  };
+}

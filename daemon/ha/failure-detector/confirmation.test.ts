@@ -1,0 +1,70 @@
+import { expect, it } from 'vitest';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { MemoryEtcd } from '../etcd.fixture.ts';
+import type { Pulse } from './tcp-probe.ts';
+import { secondSign, type Verdict } from './confirmation.ts';
+
+/**
+ * Lets replicas doubt the leader `one`, and returns their verdicts and how long each took. The
+ * leader renews its lease if `isHeard`.
+ */
+async function doubt(found: Readonly<Record<string, Pulse>>, isHeard: boolean, isEtcdAway = false) {
+  const clock = new VirtualClock();
+  const memory = new MemoryEtcd(clock);
+  const etcd = memory.client();
+  const granting = etcd.grant(6);
+  await clock.advanceAsync(10);
+  const lease = await granting;
+  memory.away = isEtcdAway;
+  if (isHeard) {
+    const renew = (): void => {
+      void etcd.keepAlive(lease);
+      clock.after(250, renew);
+    };
+    renew();
+  }
+  const since = clock.monotonicMs();
+  const verdicts: Record<string, Verdict> = {};
+  const ended: Record<string, number> = {};
+  for (const [node, pulse] of Object.entries(found)) {
+    const ask = secondSign({
+      ...{ etcd, node, clock },
+      ask: () => Promise.resolve(pulse),
+      isSilent: () => pulse === 'silent',
+      leader: () => ({ node: 'one', epoch: 1, lease, createdRevision: 2 }),
+      revisionBefore: () => 1,
+      replicas: () => ['one', ...Object.keys(found)],
+    });
+    void ask('one').then((verdict) => {
+      verdicts[node] = verdict;
+      ended[node] = clock.monotonicMs() - since;
+    });
+  }
+  await clock.runUntil(() => Object.keys(verdicts).length === Object.keys(found).length, 10_000);
+  return { verdicts, ended };
+}
+
+it('finds a leader dead at once if two replicas are refused', async () => {
+  const { verdicts, ended } = await doubt({ two: 'dead', three: 'dead' }, false);
+  expect(verdicts).toEqual({ two: 'dead', three: 'dead' });
+  expect(Math.max(...Object.values(ended))).toBeLessThan(100);
+});
+
+it('believes a refusal of a single replica only if etcd does not hear the leader either', async () => {
+  const apart = await doubt({ two: 'dead', three: 'answers' }, true);
+  expect(apart.verdicts).toEqual({ two: 'answers', three: 'answers' });
+  const alone = await doubt({ two: 'dead' }, false);
+  expect(alone.verdicts).toEqual({ two: 'silent' });
+  expect(alone.ended.two).toBeGreaterThanOrEqual(900);
+});
+
+it('finds a leader silent if etcd has not heard it for a second', async () => {
+  expect((await doubt({ two: 'silent' }, false)).verdicts).toEqual({ two: 'silent' });
+  expect((await doubt({ two: 'silent' }, true)).verdicts).toEqual({ two: 'answers' });
+});
+
+it('does not call a leader silent if etcd does not answer', async () => {
+  expect((await doubt({ two: 'silent' }, false, true)).verdicts).toEqual({ two: 'unconfirmed' });
+  const refused = await doubt({ two: 'dead', three: 'dead' }, false, true);
+  expect(refused.verdicts).toEqual({ two: 'unconfirmed', three: 'unconfirmed' });
+});

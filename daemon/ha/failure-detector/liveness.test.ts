@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import type { Pulse } from './tcp-probe.ts';
+import { watchPulse } from './liveness.ts';
+
+it('reports a leader that does not answer, each time, and no other replica', async () => {
+  const clock = new VirtualClock();
+  const told: string[] = [];
+  const pulses = new Map<string, Pulse>([
+    ['one', 'answers'],
+    ['two', 'answers'],
+  ]);
+  let leader: string | undefined = 'one';
+  const stop = new AbortController();
+  const watch = watchPulse(
+    {
+      leader: () => leader,
+      ask: (node) => Promise.resolve(pulses.get(node) ?? 'silent'),
+      lost: (node) => void told.push(node),
+      clock,
+    },
+    stop.signal,
+  );
+  await clock.advanceAsync(1_000);
+  leader = 'two';
+  await clock.advanceAsync(1_000);
+  expect(told).toEqual([]);
+  pulses.set('two', 'silent');
+  await clock.advanceAsync(1_000);
+  expect(told.length).toBeGreaterThanOrEqual(2);
+  expect(watch.of('two')).toBe('silent');
+  expect(watch.of('one')).toBeUndefined();
+  pulses.set('two', 'dead');
+  told.length = 0;
+  await clock.advanceAsync(500);
+  expect(told).toContain('two');
+  pulses.set('two', 'answers');
+  await clock.advanceAsync(500);
+  expect(watch.of('two')).toBe('answers');
+  stop.abort();
+});

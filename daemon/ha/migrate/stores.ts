@@ -1,0 +1,119 @@
+// The two places between which a mapping is moved: the state file of a data directory, and the etcd that the
+// configuration names or that a replica runs here.
+
+import path from 'node:path';
+import { SyncerError } from '../../../proto/errors.ts';
+import { createEtcdEndpoints } from '../etcd-member/endpoints.ts';
+import { memberAccess } from '../etcd-member/member.ts';
+import { announceSingle, etcdPlace, type MappingPlace } from './migration.ts';
+import { holdDataDir } from '../../config/data-dir.ts';
+import type { Config } from '../../config/schema.ts';
+import { rememberName } from '../../config/site-name.ts';
+import { readHeldFile, readMappingFile } from '../../store/sqlite/mapping-file.ts';
+import { openSqliteStore } from '../../store/sqlite/store.ts';
+import type { Store } from '../../store/ports.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { EtcdAccess } from '../../support/etcd/client.ts';
+import { silentLogger } from '../../support/logger.ts';
+import { systemRandom } from '../../support/random.ts';
+import { etcdAccess } from '../../config/registry-access.ts';
+import { migrateRules } from './rules.ts';
+import type { RulesStart } from '../../config/live/active-rules.ts';
+
+export interface MigrationPlaces {
+  readonly etcd: MappingPlace;
+  readonly sqlite: MappingPlace;
+  /**
+   * Writes into etcd that `node` runs alone, so that no replica leads beside it. Rejects with `cluster.two-writers` if
+   * one does.
+   */
+  announceSingle(node: string): Promise<void>;
+  /** Stores the rules of the site in the data directory. */
+  migrateRules(start: RulesStart): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** Mappings of one transaction of SQLite. */
+const changesPerTransaction = 1_000;
+
+/**
+ * Returns the places. The file of SQLite may be missing if it is the target. Throws `cluster.no-etcd` or
+ * `tls.file-unreadable`.
+ */
+export function migrationPlaces(
+  config: Config,
+  target: 'etcd' | 'sqlite',
+  clock: Clock,
+): MigrationPlaces {
+  const etcd = createEtcdEndpoints(etcdAccess(config.cluster) ?? ownMember(config.dataDir));
+  const sqlite = sqlitePlace(config, target === 'sqlite', clock);
+  return {
+    etcd: etcdPlace(etcd, config.clusterName),
+    sqlite,
+    announceSingle: (node) => announceSingle(etcd, node),
+    migrateRules: (start) => migrateRules(etcd, start),
+    async close() {
+      etcd.close();
+      await sqlite.close();
+    },
+  };
+}
+
+/** The etcd member of a replica that runs with this data directory. */
+function ownMember(dataDir: string): EtcdAccess {
+  try {
+    return memberAccess(path.join(dataDir, 'etcd'));
+  } catch (cause) {
+    throw new SyncerError('cluster.no-etcd', {}, cause);
+  }
+}
+
+/** Can be read while its daemon runs, but written to only while none does. */
+function sqlitePlace(
+  { dataDir: directory, clusterName }: Pick<Config, 'dataDir' | 'clusterName'>,
+  mayBeNew: boolean,
+  clock: Clock,
+): MappingPlace & { close(): Promise<void> } {
+  let opened: { readonly store: Store; release(): void } | undefined;
+  return {
+    changesPerWrite: changesPerTransaction,
+    async read() {
+      const mappings =
+        opened === undefined ? readMappingFile(directory) : await opened.store.loadMappings();
+      if (mappings === undefined && !mayBeNew) {
+        throw new SyncerError('cluster.no-state', { directory });
+      }
+      return { mappings: mappings ?? [], unreadable: 0 };
+    },
+    async prepare() {
+      const held = holdDataDir(directory, clock.nowMs());
+      rememberName(directory, clusterName);
+      const parts = { clock, random: systemRandom, logger: silentLogger };
+      const store = await openSqliteStore({ directory }, parts);
+      opened = { store, release: () => held.release() };
+    },
+    async write(changes) {
+      const store = opened?.store;
+      if (store === undefined) throw new Error('written to before it was prepared');
+      for (const change of changes) {
+        if ('put' in change) store.putMapping(change.put);
+        else store.deleteMapping(change.delete);
+      }
+      await store.flush();
+    },
+    async readHeld() {
+      return opened === undefined ? (readHeldFile(directory) ?? []) : opened.store.loadHeld();
+    },
+    async writeHeld(held) {
+      const store = opened?.store;
+      if (store === undefined) throw new Error('written to before it was prepared');
+      for (const { id } of await store.loadHeld()) store.deleteHeld(id);
+      for (const each of held) store.putHeld(each);
+      await store.flush();
+    },
+    async close() {
+      await opened?.store.close();
+      opened?.release();
+    },
+  };
+}

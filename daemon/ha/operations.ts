@@ -1,0 +1,315 @@
+// The requests of `syncer cluster …`: the state of the cluster and its etcd, a hand-over, and the
+// removal of a replica, for good or to start again with an empty member.
+
+import { SyncerError } from '../../proto/errors.ts';
+import type { GossipPool, PoolMember } from '../mesh/gossip/pool.ts';
+import { hostPort } from '../support/address.ts';
+import { readTags } from '../mesh/membership/tags.ts';
+import type { MappingState } from '../store/etcd/store.ts';
+import { sleep, type Clock } from '../support/clock.ts';
+import type { Logger } from '../support/logger.ts';
+import { forgetTaken } from './etcd-member/admission.ts';
+import type { LeaderEntry } from './election/election.ts';
+import type { EtcdClient } from '../support/etcd/client.ts';
+import type { EncryptionView } from './etcd-member/encryption.ts';
+import { forgetSingle } from './standalone.ts';
+import {
+  clusterTrouble,
+  spareOf,
+  type ClusterTrouble,
+  type EtcdTrouble,
+  type Spare,
+} from './diagnosis.ts';
+import type { EtcdView } from './etcd-member/maintenance.ts';
+
+export interface ReplicaRow {
+  readonly node: string;
+  /** RPC address. Empty if it is not in the pool. */
+  readonly address: string;
+  /**
+   * Its state in the pool: `alive`, `leaving`, `left` or `failed`. `absent` if only etcd knows it.
+   */
+  readonly status: string;
+  readonly self: boolean;
+  readonly leads: boolean;
+  /** Its etcd member. `added`: it never ran. `foreign`: the etcd is not ours. */
+  readonly etcd: 'started' | 'added' | 'none' | 'foreign';
+  /** The version of its syncer. Empty if it is not in the pool, or too old to publish it. */
+  readonly version: string;
+}
+
+export interface ClusterView {
+  readonly leader: LeaderEntry | undefined;
+  readonly replicas: readonly ReplicaRow[];
+  readonly etcd: {
+    /** `forming`: it does not run yet. `away`: it does not answer. */
+    readonly state: 'forming' | 'answering' | 'away';
+    /** The reason for the state, for people. Empty while it answers. */
+    readonly detail: string;
+    readonly version: string;
+    readonly members: number;
+    readonly bytes: number;
+  };
+  readonly encryption: EncryptionView;
+  readonly mapping: MappingState;
+  /** Why nobody leads, or why the leader may not write. */
+  readonly trouble: ClusterTrouble | undefined;
+  /** Whether one more machine may fail now. */
+  readonly spare: Spare;
+  /** How long nobody has led. `undefined` if somebody leads, or etcd was not asked yet. */
+  readonly leaderlessMs: number | undefined;
+}
+
+/** What the control API can ask of a cluster. Rejects with `cluster.*` errors. */
+export interface ClusterOperations {
+  view(): ClusterView;
+  /** Resolves when another replica leads. */
+  transferLeader(): Promise<{ readonly from: string; readonly to: string }>;
+  /**
+   * Removes a replica's etcd member. With `rejoin`, the replica starts again with an empty member,
+   * at once if it runs. Otherwise it must have stopped, and is also removed from the pool.
+   */
+  remove(node: string, rejoin: boolean): Promise<void>;
+}
+
+export interface OperationsParts {
+  readonly node: string;
+  readonly pool: GossipPool;
+  /** All replicas that the pool knows, including dead ones. */
+  readonly replicas: () => readonly PoolMember[];
+  readonly leadership: () =>
+    | {
+        readonly leader: LeaderEntry | undefined;
+        readonly leaderlessMs: number | undefined;
+        readonly foreign: string | undefined;
+        handOver(): Promise<boolean>;
+      }
+    | undefined;
+  readonly etcd: () => EtcdClient | undefined;
+  readonly etcdView: () => EtcdView | undefined;
+  /** Whether each replica runs an etcd member of its own. */
+  readonly ownsEtcd: boolean;
+  /** Whether our own etcd has been started. */
+  readonly etcdRuns: () => boolean;
+  /** What the forming of the cluster waits for, for people. */
+  readonly trouble: () => string;
+  /** Why our own etcd does not run. `undefined` if it runs, as far as is known. */
+  readonly memberTrouble: () => string | undefined;
+  readonly encryption: () => EncryptionView;
+  readonly mapping: () => MappingState;
+  /** The syncer in single mode that runs beside the replicas. */
+  readonly single: () => string | undefined;
+  /** Whether the registry answers this replica, and the others according to their last answers. */
+  readonly reach: () => { readonly own: boolean; readonly others: ReadonlyMap<string, boolean> };
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const handOverQuery = 'syncer-hand-over';
+const queryMs = 2_000;
+/** How long to wait for the next leader. */
+const nextLeaderMs = 15_000;
+/**
+ * etcd refuses to remove a member until it has heard all members for 5 s (its strict
+ * reconfiguration check).
+ */
+const removeTries = 10;
+const forgetTries = 5;
+
+/** Returns the operations. From now on this replica also answers hand-over queries. */
+export function createOperations(parts: OperationsParts): ClusterOperations {
+  const { node, pool, clock, logger } = parts;
+  const alive = (): readonly PoolMember[] =>
+    parts.replicas().filter(({ status }) => status === 'alive');
+
+  pool.answer(handOverQuery, ({ from }) => {
+    if (!alive().some(({ name }) => name === from)) return undefined;
+    // Answer at once, because the hand-over may take longer than the query. The other side sees the
+    // result in etcd.
+    void parts.leadership()?.handOver();
+    return Buffer.from('understood');
+  });
+
+  const view = (): ClusterView => {
+    const etcd = parts.etcdView();
+    const leader = parts.leadership()?.leader;
+    const members = etcd?.members ?? [];
+    const known = parts.replicas();
+    const names = new Set([
+      ...known.map(({ name }) => name),
+      ...(parts.ownsEtcd ? members.map(({ name }) => name).filter((name) => name !== '') : []),
+    ]);
+    const trouble = clusterTrouble({
+      leader: leader?.node,
+      single: parts.single(),
+      etcd: etcdTrouble(etcd),
+      foreign: parts.leadership()?.foreign,
+      reaches: parts.reach().own,
+      othersReach: parts.reach().others,
+      others: alive()
+        .map(({ name }) => name)
+        .filter((name) => name !== node && name !== parts.single()),
+    });
+    const unstarted = members.filter(({ name }) => name === '').map(({ peerUrls }) => peerUrls[0]);
+    return {
+      leader,
+      replicas: [...names].sort().map((name): ReplicaRow => {
+        const at = known.find((one) => one.name === name);
+        const tags = at === undefined ? undefined : readTags(at);
+        const isUnstarted =
+          at !== undefined &&
+          unstarted.some((url) => url?.endsWith(`:${tags?.clusterPort ?? 0}`) === true);
+        const isMember = members.some((one) => one.name === name);
+        return {
+          node: name,
+          address: at === undefined || tags === undefined ? '' : hostPort(at.address, tags.rpcPort),
+          status: at?.status ?? 'absent',
+          self: name === node,
+          leads: leader?.node === name,
+          etcd: !parts.ownsEtcd ? 'foreign' : isMember ? 'started' : isUnstarted ? 'added' : 'none',
+          version: tags?.version ?? '',
+        };
+      }),
+      etcd: {
+        state: etcd === undefined ? 'forming' : etcd.trouble === undefined ? 'answering' : 'away',
+        detail: etcd === undefined ? parts.trouble() : (etcd.trouble ?? ''),
+        version: etcd?.version ?? '',
+        members: members.length,
+        bytes: etcd?.dbBytes ?? 0,
+      },
+      encryption: parts.encryption(),
+      mapping: parts.mapping(),
+      trouble,
+      spare: spareOf({
+        trouble,
+        replicas: alive().length,
+        etcd: parts.ownsEtcd
+          ? { answering: etcd?.answering ?? 0, members: members.length }
+          : undefined,
+      }),
+      leaderlessMs: parts.leadership()?.leaderlessMs,
+    };
+  };
+
+  const etcdTrouble = (etcd: EtcdView | undefined): EtcdTrouble | undefined => {
+    if (etcd === undefined) {
+      return parts.ownsEtcd && !parts.etcdRuns() && parts.memberTrouble() === undefined
+        ? { type: 'forming', replicas: alive().length }
+        : { type: 'away', detail: parts.trouble() };
+    }
+    if (etcd.trouble === undefined) return undefined;
+    const members = etcd.members.length;
+    const { answering = members } = etcd;
+    return answering <= members / 2 && members > 0
+      ? { type: 'quorum', answering, members }
+      : { type: 'away', detail: parts.memberTrouble() ?? etcd.trouble };
+  };
+
+  const transferLeader: ClusterOperations['transferLeader'] = async () => {
+    const leadership = parts.leadership();
+    const before = leadership?.leader;
+    if (leadership === undefined || before === undefined)
+      throw new SyncerError('cluster.no-leader');
+    if (alive().filter(({ name }) => name !== before.node).length === 0) {
+      throw new SyncerError('cluster.nobody-else', { node: before.node });
+    }
+    let isTold = before.node === node;
+    if (isTold) await leadership.handOver();
+    const endMs = clock.monotonicMs() + nextLeaderMs;
+    for (;;) {
+      const { leader } = leadership;
+      if (leader !== undefined && leader.lease !== before.lease) {
+        return { from: before.node, to: leader.node };
+      }
+      if (clock.monotonicMs() >= endMs) {
+        throw isTold
+          ? new SyncerError('cluster.no-leader')
+          : new SyncerError('cluster.no-answer', { node: before.node });
+      }
+      if (!isTold) {
+        // Gossip may lose a query. A repeated one has no further effect.
+        const options = { timeoutMs: queryMs, filterNodes: [before.node] };
+        const { responses } = await pool.query(handOverQuery, new Uint8Array(), options);
+        isTold = responses.length > 0;
+      }
+      await sleep(clock, 50);
+    }
+  };
+
+  const remove: ClusterOperations['remove'] = async (name, rejoin) => {
+    const etcd = parts.etcd();
+    if (!rejoin && etcd !== undefined && (await isForgotten(etcd, name))) return;
+    if (!parts.ownsEtcd) throw new SyncerError('cluster.foreign-etcd');
+    if (etcd === undefined) throw new SyncerError('cluster.etcd-away', { reason: parts.trouble() });
+    const members = await etcd.members().catch((cause: unknown) => {
+      throw new SyncerError('cluster.etcd-away', { reason: textOf(cause) }, cause);
+    });
+    const member = members.find((one) => one.name === name);
+    const at = parts.replicas().find((one) => one.name === name);
+    if (member === undefined && (rejoin || at === undefined)) {
+      throw new SyncerError('request.not-found', { kind: 'replica', name });
+    }
+    const runs = at?.status === 'alive';
+    if (!rejoin && runs) throw new SyncerError('cluster.still-alive', { node: name });
+    if (parts.leadership()?.leader?.node === name && runs) await transferLeader();
+    if (member !== undefined) {
+      await takeOut(etcd, name, member.id);
+      await forgetSoon(etcd, name);
+      logger.warn({ replica: name, rejoin }, `the etcd member of ${name} was taken out`);
+    }
+    if (!rejoin && at !== undefined) await pool.forceLeave(name, true);
+  };
+
+  /**
+   * Handles a syncer in single mode that stopped without leaving: a person confirms that it is
+   * gone.
+   */
+  const isForgotten = async (etcd: EtcdClient, name: string): Promise<boolean> => {
+    if (parts.single() !== name) return false;
+    if (parts.replicas().some((one) => one.name === name && one.status === 'alive')) {
+      throw new SyncerError('cluster.still-alive', { node: name });
+    }
+    const isGone = await forgetSingle(etcd, name).catch((cause: unknown) => {
+      throw new SyncerError('cluster.etcd-away', { reason: textOf(cause) }, cause);
+    });
+    if (!isGone) return false;
+    logger.warn({ single: name }, `${name}, which ran alone, was confirmed to have stopped`);
+    if (parts.replicas().some((one) => one.name === name)) await pool.forceLeave(name, true);
+    return true;
+  };
+
+  /** Retries, because etcd may be electing a leader. A record that remains does no harm. */
+  const forgetSoon = async (etcd: EtcdClient, name: string): Promise<void> => {
+    for (let tries = 1; tries <= forgetTries; tries += 1) {
+      try {
+        await forgetTaken(etcd, name);
+        return;
+      } catch (error) {
+        logger.debug({ replica: name, error: textOf(error) }, 'could not delete its record yet');
+        await sleep(clock, 500);
+      }
+    }
+  };
+
+  const takeOut = async (etcd: EtcdClient, name: string, id: string): Promise<void> => {
+    for (let tries = 1; ; tries += 1) {
+      try {
+        await etcd.removeMember(id);
+        return;
+      } catch (cause) {
+        const reason = textOf(cause);
+        if (reason.includes('member not found')) return;
+        if (tries >= removeTries || !reason.includes('unhealthy cluster')) {
+          throw new SyncerError('cluster.etcd-refused', { node: name, reason }, cause);
+        }
+        await sleep(clock, 1_000);
+      }
+    }
+  };
+
+  return { view, transferLeader, remove };
+}
+
+function textOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

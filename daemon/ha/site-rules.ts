@@ -1,0 +1,250 @@
+// Shares the rules of a site between its replicas, as one value among the orders in etcd (store/etcd/overrides.ts). Beside
+// it, each replica reports in which keys its own settings differ.
+
+import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { SyncerError } from '../../proto/errors.ts';
+import { hasRules, pickValues, stricterValues, type RuleValues } from '../config/rule-values.ts';
+import { siteRulesSchema, type SiteRules } from '../config/rules-record.ts';
+import type { Rule } from '../model/rules.ts';
+import { ordersPrefix, type EtcdOrders, type OrderFollower } from '../store/etcd/overrides.ts';
+import type { Clock } from '../support/clock.ts';
+import type { EtcdEntry, EtcdKv } from '../support/etcd/kv.ts';
+import { grpcReason } from '../support/grpc-reason.ts';
+import type { Logger } from '../support/logger.ts';
+import type { RuleSharing, RulesInForce } from '../config/live/active-rules.ts';
+import { readTerm } from './election/leader-values.ts';
+import { epochKey } from './election/terms.ts';
+
+const rulesKey = 'rules';
+const reportPrefix = 'rules-differ/';
+/** How long a replica waits for the others to report. One that has not by then runs an older version, or is cut off. */
+const reportWithinMs = 10_000;
+/** Once this many replicas have reported, the settings of a new one no longer count. */
+const founders = 3;
+/** Longer values are compressed, because etcd accepts 1.5 MiB. */
+const plainLength = 65_536;
+
+export interface SiteRulesParts {
+  readonly node: string;
+  readonly orders: EtcdOrders;
+  readonly rules: RulesInForce;
+  /** The names of the syncers of this site that are alive. */
+  readonly replicas: () => readonly string[];
+  /** The syncer in single mode that the replicas will replace, if any. */
+  readonly single: () => string | undefined;
+  /** Returns rules that withhold what the former leader withheld (sync/export/inferred-rules.ts). */
+  readonly withheld: () => readonly Rule[];
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** From now on, `rules` follows the site, and shares its changes. */
+export function shareRules(parts: SiteRulesParts): void {
+  const sharing = new SiteRulesSharing(parts);
+  parts.orders.follow(sharing);
+  parts.rules.shareWith(sharing);
+}
+
+/** Returns the rules in etcd, if there are any. Rejects with `cluster.rules-unshared`. */
+export async function readSiteRules(etcd: EtcdKv): Promise<SiteRules | undefined> {
+  const { entry } = await answered(etcd.get(ordersPrefix + rulesKey));
+  return decode(entry && Buffer.from(entry.value).toString());
+}
+
+class SiteRulesSharing implements OrderFollower, RuleSharing {
+  readonly #parts: SiteRulesParts;
+  /** The value in etcd at the last reading. `site` is missing if there is none, or it is damaged. */
+  #there: { readonly text?: string | undefined; readonly site?: SiteRules | undefined } = {};
+  /** When this replica had first offered its rules and reported, on the monotonic clock. */
+  #joinedMs: number | undefined;
+  #hasWaited = false;
+  #isUnreadable = false;
+
+  constructor(parts: SiteRulesParts) {
+    this.#parts = parts;
+  }
+
+  /** The first leader waits a moment for the others, whose rules may take precedence. */
+  get isCurrent(): boolean {
+    if (this.#joinedMs === undefined || this.#isUnreadable) return false;
+    const isAwaiting = this.#parts.rules.site?.awaited !== undefined;
+    this.#hasWaited ||= isAwaiting || this.#isOverdue || this.#unreported().length === 0;
+    return this.#hasWaited;
+  }
+
+  standing(): ReturnType<RuleSharing['standing']> {
+    const { orders, node, single } = this.#parts;
+    const others = this.#parts.replicas().filter((name) => name !== node);
+    const hasAny = hasRules(this.#parts.rules.values);
+    return {
+      otherFiles: others.filter((name) => (orders.shared.get(reportPrefix + name) ?? '') !== ''),
+      oldReplicas:
+        this.#isOverdue && hasAny ? this.#unreported().filter((name) => name !== single()) : [],
+      isUnreadable: this.#isUnreadable,
+    };
+  }
+
+  changed(): void {
+    const text = this.#parts.orders.shared.get(rulesKey);
+    if (text !== this.#there.text) this.#there = { text, site: decode(text) };
+    if (this.#joinedMs !== undefined) this.#adopt();
+  }
+
+  leads(): void {
+    const { rules, logger } = this.#parts;
+    const { site } = rules;
+    if (site?.awaited === undefined || site.awaited.withheld !== undefined) return;
+    const { node } = site.awaited;
+    const withheld = [...this.#parts.withheld()];
+    // `maintain` writes it to etcd, because its revision is higher.
+    rules.adopt({ ...site, revision: site.revision + 1, awaited: { node, withheld } });
+    if (withheld.length === 0) return;
+    const services = withheld.slice(0, 100).map(({ match }) => match.service);
+    logger.warn({ services }, `services stay withheld until the rules of ${node} are known`);
+  }
+
+  async maintain(etcd: EtcdKv): Promise<void> {
+    const { orders, rules, node, clock } = this.#parts;
+    const former = await this.#formerLeader(etcd);
+    const { text, site: there } = this.#there;
+    const wanted = this.#awaiting(this.#preferred(there, former), former);
+    if (wanted !== there && !(await orders.replace(rulesKey, text, encode(wanted)))) {
+      throw new Error('another replica has changed the rules');
+    }
+    this.#adopt();
+    if (this.#joinedMs === undefined && !this.#isUnreadable) await rules.takeExport();
+    const [key, report] = [reportPrefix + node, rules.overridden.join()];
+    const reported = orders.shared.get(key);
+    if (reported !== report) await orders.replace(key, reported, report);
+    this.#joinedMs ??= clock.monotonicMs();
+  }
+
+  async refresh(): Promise<void> {
+    await answered(this.#parts.orders.refresh());
+    if (this.#joinedMs === undefined) throw unshared('this replica is still starting');
+    if (this.#isUnreadable) throw unshared('the rules of the site need a newer version');
+  }
+
+  async publish(site: SiteRules): Promise<void> {
+    const { text, site: there } = this.#there;
+    const isNext = site.revision > (there?.revision ?? 0);
+    if (!isNext || !(await answered(this.#parts.orders.replace(rulesKey, text, encode(site))))) {
+      throw unshared('another replica has changed the rules at the same time');
+    }
+    this.#adopt();
+  }
+
+  get #isOverdue(): boolean {
+    return this.#parts.clock.monotonicMs() - (this.#joinedMs ?? Infinity) >= reportWithinMs;
+  }
+
+  #hasReported(node: string): boolean {
+    return this.#parts.orders.shared.has(reportPrefix + node);
+  }
+
+  #unreported(): readonly string[] {
+    return this.#parts.replicas().filter((name) => !this.#hasReported(name));
+  }
+
+  /** Applies the rules in etcd, unless ours take precedence. */
+  #adopt(): void {
+    const { site } = this.#there;
+    if (site === undefined || this.#remembered(site) !== undefined) return;
+    this.#isUnreadable = !this.#parts.rules.adopt(site);
+  }
+
+  /** Returns the syncer that led last, if its rules were never shared. */
+  async #formerLeader(etcd: EtcdKv): Promise<string | undefined> {
+    const single = this.#parts.single();
+    if (single !== undefined) return single;
+    if (this.#joinedMs !== undefined && this.#unreported().length === 0) return undefined;
+    const { entry } = await etcd.get(epochKey);
+    const node = entry && nodeOfTerm(entry);
+    return node === undefined || this.#hasReported(node) ? undefined : node;
+  }
+
+  /** Returns the rules that we remember, if they are newer than those in etcd: it was lost, or restored. */
+  #remembered(there: SiteRules): SiteRules | undefined {
+    const { site } = this.#parts.rules;
+    return site?.id === there.id && site.revision > there.revision ? site : undefined;
+  }
+
+  /** Returns the rules that the site should have: those in etcd, or ours. */
+  #preferred(there: SiteRules | undefined, former: string | undefined): SiteRules {
+    const { node, rules, orders } = this.#parts;
+    const { values, site: known } = rules;
+    if (there === undefined) {
+      const isFromLeader = former === node;
+      return known ?? { values, id: randomUUID(), revision: 1, isFromLeader, decided: [], node };
+    }
+    const revised = (ours: RuleValues): SiteRules => ({
+      ...there,
+      values: { ...ours, ...pickValues(there.values, there.decided) },
+      revision: Math.max(there.revision, known?.id === there.id ? known.revision : 0) + 1,
+      node,
+    });
+    const isJoining = this.#joinedMs === undefined;
+    if (there.awaited?.node === node || (isJoining && former === node)) {
+      const ours = there.isFromLeader ? stricterValues(there.values, values) : values;
+      const { awaited: _over, ...site } = revised(ours);
+      return { ...site, isFromLeader: true };
+    }
+    const reports = [...orders.shared.keys()].filter((key) => key.startsWith(reportPrefix));
+    const isFounder = isJoining && !this.#hasReported(node) && reports.length < founders;
+    if (!isFounder || there.isFromLeader || known?.id === there.id) {
+      return this.#remembered(there) ?? there;
+    }
+    // etcd was lost, and a new replica was the first in the new one.
+    if (known !== undefined && there.decided.length === 0) return known;
+    const site = revised(stricterValues(there.values, values));
+    return isDeepStrictEqual(site.values, there.values) ? there : site;
+  }
+
+  /** Notes that the rules of the former leader take precedence once it has become a replica of this version. */
+  #awaiting(site: SiteRules, former: string | undefined): SiteRules {
+    const { node, single } = this.#parts;
+    if (former === undefined || former === node || former === site.awaited?.node) return site;
+    const next = { ...site, revision: site.revision + 1, awaited: { node: former } };
+    // The rules of a single syncer replace those of an earlier cluster.
+    if (former === single()) return { ...next, decided: [], isFromLeader: false };
+    return site.awaited === undefined ? next : site;
+  }
+}
+
+function nodeOfTerm(entry: EtcdEntry): string | undefined {
+  try {
+    return readTerm(entry).node;
+  } catch {
+    // No syncer wrote it. The election reports that, but only once this replica may campaign.
+    return undefined;
+  }
+}
+
+function encode(site: SiteRules): string {
+  const text = JSON.stringify(site);
+  return text.length <= plainLength ? text : gzipSync(text).toString('base64');
+}
+
+function decode(text: string | undefined): SiteRules | undefined {
+  if (text === undefined) return undefined;
+  try {
+    const json = text.startsWith('{') ? text : gunzipSync(Buffer.from(text, 'base64')).toString();
+    return siteRulesSchema.parse(JSON.parse(json));
+  } catch {
+    return undefined;
+  }
+}
+
+function unshared(reason: string, cause?: unknown): SyncerError {
+  return new SyncerError('cluster.rules-unshared', { reason }, cause);
+}
+
+async function answered<T>(asked: Promise<T>): Promise<T> {
+  try {
+    return await asked;
+  } catch (cause) {
+    throw unshared(grpcReason(cause), cause);
+  }
+}

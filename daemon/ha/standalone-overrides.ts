@@ -1,0 +1,88 @@
+// Replicas take over the pauses of the syncer in single mode that they will replace, and whether it has withdrawn all
+// copies. They ask it over gossip as long as it runs, because one of them leads as soon as it stops.
+
+import type { GossipPool } from '../mesh/gossip/pool.ts';
+import { isOrder, orderKeys } from '../store/overrides.ts';
+import type { Clock } from '../support/clock.ts';
+import type { Logger } from '../support/logger.ts';
+
+type Orders = ReadonlyMap<string, string>;
+
+/** The payload is the last order that the asker knows, and the answer contains the next ones. */
+const query = 'syncer-single-orders';
+const queryMs = 1_500;
+/** How late the replicas learn of an order. A lower value asks more often. */
+const everyMs = 5_000;
+/** Gossip allows 1,024. */
+const answerBytes = 900;
+
+/** Answers the replicas of our cluster; `state` returns what is stored. */
+export function tellOrders(
+  pool: Pick<GossipPool, 'answer'>,
+  state: () => Promise<Orders>,
+  isReplica: (node: string) => boolean,
+): void {
+  pool.answer(query, async ({ from, payload }) => {
+    if (!isReplica(from)) return undefined;
+    const known = Buffer.from(payload).toString();
+    const next = [...(await state())].filter(([key]) => isTaken(key) && key > known).sort();
+    while (Buffer.byteLength(JSON.stringify(next)) > answerBytes) next.pop();
+    return Buffer.from(JSON.stringify(next));
+  });
+}
+
+/** Asks the syncer in single mode until `signal` aborts, and calls `adopt` with each order, and when it has ended. */
+export function followOrders(
+  parts: {
+    readonly pool: Pick<GossipPool, 'query'>;
+    /** Its name, while there is one. */
+    readonly single: () => string | undefined;
+    readonly adopt: (key: string, value: string | undefined) => void;
+    readonly clock: Clock;
+    readonly logger: Logger;
+  },
+  signal: AbortSignal,
+): void {
+  const { pool, single, adopt, clock, logger } = parts;
+  let known: Orders = new Map();
+
+  /** Returns `undefined` without an answer: it is frozen, or its version is older. */
+  const ask = async (node: string): Promise<Orders | undefined> => {
+    const found = new Map<string, string>();
+    for (let last = ''; ;) {
+      const options = { timeoutMs: queryMs, filterNodes: [node] };
+      const { responses } = await pool.query(query, Buffer.from(last), options);
+      const answer = responses.find(({ from }) => from === node);
+      if (answer === undefined) return undefined;
+      const next = JSON.parse(Buffer.from(answer.payload).toString()) as [string, string][];
+      for (const [key, value] of next) if (isTaken(key)) found.set(key, value);
+      const newest = next.at(-1)?.[0] ?? '';
+      if (newest <= last) return found;
+      last = newest;
+    }
+  };
+
+  const look = async (): Promise<void> => {
+    const node = single();
+    const now = node === undefined ? undefined : await ask(node);
+    if (now === undefined || signal.aborted) return;
+    for (const [key, value] of now) adopt(key, value);
+    for (const key of known.keys()) if (!now.has(key)) adopt(key, undefined);
+    known = now;
+  };
+
+  const tick = (): void => {
+    if (signal.aborted) return;
+    look()
+      .catch((error: unknown) => {
+        logger.debug({ error: String(error) }, 'could not ask for the orders of the single syncer');
+      })
+      .finally(() => clock.after(everyMs, tick));
+  };
+  tick();
+}
+
+/** Closed sites are left out: their copies are gone, and the replicas have never heard of them. */
+function isTaken(key: string): boolean {
+  return isOrder(key) && !key.startsWith(orderKeys.retired);
+}

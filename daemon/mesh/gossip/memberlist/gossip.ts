@@ -1,0 +1,104 @@
+// Sends queued messages to a few random members, and now and then repairs what they missed by a
+// push/pull with one of them (serf.md §6, §7).
+
+import type { Timer } from '../../../support/clock.ts';
+import { StreamError } from '../transport/transport.ts';
+import type { Core } from './core.ts';
+import { GossipPace } from './gossip-schedule.ts';
+import { socketAddress, type Node } from './node.ts';
+import type { Entry } from './node-table.ts';
+import { AnswerError, MergeRefused, pushPull, pushPullScaleMs } from './push-pull.ts';
+
+export class Gossiper {
+  readonly #core: Core;
+  readonly #pace: GossipPace;
+  /** The next regular round with everything, and an early one with news only. */
+  #beat: Timer | undefined;
+  #early: Timer | undefined;
+  #stopped = false;
+
+  constructor(core: Core) {
+    this.#core = core;
+    this.#pace = new GossipPace(core.config.gossipIntervalMs);
+  }
+
+  /**
+   * Called when something was queued. It is sent as soon as the pace allows, and repeated in the
+   * regular rounds.
+   */
+  wake(): void {
+    if (this.#stopped) return;
+    const { clock } = this.#core;
+    this.#beatSoon();
+    if (this.#early !== undefined) return;
+    const nowMs = clock.monotonicMs();
+    this.#early = clock.after(this.#pace.earliestMs(nowMs) - nowMs, () => {
+      this.#early = undefined;
+      const targets = this.#targets();
+      if (targets.length === 0 || !this.#core.packets.sendNews(targets)) return;
+      this.#pace.spend(clock.monotonicMs());
+    });
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#beat?.cancel();
+    this.#early?.cancel();
+  }
+
+  /** Returns the time until the next push/pull, which depends on the size of the pool. */
+  pushPullIntervalMs(): number {
+    const { config, nodes } = this.#core;
+    return pushPullScaleMs(config.pushPullIntervalMs, nodes.size);
+  }
+
+  /** Exchanges the whole state with one random member. */
+  pushPullTick(): void {
+    const { config, nodes, counters, trouble } = this.#core;
+    const [peer] = nodes.pick(1, ({ node }) => node.state === 'alive' && node.name !== config.name);
+    if (peer === undefined) return;
+    const { node } = peer;
+    pushPull(this.#core, socketAddress(node), false).catch((error: unknown) => {
+      counters.add('pushPullsFailed');
+      if (error instanceof MergeRefused) trouble.note('refused-merge', node.name, error.message);
+      else if (!(error instanceof StreamError) && !(error instanceof AnswerError)) {
+        trouble.note('garbage', node.name, String(error));
+      }
+    });
+  }
+
+  /**
+   * Continues with the next round as long as there is something to send and a member to receive it.
+   */
+  #beatSoon(): void {
+    if (this.#stopped) return;
+    const { clock, config, packets } = this.#core;
+    this.#beat ??= clock.after(config.gossipIntervalMs, () => {
+      this.#beat = undefined;
+      const told = this.#targets().filter((target) => packets.sendGossip(target));
+      if (told.length > 0) this.#beatSoon();
+    });
+  }
+
+  /** Returns a few random members that are alive, suspected, or not dead for long. */
+  #targets(): Node[] {
+    const { config, nodes } = this.#core;
+    return nodes
+      .pick(config.gossipNodes, (entry) => this.#isWorthGossip(entry))
+      .map(({ node }) => node);
+  }
+
+  #isWorthGossip({ node, stateChangeMs }: Entry): boolean {
+    const { config, clock } = this.#core;
+    if (node.name === config.name) return false;
+    switch (node.state) {
+      case 'alive':
+      case 'suspect':
+        return true;
+      case 'dead':
+        return clock.monotonicMs() - stateChangeMs <= config.gossipToTheDeadTimeMs;
+      case 'left':
+        return false;
+    }
+  }
+}

@@ -1,0 +1,69 @@
+// Reports invalid input to people: the first of a kind and source at once, those of the next two seconds together, and
+// then one report per minute with the count. The number of sources is limited.
+
+import type { Clock } from '../../../support/clock.ts';
+import { putNewest } from '../../../support/newest.ts';
+import type { Trouble } from './delegate.ts';
+
+/** A flood is over in a moment, and its size should be known then. */
+const soonMs = 2_000;
+const intervalMs = 60_000;
+/** Sources that are remembered. Without this limit, forged sources could fill the memory. */
+const maxSources = 256;
+
+interface Seen {
+  /** Since the last report. */
+  count: number;
+}
+
+export class TroubleLog {
+  readonly #clock: Clock;
+  readonly #report: ((trouble: Trouble) => void) | undefined;
+  readonly #seen = new Map<string, Seen>();
+  #budget = maxSources;
+  #budgetMs = 0;
+
+  constructor(clock: Clock, report: ((trouble: Trouble) => void) | undefined) {
+    this.#clock = clock;
+    this.#report = report;
+  }
+
+  note(code: Trouble['code'], source: string, detail: string): void {
+    const report = this.#report;
+    if (report === undefined) return;
+    const key = `${code} ${source}`;
+    const before = this.#seen.get(key);
+    if (before !== undefined) {
+      before.count += 1;
+      return;
+    }
+    if (!this.#withinBudget()) return;
+    const seen: Seen = { count: 0 };
+    putNewest(this.#seen, key, seen, maxSources);
+    const lookAgain = (delayMs: number): void =>
+      void this.#clock.after(delayMs, () => {
+        if (this.#seen.get(key) !== seen) return;
+        const { count } = seen;
+        if (count === 0 && delayMs === intervalMs) {
+          this.#seen.delete(key);
+          return;
+        }
+        seen.count = 0;
+        if (count > 0) report({ code, source, detail, count });
+        lookAgain(intervalMs);
+      });
+    lookAgain(soonMs);
+    report({ code, source, detail, count: 1 });
+  }
+
+  /** Forged sources can differ each time, so the total number of reports is limited, too. */
+  #withinBudget(): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#budgetMs >= intervalMs) {
+      this.#budgetMs = nowMs;
+      this.#budget = maxSources;
+    }
+    this.#budget -= 1;
+    return this.#budget >= 0;
+  }
+}

@@ -1,0 +1,159 @@
+// A pool in the calling thread. The worker, tests and simulations use it.
+
+import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import type { Clock } from '../../../support/clock.ts';
+import type { Logger } from '../../../support/logger.ts';
+import type { Random } from '../../../support/random.ts';
+import { memberlistConfig } from '../memberlist/config.ts';
+import { Memberlist } from '../memberlist/memberlist.ts';
+import type { GossipPool, PoolEvent, PoolSettings } from '../pool.ts';
+import { decodeKey } from '../serf/keyring-file.ts';
+import { Serf } from '../serf/serf.ts';
+import type { Address, OpenTransport } from '../transport/transport.ts';
+
+export interface InProcessParts {
+  readonly logger: Logger;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly openTransport: OpenTransport;
+}
+
+/** A pool that does not watch the network. It advertises what its owner says, and loopback for a wildcard. */
+export interface MovablePool extends GossipPool {
+  advertise(host: string): Promise<void>;
+}
+
+/**
+ * Returns a pool in the calling thread, so that the member stalls together with the thread. Throws
+ * `KeyringFileError` or `NodeNameError` for invalid settings.
+ */
+export function createInProcessPool(settings: PoolSettings, parts: InProcessParts): MovablePool {
+  return new InProcessPool(settings, parts);
+}
+
+class InProcessPool implements MovablePool {
+  readonly node: string;
+  readonly #settings: PoolSettings;
+  readonly #parts: InProcessParts;
+  readonly #listeners = new Set<(event: PoolEvent) => void>();
+  readonly #answers: Parameters<GossipPool['answer']>[] = [];
+  #serf: Serf | undefined;
+
+  constructor(settings: PoolSettings, parts: InProcessParts) {
+    this.node = settings.node;
+    this.#settings = settings;
+    this.#parts = parts;
+  }
+
+  async start(): Promise<Address> {
+    if (this.#serf !== undefined) throw new Error('the pool has been started already');
+    const { bind, advertise } = this.#settings;
+    const serf = this.#create(
+      await literal(bind),
+      advertise === undefined ? undefined : await literal(advertise),
+    );
+    this.#serf = serf;
+    for (const [name, handler] of this.#answers) serf.answer(name, handler);
+    try {
+      return await serf.start();
+    } catch (error) {
+      this.#serf = undefined;
+      throw error;
+    }
+  }
+
+  members: GossipPool['members'] = () => this.#serf?.members() ?? [];
+
+  join: GossipPool['join'] = async (addresses) => this.#started().join(addresses);
+
+  async leave(): Promise<void> {
+    await this.#serf?.leave();
+  }
+
+  async close(): Promise<void> {
+    await this.#serf?.shutdown();
+  }
+
+  forceLeave: GossipPool['forceLeave'] = async (node, prune) =>
+    this.#started().forceLeave(node, prune);
+
+  ping: GossipPool['ping'] = async (...args) => this.#started().ping(...args);
+
+  setTags: GossipPool['setTags'] = async (tags) => this.#started().setTags(tags);
+
+  advertise: MovablePool['advertise'] = async (host) => this.#started().advertise(host);
+
+  sendEvent: GossipPool['sendEvent'] = async (name, payload, coalesce) =>
+    this.#started().userEvent(name, payload, coalesce);
+
+  query: GossipPool['query'] = async (name, payload, options) =>
+    this.#started().query(name, payload, options);
+
+  answer: GossipPool['answer'] = (name, handler) => {
+    this.#answers.push([name, handler]);
+    this.#serf?.answer(name, handler);
+  };
+
+  keys: GossipPool['keys'] = async (operation, key) => this.#started().keys.run(operation, key);
+
+  setKeys: GossipPool['setKeys'] = async (keys, plain) =>
+    this.#started().setKeys(keys.map(keyNumbered), plain);
+
+  stats: GossipPool['stats'] = async () => this.#started().stats();
+
+  onEvent: GossipPool['onEvent'] = (listener) => {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  };
+
+  #create(bind: Address, advertise: Address | undefined): Serf {
+    const { node, profile, keys, tags } = this.#settings;
+    const { keyringFile, snapshotFile, rejoinAfterLeave, plain } = this.#settings;
+    return new Serf({
+      ...this.#parts,
+      tags,
+      keyringFile,
+      snapshotFile,
+      rejoinAfterLeave,
+      plain,
+      memberlist: memberlistConfig(profile, {
+        name: node,
+        bind,
+        keys: keys.map(keyNumbered),
+        ...(advertise === undefined ? {} : { advertise }),
+      }),
+      createMemberlist: (options) => new Memberlist(options),
+      onEvent: (event) => this.#tell(event),
+    });
+  }
+
+  #tell(event: PoolEvent): void {
+    for (const listener of this.#listeners) {
+      try {
+        listener(event);
+      } catch (error) {
+        this.#parts.logger.error(
+          { event: event.type, error: String(error) },
+          'a listener of the pool failed',
+        );
+      }
+    }
+  }
+
+  #started(): Serf {
+    if (this.#serf === undefined) throw new Error('the pool has not been started');
+    return this.#serf;
+  }
+}
+
+function keyNumbered(key: string, index: number): Uint8Array {
+  return decodeKey(key, `the key ${index + 1} of the pool`);
+}
+
+/** Resolves a name once at the start, because the protocol only has literal addresses. */
+async function literal(address: Address): Promise<Address> {
+  if (isIP(address.host) !== 0) return address;
+  const found = await lookup(address.host);
+  return { host: found.address, port: address.port };
+}

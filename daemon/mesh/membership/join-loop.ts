@@ -1,0 +1,158 @@
+// Keeps this member in the pool: tries the join addresses until one answers, again whenever it finds itself alone,
+// and never gives up.
+
+import { describeError } from '../../../proto/errors.ts';
+import { createTranslator } from '../../../proto/translate.ts';
+import type { GossipPool, JoinFailure, JoinResult } from '../gossip/pool.ts';
+import { backoff } from '../../support/backoff.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { Random } from '../../support/random.ts';
+import { hostPort } from '../../support/address.ts';
+import { createRpcJoin, type AskGossipAddress } from './rpc-join.ts';
+
+/** The state of joining, for health and status. */
+export interface JoinState {
+  readonly addresses: readonly string[];
+  /** `alone` if no address was given; `joining` until one has answered. */
+  readonly state: 'alone' | 'joining' | 'joined';
+  readonly attempts: number;
+  /** Of the last try, per address. */
+  readonly failures: readonly JoinFailure[];
+}
+
+export interface JoinKeeper {
+  readonly state: JoinState;
+  start(): void;
+  stop(): void;
+}
+
+/** Longest pause between two tries. A higher value spares an absent peer, and finds its return later. */
+const maxWaitMs = 30_000;
+/** How often a member that has joined checks that it is not alone. */
+const lookMs = 15_000;
+/**
+ * How often join addresses are contacted that no member has. Gossip forgets whom it has not heard for a day, so after a
+ * longer outage two halves of a pool would never meet again. It may also be a name, or an address before a NAT.
+ */
+const unknownMs = 600_000;
+
+const english = createTranslator('en');
+
+/** Returns the keeper of one pool's membership. `changed` is called after every try. */
+export function createJoinKeeper(
+  pool: Pick<GossipPool, 'node' | 'members' | 'join'>,
+  addresses: readonly string[],
+  parts: {
+    readonly clock: Clock;
+    readonly random: Random;
+    readonly logger: Logger;
+    readonly changed: () => void;
+    readonly askGossipAddress: AskGossipAddress;
+  },
+): JoinKeeper {
+  const joiner = createRpcJoin(pool, parts.askGossipAddress, parts.logger);
+  const waits = backoff({ initialMs: 500, maxMs: maxWaitMs, factor: 2 }, parts.random);
+  let state: JoinState = {
+    addresses,
+    state: addresses.length === 0 ? 'alone' : 'joining',
+    attempts: 0,
+    failures: [],
+  };
+  let timer: Timer | undefined;
+  let stopped = false;
+  let contactedMs = parts.clock.monotonicMs();
+
+  const hasCompany = (): boolean =>
+    pool.members().some(({ name, status }) => name !== pool.node && status === 'alive');
+
+  const next = (delayMs: number): void => {
+    if (!stopped) timer = parts.clock.after(delayMs, () => void look());
+  };
+
+  const look = async (): Promise<void> => {
+    if (hasCompany()) {
+      if (state.state !== 'joined') publish({ ...state, state: 'joined', failures: [] });
+      waits.reset();
+      await callBack();
+      next(lookMs * (0.8 + 0.4 * parts.random.next()));
+      return;
+    }
+    await tryOnce();
+    next(state.state === 'joined' ? lookMs : waits.nextMs());
+  };
+
+  /**
+   * A join address that left may be back without knowing anybody: the first member of a pool joins no one, and gossip
+   * only asks members that failed. While it is really gone, the connection is simply refused.
+   */
+  const callBack = async (): Promise<void> => {
+    const nowMs = parts.clock.monotonicMs();
+    const isDue = nowMs - contactedMs >= unknownMs;
+    if (isDue) contactedMs = nowMs;
+    const known = new Map(
+      pool.members().map(({ address, port, status }) => [hostPort(address, port), status]),
+    );
+    const gone = addresses.filter((address) => {
+      const status = known.get(joiner.gossipAddressOf(address));
+      return status === 'left' || (isDue && status === undefined);
+    });
+    if (gone.length > 0) await joiner.join(gone).catch(() => undefined);
+  };
+
+  const tryOnce = async (): Promise<void> => {
+    const before = state;
+    const result = await joinOrReason();
+    // Joining itself succeeds, too, but finds nobody (a tutorial may start its first node like this).
+    const joined = result.joined > 0 && (hasCompany() || result.failures.length === 0);
+    publish({
+      addresses,
+      state: joined ? 'joined' : 'joining',
+      attempts: before.attempts + 1,
+      failures: result.failures,
+    });
+    for (const failure of result.failures) report(failure, before.failures);
+  };
+
+  /** An engine that cannot join now, for example while it restarts, counts as a failure. */
+  const joinOrReason = async (): Promise<JoinResult> => {
+    try {
+      return await joiner.join(addresses);
+    } catch (error) {
+      const detail = error instanceof Error ? error.message : String(error);
+      const failures = addresses.map(
+        (address) => ({ address, reason: 'unreachable', detail }) as const,
+      );
+      return { joined: 0, failures };
+    }
+  };
+
+  const report = (failure: JoinFailure, before: readonly JoinFailure[]): void => {
+    const known = before.some(
+      (old) => old.address === failure.address && old.reason === failure.reason,
+    );
+    const level = known ? 'debug' : 'warn';
+    const { address, reason, detail } = failure;
+    const error = { code: `join.${reason}`, parameters: { address, detail } } as const;
+    const { text, remedy } = describeError(error, english);
+    parts.logger[level]({ ...failure }, `cannot join ${address}: ${text} ${remedy}`);
+  };
+
+  const publish = (changed: JoinState): void => {
+    state = changed;
+    parts.changed();
+  };
+
+  return {
+    get state() {
+      return state;
+    },
+    start() {
+      if (addresses.length > 0) void look();
+    },
+    stop() {
+      stopped = true;
+      timer?.cancel();
+    },
+  };
+}

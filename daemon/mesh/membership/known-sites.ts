@@ -1,0 +1,61 @@
+// The addresses at which other sites were last seen. `syncer doctor` tries them when gossip has forgotten a site, or
+// the daemon is stopped.
+
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import * as z from 'zod';
+import { writeJson } from '../../support/write-json.ts';
+import type { PoolMember } from '../gossip/pool.ts';
+import { hostPort } from '../../support/address.ts';
+import { readTags } from './tags.ts';
+
+const fileName = 'sites.json';
+
+const placeSchema = z.object({
+  node: z.string(),
+  /** Missing for a site outside the pool (`peers.static`). */
+  gossip: z.string().optional(),
+  rpc: z.string(),
+  tls: z.boolean(),
+});
+const fileSchema = z.object({ sites: z.array(z.tuple([z.string(), z.array(placeSchema)])) });
+
+export type SyncerPlace = z.output<typeof placeSchema>;
+export type KnownSites = ReadonlyMap<string, readonly SyncerPlace[]>;
+
+export function readKnownSites(dataDir: string): KnownSites {
+  try {
+    const text = readFileSync(path.join(dataDir, fileName), 'utf8');
+    return new Map(fileSchema.parse(JSON.parse(text)).sites);
+  } catch {
+    // The file is missing or damaged, and the daemon writes it again.
+    return new Map();
+  }
+}
+
+/** Throws `data-dir.unusable`. */
+export function writeKnownSites(dataDir: string, sites: KnownSites): void {
+  writeJson(dataDir, fileName, { sites: [...sites] });
+}
+
+/** Returns the syncers of each site. Those that have left count only if their site has no others. */
+export function sitesInPool(members: readonly PoolMember[]): KnownSites {
+  const syncers = members.flatMap((member) => {
+    const tags = readTags(member);
+    return tags === undefined || tags.api === 0 || tags.claim === 'duplicate'
+      ? []
+      : [{ member, tags }];
+  });
+  return new Map(
+    [...Map.groupBy(syncers, ({ tags }) => tags.cluster)].map(([cluster, all]) => {
+      const present = all.filter(({ member }) => member.status !== 'left');
+      const places = (present.length > 0 ? present : all).map(({ member, tags }) => ({
+        node: member.name,
+        gossip: hostPort(member.address, member.port),
+        rpc: hostPort(member.address, tags.rpcPort),
+        tls: tags.tls,
+      }));
+      return [cluster, places];
+    }),
+  );
+}

@@ -1,0 +1,96 @@
+import { expect, it } from 'vitest';
+import type { GossipPool, PoolEvent, PoolMember } from '../gossip/pool.ts';
+import { silentLogger } from '../../support/logger.ts';
+import { seededRandom } from '../../support/random.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { createMembership } from './membership.ts';
+import { writeTags, type SyncerTags } from './tags.ts';
+
+const claim = { tag: { rank: 2, startedMs: 1 }, start: () => undefined, stop: () => undefined };
+const tagsOf = (name: string): SyncerTags => {
+  return {
+    cluster: name,
+    registry: name,
+    rpcPort: 1,
+    tls: false,
+    clusterPort: 0,
+    api: 1,
+    claim: claim.tag,
+  };
+};
+const member = (name: string, status: PoolMember['status']): PoolMember => ({
+  ...{ name, address: '10.0.0.1', port: 2, status, roundTripMs: undefined, sinceMs: 0 },
+  tags: writeTags(tagsOf(name)),
+});
+
+it('publishes no sample of a registry that does not answer: its replicas would seem to use another one', () => {
+  const samples: (string | undefined)[] = [];
+  const pool = {
+    node: 'a',
+    members: () => [],
+    onEvent: () => () => undefined,
+    sendEvent: () => Promise.resolve(),
+    setTags: (tags: Readonly<Record<string, string>>) => {
+      samples.push(tags['syncer-holds']);
+      return Promise.resolve();
+    },
+  } as Partial<GossipPool> as GossipPool;
+  const clock = new VirtualClock();
+  let sample = '';
+  const membership = createMembership({
+    askGossipAddress: async () => undefined,
+    ...{ pool, own: tagsOf('a'), registrySample: () => sample, joinAddresses: [] },
+    source: { cluster: 'a', revision: 0, onChange: () => () => undefined } as never,
+    connector: { connect: () => undefined, disconnect: () => undefined },
+    isLeader: () => true,
+    claim,
+    ...{ clock, random: seededRandom(1), logger: silentLogger },
+  });
+  membership.start();
+  for (const now of ['', '1.2', '1.2', '', '', '1.2']) {
+    sample = now;
+    clock.advance(5_000);
+  }
+  expect(samples).toEqual(['1.2', undefined, '1.2']);
+  membership.stop();
+});
+
+it('stays connected to a site that gossip has not heard for a day, but not to one that left or was renamed', () => {
+  let members: readonly PoolMember[] = ['a', 'b', 'c', 'd'].map((name) => member(name, 'alive'));
+  let tell: (event: PoolEvent) => void = () => undefined;
+  const pool = {
+    node: 'a',
+    members: () => members,
+    onEvent: (listener: typeof tell) => {
+      tell = listener;
+      return () => undefined;
+    },
+    sendEvent: () => Promise.resolve(),
+  } as Partial<GossipPool> as GossipPool;
+  const ended: string[] = [];
+  const membership = createMembership({
+    askGossipAddress: async () => undefined,
+    ...{ pool, own: tagsOf('a'), registrySample: () => '', joinAddresses: [] },
+    source: { cluster: 'a', revision: 0, onChange: () => () => undefined } as never,
+    connector: {
+      connect: () => undefined,
+      disconnect: (cluster) => ended.push(cluster),
+    },
+    isLeader: () => true,
+    claim,
+    ...{ clock: new VirtualClock(), random: seededRandom(1), logger: silentLogger },
+  });
+  membership.start();
+  members = [
+    member('a', 'alive'),
+    member('b', 'failed'),
+    member('c', 'left'),
+    member('d', 'failed'),
+  ];
+  tell({ type: 'member-left', member: member('c', 'left') });
+  const renamed = { ...member('d', 'alive'), tags: writeTags(tagsOf('new')) };
+  members = [member('a', 'alive'), renamed];
+  tell({ type: 'member-reaped', member: member('b', 'failed') });
+  expect(ended).toEqual(['c', 'd']);
+  membership.stop();
+});

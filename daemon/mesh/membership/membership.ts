@@ -1,0 +1,247 @@
+// Turns the members of the pool into the clusters to replicate with: joins, announces, and tells replication where to
+// connect.
+
+import type { GossipPool, PoolEvent, PoolTrouble } from '../gossip/pool.ts';
+import type { ExportSource } from '../../model/records.ts';
+import { hasDrifted, hashesIn } from '../../model/registry-sample.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import { putNewest } from '../../support/newest.ts';
+import type { Random } from '../../support/random.ts';
+import { createAnnouncer } from './announcer.ts';
+import type { Claim } from './claim.ts';
+import { createJoinKeeper, type JoinState } from './join-loop.ts';
+import { viewPool, type Doubles, type IdentityConflict, type PoolView } from './peers.ts';
+import { RegistryLikeness } from './registry-likeness.ts';
+import type { AskGossipAddress } from './rpc-join.ts';
+import { readTags, writeTags, type SyncerTags } from './tags.ts';
+
+/** The part of replication that membership controls. */
+export interface PeerConnector {
+  connect(peer: {
+    readonly cluster: string;
+    readonly addresses: readonly string[];
+    readonly tls: boolean;
+    readonly registry: string;
+  }): void;
+  /** `left` is true if the cluster has announced its departure. */
+  disconnect(cluster: string, left: boolean): void;
+}
+
+export interface MembershipOptions {
+  readonly pool: GossipPool;
+  /** What we publish about ourselves in the pool. */
+  readonly own: SyncerTags;
+  /** A sample of what our registry holds. Empty while unknown. */
+  readonly registrySample: () => string;
+  readonly claim: Pick<Claim, 'tag' | 'start' | 'stop'>;
+  readonly joinAddresses: readonly string[];
+  readonly askGossipAddress: AskGossipAddress;
+  readonly source: ExportSource;
+  readonly connector: PeerConnector;
+  readonly isLeader: () => boolean;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+export interface SeenTrouble extends PoolTrouble {
+  readonly lastMs: number;
+}
+
+export interface Membership {
+  readonly view: PoolView;
+  readonly join: JoinState;
+  /** Problems of the last minutes, one per code and source, the newest last. */
+  troubles(): readonly SeenTrouble[];
+  start(): void;
+  stop(): void;
+  onChange(listener: () => void): () => void;
+}
+
+/** How long a problem is shown after it was last seen. */
+const troubleShownMs = 300_000;
+/** Problems remembered at a time. More are a flood, which the pool's figures count. */
+const troublesKept = 256;
+
+/** How often a sample of our registry is taken. A higher value delays the warning about two sites with one name. */
+const sampleEveryMs = 5_000;
+
+/** Returns the membership of one started pool. */
+export function createMembership(options: MembershipOptions): Membership {
+  const { pool, own, claim, connector, clock, logger } = options;
+  const pins = new Map<string, string>();
+  const listeners = new Set<() => void>();
+  /** The clusters that replication connects to, with the names of their syncers. */
+  const connected = new Map<string, readonly string[]>();
+  const troubles = new Map<string, SeenTrouble>();
+  const named = new Set<string>();
+  const likeness = new RegistryLikeness(clock);
+  const self = { cluster: own.cluster, registry: own.registry, node: pool.node };
+  /** Our published sample. */
+  let holds = '';
+  let published = JSON.stringify(writeTags(own));
+  /** The address of each member at the last look. */
+  let lastAddresses = new Map<string, string>();
+  let sampleTimer: Timer | undefined;
+  let view: PoolView = { peers: [], conflicts: [], replicas: [] };
+  let stopListening: (() => void) | undefined;
+
+  const changed = (): void => {
+    for (const listener of listeners) listener();
+  };
+  const joinKeeper = createJoinKeeper(pool, options.joinAddresses, { ...options, changed });
+  const announcer = createAnnouncer(pool, options.source, options);
+
+  const look = (): void => {
+    const members = pool.members();
+    lastAddresses = new Map(members.map(({ name, address }) => [name, address]));
+    likeness.see(members);
+    view = viewPool(members, self, pins, likeness);
+    const present = new Set<string>();
+    const clusterOf = new Map(members.map((member) => [member.name, readTags(member)?.cluster]));
+    const clusters = new Set(clusterOf.values());
+    for (const { cluster, addresses, tls, registry, presence, replicates } of view.peers) {
+      if (!replicates || presence === 'left') continue;
+      present.add(cluster);
+      const syncers = members.filter(({ name }) => clusterOf.get(name) === cluster);
+      connected.set(
+        cluster,
+        syncers.map(({ name }) => name),
+      );
+      connector.connect({ cluster, addresses, tls, registry });
+    }
+    for (const [cluster, syncers] of connected) {
+      if (present.has(cluster)) continue;
+      const isRenamed = !clusters.has(cluster) && syncers.some((name) => clusterOf.has(name));
+      // Gossip forgets a member that it has not heard for a day. If only gossip is blocked, its stream still works,
+      // and if the site was away, it may come back to its address.
+      if (!clusters.has(cluster) && !isRenamed) continue;
+      connected.delete(cluster);
+      const left = view.peers.some((peer) => peer.cluster === cluster && peer.presence === 'left');
+      connector.disconnect(cluster, left || isRenamed);
+    }
+    for (const conflict of view.conflicts) nameConflict(conflict);
+    for (const double of view.doubles ?? []) nameDouble(double);
+    changed();
+  };
+
+  const nameConflict = (conflict: IdentityConflict): void => {
+    const key = `${conflict.cluster} ${conflict.refusedMembers.join(' ')}`;
+    if (named.has(key)) return;
+    named.add(key);
+    logger.error(
+      { ...conflict },
+      `two sites use the name '${conflict.cluster}': ${conflict.refusedMembers.join(', ')} ` +
+        `is refused; give each site its own --cluster-name, or see “syncer status”`,
+    );
+  };
+
+  const nameDouble = ({ cluster, beside, members }: Doubles): void => {
+    const key = `${beside} ${cluster} ${members.join(' ')}`;
+    if (named.has(key)) return;
+    named.add(key);
+    logger.error(
+      { cluster, beside, members },
+      `${members.join(', ')} of '${cluster}' uses the same registry as '${beside}'; ` +
+        `stop one of the two, or make them replicas of one cluster`,
+    );
+  };
+
+  /** Publishes our tags if they have changed. A failure is tried again with the next call. */
+  const publish = (): void => {
+    // A clone recognises itself by our sample, so the first one does not wait for `sample`.
+    if (hashesIn(holds).length === 0) holds = options.registrySample();
+    const tags = writeTags({ ...own, claim: claim.tag, ...(holds === '' ? {} : { holds }) });
+    if (JSON.stringify(tags) === published) return;
+    published = JSON.stringify(tags);
+    pool.setTags(tags).catch((error: unknown) => {
+      published = '';
+      logger.debug({ error: String(error) }, 'the tags could not be renewed');
+    });
+  };
+
+  /** Publishes the sample of our registry, and compares again once the others' samples have settled. */
+  const sample = (): void => {
+    sampleTimer = clock.after(sampleEveryMs, sample);
+    const now = options.registrySample();
+    // While our registry is unknown, an outdated sample would look like that of another one.
+    if (hasDrifted(holds, now)) holds = now;
+    publish();
+    if (likeness.isDue) look();
+  };
+
+  const take = (event: PoolEvent): void => {
+    switch (event.type) {
+      case 'user-event':
+      case 'namesake':
+        return;
+      case 'trouble':
+        remember(event.trouble);
+        break;
+      case 'evicted':
+        remember({ code: 'name-conflict', source: pool.node, detail: event.detail, count: 1 });
+        break;
+      case 'member-joined':
+      case 'member-failed':
+      case 'member-left':
+      case 'member-reaped':
+        logger.info(
+          { member: event.member.name, address: event.member.address, status: event.member.status },
+          `${event.type.replace('-', ' ')}: ${event.member.name}`,
+        );
+        look();
+        return;
+      case 'member-updated': {
+        const { name, address } = event.member;
+        const from = lastAddresses.get(name) ?? address;
+        if (from === address) logger.debug({ member: name }, `member updated: ${name}`);
+        else logger.info({ member: name, address, from }, `member moved to ${address}: ${name}`);
+        look();
+        return;
+      }
+    }
+    changed();
+  };
+
+  const remember = (trouble: PoolTrouble): void => {
+    const key = `${trouble.code} ${trouble.source}`;
+    const count = trouble.count + (troubles.get(key)?.count ?? 0);
+    putNewest(troubles, key, { ...trouble, count, lastMs: clock.nowMs() }, troublesKept);
+    logger.warn({ ...trouble }, `gossip: ${trouble.detail}`);
+  };
+
+  return {
+    get view() {
+      return view;
+    },
+    get join() {
+      return joinKeeper.state;
+    },
+    troubles() {
+      const since = clock.nowMs() - troubleShownMs;
+      return [...troubles.values()].filter(({ lastMs }) => lastMs >= since);
+    },
+    start() {
+      stopListening = pool.onEvent(take);
+      look();
+      joinKeeper.start();
+      announcer.start();
+      sample();
+      claim.start(pool, publish);
+    },
+    stop() {
+      stopListening?.();
+      joinKeeper.stop();
+      announcer.stop();
+      claim.stop();
+      sampleTimer?.cancel();
+    },
+    onChange(listener) {
+      listeners.add(listener);
+      return () => {
+        listeners.delete(listener);
+      };
+    },
+  };
+}

@@ -1,0 +1,228 @@
+// Groups the members of the pool into clusters to replicate with: a pure function, run again on every change.
+
+import type { PoolMember } from '../gossip/pool.ts';
+import { hostPort } from '../../support/address.ts';
+import { describeMember } from './claim.ts';
+import type { RegistryLikeness } from './registry-likeness.ts';
+import { readTags, type SyncerTags } from './tags.ts';
+import { compareText } from '../../support/compare-strings.ts';
+
+/** A cluster as the pool shows it. */
+export interface PeerCluster {
+  readonly cluster: string;
+  readonly registry: string;
+  /** RPC addresses (`host:port`) of the members to dial, live ones first; the order is stable. */
+  readonly addresses: readonly string[];
+  readonly tls: boolean;
+  /** `live`: a member is alive; `silent`: all have failed; `left`: all have announced leaving. */
+  readonly presence: 'live' | 'silent' | 'left';
+  /** False for Go syncers, which are shown but not replicated with. */
+  readonly replicates: boolean;
+}
+
+/** Two sites with the same cluster name. Replicating with both would mix their registries. */
+export interface IdentityConflict {
+  readonly cluster: string;
+  /** The registry identity that keeps the name, and the members that have it. */
+  readonly kept: string;
+  readonly keptMembers: readonly string[];
+  readonly refusedMembers: readonly string[];
+  /** Whether it is our own name, so that we are one of the two sites. */
+  readonly own: boolean;
+}
+
+/** Syncers that use the registry of another syncer without being its replicas. */
+export interface Doubles {
+  /** Their cluster. It equals `beside` if several single syncers use one registry. */
+  readonly cluster: string;
+  /** The cluster whose registry they use: ours, or another one. */
+  readonly beside: string;
+  readonly members: readonly string[];
+}
+
+export interface PoolView {
+  readonly peers: readonly PeerCluster[];
+  readonly conflicts: readonly IdentityConflict[];
+  /** Missing if there are none. */
+  readonly doubles?: readonly Doubles[];
+  /** Replicas of our own cluster, including this one. */
+  readonly replicas: readonly PoolMember[];
+}
+
+interface Candidate {
+  readonly member: PoolMember;
+  readonly tags: SyncerTags;
+}
+
+/** Compares the registries of members, by name. */
+export type CompareRegistries = Pick<RegistryLikeness, 'compare' | 'akin'>;
+
+const neverCompared: CompareRegistries = { compare: () => undefined, akin: () => new Set() };
+
+/**
+ * Groups the pool by cluster. `pins` keeps the registry identity that each cluster name was first seen with. A member
+ * that comes later with another registry is refused and reported. The contents of two registries count more than their
+ * addresses. A member that calls itself a duplicate (claim.ts) is refused even if it is the only one.
+ */
+export function viewPool(
+  members: readonly PoolMember[],
+  own: { readonly cluster: string; readonly registry: string; readonly node?: string },
+  pins: Map<string, string>,
+  registries: CompareRegistries = neverCompared,
+): PoolView {
+  const byCluster = new Map<string, Candidate[]>();
+  for (const member of [...members].sort((a, b) => compareText(a.name, b.name))) {
+    const tags = readTags(member);
+    if (tags === undefined || member.status === 'none') continue;
+    const list = byCluster.get(tags.cluster);
+    if (list === undefined) byCluster.set(tags.cluster, [{ member, tags }]);
+    else list.push({ member, tags });
+  }
+  const peers: PeerCluster[] = [];
+  const conflicts: IdentityConflict[] = [];
+  const doubles: Doubles[] = [];
+  const isAlone = byCluster
+    .get(own.cluster)
+    ?.some(({ member, tags }) => member.name === own.node && tags.clusterPort === 0);
+  const isDuplicate = members.some(
+    (member) => member.name === own.node && readTags(member)?.claim === 'duplicate',
+  );
+  let replicas: readonly PoolMember[] = [];
+  for (const [cluster, all] of byCluster) {
+    const candidates = all.filter(({ tags }) => tags.claim !== 'duplicate');
+    // Others that use our name are refused, unless we are the duplicate.
+    const kept = cluster === own.cluster ? own.registry : pinFor(cluster, candidates, pins);
+    const keeper = cluster === own.cluster ? own.node : keeperOf(cluster, kept, candidates, pins);
+    const belongs = ({ member, tags }: Candidate): boolean => {
+      const isKeeper = keeper === undefined || member.name === keeper;
+      const likeness = isKeeper ? undefined : registries.compare(keeper, member.name);
+      // The last sample of a member that is gone is out of date.
+      const areLive = isLive(member) && candidates.some((one) => isNamed(one, keeper));
+      if (likeness === 'other' && areLive) return false;
+      return likeness === 'same' || agrees(tags, kept);
+    };
+    const accepted =
+      isDuplicate && cluster === own.cluster ? candidates : candidates.filter(belongs);
+    // Only live members can be in conflict.
+    const refused = all.filter((one) => isLive(one.member) && !accepted.includes(one));
+    if (refused.length > 0) {
+      conflicts.push({
+        cluster,
+        kept,
+        keptMembers: accepted.filter(({ member }) => isLive(member)).map(nameOf),
+        refusedMembers: refused.map(nameOf),
+        own: cluster === own.cluster,
+      });
+    }
+    if (cluster === own.cluster) replicas = isDuplicate ? [] : accepted.map(({ member }) => member);
+    else if (accepted.length > 0) peers.push(peerOf(cluster, kept, accepted));
+    const { node } = own;
+    const beside = accepted.filter(({ member, tags }) => {
+      if (node === undefined || member.name === node || !isLive(member)) return false;
+      const isReplica = cluster === own.cluster && !(tags.clusterPort === 0 && isAlone === true);
+      return !isReplica && registries.compare(node, member.name) === 'same';
+    });
+    if (beside.length > 0) {
+      doubles.push({ cluster, beside: own.cluster, members: beside.map(nameOf) });
+    }
+  }
+  doubles.push(...doublesElsewhere(byCluster, peers, registries));
+  return { peers, conflicts, replicas, ...(doubles.length === 0 ? {} : { doubles }) };
+}
+
+/** Returns other clusters that use the same registry. */
+function doublesElsewhere(
+  byCluster: ReadonlyMap<string, readonly Candidate[]>,
+  peers: readonly PeerCluster[],
+  registries: CompareRegistries,
+): readonly Doubles[] {
+  const speakers = peers.flatMap(({ cluster }) => {
+    const speaker = byCluster.get(cluster)?.find(({ member }) => isLive(member));
+    return speaker === undefined ? [] : [{ cluster, speaker }];
+  });
+  return speakers.flatMap(({ cluster, speaker }, index) => {
+    const { name } = speaker.member;
+    const akin = registries.akin(name);
+    if (akin.size === 0) return [];
+    const first = speakers
+      .slice(0, index)
+      .map((other) => ({ cluster: other.cluster, name: other.speaker.member.name }))
+      .find((other) => akin.has(other.name) && registries.compare(other.name, name) === 'same');
+    return first === undefined
+      ? []
+      : [{ cluster, beside: first.cluster, members: [nameOf(speaker)] }];
+  });
+}
+
+/** Returns the member whose registry owns the cluster name. It stays the same as long as it is present. */
+function keeperOf(
+  cluster: string,
+  kept: string,
+  candidates: readonly Candidate[],
+  pins: Map<string, string>,
+): string | undefined {
+  const key = `${cluster}\n`;
+  const present = candidates.filter(
+    ({ member, tags }) => member.status !== 'left' && agrees(tags, kept),
+  );
+  const before = present.find(({ member }) => member.name === pins.get(key));
+  const keeper = before ?? present.find(({ member }) => isLive(member)) ?? present[0];
+  if (keeper !== undefined) pins.set(key, keeper.member.name);
+  return keeper?.member.name;
+}
+
+function peerOf(cluster: string, registry: string, candidates: readonly Candidate[]): PeerCluster {
+  const live = candidates.filter(({ member }) => isLive(member));
+  const silent = candidates.filter(({ member }) => member.status === 'failed');
+  const dialled = [...live, ...silent];
+  const speaker = live[0] ?? silent[0] ?? candidates[0];
+  return {
+    cluster,
+    registry,
+    addresses: dialled.map(({ member, tags }) => hostPort(member.address, tags.rpcPort)),
+    tls: speaker?.tags.tls ?? false,
+    presence: live.length > 0 ? 'live' : silent.length > 0 ? 'silent' : 'left',
+    replicates: (speaker?.tags.api ?? 0) > 0,
+  };
+}
+
+/**
+ * Returns the registry identity that owns a cluster name: the one first seen, otherwise that of the first live member.
+ * Another one can take over only when all members of the first have left. A failed site keeps its name: otherwise a
+ * site with an empty registry could pass for it.
+ */
+function pinFor(
+  cluster: string,
+  candidates: readonly Candidate[],
+  pins: Map<string, string>,
+): string {
+  const pinned = pins.get(cluster);
+  const present = candidates.filter(({ member }) => member.status !== 'left');
+  if (
+    pinned !== undefined &&
+    (present.length === 0 || present.some(({ tags }) => agrees(tags, pinned)))
+  ) {
+    return pinned;
+  }
+  const first = present.find(({ member }) => isLive(member)) ?? candidates[0];
+  const chosen = first?.tags.registry ?? '';
+  if (chosen !== '') pins.set(cluster, chosen);
+  return chosen;
+}
+
+/** A member that does not announce its registry, like a Go syncer, is always accepted. */
+function agrees(tags: SyncerTags, registry: string): boolean {
+  return tags.registry === '' || registry === '' || tags.registry === registry;
+}
+
+function isLive(member: PoolMember): boolean {
+  return member.status === 'alive' || member.status === 'leaving';
+}
+
+function isNamed({ member }: Candidate, name: string | undefined): boolean {
+  return member.name === name && isLive(member);
+}
+
+function nameOf({ member }: Candidate): string {
+  return describeMember(member);
+}

@@ -1,0 +1,126 @@
+// The tags by which syncers recognise each other in the pool. The first four are the Go syncer's
+// (go-syncer.md §2), so that both kinds share a pool; the others are ours.
+
+import { hash } from 'node:crypto';
+import { runIdTag, type PoolMember } from '../gossip/pool.ts';
+import { isLoopback } from '../../support/address.ts';
+
+const keys = {
+  cluster: 'syncer-cluster-name',
+  clusterPort: 'syncer-cluster-port',
+  rpcPort: 'syncer-rpc-port',
+  tls: 'syncer-tls-enabled',
+  /** The highest supported version of `syncer.replication`. The Go syncer has none. */
+  api: 'syncer-api',
+  /** The registry that the member uses (`registryIdentity`). */
+  registry: 'syncer-registry',
+  /** A sample of what that registry holds (model/registry-sample.ts). */
+  holds: 'syncer-holds',
+  /** The version of the etcd that a replica runs. */
+  etcd: 'syncer-etcd',
+  /** Present if that etcd can use TLS. */
+  etcdTls: 'syncer-etcd-tls',
+  /** The version of the syncer. */
+  version: 'syncer-version',
+  /** Its claim to the cluster name (claim.ts). */
+  claim: 'syncer-claim',
+} as const;
+
+/** `duplicate`: it has given way to another syncer with its cluster name, and nobody may follow it. */
+export type ClaimTag = 'duplicate' | { readonly rank: number; readonly startedMs: number };
+
+/** What a syncer publishes about itself in the pool. */
+export interface SyncerTags {
+  readonly cluster: string;
+  readonly rpcPort: number;
+  readonly tls: boolean;
+  readonly clusterPort: number;
+  /** 0 for a Go syncer, which does not support our replication. */
+  readonly api: number;
+  /** Empty if it is not published. */
+  readonly registry: string;
+  /** Missing if it is not published, or not known now. */
+  readonly holds?: string;
+  /** Missing if it runs none of its own, or does not publish it. */
+  readonly etcd?: string;
+  /** Set if its etcd can use TLS: it has a key of a closed pool, and its version supports that. */
+  readonly etcdTls?: boolean;
+  /** Missing if it is older than this tag. */
+  readonly version?: string;
+  /** Missing if it is older than this tag. */
+  readonly claim?: ClaimTag;
+  /** Random for each start. Only gossip reads it. */
+  readonly runId?: string;
+}
+
+/** Returns the tags of a member, ≤ 512 bytes encoded for any sane cluster name. */
+export function writeTags(tags: SyncerTags): Readonly<Record<string, string>> {
+  return {
+    [keys.cluster]: tags.cluster,
+    [keys.clusterPort]: String(tags.clusterPort),
+    [keys.rpcPort]: String(tags.rpcPort),
+    [keys.tls]: String(tags.tls),
+    [keys.api]: String(tags.api),
+    [keys.registry]: tags.registry,
+    ...(tags.holds === undefined ? {} : { [keys.holds]: tags.holds }),
+    ...(tags.etcd === undefined ? {} : { [keys.etcd]: tags.etcd }),
+    ...(tags.etcdTls === true ? { [keys.etcdTls]: 'true' } : {}),
+    ...(tags.version === undefined ? {} : { [keys.version]: tags.version }),
+    ...(tags.claim === undefined ? {} : { [keys.claim]: claimText(tags.claim) }),
+    ...(tags.runId === undefined ? {} : { [runIdTag]: tags.runId }),
+  };
+}
+
+/** Reads the tags of a member; `undefined` if it is not a syncer but a plain serf agent. */
+export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefined {
+  const { tags } = member;
+  const cluster = tags[keys.cluster];
+  const rpcPort = portOf(tags[keys.rpcPort]);
+  if (cluster === undefined || cluster === '' || rpcPort === 0) return undefined;
+  const { [keys.holds]: holds, [keys.etcd]: etcd, [keys.version]: version } = tags;
+  return {
+    cluster,
+    rpcPort,
+    tls: tags[keys.tls] === 'true',
+    clusterPort: portOf(tags[keys.clusterPort]),
+    api: Number.parseInt(tags[keys.api] ?? '0', 10) || 0,
+    registry: tags[keys.registry] ?? '',
+    ...(holds === undefined ? {} : { holds }),
+    ...(etcd === undefined ? {} : { etcd }),
+    ...(tags[keys.etcdTls] === 'true' ? { etcdTls: true } : {}),
+    ...(version === undefined ? {} : { version }),
+    ...claimOf(tags[keys.claim] ?? ''),
+  };
+}
+
+function claimText(claim: ClaimTag): string {
+  return claim === 'duplicate'
+    ? claim
+    : `${claim.rank}.${Math.round(claim.startedMs).toString(36)}`;
+}
+
+function claimOf(text: string): Pick<SyncerTags, 'claim'> {
+  if (text === 'duplicate') return { claim: text };
+  const [, rank, started] = /^(\d)\.([\da-z]+)$/.exec(text) ?? [];
+  if (started === undefined) return {};
+  return { claim: { rank: Number(rank), startedMs: Number.parseInt(started, 36) } };
+}
+
+function portOf(text: string | undefined): number {
+  const port = Number(text ?? '');
+  return Number.isInteger(port) && port > 0 && port < 65_536 ? port : 0;
+}
+
+/**
+ * Returns a short identity of the registry that a syncer uses: equal for the replicas of one cluster, different for
+ * two sites. A loopback address is another registry on every machine, so it counts as the address of the machine that
+ * uses it. The Go syncer only hashed the text, and took two sites with the default address for one cluster.
+ */
+export function registryIdentity(addresses: readonly string[], ownHost: string): string {
+  const places = addresses.map((address) => {
+    const url = new URL(address);
+    const host = isLoopback(url.hostname) ? ownHost : url.hostname.toLowerCase();
+    return `${url.protocol}//${host}:${url.port}${url.pathname.replace(/\/+$/, '')}`;
+  });
+  return hash('sha1', places.sort().join(','), 'hex').slice(0, 12);
+}

@@ -1,0 +1,35 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { readCode } from './trust/code.ts';
+import { makeSiteKey } from './trust/site-key.ts';
+import { consentText } from './trust/statement.ts';
+import { silentLogger } from '../support/logger.ts';
+import { seededRandom } from '../support/random.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
+import { openDesk } from './pool-admin.ts';
+import { placeWith, tokens } from './security-mode.fixture.ts';
+
+it('applies an expulsion that became known while gossip was starting', async () => {
+  const place = await placeWith({ 'cluster-name': 'a' }, 'pool.json');
+  const pool = place.pool!;
+  const key = makeSiteKey();
+  const secret = Buffer.from(readCode(pool.invite(['10.0.0.1:2'], 60_000).code).secret);
+  const consent = key.sign(consentText('b'));
+  pool.admit({ secret, site: 'b', node: 'b', root: key.root, replica: false, consent }, '10.0.0.2');
+  pool.expel('b', true);
+
+  let keys = place.gossip.keys;
+  const gossip = {
+    members: () => [],
+    setKeys: async (now: readonly string[]) => void (keys = now),
+  };
+  const closed: string[] = [];
+  const clock = new VirtualClock();
+  const desk = openDesk({
+    ...{ config: place.config, place, gossip: gossip as never, rpcPort: 2, tokens },
+    ...{ closeSite: (site) => void closed.push(site), restart: () => undefined },
+    ...{ clock, random: seededRandom(1), logger: silentLogger },
+  });
+  onTestFinished(() => desk.stop());
+  clock.advance(10_000);
+  expect({ keys, closed }).toEqual({ keys: [pool.keys[0]?.key], closed: ['b'] });
+});

@@ -1,0 +1,263 @@
+// What people do with a closed pool: invite, join, expel, secure.
+
+import { SyncerError, wrongArgument } from '../../proto/errors.ts';
+import type { Pool } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { Config } from '../config/schema.ts';
+import type { PoolDesk } from '../api/control/ports.ts';
+import type { GossipPool, PoolMember } from './gossip/pool.ts';
+import { hostPort, isWildcard } from '../support/address.ts';
+import { readTags } from './membership/tags.ts';
+import { foundPool } from './trust/enrolment.ts';
+import { ClosedPool } from './trust/closed-pool.ts';
+import { startExchange, type Acquaintance, type Exchange } from './trust/exchange.ts';
+import { keepRing } from './trust/gossip-keys.ts';
+import { joinPool } from './trust/join.ts';
+import type { Neighbour } from './trust/pool-file.ts';
+import { shareTokens, type TokenList } from './trust/shared-tokens.ts';
+import type { Statement } from './trust/statement.ts';
+import type { Clock, Timer } from '../support/clock.ts';
+import { hostAddresses } from '../support/host-addresses.ts';
+import type { Logger } from '../support/logger.ts';
+import type { Random } from '../support/random.ts';
+import type { PoolPlace } from './security-mode.ts';
+
+export interface DeskParts {
+  readonly config: Config;
+  readonly place: PoolPlace;
+  readonly gossip: GossipPool;
+  readonly rpcPort: number;
+  readonly tokens: TokenList;
+  /** Closes a site, which removes its copies, or reopens it. */
+  closeSite(site: string, isOpen: boolean): void;
+  restart(): void;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+const usualLifeMs = 86_400_000;
+const longestLifeMs = 365 * 86_400_000;
+/** More would make the code long, and others can usually reach one of the first. */
+const addressesInCode = 3;
+/** How often we check the addresses of all members, and whether each has a certificate. */
+const lookMs = 3_000;
+const restartDelayMs = 200;
+
+/** Returns these actions, and a function to stop. */
+export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
+  const { config, place, gossip, clock, logger } = parts;
+  const { pool, ring } = place;
+  const self = { dataDir: config.dataDir, site: config.clusterName, node: config.node };
+  let exchange: Exchange | undefined;
+  let timer: Timer | undefined;
+  const stops: (() => void)[] = [];
+
+  const others = (): readonly PoolMember[] =>
+    gossip.members().filter(({ name, status }) => name !== gossip.node && status !== 'left');
+  /** Members without a certificate. */
+  const waiting = (): readonly PoolMember[] => {
+    const known = new Set(
+      pool?.roster.sites.flatMap(({ name, members }) =>
+        members.map(({ node }) => `${name} ${node}`),
+      ),
+    );
+    return others().filter((one) => !known.has(`${readTags(one)?.cluster ?? ''} ${one.name}`));
+  };
+  const placeOf = ({ address, port, tags }: PoolMember): readonly Neighbour[] => {
+    const told = readTags({ tags });
+    if (told === undefined) return [];
+    const rpc = hostPort(address, told.rpcPort);
+    return [{ site: told.cluster, gossip: hostPort(address, port), rpc }];
+  };
+  const neighbours = (): readonly Neighbour[] => others().flatMap(placeOf);
+  /** How the others see this member. */
+  const own = (): readonly Neighbour[] =>
+    gossip
+      .members()
+      .filter(({ name }) => name === gossip.node)
+      .flatMap(placeOf);
+  /** Names of members without a certificate, also of those that are away. */
+  const waitingNames = (): string[] => {
+    const present = new Set(neighbours().map(({ site }) => site));
+    const away = (pool?.neighbours ?? []).filter(
+      ({ site }) => !present.has(site) && pool?.roster.rootsOf(site).length === 0,
+    );
+    return [...waiting().map(({ name }) => name), ...away.map(({ site }) => site)];
+  };
+  const acquaintances = (): readonly Acquaintance[] => {
+    const seen = [...neighbours(), ...(pool?.neighbours ?? [])];
+    const byAddress = new Map(seen.map(({ site, rpc }) => [rpc, { site, address: rpc }]));
+    for (const { rpc } of own()) byAddress.delete(rpc);
+    return [...byAddress.values()];
+  };
+  /** Founded just now: the daemon is about to restart with it. */
+  let begun: ClosedPool | undefined;
+  const restart = (): void => void clock.after(restartDelayMs, () => parts.restart());
+
+  const look = async (): Promise<void> => {
+    if (pool === undefined || exchange === undefined) return;
+    pool.see(neighbours(), own()[0]);
+    for (const { name, status, tags } of others()) {
+      const isExpelled = pool.roster.expelledSites.includes(readTags({ tags })?.cluster ?? '');
+      if (status === 'failed' && isExpelled)
+        void gossip.forceLeave(name, true).catch(() => undefined);
+    }
+    const isAlone = !others().some(({ status }) => status === 'alive');
+    if (isAlone && pool.neighbours.length > 0 && pool.expulsion === undefined) {
+      // This works even after a month, when the key has changed: the exchange has brought the new one.
+      await gossip.join(pool.neighbours.map((one) => one.gossip)).catch(() => undefined);
+    }
+    // One member closes the pool; the others need not.
+    if (pool.roster.isClosed || waitingNames().length > 0 || !pool.isFirst) return;
+    const { told, present: asked } = await exchange.tellAll();
+    // A member that answered uses its certificate.
+    if (told === asked && waitingNames().length === 0) {
+      pool.close();
+      logger.info({}, 'every member has a certificate: the pool is closed');
+    }
+  };
+  const keepLooking = (): void => {
+    timer = clock.after(lookMs, keepLooking);
+    look().catch((error: unknown) => logger.error({ err: error }, 'the pool could not be checked'));
+  };
+
+  const codeAddresses = async (given: readonly string[]): Promise<readonly string[]> => {
+    if (given.length > 0) return given.map((text) => withPort(text, parts.rpcPort));
+    const { host } = config.gossip.advertise ?? config.rpc.bind;
+    const hosts = isWildcard(host) ? await ownAddresses(config.gossip.join) : [host];
+    return hosts.slice(0, addressesInCode).map((one) => hostPort(one, parts.rpcPort));
+  };
+  /** Returns the pool, and founds it if there is none. */
+  const found = (isClosed: boolean): ClosedPool => {
+    if (place.standing === 'own') {
+      throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
+    }
+    if (begun !== undefined) return begun;
+    const beginning = { isClosed, gossipKey: config.gossip.keys[0], neighbours: neighbours() };
+    foundPool(self, beginning, clock.nowMs());
+    restart();
+    begun = new ClosedPool(config.dataDir, clock);
+    return begun;
+  };
+  const current = (): ClosedPool | undefined => {
+    if (pool?.expulsion === undefined) return pool;
+    const { by, atMs } = pool.expulsion;
+    throw new SyncerError('pool.expelled', { by, at: new Date(atMs).toISOString() });
+  };
+  const view = (): Pool => ({
+    standing: pool === undefined ? place.standing : pool.roster.isClosed ? 'closed' : 'closing',
+    sites: pool?.roster.sites.map(({ name }) => name) ?? [],
+    waiting: pool === undefined || pool.roster.isClosed ? [] : waitingNames(),
+    expelledBy: pool?.expulsion?.by ?? '',
+    expelled: [...(pool?.roster.expelledSites ?? [])],
+    certificateEndsMs: pool?.certificate.endMs,
+  });
+
+  if (pool !== undefined && ring !== undefined) {
+    exchange = startExchange(pool, acquaintances, parts);
+    const mates = (): readonly string[] =>
+      acquaintances().flatMap(({ site, address }) => (site === self.site ? [address] : []));
+    stops.push(() => exchange?.stop(), keepRing(pool, ring, gossip, parts));
+    stops.push(shareTokens(pool, parts.tokens, mates, parts));
+    const carryOut = (news: readonly Statement[]): void => {
+      for (const one of news) {
+        if (one.kind !== 'expel') continue;
+        const site = pool.siteOfExpelled(one);
+        logger.warn({ site, by: one.by }, `${site} was expelled from the pool`);
+        if (one.removesCopies && pool.roster.expelledSites.includes(site)) {
+          parts.closeSite(site, false);
+        }
+      }
+    };
+    stops.push(pool.onChange(({ news }) => carryOut(news)));
+    // The port for members has been open for a while.
+    carryOut(pool.sinceStart);
+    keepLooking();
+  }
+
+  return {
+    view,
+    async invite({ forMs = usualLifeMs, addresses }) {
+      if (!(forMs >= 60_000 && forMs <= longestLifeMs)) {
+        throw wrongArgument('for_ms', String(forMs), '1m … 365d');
+      }
+      const places = await codeAddresses(addresses);
+      if (places.length === 0) throw new SyncerError('invite.no-address');
+      const known = current();
+      const open = neighbours().map(({ site }) => site);
+      if (known === undefined && open.length > 0) {
+        throw new SyncerError('pool.others-are-open', { sites: [...new Set(open)].join(', ') });
+      }
+      const { code, expiresMs } = (known ?? found(true)).invite(places, forMs);
+      return { code, expiresMs, addresses: [...places], restarts: known === undefined };
+    },
+    async join({ code }) {
+      if (place.standing === 'own') {
+        throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
+      }
+      const mates = pool?.roster.sites.map(({ name }) => name).filter((name) => name !== self.site);
+      // It may have been expelled a moment ago.
+      await exchange?.tellAll();
+      // Otherwise it was expelled or renamed, or an earlier join was interrupted.
+      const isMember = pool?.roster.siteOf(pool.root) === self.site;
+      if (mates !== undefined && mates.length > 0 && isMember) {
+        throw new SyncerError('pool.in-another', { sites: mates.join(', ') });
+      }
+      const isReplica = config.mode === 'cluster';
+      const { site, sites } = await joinPool(code, { ...self, isReplica }, clock.nowMs());
+      pool?.end();
+      logger.info({ site }, `${site} has let this site into its pool`);
+      restart();
+      return { site, sites: [...sites] };
+    },
+    async expel({ site, removeCopies }) {
+      const known = current();
+      if (known?.roster.isClosed !== true || exchange === undefined) {
+        throw new SyncerError('pool.not-closed');
+      }
+      const invited = known.expel(site, removeCopies);
+      const told = await exchange.tellAll();
+      known.confirm();
+      return { invited: [...invited], ...told };
+    },
+    async secure({ finish }) {
+      const places = await codeAddresses([]);
+      const known = current();
+      const now = known ?? found(neighbours().length === 0 && others().length === 0);
+      if (finish && !now.roster.isClosed) now.close();
+      now.confirm();
+      const left = now.roster.isClosed ? [] : waiting();
+      const invited = new Set<string>();
+      const invitations = left.flatMap(({ name: node, tags }) => {
+        const told = readTags({ tags });
+        if (told === undefined || told.api === 0) return [];
+        const { cluster: site } = told;
+        // Only the first syncer of another site can let in the other ones of that site.
+        const isTheirs = now.roster.rootsOf(site).length > 0 || invited.has(site);
+        if (site !== self.site && isTheirs) return [];
+        invited.add(site);
+        return [{ site, node, code: now.invite(places, usualLifeMs).code }];
+      });
+      const standing = now.roster.isClosed ? 'closed' : 'closing';
+      const pool = { ...view(), standing, waiting: left.map(({ name }) => name) };
+      return { pool, invitations, restarts: known === undefined };
+    },
+    stop() {
+      timer?.cancel();
+      // Gossip forgets its members when it leaves, and one that has just joined is not stored yet.
+      pool?.see(neighbours(), own()[0]);
+      for (const stop of stops) stop();
+    },
+  };
+}
+
+function withPort(text: string, port: number): string {
+  const hasPort = /^(\[.*\]|[^:]*):\d+$/.test(text);
+  return hasPort ? text : hostPort(text.replace(/^\[(.*)\]$/, '$1'), port);
+}
+
+/** Addresses of this machine that other machines may reach, the best first. */
+async function ownAddresses(peers: readonly string[]): Promise<readonly string[]> {
+  const all = await hostAddresses(peers);
+  return all.filter(({ isHostOnly }) => !isHostOnly).map(({ address }) => address);
+}

@@ -1,0 +1,136 @@
+// Keeps one stream to a peer open: tries its addresses in turn, waits longer after each round of failures, and starts
+// again when the stream ends.
+
+import { backoff } from '../../support/backoff.ts';
+import type { Backoff } from '../../support/backoff.ts';
+import { sleep } from '../../support/clock.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { Random } from '../../support/random.ts';
+import type { StreamEnd } from './frames.ts';
+import { largePoolGridMs, onGrid } from './limits.ts';
+
+export interface DialerOptions {
+  readonly addresses: readonly string[];
+  /** Opens a stream to an address and runs it. Resolves with the reason of its end. */
+  attempt(address: string, signal: AbortSignal): Promise<StreamEnd>;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** The waits between rounds. A returning peer that does not call us is found within 10 s, ±20 %. */
+const waits = { initialMs: 100, maxMs: 10_000, factor: 2 } as const;
+/** After a stream that lasted this long, the waits begin again with the shortest. */
+const provenMs = 5_000;
+/** Pause after an error that an early retry would not change. */
+const slowMs = 5_000;
+
+export class Dialer {
+  readonly #options: DialerOptions;
+  readonly #backoff: Backoff;
+  readonly #stop = new AbortController();
+  #addresses: readonly string[];
+  #next = 0;
+  #wake = new AbortController();
+  #lastReason = '';
+  #hurriedMs = -Infinity;
+
+  constructor(options: DialerOptions) {
+    this.#options = options;
+    this.#addresses = options.addresses;
+    this.#backoff = backoff(waits, options.random);
+  }
+
+  start(): void {
+    void this.#run();
+  }
+
+  /** Changes the addresses. An open stream stays. */
+  update(addresses: readonly string[]): void {
+    if (addresses.join() === this.#addresses.join()) return;
+    this.#addresses = addresses;
+    this.#next = 0;
+    this.#wake.abort();
+  }
+
+  /** Tries this address next, when the present stream has ended. */
+  prefer(address: string): void {
+    // The end of a stream moves on by one.
+    this.#next = this.#addresses.indexOf(address) + this.#addresses.length - 1;
+  }
+
+  /** Call it when the peer has shown that it is running: the next attempt follows at once. */
+  hurry(): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    // Otherwise two sites whose streams break right away would wake each other without a pause.
+    if (nowMs - this.#hurriedMs < provenMs) return;
+    this.#hurriedMs = nowMs;
+    this.#backoff.reset();
+    this.#wake.abort();
+  }
+
+  stop(): void {
+    this.#stop.abort();
+    this.#wake.abort();
+  }
+
+  async #run(): Promise<void> {
+    const { clock, logger } = this.#options;
+    while (!this.#stop.signal.aborted) {
+      const address = this.#addresses[this.#next % Math.max(1, this.#addresses.length)];
+      if (address === undefined) {
+        await this.#pause(waits.maxMs);
+        continue;
+      }
+      const startedMs = clock.monotonicMs();
+      const end = await this.#options.attempt(address, this.#stop.signal);
+      if (this.#isStopped()) return;
+      const reason = `${end.code}: ${end.reason}`;
+      // Repeating the same warning every few seconds would bury everything else.
+      if (reason === this.#lastReason) logger.debug({ address, ...end }, 'stream ended again');
+      else logger.info({ address, ...end }, 'stream ended');
+      this.#lastReason = reason;
+      if (clock.monotonicMs() - startedMs > provenMs) {
+        this.#backoff.reset();
+        this.#lastReason = '';
+      }
+      await this.#pause(this.#waitMs(end));
+    }
+  }
+
+  /** Chooses the next address, and returns how long to wait before trying it. */
+  #waitMs(end: StreamEnd): number {
+    const waitMs = this.#backoff.nextMs();
+    switch (end.code) {
+      case 'duplicate':
+        // This repeats for as long as the other stream works, and for each site of a large pool.
+        return onGrid(slowMs, largePoolGridMs, this.#options.clock.nowMs());
+      case 'version':
+      case 'wrong-cluster':
+      case 'unknown-cluster':
+      case 'protocol':
+      case 'bad-snapshot':
+      case 'record-too-large':
+      case 'left':
+        this.#next++;
+        return Math.max(waitMs, slowMs * 0.2);
+      case 'goodbye':
+      case 'lost':
+      case 'silent':
+      case 'replaced':
+      case 'stopped':
+        this.#next++;
+        return waitMs;
+    }
+  }
+
+  async #pause(waitMs: number): Promise<void> {
+    this.#wake = new AbortController();
+    await sleep(this.#options.clock, waitMs, this.#wake.signal).catch(() => undefined);
+  }
+
+  #isStopped(): boolean {
+    return this.#stop.signal.aborted;
+  }
+}

@@ -1,0 +1,217 @@
+// The receivers of our export, over all streams. There is one session per importing member. A new
+// stream of a member replaces its old one, which must be dead or half open.
+
+import type { ExportSource, LinkState } from '../../model/records.ts';
+import type { Clock } from '../../support/clock.ts';
+import { ExporterSession } from './exporter-session.ts';
+import type { ExporterPort } from './exporter-session.ts';
+import { decodeImporterFrame, encodeExporterFrame } from './frame-codec.ts';
+import type { ExporterFrame, ImporterFrame, ImporterHello, StreamEnd } from './frames.ts';
+import type { ReplicationLimits } from './limits.ts';
+import type { LinkStatus } from './link-status.ts';
+import type { Relay } from './relay.ts';
+import { RelayedStreams } from './relayed-streams.ts';
+import { newFigures } from './stream-figures.ts';
+import type { EdgeFigures } from './stream-figures.ts';
+import type { VersionRange } from './versions.ts';
+
+export interface ExportEdgesOptions {
+  readonly source: ExportSource;
+  readonly node: string;
+  readonly registry: string;
+  readonly registryKind?: string;
+  readonly clock: Clock;
+  readonly limits: ReplicationLimits;
+  readonly versions?: VersionRange;
+  /** Returns the error if the caller at an address may not speak for a cluster. */
+  impostor?(address: string, cluster: string): StreamEnd | undefined;
+  /** False while another syncer may own our cluster name. Default: true. */
+  readonly mayExport?: (() => boolean) | undefined;
+  /** How many streams share the heartbeats of this syncer. */
+  readonly streams: () => number;
+  /** Set if other sites can be followed through us. */
+  readonly relay?: Relay | undefined;
+  /** Called when a member of `cluster` begins to receive the export. */
+  onImporter?(cluster: string): void;
+  onChange(): void;
+}
+
+interface Edge {
+  readonly cluster: string;
+  readonly node: string;
+  readonly figures: EdgeFigures;
+  session: ExporterSession | undefined;
+  via: 'pull' | 'push';
+  address: string;
+  state: LinkState;
+  reason: string;
+  sinceMs: number;
+}
+
+/** How many members are remembered after the end of their streams. */
+const remembered = 64;
+
+export class ExportEdges {
+  readonly #options: ExportEdgesOptions;
+  readonly #sessions = new Set<ExporterSession>();
+  readonly #edges = new Map<string, Edge>();
+  /** The clusters at the other ends of the sessions; `undefined` after a change. */
+  #importers: ReadonlySet<string | undefined> | undefined;
+
+  constructor(options: ExportEdgesOptions) {
+    this.#options = options;
+  }
+
+  /** Number of open streams, including those without a Hello. */
+  get openStreams(): number {
+    return this.#sessions.size;
+  }
+
+  get statuses(): readonly LinkStatus[] {
+    return [...this.#edges.values()].flatMap(({ session, figures, ...edge }): LinkStatus[] => {
+      const link = { ...edge, direction: 'export', registryKind: '', ...figures } as const;
+      const followers = session === undefined ? [] : figures.followers;
+      const through = followers.map((follower) => {
+        const pausedSinceMs = follower.report?.pausedSinceMs;
+        return { ...link, ...newFigures(), ...follower, pausedSinceMs };
+      });
+      return [link, ...through];
+    });
+  }
+
+  /** Returns whether a member of `cluster` receives our export now, from us or through another site. */
+  isImportedBy(cluster: string): boolean {
+    this.#importers ??= new Set([...this.#sessions].map(({ peer }) => peer?.cluster));
+    return this.#importers.has(cluster) || this.#followers.includes(cluster);
+  }
+
+  /** The clusters that receive our export through another site. */
+  get #followers(): readonly string[] {
+    return [...this.#edges.values()].flatMap(({ session, figures: { followers } }) =>
+      session === undefined ? [] : followers.map(({ cluster }) => cluster),
+    );
+  }
+
+  /** Opens a session on a new stream. The caller must then call `start` and pass frames to it. */
+  open(
+    via: 'pull' | 'push',
+    address: string,
+    port: ExporterPort,
+  ): { readonly session: ExporterSession; readonly figures: EdgeFigures } {
+    const figures = newFigures();
+    let edge: Edge | undefined;
+    const { relay } = this.#options;
+    const relayed: RelayedStreams<ImporterFrame, ExporterFrame> | undefined =
+      relay &&
+      new RelayedStreams({
+        ...{ encode: encodeExporterFrame, decode: decodeImporterFrame },
+        send: (part) => session.relay(part),
+        accept: (hello, out) => relay.open(hello, session.peer?.cluster ?? '', out),
+      });
+    const session: ExporterSession = new ExporterSession({
+      ...{ ...this.#options, relayed },
+      via,
+      figures,
+      port: {
+        send: (frame) => port.send(frame),
+        end: (end) => {
+          this.#sessions.delete(session);
+          this.#importers = undefined;
+          if (edge?.session === session) this.#ended(edge, end);
+          port.end(end);
+        },
+      },
+      admit: (hello) => {
+        const refusal = this.#options.impostor?.(address, hello.cluster) ?? this.#judge(hello);
+        if (refusal === undefined) edge = this.#take(hello, session, figures, via, address);
+        return refusal;
+      },
+    });
+    this.#sessions.add(session);
+    return { session, figures };
+  }
+
+  /** Sends a goodbye on all streams. */
+  stop(leaving: boolean, reason: string, awayForMs?: number): void {
+    for (const session of [...this.#sessions]) session.stop(leaving, reason, awayForMs);
+  }
+
+  /** Removes a cluster that has left. */
+  forget(cluster: string): void {
+    for (const [key, edge] of this.#edges) {
+      if (edge.cluster !== cluster) continue;
+      edge.session?.abort({ code: 'stopped', reason: 'no longer replicated with' });
+      this.#edges.delete(key);
+    }
+    this.#options.onChange();
+  }
+
+  #judge(hello: ImporterHello): StreamEnd | undefined {
+    const { source, node, registry } = this.#options;
+    if (this.#options.mayExport?.() === false) {
+      const reason = `'${node}' does not speak for '${source.cluster}': another syncer has that name`;
+      return { code: 'wrong-cluster', reason };
+    }
+    if (hello.cluster !== source.cluster) return undefined;
+    if (hello.node === node) {
+      const reason = `'${node}' of cluster '${source.cluster}' has reached itself`;
+      return { code: 'wrong-cluster', reason };
+    }
+    if (hello.registry === registry || hello.registry === '' || registry === '') return undefined;
+    return {
+      code: 'wrong-cluster',
+      reason:
+        `'${hello.node}' calls its cluster '${hello.cluster}' as we do, beside another registry ` +
+        `(${hello.registry}, here ${registry}); give one of the sites another --cluster-name`,
+    };
+  }
+
+  #take(
+    hello: ImporterHello,
+    session: ExporterSession,
+    figures: EdgeFigures,
+    via: 'pull' | 'push',
+    address: string,
+  ): Edge {
+    const { cluster, node } = hello;
+    const key = `${cluster}/${node}`;
+    this.#importers = undefined;
+    const before = this.#edges.get(key);
+    before?.session?.abort({ code: 'replaced', reason: `a newer stream came from ${address}` });
+    // Counters cover all streams of an edge, so the new session continues those of the old one.
+    if (before !== undefined)
+      Object.assign(figures, before.figures, added(before.figures, figures));
+    const edge: Edge = {
+      cluster,
+      node,
+      figures,
+      session,
+      via,
+      address,
+      state: 'connected',
+      reason: '',
+      sinceMs: this.#options.clock.nowMs(),
+    };
+    this.#edges.delete(key);
+    this.#edges.set(key, edge);
+    for (const [old, { session: open }] of this.#edges) {
+      if (this.#edges.size <= remembered) break;
+      if (open === undefined) this.#edges.delete(old);
+    }
+    this.#options.onImporter?.(cluster);
+    this.#options.onChange();
+    return edge;
+  }
+
+  #ended(edge: Edge, end: StreamEnd): void {
+    edge.session = undefined;
+    edge.state = end.code === 'left' ? 'left' : end.code === 'silent' ? 'silent' : 'connecting';
+    edge.reason = end.reason;
+    edge.sinceMs = this.#options.clock.nowMs();
+    this.#options.onChange();
+  }
+}
+
+function added(before: EdgeFigures, now: EdgeFigures): Partial<EdgeFigures> {
+  return { bytesIn: before.bytesIn + now.bytesIn, bytesOut: before.bytesOut + now.bytesOut };
+}

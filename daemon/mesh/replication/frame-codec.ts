@@ -1,0 +1,383 @@
+// Converts frames to bytes and back (proto/syncer/replication/v1/replication.proto). Everything
+// from a peer is checked here, so that the returned values are within their limits.
+
+import { Buffer } from 'node:buffer';
+import {
+  ExporterFrame as ExporterMessage,
+  ImporterFrame as ImporterMessage,
+} from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import type {
+  Canary as CanaryMessage,
+  ExporterFrame as ExporterUnion,
+  Health as HealthMessage,
+  Follower as FollowerMessage,
+  Heartbeat as HeartbeatMessage,
+  ImportReport as ReportMessage,
+  Relayed as RelayedMessage,
+  SiteLink as SiteLinkMessage,
+} from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import type { ImportReport } from '../../model/import-report.ts';
+import { bucketCount, longestAbsenceMs } from '../../model/records.ts';
+import type { CanaryChange, ExportHealth, LinkState, SiteLink } from '../../model/records.ts';
+import type {
+  ExporterContent,
+  ExporterFrame,
+  Follower,
+  HeartbeatContent,
+  ImporterFrame,
+  Relayed,
+} from './frames.ts';
+import { endCode } from './grpc-service.ts';
+import { longestName, longestReason } from './limits.ts';
+import { decodeRecordFrame, encodeRecordFrame, FrameError } from './record-frames.ts';
+
+export function encodeExporterFrame(frame: ExporterFrame): Buffer {
+  if (frame.type === 'records' || frame.type === 'bucket-content') return encodeRecordFrame(frame);
+  return asBuffer(
+    ExporterMessage.encode({ sequence: frame.sequence, frame: exporterUnion(frame) }).finish(),
+  );
+}
+
+/** Decodes a frame of the exporter. Throws `FrameError`. */
+export function decodeExporterFrame(bytes: Uint8Array): ExporterFrame {
+  const withRecords = decodeRecordFrame(bytes);
+  if (withRecords !== undefined) {
+    if (withRecords.type === 'bucket-content') checkBucket(withRecords.bucket);
+    return withRecords;
+  }
+  const message = parse(() => ExporterMessage.decode(bytes));
+  return { sequence: message.sequence, ...exporterContent(message.frame) };
+}
+
+export function encodeImporterFrame(frame: ImporterFrame): Buffer {
+  return asBuffer(ImporterMessage.encode({ frame: importerUnion(frame) }).finish());
+}
+
+/** Decodes a frame of the importer. Throws `FrameError`. */
+export function decodeImporterFrame(bytes: Uint8Array): ImporterFrame {
+  const { frame } = parse(() => ImporterMessage.decode(bytes));
+  switch (frame?.$case) {
+    case 'hello': {
+      const { hello } = frame;
+      return {
+        type: 'hello',
+        cluster: name('cluster', hello.cluster),
+        node: name('node', hello.node),
+        registry: optionalName('registry', hello.registry),
+        versionMin: hello.versionMin,
+        versionMax: hello.versionMax,
+        position:
+          hello.epoch === ''
+            ? undefined
+            : { epoch: name('epoch', hello.epoch), revision: hello.revision },
+        windowBytes: hello.windowBytes,
+        wantedCluster: name('wanted_cluster', hello.wantedCluster),
+      };
+    }
+    case 'acknowledge':
+      return { type: 'acknowledge', sequence: frame.acknowledge.sequence };
+    case 'bucketRequest': {
+      const { buckets } = frame.bucketRequest;
+      if (buckets.length > bucketCount) {
+        throw new FrameError(`request of ${buckets.length} buckets`);
+      }
+      buckets.forEach(checkBucket);
+      return { type: 'bucket-request', buckets };
+    }
+    case 'snapshotRequest':
+      return { type: 'snapshot-request', reason: shorten(frame.snapshotRequest.reason) };
+    case 'echo':
+      return {
+        type: 'echo',
+        senderTimeMs: time('sender_time_ms', frame.echo.senderTimeMs),
+        receiverTimeMs: time('receiver_time_ms', frame.echo.receiverTimeMs),
+        provenEqual: frame.echo.provenEqual,
+        report: importReport(frame.echo.report),
+        followers: frame.echo.followers.slice(0, mostSites).map(follower),
+      };
+    case 'relayed':
+      return relayedPart(frame.relayed);
+    case undefined:
+      throw new FrameError('importer frame without a content that is known');
+  }
+}
+
+function importReport(message: ReportMessage | undefined): ImportReport | undefined {
+  const lag = message?.lag;
+  if (message === undefined || lag === undefined) return undefined;
+  return {
+    copies: message.copies,
+    paused: message.paused,
+    pausedSinceMs: optionalTime('paused_since_ms', message.pausedSinceMs),
+    ...(message.refused === undefined ? {} : { refused: message.refused }),
+    ...(message.differences === undefined ? {} : { differences: message.differences }),
+    ...(message.leftOut === undefined ? {} : { leftOut: message.leftOut }),
+    ...(message.unreachable === undefined ? {} : { unreachable: message.unreachable }),
+    backlogWrites: message.backlogWrites,
+    backlogMs: optionalTime('backlog_ms', message.backlogMs),
+    lag: {
+      windowSeconds: time('window_seconds', lag.windowSeconds),
+      samples: lag.samples,
+      p50Ms: optionalTime('p50_ms', lag.p50Ms),
+      p99Ms: optionalTime('p99_ms', lag.p99Ms),
+      worstMs: optionalTime('worst_ms', lag.worstMs),
+      lastSampleMs: optionalTime('last_sample_ms', lag.lastSampleMs),
+      p50ErrorMs: optionalTime('p50_error_ms', lag.p50ErrorMs),
+      p99ErrorMs: optionalTime('p99_error_ms', lag.p99ErrorMs),
+      worstErrorMs: optionalTime('worst_error_ms', lag.worstErrorMs),
+    },
+  };
+}
+
+function follower(message: FollowerMessage): Follower {
+  return {
+    cluster: name('cluster', message.cluster),
+    node: name('node', message.node),
+    report: importReport(message.report),
+    provenEqualMs: optionalTime('proven_equal_ms', message.provenEqualMs),
+  };
+}
+
+function relayedMessage({ stream, content }: Relayed): RelayedMessage {
+  return 'code' in content
+    ? { stream, frame: Buffer.alloc(0), endCode: content.code, endReason: content.reason }
+    : { stream, frame: content, endCode: '', endReason: '' };
+}
+
+function relayedPart({ stream, frame, endCode: code, endReason }: RelayedMessage): Relayed {
+  const end = { code: endCode(code) ?? 'lost', reason: shorten(endReason) };
+  return { type: 'relayed', stream, content: code === '' ? frame : end };
+}
+
+type Plain = Exclude<ExporterContent, { type: 'records' | 'bucket-content' }>;
+
+function exporterUnion(frame: Plain): ExporterUnion['frame'] {
+  switch (frame.type) {
+    case 'hello': {
+      const { position, ...hello } = frame;
+      return { $case: 'hello', hello: { ...hello, ...position } };
+    }
+    case 'snapshot-begin':
+      return {
+        $case: 'snapshotBegin',
+        snapshotBegin: { ...frame.position, records: frame.records },
+      };
+    case 'snapshot-end':
+      return {
+        $case: 'snapshotEnd',
+        snapshotEnd: {
+          ...frame.position,
+          digests: [...frame.digests],
+          health: healthMessage(frame.health),
+        },
+      };
+    case 'heartbeat':
+      return {
+        $case: 'heartbeat',
+        heartbeat: {
+          ...frame.position,
+          senderTimeMs: frame.senderTimeMs,
+          health: healthMessage(frame.health),
+          digests: [...(frame.digests ?? [])],
+          roundTripMs: frame.roundTripMs,
+          clockOffsetMs: frame.clockOffsetMs,
+        },
+      };
+    case 'goodbye':
+      return {
+        $case: 'goodbye',
+        goodbye: { leaving: frame.leaving, reason: frame.reason, awayForMs: frame.awayForMs },
+      };
+    case 'relayed':
+      return { $case: 'relayed', relayed: relayedMessage(frame) };
+  }
+}
+
+function exporterContent(frame: ExporterUnion['frame']): Plain {
+  switch (frame?.$case) {
+    case 'hello': {
+      const { hello } = frame;
+      return {
+        type: 'hello',
+        cluster: name('cluster', hello.cluster),
+        node: name('node', hello.node),
+        registry: optionalName('registry', hello.registry),
+        registryKind: optionalName('registry_kind', hello.registryKind),
+        version: hello.version,
+        versionMin: hello.versionMin,
+        versionMax: hello.versionMax,
+        position: { epoch: optionalName('epoch', hello.epoch), revision: hello.revision },
+        relays: hello.relays,
+      };
+    }
+    case 'snapshotBegin': {
+      const { epoch, revision, records } = frame.snapshotBegin;
+      return {
+        type: 'snapshot-begin',
+        position: { epoch: name('epoch', epoch), revision },
+        records,
+      };
+    }
+    case 'snapshotEnd': {
+      const { epoch, revision, digests, health } = frame.snapshotEnd;
+      return {
+        type: 'snapshot-end',
+        position: { epoch: name('epoch', epoch), revision },
+        digests: digestList(digests),
+        health: healthOf(health),
+      };
+    }
+    case 'heartbeat':
+      return heartbeatContent(frame.heartbeat);
+    case 'goodbye':
+      return {
+        type: 'goodbye',
+        leaving: frame.goodbye.leaving,
+        reason: shorten(frame.goodbye.reason),
+        ...awayOf(frame.goodbye.awayForMs),
+      };
+    case 'relayed':
+      return relayedPart(frame.relayed);
+    case 'records':
+    case 'bucketContent':
+    case undefined:
+      throw new FrameError('exporter frame without a content that is known');
+  }
+}
+
+function heartbeatContent(beat: HeartbeatMessage): HeartbeatContent {
+  return {
+    type: 'heartbeat',
+    // Empty until the exporter has read its log.
+    position: { epoch: optionalName('epoch', beat.epoch), revision: beat.revision },
+    senderTimeMs: time('sender_time_ms', beat.senderTimeMs),
+    health: healthOf(beat.health),
+    digests: beat.digests.length === 0 ? undefined : digestList(beat.digests),
+    roundTripMs: optionalTime('round_trip_ms', beat.roundTripMs),
+    clockOffsetMs: optionalTime('clock_offset_ms', beat.clockOffsetMs),
+  };
+}
+
+function importerUnion(frame: ImporterFrame): ImporterMessage['frame'] {
+  switch (frame.type) {
+    case 'hello': {
+      const { position, ...hello } = frame;
+      return {
+        $case: 'hello',
+        hello: { ...hello, epoch: position?.epoch ?? '', revision: position?.revision ?? 0 },
+      };
+    }
+    case 'acknowledge':
+      return { $case: 'acknowledge', acknowledge: { sequence: frame.sequence } };
+    case 'bucket-request':
+      return { $case: 'bucketRequest', bucketRequest: { buckets: [...frame.buckets] } };
+    case 'snapshot-request':
+      return { $case: 'snapshotRequest', snapshotRequest: { reason: frame.reason } };
+    case 'echo': {
+      const { type: _, followers, ...echo } = frame;
+      return { $case: 'echo', echo: { ...echo, followers: [...followers] } };
+    }
+    case 'relayed':
+      return { $case: 'relayed', relayed: relayedMessage(frame) };
+  }
+}
+
+/** More links than a page can draw. Further ones are ignored. */
+const mostLinks = 64;
+/** The most sites of a pool. */
+const mostSites = 1_000;
+const linkStates: readonly LinkState[] = ['connecting', 'connected', 'silent', 'left'];
+
+function healthMessage(health: ExportHealth): HealthMessage {
+  const { state, reason, withheld, links = [], unmeasured = [], canary, limited = false } = health;
+  return {
+    ...{ healthy: state === 'healthy', reason, withheld, canary, limited },
+    ...{ links: [...links], unmeasured: [...unmeasured] },
+  };
+}
+
+/** A peer that does not report its health is `unknown`. */
+function healthOf(message: HealthMessage | undefined): ExportHealth {
+  if (message === undefined) return { state: 'unknown', reason: 'the peer does not say' };
+  const { healthy, reason, withheld, links, unmeasured, canary, limited } = message;
+  return {
+    state: healthy ? 'healthy' : 'unknown',
+    reason: shorten(reason),
+    ...(withheld === undefined ? {} : { withheld }),
+    ...(links.length === 0 ? {} : { links: links.slice(0, mostLinks).flatMap(linkOf) }),
+    ...(unmeasured.length === 0 ? {} : { unmeasured: unmeasured.slice(0, mostSites).map(shorten) }),
+    ...(canary === undefined ? {} : { canary: canaryOf(canary) }),
+    ...(limited ? { limited } : {}),
+  };
+}
+
+function canaryOf({ originTimeMs, spreadMs }: CanaryMessage): CanaryChange {
+  return {
+    originTimeMs: time('origin_time_ms', originTimeMs),
+    spreadMs: time('spread_ms', spreadMs),
+  };
+}
+
+/** Ignores states that a later version may have added. */
+function linkOf({ cluster, state, sinceMs }: SiteLinkMessage): readonly SiteLink[] {
+  const known = linkStates.find((each) => each === state);
+  return known === undefined || !Number.isFinite(sinceMs)
+    ? []
+    : [{ cluster: shorten(cluster), state: known, sinceMs }];
+}
+
+function digestList(digests: readonly number[]): readonly number[] {
+  if (digests.length !== bucketCount) {
+    throw new FrameError(`${digests.length} digests instead of ${bucketCount}`);
+  }
+  if (digests.some((digest) => digest >= 2 ** 52)) {
+    throw new FrameError('digest of more than 52 bits');
+  }
+  return digests;
+}
+
+function checkBucket(bucket: number): void {
+  if (bucket >= bucketCount) throw new FrameError(`bucket ${bucket} of ${bucketCount}`);
+}
+
+function name(field: string, value: string): string {
+  if (value === '') throw new FrameError(`'${field}' is empty`);
+  return optionalName(field, value);
+}
+
+function optionalName(field: string, value: string): string {
+  if (value.length > longestName) {
+    throw new FrameError(`'${field}' of ${value.length} characters; ${longestName} are allowed`);
+  }
+  return value;
+}
+
+function shorten(reason: string): string {
+  return reason.length > longestReason ? `${reason.slice(0, longestReason)}…` : reason;
+}
+
+function time(field: string, value: number): number {
+  if (!Number.isFinite(value)) throw new FrameError(`'${field}' is ${value}`);
+  return value;
+}
+
+function optionalTime(field: string, value: number | undefined): number | undefined {
+  return value === undefined ? undefined : time(field, value);
+}
+
+function parse<T>(decode: () => T): T {
+  try {
+    return decode();
+  } catch (cause) {
+    throw new FrameError('bytes that are no frame of syncer.replication.v1', { cause });
+  }
+}
+
+function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}
+
+/** Returns an announced absence, or nothing if it is invalid. */
+function awayOf(forMs: number | undefined): { readonly awayForMs?: number } {
+  return forMs !== undefined && forMs > 0 && forMs <= longestAbsenceMs ? { awayForMs: forMs } : {};
+}

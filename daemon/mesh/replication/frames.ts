@@ -1,0 +1,161 @@
+// The frames that both sides of a stream exchange, with the types of the model. `frame-codec.ts`
+// converts them to the messages of proto/syncer/replication/v1/replication.proto and back.
+
+import type { Buffer } from 'node:buffer';
+import type { ImportReport } from '../../model/import-report.ts';
+import type { ExportHealth, ExportRecord, Position, RemovalRecord } from '../../model/records.ts';
+
+/** Frames of the importing side. */
+export type ImporterFrame =
+  | ImporterHello
+  | { readonly type: 'acknowledge'; readonly sequence: number }
+  | { readonly type: 'bucket-request'; readonly buckets: readonly number[] }
+  | { readonly type: 'snapshot-request'; readonly reason: string }
+  | Echo
+  | Relayed;
+
+export interface ImporterHello {
+  readonly type: 'hello';
+  readonly cluster: string;
+  readonly node: string;
+  readonly registry: string;
+  readonly versionMin: number;
+  readonly versionMax: number;
+  /** The position to continue from. `undefined` to get a snapshot. */
+  readonly position: Position | undefined;
+  readonly windowBytes: number;
+  readonly wantedCluster: string;
+}
+
+/** The answer to a heartbeat. */
+export interface Echo {
+  readonly type: 'echo';
+  readonly senderTimeMs: number;
+  readonly receiverTimeMs: number;
+  readonly provenEqual: boolean;
+  /** `undefined` from a replica that does not write, and from syncers that do not report it. */
+  readonly report: ImportReport | undefined;
+  /** The sites that follow the export through the sender. */
+  readonly followers: readonly Follower[];
+}
+
+/** A site that follows an export through another one. */
+export interface Follower {
+  readonly cluster: string;
+  readonly node: string;
+  readonly report: ImportReport | undefined;
+  /** When digests last proved that it has the same content. */
+  readonly provenEqualMs: number | undefined;
+}
+
+/** A part of another stream, which runs inside this one (relayed-streams.ts). */
+export interface Relayed {
+  readonly type: 'relayed';
+  readonly stream: number;
+  /** An encoded frame of that stream, or its end. */
+  readonly content: Buffer | StreamEnd;
+}
+
+/**
+ * Frames of the exporting side. `sequence` grows by one with each frame, and is 0 in heartbeats and relayed frames.
+ */
+export type ExporterFrame = { readonly sequence: number } & ExporterContent;
+
+export type ExporterContent =
+  | ExporterHello
+  | { readonly type: 'snapshot-begin'; readonly position: Position; readonly records: number }
+  | RecordsContent
+  | {
+      readonly type: 'snapshot-end';
+      readonly position: Position;
+      readonly digests: readonly number[];
+      readonly health: ExportHealth;
+    }
+  | HeartbeatContent
+  | BucketContent
+  | Relayed
+  | {
+      readonly type: 'goodbye';
+      readonly leaving: boolean;
+      readonly reason: string;
+      /** How long the cluster has announced to be away. */
+      readonly awayForMs?: number;
+    };
+
+export interface ExporterHello {
+  readonly type: 'hello';
+  readonly cluster: string;
+  readonly node: string;
+  readonly registry: string;
+  /** For people. Empty if not given. */
+  readonly registryKind: string;
+  /** The chosen version. 0 in the announcement of a Push. */
+  readonly version: number;
+  readonly versionMin: number;
+  readonly versionMax: number;
+  readonly position: Position;
+  /** Whether other sites can be followed through this one. */
+  readonly relays: boolean;
+}
+
+export interface RecordsContent {
+  readonly type: 'records';
+  readonly records: readonly ExportRecord[];
+  readonly removals: readonly RemovalRecord[];
+  /** After this frame, the log is complete up to this revision. 0 within a snapshot. */
+  readonly revision: number;
+}
+
+export interface BucketContent {
+  readonly type: 'bucket-content';
+  readonly bucket: number;
+  readonly records: readonly ExportRecord[];
+  /** Whether this is the last frame of the bucket. A large one needs several. */
+  readonly last: boolean;
+  readonly revision: number;
+}
+
+export interface HeartbeatContent {
+  readonly type: 'heartbeat';
+  readonly position: Position;
+  readonly senderTimeMs: number;
+  readonly health: ExportHealth;
+  /** Only sent on an idle stream, with some of the heartbeats. */
+  readonly digests: readonly number[] | undefined;
+  readonly roundTripMs: number | undefined;
+  /** The exporter's clock minus the importer's. */
+  readonly clockOffsetMs: number | undefined;
+}
+
+/** Why a stream ended. `code` is for decisions and metrics, and `reason` for people. */
+export interface StreamEnd {
+  readonly code:
+    /** One side said goodbye. */
+    | 'goodbye'
+    | 'left'
+    /** The transport broke or was closed. */
+    | 'lost'
+    /** No heartbeat arrived. */
+    | 'silent'
+    /** A newer stream of the same peer has replaced this one. */
+    | 'replaced'
+    /** The two sides are already connected by another stream. */
+    | 'duplicate'
+    /** There is no common replication version. */
+    | 'version'
+    /** Another cluster answered than the wanted one, or two registries use the same name. */
+    | 'wrong-cluster'
+    /** The peer is no member of the pool. */
+    | 'unknown-cluster'
+    /** The frames violate the protocol, or are no frames. */
+    | 'protocol'
+    /** Several snapshots did not match their digests. */
+    | 'bad-snapshot'
+    /** A record is larger than a message may be. */
+    | 'record-too-large'
+    /** This syncer stops. */
+    | 'stopped';
+  readonly reason: string;
+  /** How long a cluster that has left has announced to be away. */
+  readonly awayForMs?: number;
+}

@@ -1,0 +1,267 @@
+// The export that we receive from one peer, over all streams: which stream is in use, and whether
+// the peer is connected, silent or has left.
+
+import type { ImportSink, LinkState } from '../../model/records.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { ExporterFrame, Follower, ImporterFrame, StreamEnd } from './frames.ts';
+import { decodeExporterFrame, encodeImporterFrame } from './frame-codec.ts';
+import { ImporterSession } from './importer-session.ts';
+import type { ImporterPort } from './importer-session.ts';
+import type { ReplicationLimits } from './limits.ts';
+import type { LinkStatus } from './link-status.ts';
+import { RelayedStreams } from './relayed-streams.ts';
+import type { BindingOptions } from './stream-binding.ts';
+import { newFigures } from './stream-figures.ts';
+import type { VersionRange } from './versions.ts';
+
+export interface ImportEdgeOptions {
+  readonly sink: ImportSink;
+  /** The name of our own cluster. */
+  readonly cluster: string;
+  readonly node: string;
+  readonly registry: string;
+  readonly clock: Clock;
+  readonly limits: ReplicationLimits;
+  readonly versions?: VersionRange;
+  readonly logger: Logger;
+  /** How many peers share the echoes of this syncer. */
+  readonly streams: () => number;
+  /** Called when the replica at the other end has been unsure of its registry for too long. */
+  onUnsure?(): void;
+  /** Called when the state or the member at the other end has changed. */
+  onChange(): void;
+  /** Called when the stream in use has ended. */
+  onEnded?(end: StreamEnd): void;
+  /** Returns the sites that follow the peer through us. */
+  followers?(): readonly Follower[];
+}
+
+export class ImportEdge {
+  readonly figures = newFigures();
+  /** Identity of the peer's registry according to the pool. Empty if unknown. */
+  wantedRegistry = '';
+  readonly #options: ImportEdgeOptions;
+  #session: ImporterSession | undefined;
+  /** Streams with other sites inside the present one; `undefined` if the peer does not relay. */
+  #relayed: RelayedStreams<ExporterFrame, ImporterFrame> | undefined;
+  #state: LinkState = 'connecting';
+  #reason = '';
+  #sinceMs: number;
+  /** When the last frame of the peer arrived, monotonic. At first, when this edge was created. */
+  #heardMs: number;
+  #silence: Timer | undefined;
+  /** Since when the replica at the other end has been unsure of its registry, monotonic. */
+  #unsureMs: number | undefined;
+  /** How long it may be so. */
+  #patienceMs: number;
+  #via: 'pull' | 'push' | undefined;
+  #address = '';
+  #node = '';
+  #registryKind = '';
+  /** A refused export is asked for again and again, but logged only once. */
+  #isRefused = false;
+
+  constructor(options: ImportEdgeOptions) {
+    this.#options = options;
+    this.#sinceMs = options.clock.nowMs();
+    this.#heardMs = options.clock.monotonicMs();
+    this.#patienceMs = options.limits.unsureAfterMs;
+    options.sink.link('connecting', '');
+    this.#watchSilence();
+  }
+
+  get status(): LinkStatus {
+    return {
+      direction: 'import',
+      cluster: this.#options.sink.cluster,
+      node: this.#node,
+      registryKind: this.#registryKind,
+      via: this.#via,
+      address: this.#address,
+      state: this.#state,
+      reason: this.#reason,
+      sinceMs: this.#sinceMs,
+      ...this.figures,
+    };
+  }
+
+  /** Whether a stream transfers the peer's export. Another one would be a duplicate. */
+  get isConnected(): boolean {
+    return this.#session?.isStreaming === true;
+  }
+
+  /**
+   * Opens a session on a new stream, or returns why not. A stream that is in use and not silent is
+   * kept, whichever side opened it. The caller must then call `start` and pass frames to the
+   * session. `own` are the limits of a stream that is relayed.
+   */
+  open(
+    via: 'pull' | 'push',
+    address: string,
+    port: ImporterPort,
+    own?: ReplicationLimits,
+  ): ImporterSession | StreamEnd {
+    const { clock, limits } = this.#options;
+    const current = this.#session;
+    if (current !== undefined) {
+      const quietMs = clock.monotonicMs() - (current.heardMs ?? 0);
+      if (current.isStreaming && quietMs < 2 * limits.heartbeatMs + limits.silentAfterMs / 5) {
+        const other = this.#via === 'pull' ? 'we pull it' : 'it is pushed to us';
+        return {
+          code: 'duplicate',
+          reason: `already connected: ${other} through ${this.#address}`,
+        };
+      }
+      if (current.isStreaming || via === 'push') {
+        current.abort({ code: 'replaced', reason: `a newer stream came from ${address}` });
+      } else if (this.#via === 'push') {
+        return { code: 'duplicate', reason: `being connected through ${this.#address}` };
+      }
+    }
+    const session: ImporterSession = new ImporterSession({
+      ...this.#options,
+      limits: own ?? limits,
+      wantedRegistry: this.wantedRegistry,
+      via,
+      figures: this.figures,
+      port: {
+        send: (frame) => port.send(frame),
+        end: (end) => {
+          if (this.#session === session) this.#ended(end);
+          port.end(end);
+        },
+      },
+      onSnapshot: (records) => {
+        this.#isRefused = false;
+        const { cluster } = this.#options.sink;
+        const about = { peer: cluster, records, via, address };
+        this.#options.logger.info(about, `snapshot of ${cluster}: ${records} records`);
+      },
+      onRefused: () => {
+        if (this.#isRefused) return;
+        this.#isRefused = true;
+        const { cluster } = this.#options.sink;
+        const text = `${cluster} has more instances than this syncer has memory for; see “syncer status”`;
+        this.#options.logger.warn({ peer: cluster }, text);
+      },
+      onConnected: (hello) => {
+        this.#node = hello.node;
+        this.#registryKind = hello.registryKind;
+        this.#relayed = hello.relays ? this.#streamsInside(port) : undefined;
+        this.#set('connected', '');
+        this.#watchSilence();
+      },
+      onHealth: (isHealthy) => {
+        this.#relayed?.renew();
+        this.#judge(isHealthy);
+      },
+      onRelayed: (part) => this.#relayed?.receive(part),
+    });
+    this.#unsureMs = undefined;
+    this.#session = session;
+    this.#via = via;
+    this.#address = address;
+    this.#node = '';
+    return session;
+  }
+
+  /** Follows another site through this one. Resolves with the end of that stream. */
+  async follow(open: BindingOptions<ExporterFrame, ImporterFrame>['open']): Promise<StreamEnd> {
+    const { cluster } = this.#options.sink;
+    if (!this.isConnected) return { code: 'lost', reason: `'${cluster}' is not connected` };
+    if (this.#relayed !== undefined) return this.#relayed.run(open);
+    return { code: 'unknown-cluster', reason: `'${cluster}' relays nothing (peers.through there)` };
+  }
+
+  #streamsInside(port: ImporterPort): RelayedStreams<ExporterFrame, ImporterFrame> {
+    return new RelayedStreams({
+      ...{ encode: encodeImporterFrame, decode: decodeExporterFrame },
+      send: (part) => {
+        port.send(part);
+        return true;
+      },
+    });
+  }
+
+  /** Called if a stream could not be opened. */
+  failed(end: StreamEnd): void {
+    if (this.#session === undefined) this.#set(this.#state, end.reason);
+  }
+
+  /** Ends the present stream, so that another one can be opened. */
+  leave(reason: string): void {
+    this.#session?.abort({ code: 'lost', reason });
+  }
+
+  /**
+   * Ends the connection to a peer that has left the pool or no longer takes part in replication.
+   */
+  close(left: boolean, reason: string): void {
+    this.#silence?.cancel();
+    this.#session?.abort({ code: left ? 'left' : 'stopped', reason });
+    this.#silence?.cancel();
+    this.#set(left ? 'left' : 'silent', reason);
+  }
+
+  /** Ends because this syncer stops. The sink is not told, because the peer may be well. */
+  stop(reason: string): void {
+    const session = this.#session;
+    this.#session = undefined;
+    this.#silence?.cancel();
+    session?.abort({ code: 'stopped', reason });
+  }
+
+  #ended(end: StreamEnd): void {
+    const session = this.#session;
+    this.#heardMs = Math.max(this.#heardMs, session?.heardMs ?? 0);
+    this.#session = undefined;
+    this.#relayed?.close(`'${this.#options.sink.cluster}' has stopped relaying: ${end.reason}`);
+    this.#relayed = undefined;
+    this.#options.onEnded?.(end);
+    if (end.code === 'left') this.#set('left', end.reason);
+    // The state says it all.
+    else if (end.code === 'silent' && ['connected', 'silent'].includes(this.#state))
+      this.#set('silent', '');
+    else this.#set(this.#state === 'connected' ? 'connecting' : this.#state, end.reason);
+    this.#watchSilence();
+  }
+
+  #judge(isHealthy: boolean): void {
+    const { clock, limits } = this.#options;
+    const nowMs = clock.monotonicMs();
+    this.#unsureMs = isHealthy ? undefined : (this.#unsureMs ?? nowMs);
+    if (isHealthy) this.#patienceMs = limits.unsureAfterMs;
+    if (nowMs - (this.#unsureMs ?? nowMs) < this.#patienceMs) return;
+    this.#unsureMs = nowMs;
+    this.#patienceMs = Math.min(this.#patienceMs * 2, limits.unsureAfterMs * 32);
+    this.#options.onUnsure?.();
+  }
+
+  /** Changes `connecting` to `silent` once nothing has arrived for long enough. */
+  #watchSilence(): void {
+    this.#silence?.cancel();
+    if (this.#state !== 'connecting') return;
+    const { clock, limits } = this.#options;
+    const quietMs = clock.monotonicMs() - this.#heardMs;
+    if (quietMs >= limits.silentAfterMs) {
+      this.#set('silent', this.#reason);
+      return;
+    }
+    this.#silence = clock.after(limits.silentAfterMs - quietMs, () => this.#watchSilence());
+  }
+
+  #set(state: LinkState, reason: string): void {
+    if (state === this.#state && reason === this.#reason) return;
+    if (state !== this.#state) {
+      this.#sinceMs = this.#options.clock.nowMs();
+      const { sink, logger } = this.#options;
+      const about = { peer: sink.cluster, state, reason, via: this.#via, address: this.#address };
+      logger.info(about, `import from ${sink.cluster}: ${state}`);
+    }
+    this.#state = state;
+    this.#reason = reason;
+    this.#options.sink.link(state, reason);
+    this.#options.onChange();
+  }
+}

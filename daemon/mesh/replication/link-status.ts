@@ -1,0 +1,23 @@
+// The state of one directed edge between two clusters, for people and metrics.
+
+import type { LinkState } from '../../model/records.ts';
+import type { EdgeFigures } from './stream-figures.ts';
+
+export interface LinkStatus extends Readonly<EdgeFigures> {
+  /** `import` if the peer's records come to us, `export` if ours go to the peer. */
+  readonly direction: 'import' | 'export';
+  readonly cluster: string;
+  /** The peer's member at the other end. Empty until known. */
+  readonly node: string;
+  /** Kind of the peer's registry, only for imports. Empty until known. */
+  readonly registryKind: string;
+  /** `pull` if the importing side opened the stream, `push` if the exporting side did. */
+  readonly via: 'pull' | 'push' | undefined;
+  /** Address of the other end. Empty until known. */
+  readonly address: string;
+  readonly state: LinkState;
+  /** The reason for the state. Empty if there is none. */
+  readonly reason: string;
+  /** When the state began, in milliseconds since 1970. */
+  readonly sinceMs: number;
+}

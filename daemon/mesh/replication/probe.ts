@@ -1,0 +1,72 @@
+// Tries the RPC port of another syncer with a look-up, which all versions answer and which changes nothing.
+
+import { Client, Metadata, status, type ChannelCredentials } from '@grpc/grpc-js';
+import type { Clock } from '../../support/clock.ts';
+import { replicationService } from './grpc-service.ts';
+
+const clusterHeader = 'syncer-cluster-bin';
+const timeHeader = 'syncer-time-ms';
+
+export type RpcAnswer =
+  /** Versions before 0.2.0 tell neither their name nor their time. The offset is their clock minus ours. */
+  | { readonly kind: 'answered'; readonly cluster?: string; readonly clock?: ClockOffset }
+  | { readonly kind: 'silent' }
+  /** The TLS handshake failed, or the other end does not serve replication to us. */
+  | { readonly kind: 'refused'; readonly detail: string };
+
+export interface ClockOffset {
+  readonly offsetMs: number;
+  readonly errorMs: number;
+}
+
+/** The headers with which a syncer answers a look-up. */
+export function probeHeaders(cluster: string, nowMs: number): Metadata {
+  const headers = new Metadata();
+  headers.set(clusterHeader, Buffer.from(cluster));
+  headers.set(timeHeader, String(Math.round(nowMs)));
+  return headers;
+}
+
+/** Never rejects. */
+export function probeRpc(
+  address: string,
+  credentials: ChannelCredentials,
+  clock: Clock,
+  timeoutMs: number,
+): Promise<RpcAnswer> {
+  const client = new Client(`dns:${address}`, credentials, {
+    'grpc.use_local_subchannel_pool': 1,
+    'grpc.enable_http_proxy': 0,
+    'grpc.service_config_disable_resolution': 1,
+    // An IP address is not a valid server name (RFC 6066). The credentials check who answers.
+    'grpc.ssl_target_name_override': 'syncer',
+  });
+  const { path, requestSerialize, responseDeserialize } = replicationService.lookup;
+  const request = { service: 'syncer-doctor', instance: '', pageToken: '', pageSize: 1 };
+  const options = { deadline: Date.now() + timeoutMs };
+  const sentMs = clock.nowMs();
+  let answered: RpcAnswer = { kind: 'answered' };
+  return new Promise((resolve) => {
+    client
+      .makeUnaryRequest(path, requestSerialize, responseDeserialize, request, options, (error) => {
+        client.close();
+        if (error === null) resolve(answered);
+        else if (error.code === status.DEADLINE_EXCEEDED) resolve({ kind: 'silent' });
+        else resolve({ kind: 'refused', detail: detailOf(error) });
+      })
+      .on('metadata', (headers) => {
+        const [cluster] = headers.get(clusterHeader);
+        const timeMs = Number(headers.get(timeHeader)[0]);
+        if (cluster === undefined || !Number.isFinite(timeMs)) return;
+        const errorMs = (clock.nowMs() - sentMs) / 2;
+        const offset = { offsetMs: timeMs - sentMs - errorMs, errorMs };
+        answered = { kind: 'answered', cluster: cluster.toString(), clock: offset };
+      });
+  });
+}
+
+function detailOf({ code, details }: { code: status; details: string }): string {
+  // A closed pool offers callers that it does not know nothing but joining.
+  if (code === status.UNIMPLEMENTED) return 'it does not serve replication to this site';
+  return details.replace(/^.*Last error: (Error: )?|\.? Resolution note:.*$/gs, '').slice(0, 300);
+}

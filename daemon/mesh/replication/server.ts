@@ -1,0 +1,114 @@
+// The gRPC server on --rpc-addr. Peers pull our export, push theirs, and make look-ups.
+
+import { logVerbosity, Server, setLogVerbosity, status } from '@grpc/grpc-js';
+import type { ServerCredentials, ServerDuplexStream, UntypedHandleCall } from '@grpc/grpc-js';
+import type { handleUnaryCall, Metadata } from '@grpc/grpc-js';
+import type { Buffer } from 'node:buffer';
+import { createServer } from 'node:net';
+import type {
+  GossipAddress,
+  LookupRequest,
+  LookupResponse,
+} from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import { FairPlaces } from '../../support/connection-limiter.ts';
+import { listenOn } from '../../support/listen.ts';
+import type { Gate } from './certificates.ts';
+import type { ExporterFrame, ImporterFrame, StreamEnd } from './frames.ts';
+import {
+  decodeExporterFrame,
+  decodeImporterFrame,
+  encodeExporterFrame,
+  encodeImporterFrame,
+} from './frame-codec.ts';
+import type { ExporterPort } from './exporter-session.ts';
+import { channelOptions, pingOptions, replicationService } from './grpc-service.ts';
+import type { ImporterPort } from './importer-session.ts';
+import { largestConnectionCount, type ReplicationLimits } from './limits.ts';
+import { lookupPage } from './lookup.ts';
+import type { LookupSource } from './lookup.ts';
+import { serveCall } from './stream-binding.ts';
+import type { OpenedSession } from './stream-binding.ts';
+
+export interface ReplicationServerOptions {
+  readonly host: string;
+  /** 0 for any free port. */
+  readonly port: number;
+  readonly credentials: ServerCredentials;
+  readonly gate?: Gate | undefined;
+  readonly limits: ReplicationLimits;
+  readonly lookup: LookupSource;
+  /** Returns the headers of the answer to a look-up (probe.ts). */
+  readonly lookupHeaders?: () => Metadata;
+  /** Resolves once gossip has started. Missing if there is no gossip. */
+  readonly gossipAddress?: Promise<GossipAddress> | undefined;
+  /** Called when a peer requests our export. */
+  onSubscribe(address: string, port: ExporterPort): OpenedSession<ImporterFrame> | StreamEnd;
+  /** Called when a peer pushes its export. It has not announced itself yet. */
+  onPush(address: string, port: ImporterPort): OpenedSession<ExporterFrame> | StreamEnd;
+}
+
+/**
+ * Streams of one connection. A peer needs two. A higher value lets one peer use more of our memory.
+ */
+const streamsPerConnection = 16;
+
+type Call = ServerDuplexStream<Buffer, Buffer>;
+
+/** Resolves with the server and its port. Rejects with the system's error. */
+export async function startReplicationServer(options: ReplicationServerOptions): Promise<{
+  readonly server: Server;
+  readonly port: number;
+  /** Stops accepting connections. */
+  readonly unlisten: () => void;
+}> {
+  const { limits, host, port, credentials } = options;
+  // Otherwise gRPC would also write errors to standard error that it reports to us.
+  setLogVerbosity(logVerbosity.NONE);
+  const server = new Server({
+    ...channelOptions(limits),
+    ...pingOptions,
+    'grpc.max_concurrent_streams': streamsPerConnection,
+  });
+  const lookup: handleUnaryCall<LookupRequest, LookupResponse> = (call, callback) => {
+    try {
+      if (options.lookupHeaders !== undefined) call.sendMetadata(options.lookupHeaders());
+      callback(null, lookupPage(options.lookup, call.request));
+    } catch (error) {
+      const details = error instanceof Error ? error.message : String(error);
+      callback({ code: status.INVALID_ARGUMENT, details });
+    }
+  };
+  const getGossipAddress: handleUnaryCall<unknown, GossipAddress> = (_call, callback) => {
+    if (options.gossipAddress === undefined) callback({ code: status.UNIMPLEMENTED });
+    else void options.gossipAddress.then((address) => callback(null, address));
+  };
+  server.addService(replicationService, {
+    subscribe: ((call: Call) =>
+      serveCall(call, {
+        open: (out) => options.onSubscribe(call.getPeer(), out),
+        encode: encodeExporterFrame,
+        decode: decodeImporterFrame,
+      })) as UntypedHandleCall,
+    push: ((call: Call) =>
+      serveCall(call, {
+        open: (out) => options.onPush(call.getPeer(), out),
+        encode: encodeImporterFrame,
+        decode: decodeExporterFrame,
+      })) as UntypedHandleCall,
+    lookup: lookup as UntypedHandleCall,
+    getGossipAddress: getGossipAddress as UntypedHandleCall,
+  });
+  if (options.gate !== undefined) {
+    const taken = await options.gate.listen(server, { host, port });
+    return { server, port: taken, unlisten: () => undefined };
+  }
+  const injector = server.createConnectionInjector(credentials);
+  const places = new FairPlaces(largestConnectionCount);
+  // We listen ourselves, because gRPC would accept any number of connections.
+  const listener = createServer({ noDelay: true }, (socket) => {
+    socket.on('error', () => socket.destroy());
+    if (places.take(socket)) injector.injectConnection(socket);
+  });
+  const { port: bound } = await listenOn(listener, { host, port }, '--rpc-addr');
+  return { server, port: bound, unlisten: () => void listener.close() };
+}

@@ -1,0 +1,43 @@
+// The place of a daemon that is about to start, for tests.
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { loadConfig } from '../config/load.ts';
+import { thisMachine } from '../config/machine.ts';
+import type { Config } from '../config/schema.ts';
+import { foundPool } from './trust/enrolment.ts';
+import type { TokenList } from './trust/shared-tokens.ts';
+import { systemClock } from '../support/clock.ts';
+import { silentLogger } from '../support/logger.ts';
+import { createConfigAccess } from '../config/live/access.ts';
+import { findPlace, type PoolPlace } from './security-mode.ts';
+
+export const tokens: TokenList = {
+  list: '',
+  learn: () => undefined,
+  onChange: () => () => undefined,
+};
+
+/** Returns the place of a daemon with these flags, and with this file in its data directory. */
+export async function placeWith(
+  flags: Readonly<Record<string, string>>,
+  found?: string,
+): Promise<PoolPlace & { readonly config: Config }> {
+  const machine = mkdtempSync(join(tmpdir(), 'syncer-place-'));
+  onTestFinished(() => rmSync(machine, { recursive: true }));
+  const dataDir = mkdtempSync(join(machine, 'data-'));
+  if (found === 'pool.json') {
+    foundPool({ dataDir, site: 'a', node: 'a' }, { isClosed: true, neighbours: [] }, Date.now());
+  } else if (found !== undefined) writeFileSync(join(dataDir, found), '');
+  const input = {
+    flags: { 'sc-addr': 'http://10.0.0.10:30100', 'data-dir': dataDir, ...flags },
+    ...{ environment: {}, readFile: () => '', machine: thisMachine({}) },
+  };
+  const loaded = loadConfig(input);
+  if (loaded.config === undefined) throw new Error(JSON.stringify(loaded.problems));
+  const access = createConfigAccess({ input, loaded, onApplied: () => undefined });
+  const parts = { clock: systemClock, logger: silentLogger, tokens };
+  return { ...(await findPlace(loaded.config, access, parts)), config: loaded.config };
+}

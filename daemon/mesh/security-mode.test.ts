@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { placeWith } from './security-mode.fixture.ts';
+
+it.each([
+  ['nothing but its registry', 'local', {}, undefined],
+  [
+    'a name and a page of its own',
+    'local',
+    { 'cluster-name': 'a', 'ui-addr': '127.0.0.1:1' },
+    undefined,
+  ],
+  ['an address to listen at', 'open', { 'bind-addr': '10.0.0.10:30190' }, undefined],
+  ['somebody to join', 'open', { 'join-addr': '10.0.0.11:30190' }, undefined],
+  ['a key', 'open', { encrypt: 'AAAAAAAAAAAAAAAAAAAAAA==' }, undefined],
+  ['replicas', 'open', { mode: 'cluster' }, undefined],
+  ['a key of a closed pool, and no list of members', 'waiting', {}, 'pool.key'],
+  ['a data directory that has been in a pool', 'open', {}, 'gossip.snapshot'],
+  [
+    'a place in a closed pool, and addresses',
+    'closed',
+    { 'bind-addr': '10.0.0.10:1' },
+    'pool.json',
+  ],
+])('a syncer with %s is %s', async (_, standing, flags, found) => {
+  const place = await placeWith(flags, found);
+  expect(place.standing).toBe(standing);
+  const { host } = place.listen({ host: '0.0.0.0', port: 30_190 });
+  expect(host).toBe(standing === 'local' ? '127.0.0.1' : '0.0.0.0');
+  place.certificates?.close();
+});

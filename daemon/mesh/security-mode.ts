@@ -1,0 +1,168 @@
+// Whether a syncer starts in a closed pool, in an open one, or alone. That follows from its configuration and its
+// data directory.
+
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { stateRoot } from '../../proto/control/state-root.ts';
+import { createTranslator } from '../../proto/translate.ts';
+import type { Config } from '../config/schema.ts';
+import type { ConfigAccess } from '../api/control/ports.ts';
+import type { PoolSettings } from './gossip/pool.ts';
+import { waitingFacts } from '../monitor/health/pool-conditions.ts';
+import { newPool } from './trust/enrolment.ts';
+import { poolCertificates } from './trust/certificates.ts';
+import { findMarkers, markClosed } from './trust/closed-marker.ts';
+import { ClosedPool } from './trust/closed-pool.ts';
+import { catchUp, catchUpMs } from './trust/exchange.ts';
+import { createGate } from './trust/gate.ts';
+import { firstRing, type Ring } from './trust/gossip-keys.ts';
+import { findOrphanedKey, hasPool } from './trust/pool-file.ts';
+import { compareTokens, type TokenList } from './trust/shared-tokens.ts';
+import type { Certificates, TlsFiles } from './replication/certificates.ts';
+import type { Clock } from '../support/clock.ts';
+import type { Logger } from '../support/logger.ts';
+import { isLoopbackOnly, onLoopback, snapshotName } from './loopback-only.ts';
+
+/**
+ * `local`: nothing beyond this machine; `open`: everybody who reaches the ports takes part; `own`: everybody with a
+ * certificate of the configured authority; `closed`: the pool is closed, or is being closed; `waiting`: the site may only
+ * be in a closed pool, and waits for an invitation to one.
+ */
+export type Standing = 'local' | 'open' | 'own' | 'closed' | 'waiting';
+
+export interface PoolPlace {
+  readonly standing: Standing;
+  readonly pool: ClosedPool | undefined;
+  /** The files that say that a `waiting` site was in a closed pool. */
+  readonly markers?: readonly string[];
+  /** The keys of `pool` that gossip begins with. */
+  readonly ring?: Ring;
+  /** For connections with other sites; one of the two, or none. */
+  readonly certificates?: Certificates;
+  readonly tls?: TlsFiles | undefined;
+  /** Where to listen, given what is configured. */
+  listen<At extends { readonly host: string }>(configured: At): At;
+  readonly gossip: Pick<PoolSettings, 'keys' | 'plain' | 'keyringFile' | 'snapshotFile'>;
+}
+
+const english = createTranslator('en');
+
+interface PlaceParts {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly tokens: TokenList;
+}
+
+/** Rejects with `pool.damaged`. */
+export async function findPlace(
+  config: Config,
+  configAccess: ConfigAccess,
+  parts: PlaceParts,
+): Promise<PoolPlace> {
+  const { dataDir, gossip, tls } = config;
+  const outside = {
+    dataDir,
+    configFile: configAccess.view().file,
+    stateRoot: stateRoot(process.platform, homedir(), process.env),
+  };
+  if (hasPool(dataDir) && tls.cert === undefined) {
+    if (!markClosed(outside) && !config.pool.closed) {
+      const text =
+        'nothing outside the data directory is writable, so this site would open if it lost that directory';
+      parts.logger.warn({}, `${text}: set pool.closed to true`);
+    }
+    return closedPlace(config, parts);
+  }
+  const markers = [...findMarkers(outside), ...findOrphanedKey(dataDir)];
+  const hasOwnCertificates = tls.ca !== undefined || tls.cert !== undefined;
+  if ((markers.length > 0 || config.pool.closed) && !hasOwnCertificates) {
+    return waitingPlace(config, markers, parts);
+  }
+  const set = configAccess
+    .view()
+    .values.filter(({ source }) => source !== 'default' && source !== 'derived');
+  const isLocal = isLoopbackOnly(
+    config,
+    set.map(({ key }) => key),
+  );
+  const standing = isLocal ? 'local' : tls.ca === undefined ? 'open' : 'own';
+  if (standing === 'open') {
+    const text = 'the pool is open: whoever reaches its ports can read and offer instances';
+    parts.logger.warn({}, `${text}; “syncer secure” closes it`);
+  }
+  if (standing === 'local') {
+    const text = `${english('health.text.pool-local')} ${english('health.remedy.pool-local')}`;
+    parts.logger.info({}, text);
+  }
+  return {
+    ...{ standing, pool: undefined, tls: tlsFiles(tls) },
+    listen: (configured) => (isLocal ? onLoopback(configured) : configured),
+    gossip: {
+      keyringFile: join(dataDir, 'keyring.json'),
+      keys: gossip.keys,
+      // With this file, the next start would listen on all addresses.
+      snapshotFile: isLocal ? undefined : join(dataDir, snapshotName),
+    },
+  };
+}
+
+async function closedPlace(config: Config, parts: PlaceParts): Promise<PoolPlace> {
+  const { clock, logger, tokens } = parts;
+  const pool = new ClosedPool(config.dataDir, clock);
+  const mates = pool.neighbours.filter(({ site }) => site === pool.site);
+  await Promise.all([
+    catchUp(pool, logger),
+    ...mates.map(({ rpc: address }) =>
+      compareTokens(pool, tokens, { address, timeoutMs: catchUpMs }, logger),
+    ),
+  ]);
+  if (pool.site !== config.clusterName) {
+    const about = { site: pool.site, clusterName: config.clusterName };
+    const text = `the pool knows this site as ${pool.site}, and refuses it as ${config.clusterName}`;
+    logger.error(
+      about,
+      `${text}: restore the old name, or expel it at another site and join again`,
+    );
+  }
+  const ring = firstRing(pool, config.gossip.keys.length > 0);
+  return {
+    ...{ standing: 'closed', pool, ring, listen: (configured) => configured },
+    certificates: certificatesOf(pool, config, parts),
+    // The pool stores its keys in a file of its own.
+    gossip: { ...ring, keyringFile: undefined, snapshotFile: join(config.dataDir, snapshotName) },
+  };
+}
+
+/** Its ports are those of a closed pool without other members, which exists only in memory. */
+function waitingPlace(config: Config, markers: readonly string[], parts: PlaceParts): PoolPlace {
+  const { clock, logger } = parts;
+  const self = { site: config.clusterName, node: config.node };
+  const alone = new ClosedPool(
+    newPool(self, { isClosed: true, neighbours: [] }, clock.nowMs()),
+    clock,
+  );
+  const values = waitingFacts(markers);
+  logger.error(
+    {},
+    `${english('health.text.pool-waiting', values)} ${english('health.remedy.pool-waiting', values)}`,
+  );
+  return {
+    ...{ standing: 'waiting', pool: undefined, markers, listen: (configured) => configured },
+    certificates: certificatesOf(alone, config, parts),
+    gossip: { ...firstRing(alone, true), keyringFile: undefined, snapshotFile: undefined },
+  };
+}
+
+function certificatesOf(pool: ClosedPool, { mode }: Config, parts: PlaceParts): Certificates {
+  return poolCertificates(pool, createGate(pool, { ...parts, greets: mode === 'cluster' }));
+}
+
+/** The files that the configuration names. */
+function tlsFiles({ ca, cert, key }: Config['tls']): TlsFiles | undefined {
+  if (ca === undefined && cert === undefined && key === undefined) return undefined;
+  return {
+    ...(ca === undefined ? {} : { caFile: ca }),
+    ...(cert === undefined ? {} : { certFile: cert }),
+    ...(key === undefined ? {} : { keyFile: key }),
+  };
+}

@@ -1,0 +1,57 @@
+// Remembers outside the data directory that a site is in a closed pool, so that it does not open when it loses that
+// directory. A person opens it by deleting the markers.
+
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { replaceFile } from '../../../proto/replace-file.ts';
+import { makeDirectory } from '../../support/make-directory.ts';
+
+export interface MarkerPlaces {
+  readonly dataDir: string;
+  /** Empty without one. */
+  readonly configFile: string;
+  /** Where this user's daemons keep their state. */
+  readonly stateRoot: string;
+}
+
+/** Writes the markers. Returns whether any exists now. */
+export function markClosed(places: MarkerPlaces): boolean {
+  const { usual, fallback } = markerFiles(places);
+  const write = (file: string): boolean => {
+    try {
+      makeDirectory(dirname(file));
+      if (!existsSync(file)) replaceFile(file, markerText(places));
+      return true;
+    } catch {
+      // Most of these places are read-only somewhere.
+      return false;
+    }
+  };
+  return usual.map(write).includes(true) || write(fallback);
+}
+
+/** Returns the markers that exist. */
+export function findMarkers(places: MarkerPlaces): readonly string[] {
+  const { usual, fallback } = markerFiles(places);
+  return [...usual, fallback].filter((file) => existsSync(file));
+}
+
+function markerFiles(places: MarkerPlaces): { usual: readonly string[]; fallback: string } {
+  const dataDir = resolve(places.dataDir);
+  const configFile = resolve(places.configFile);
+  const isOutside = places.configFile !== '' && dirname(configFile) !== dataDir;
+  // Several daemons may share a configuration file and a state root.
+  const id = hash('sha256', dataDir, 'hex').slice(0, 8);
+  return {
+    usual: [`${dataDir}.closed`, ...(isOutside ? [`${configFile}.${id}.closed`] : [])],
+    fallback: join(places.stateRoot, `${id}.closed`),
+  };
+}
+
+function markerText({ dataDir }: MarkerPlaces): string {
+  return (
+    `The syncer with the data directory ${resolve(dataDir)} belongs to a closed pool.\n` +
+    'If it loses that directory, this file makes it wait for an invitation instead of opening.\n'
+  );
+}

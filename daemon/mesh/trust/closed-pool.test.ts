@@ -1,0 +1,32 @@
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { foundPool } from './enrolment.ts';
+import { ClosedPool } from './closed-pool.ts';
+
+it('goes on while its disk is full, and stores what it has learned as soon as that is possible', () => {
+  const dataDir = mkdtempSync(join(tmpdir(), 'syncer-pool-'));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const clock = new VirtualClock();
+  foundPool({ dataDir, site: 'a', node: 'a' }, { isClosed: true, neighbours: [] }, clock.nowMs());
+  const pool = new ClosedPool(dataDir, clock);
+  let changes = 0;
+  pool.onChange(() => (changes += 1));
+  // In its place, no file can be written.
+  const obstacle = join(dataDir, 'pool.json.new');
+  mkdirSync(obstacle);
+  const neighbours = [{ site: 'b', gossip: '10.0.0.2:1', rpc: '10.0.0.2:2' }];
+  pool.see(neighbours, undefined);
+  const key = { number: 9, key: Buffer.alloc(32, 1).toString('base64') };
+  pool.learn({ statements: [], keys: [key] });
+  expect(changes).toBe(1);
+  expect(() => pool.invite(['10.0.0.1:2'], 60_000)).toThrow('cannot be written');
+
+  rmSync(obstacle, { recursive: true });
+  pool.upkeep();
+  const next = new ClosedPool(dataDir, clock);
+  expect(next.neighbours).toEqual(neighbours);
+  expect(next.keys[0]).toEqual(key);
+});

@@ -1,0 +1,380 @@
+// This syncer as a member of a closed pool: its key and certificate, the other members, and its statements to them. No
+// networking here: that is in `gate.ts` and `exchange.ts`.
+
+import { hash } from 'node:crypto';
+import type { SecureContextOptions } from 'node:tls';
+import { SyncerError } from '../../../proto/errors.ts';
+import type { JoinRequest, JoinResponse, Knowledge } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { StoredFile } from '../../support/stored-file.ts';
+import { writeCode } from './code.ts';
+import { Invitations } from './invitations.ts';
+import {
+  poolText,
+  readPool,
+  type Neighbour,
+  type PoolContent,
+  type PoolKey,
+  type StoredPool,
+} from './pool-file.ts';
+import { newestOf, rotated } from './pool-keys.ts';
+import type { Roster } from './roster.ts';
+import {
+  clockToleranceMs,
+  hasSigned,
+  pemOf,
+  readRoot,
+  type IssuedCertificate,
+  type RootId,
+  type SiteKey,
+} from './site-key.ts';
+import {
+  admission,
+  consentText,
+  longestName,
+  readStatement,
+  say,
+  type Admission,
+  type Expulsion,
+  type SignedText,
+  type Statement,
+} from './statement.ts';
+
+/** A certificate is renewed at this age, or if it is from the future, because the clock was corrected since. */
+const renewAfterMs = 86_400_000;
+/** Leaves room for a number within the longest name that gossip accepts. */
+const longestNode = 120;
+
+export interface PoolChange {
+  /** What was just learned. */
+  readonly news: readonly Statement[];
+  /** Whether we made these statements ourselves, so that nobody else knows them yet. */
+  readonly isOurs: boolean;
+}
+
+export interface Invited {
+  readonly code: string;
+  readonly expiresMs: number;
+}
+
+export class ClosedPool {
+  readonly site: string;
+  readonly roster: Roster;
+  /** The statements that were not yet stored when this syncer started. */
+  readonly sinceStart: Statement[] = [];
+  readonly #names: Pick<PoolContent, 'node' | 'asked'>;
+  readonly #key: SiteKey;
+  readonly #clock: Clock;
+  readonly #invitations: Invitations;
+  readonly #listeners = new Set<(change: PoolChange) => void>();
+  readonly #located = Promise.withResolvers<undefined>();
+  /** Stored invitations that may have been used since, if the data directory is from a backup. */
+  readonly #unconfirmed: Set<string>;
+  /** Expulsions that the disk refused at first, with the sites that each had invited. */
+  readonly #unreported = new Map<string, readonly string[]>();
+  #file: StoredFile | undefined;
+  #keys: readonly PoolKey[];
+  #neighbours: readonly Neighbour[];
+  #certificate: IssuedCertificate;
+  #own: Neighbour | undefined;
+
+  /** `source` is a data directory, or a pool that was read already. Throws `pool.damaged`. */
+  constructor(source: string | StoredPool, clock: Clock) {
+    const { content, key, roster, file } = typeof source === 'string' ? readPool(source) : source;
+    this.site = content.site;
+    this.roster = roster;
+    this.#file = file;
+    this.#names = { node: content.node, asked: content.asked };
+    this.#key = key;
+    this.#clock = clock;
+    this.#invitations = new Invitations(content.invitations, clock);
+    const hasWitness = roster.sites.flatMap(({ members }) => members).length > 1;
+    this.#unconfirmed = new Set(hasWitness ? content.invitations.map((one) => one.hash) : []);
+    this.#keys = content.keys;
+    this.#neighbours = content.neighbours;
+    this.#certificate = key.issue(clock.nowMs());
+  }
+
+  /** Returns the name in the pool of the syncer with this configured name. */
+  nodeName(configured: string): string {
+    return configured === this.#names.asked ? this.#names.node : configured;
+  }
+
+  /** True for exactly one member. */
+  get isFirst(): boolean {
+    const roots = this.roster.sites.flatMap(({ members }) => members.flatMap(idOf));
+    return roots.sort()[0] === this.root;
+  }
+
+  get root(): RootId {
+    return this.#key.id;
+  }
+
+  /** Signs the certificates and messages of this syncer's etcd member. */
+  get signer(): Pick<SiteKey, 'issue' | 'sign'> {
+    return this.#key;
+  }
+
+  /** The gossip keys, beginning with the one in use. */
+  get keys(): readonly PoolKey[] {
+    return this.#keys;
+  }
+
+  get neighbours(): readonly Neighbour[] {
+    return this.#neighbours;
+  }
+
+  /** Resolves once this member knows its own addresses, which a syncer that joins needs. */
+  get located(): Promise<void> {
+    return this.#located.promise;
+  }
+
+  /** Why something that is in force is not stored, if that is so. */
+  get trouble(): string | undefined {
+    return this.#file?.trouble;
+  }
+
+  /** Always a valid one: it is renewed in time. */
+  get certificate(): IssuedCertificate {
+    const nowMs = this.#clock.nowMs();
+    if (Math.abs(nowMs - this.#certificate.madeMs) > renewAfterMs) {
+      this.#certificate = this.#key.issue(nowMs);
+    }
+    return this.#certificate;
+  }
+
+  /** Who expelled this syncer, and when; `undefined` if it belongs to the pool. */
+  get expulsion(): { readonly by: string; readonly atMs: number } | undefined {
+    const found = this.roster.expelled.get(this.root);
+    return found === undefined ? undefined : { by: this.#nameOf(found.by), atMs: found.atMs };
+  }
+
+  /** The TLS settings for a connection with `site`, or with any member of the pool. */
+  tls(site?: string): SecureContextOptions {
+    const { chain, key } = this.certificate;
+    const sites = site === undefined ? this.roster.sites.map(({ name }) => name) : [site];
+    const ca = sites.flatMap((name) => this.roster.rootsOf(name).map(pemOf));
+    return { minVersion: 'TLSv1.3', cert: chain, key, ca };
+  }
+
+  get knowledge(): Knowledge {
+    const { digest } = this;
+    return { statements: [...this.roster.texts], keys: [...this.#keys], digest };
+  }
+
+  /** Equal for two members that know the same. */
+  get digest(): string {
+    const texts = this.roster.texts.map(({ text }) => text).sort();
+    return hash('sha256', JSON.stringify([texts, this.#keys]), 'hex');
+  }
+
+  /** Takes in what another member knows. */
+  learn({ statements, keys }: Pick<Knowledge, 'statements' | 'keys'>): void {
+    const news = this.roster.merge(statements);
+    const before = JSON.stringify(this.#keys);
+    this.#keys = newestOf([...this.#keys, ...keys]);
+    if (news.length > 0 || JSON.stringify(this.#keys) !== before) this.#changed(news, false);
+  }
+
+  /**
+   * Takes in admissions that we signed ourselves, and have lost with a restored backup. Anybody may bring them, but no
+   * other statements: an expelled site could sign those.
+   */
+  recall(texts: readonly SignedText[]): void {
+    const isOurs = (one: Statement | undefined): boolean =>
+      one?.kind === 'admit' && one.by === this.root;
+    this.learn({ statements: texts.filter((text) => isOurs(readStatement(text))), keys: [] });
+  }
+
+  /** Called when we know everything that another member knows. */
+  caughtUp(): void {
+    this.#unconfirmed.clear();
+  }
+
+  /** Throws `invite.no-address` or `store.unwritable`. */
+  invite(addresses: readonly string[], forMs: number): Invited {
+    if (addresses.length === 0) throw new SyncerError('invite.no-address');
+    const expiresMs = this.#clock.nowMs() + forMs;
+    const { secret, kept } = this.#invitations.make(expiresMs);
+    this.#file?.write(this.#text({ invitations: [...kept] }));
+    this.#invitations.kept = kept;
+    this.upkeep();
+    return { code: writeCode({ addresses, root: this.root, secret }), expiresMs };
+  }
+
+  /** Admits a syncer that presents the secret of an invitation. Throws `invite.…`. */
+  admit(request: JoinRequest, address: string): JoinResponse {
+    const nowMs = this.#clock.nowMs();
+    const { site, node, replica } = request;
+    const root = readRoot(request.root);
+    const isNamed = [site, node].every((name) => name !== '' && name.length <= longestName);
+    if (root === undefined || !isNamed || !hasSigned(root, consentText(site), request.consent)) {
+      throw new SyncerError('invite.unknown');
+    }
+    const invitation = this.#invitations.find(request.secret, root.id, address);
+    if (this.roster.expelled.has(root.id)) throw new SyncerError('invite.used', { site });
+    requireSimilarClock(request.nowMs ?? nowMs, nowMs);
+    // Cloned machines have the same name.
+    const names = this.roster.sites.flatMap(({ members }) => members.map((one) => one.node));
+    const free = names.includes(node) ? freeName(`${node}-${site}`, names) : node;
+    const statement = admission(this.#key, {
+      ...{ site, node: free, root: root.bytes, atMs: nowMs, consent: request.consent },
+      invitation: invitation.hash,
+    });
+    if (this.roster.siteOf(root.id) === undefined) {
+      if (site === this.site && !replica) throw new SyncerError('invite.own-name', { site });
+      if (site !== this.site && this.roster.rootsOf(site).length > 0) {
+        throw new SyncerError('invite.name-taken', { site });
+      }
+      if (this.#unconfirmed.has(invitation.hash)) throw new SyncerError('invite.unconfirmed');
+      const invitations = [...this.#invitations.usedBy(invitation.hash, site, root.id)];
+      const statements = [...this.roster.texts, statement.signed];
+      try {
+        this.#file?.write(this.#text({ invitations, statements }));
+      } catch (error) {
+        // The caller is a stranger, so it learns no path.
+        throw new SyncerError('invite.not-stored', {}, error);
+      }
+      this.#say(statement);
+    }
+    return {
+      knowledge: this.knowledge,
+      founder: this.roster.founder,
+      site: this.site,
+      neighbours: [...(this.#own === undefined ? [] : [this.#own]), ...this.#neighbours],
+    };
+  }
+
+  /**
+   * Expels all syncers of a site, and changes the gossip key. That takes effect even if the disk refuses it: see
+   * `confirm`. Returns the sites that it had invited. Throws `request.not-found` or `pool.expel-itself`.
+   */
+  expel(site: string, removesCopies: boolean): readonly string[] {
+    if (site === this.site) throw new SyncerError('pool.expel-itself', { site });
+    const { sites } = this.roster;
+    const roots = sites.find(({ name }) => name === site)?.members.flatMap(idOf) ?? [];
+    // A person repeats the command until it is stored.
+    const repeated = this.#unreported.get(site);
+    if (roots.length === 0 && repeated !== undefined) return repeated;
+    if (roots.length === 0)
+      throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
+    const atMs = this.#clock.nowMs();
+    const expulsions = roots.map((root) =>
+      say<'expel'>(this.#key, {
+        ...{ kind: 'expel', atMs, root, removesCopies },
+        known: [...this.roster.saidBy(root)],
+      }),
+    );
+    this.#keys = rotated(this.#keys);
+    this.#say(...expulsions);
+    const invited = sites
+      .filter(({ name }) => name !== site && name !== this.site)
+      .filter(({ members }) => members.some(({ by }) => roots.includes(by)))
+      .map(({ name }) => name);
+    if (this.trouble !== undefined) this.#unreported.set(site, invited);
+    return invited;
+  }
+
+  /**
+   * Closes the pool: from now on everybody needs a certificate. The gossip key is replaced, because others may have
+   * heard the old one.
+   */
+  close(): void {
+    this.#keys = rotated(this.#keys);
+    this.#say(say<'close'>(this.#key, { kind: 'close', atMs: this.#clock.nowMs() }));
+  }
+
+  /** Remembers where the others are, and how they reach this one. */
+  see(neighbours: readonly Neighbour[], own: Neighbour | undefined): void {
+    this.#own = own;
+    if (own !== undefined) this.#located.resolve(undefined);
+    const seen = new Set(neighbours.map(({ site }) => site));
+    const { expelledSites } = this.roster;
+    const away = this.#neighbours.filter(
+      ({ site, rpc }) => !seen.has(site) && !expelledSites.includes(site) && rpc !== own?.rpc,
+    );
+    const known = [...neighbours, ...away];
+    if (JSON.stringify(known) === JSON.stringify(this.#neighbours)) return;
+    this.#neighbours = known;
+    this.#save();
+  }
+
+  onChange(listener: (change: PoolChange) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** Returns the site of a root, even after its expulsion. */
+  siteOfExpelled({ root }: Expulsion): string {
+    return this.#nameOf(root);
+  }
+
+  #nameOf(root: RootId): string {
+    return this.roster.admissionOf(root)?.site ?? root;
+  }
+
+  #say(...statements: readonly Statement[]): void {
+    this.#changed(this.roster.merge(statements.map(({ signed }) => signed)), true);
+  }
+
+  #changed(news: readonly Statement[], isOurs: boolean): void {
+    for (const one of news) {
+      if (one.kind !== 'admit' || one.by !== this.root) continue;
+      const { invitation = '', site, admits } = one;
+      this.#invitations.kept = this.#invitations.usedBy(invitation, site, admits?.id ?? '');
+    }
+    this.#save();
+    this.sinceStart.push(...news);
+    for (const listener of this.#listeners) listener({ news, isOurs });
+  }
+
+  /** This syncer has joined another pool: the files are no longer ours. */
+  end(): void {
+    this.#file = undefined;
+  }
+
+  /** Throws `store.not-durable` if something that is in force is not stored. */
+  confirm(): void {
+    this.#file?.confirm();
+  }
+
+  /** Stores which invitations have expired, and what the disk has refused. Call it every few seconds. */
+  upkeep(): void {
+    if (this.#invitations.expire()) this.#save();
+    else this.#file?.retry();
+  }
+
+  #save(): void {
+    this.#file?.save(this.#text());
+  }
+
+  #text(changes: Partial<PoolContent> = {}): string {
+    return poolText({
+      ...{ ...this.#names, site: this.site, founder: this.roster.founder },
+      statements: [...this.roster.texts],
+      keys: [...this.#keys],
+      invitations: [...this.#invitations.kept],
+      neighbours: [...this.#neighbours],
+      ...changes,
+    });
+  }
+}
+
+/** Otherwise the invitation would be used up by a site whose certificates nobody accepts. */
+function requireSimilarClock(joinerMs: number, ownMs: number): void {
+  if (Math.abs(joinerMs - ownMs) <= clockToleranceMs) return;
+  // It is worded for the site that joins.
+  const [here = '', there = ''] = [joinerMs, ownMs].map((ms) => new Date(ms).toJSON());
+  throw new SyncerError('invite.clocks-apart', { here, there });
+}
+
+/** Returns `wanted`, followed by a number if it is taken. */
+function freeName(wanted: string, taken: readonly string[]): string {
+  const short = wanted.slice(0, longestNode);
+  const others = taken.map((_, at) => `${short}-${at + 2}`);
+  return [short, ...others].find((name) => !taken.includes(name)) ?? short;
+}
+
+function idOf({ admits }: Admission): readonly RootId[] {
+  return admits === undefined ? [] : [admits.id];
+}

@@ -1,0 +1,71 @@
+// The two ways into a closed pool: founding one, and being admitted to one.
+
+import { SyncerError } from '../../../proto/errors.ts';
+import type { JoinResponse } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import { beginPool, type Neighbour, type PoolContent, type StoredPool } from './pool-file.ts';
+import { newestOf, newKey } from './pool-keys.ts';
+import { Roster } from './roster.ts';
+import { makeSiteKey, type SiteKey } from './site-key.ts';
+import { admission, consentText, say } from './statement.ts';
+
+export interface Place {
+  readonly dataDir: string;
+  readonly site: string;
+  readonly node: string;
+}
+
+export interface Beginning {
+  readonly isClosed: boolean;
+  /** The gossip key that the members of an open pool already use. */
+  readonly gossipKey?: string | undefined;
+  /** Of the open pool. */
+  readonly neighbours: readonly Neighbour[];
+}
+
+/** Founds a pool with this syncer as its only member. Throws `store.unwritable`. */
+export function foundPool(place: Place, beginning: Beginning, atMs: number): void {
+  const { content, key } = newPool(place, beginning, atMs);
+  beginPool(place.dataDir, content, key);
+}
+
+/** Returns a pool with this syncer as its only member, without storing it. */
+export function newPool(
+  { site, node }: Omit<Place, 'dataDir'>,
+  { isClosed, gossipKey, neighbours }: Beginning,
+  atMs: number,
+): StoredPool {
+  const key = makeSiteKey();
+  const consent = key.sign(consentText(site));
+  const first = admission(key, { site, node, root: key.root, atMs, consent });
+  const closing = isClosed ? [say<'close'>(key, { kind: 'close', atMs })] : [];
+  const keys = [gossipKey === undefined ? newKey(0) : { number: 0, key: gossipKey }];
+  const statements = [first, ...closing].map(({ signed }) => signed);
+  const content: PoolContent = {
+    ...{ site, node, asked: node, founder: key.id, statements, keys, invitations: [] },
+    neighbours: [...neighbours],
+  };
+  return { content, key, roster: new Roster(key.id, statements), file: undefined };
+}
+
+/**
+ * Takes up the membership that a pool has given to the owner of `key`; returns all sites. Throws `invite.unknown` if
+ * the answer contains none.
+ */
+export function enterPool(
+  { dataDir, site, node }: Place,
+  key: SiteKey,
+  answer: JoinResponse,
+): readonly string[] {
+  const { founder, knowledge, neighbours } = answer;
+  const roster = new Roster(founder, knowledge?.statements ?? []);
+  const keys = newestOf(knowledge?.keys ?? []);
+  if (roster.siteOf(key.id) !== site || keys.length === 0) throw new SyncerError('invite.unknown');
+  const statements = [...roster.texts];
+  const content: PoolContent = {
+    ...{ site, asked: node, node: roster.admissionOf(key.id)?.node ?? node },
+    ...{ founder, statements, keys: [...keys] },
+    ...{ invitations: [], neighbours: [...neighbours] },
+  };
+  beginPool(dataDir, content, key);
+  return roster.sites.map(({ name }) => name);
+}

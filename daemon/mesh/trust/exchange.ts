@@ -1,0 +1,137 @@
+// Members exchange what they know of the pool: news at once, and everything from time to time, so that members that
+// were away or cannot be dialled learn it within seconds.
+
+import { Metadata } from '@grpc/grpc-js';
+import type { Knowledge } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { Random } from '../../support/random.ts';
+import { callPool } from './call.ts';
+import { credentialsFor } from './certificates.ts';
+import type { ClosedPool } from './closed-pool.ts';
+import { expulsionTrailer } from './gate.ts';
+import { signedTexts } from './statement.ts';
+
+/** Where another member answers. */
+export interface Acquaintance {
+  readonly site: string;
+  /** `host:port` of its RPC. */
+  readonly address: string;
+}
+
+export interface Exchange {
+  /** Sends what we know to all reachable members. Returns how many there are, and how many have answered. */
+  tellAll(): Promise<{ readonly told: number; readonly present: number }>;
+  stop(): void;
+}
+
+/** Pause between two exchanges with a random member. A higher value delays news for members that nobody can dial. */
+const everyMs = 4_000;
+const timeoutMs = 5_000;
+/** How many members we pass news on to, so that the number of those who know it multiplies at each step. */
+const passedOnTo = 3;
+
+/** How many members are asked at a start, and how long one that does not answer delays it. */
+const witnesses = 8;
+export const catchUpMs = 5_000;
+
+/**
+ * Asks other members what has happened, before this one opens its ports: it may have been away during an expulsion, or
+ * be restored from a backup. Ends when two sites have answered, because one may be the expelled one.
+ */
+export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
+  const members = pool.neighbours.filter(({ site }) => pool.roster.rootsOf(site).length > 0);
+  // The only other member would not report its own expulsion, but it knows whether the pool has been closed since.
+  if (members.length < (pool.roster.isClosed ? 2 : 1)) return;
+  const answers: Knowledge[] = [];
+  const answered = new Set<string>();
+  const enough = Promise.withResolvers<undefined>();
+  const asking = members.slice(0, witnesses).map(async ({ site, rpc: address }) => {
+    const to = { address, credentials: credentialsFor(pool, site), timeoutMs: catchUpMs };
+    answers.push(await callPool('exchange', inquiry(pool), to));
+    if (answered.add(site).size === 2) enough.resolve(undefined);
+  });
+  await Promise.race([enough.promise, Promise.allSettled(asking)]);
+  if (answers.length === 0) {
+    logger.info({}, 'no other member answers: starting with the stored list of members');
+    return;
+  }
+  // All at once, so that no statement of an expelled site counts even for a moment.
+  pool.learn({
+    statements: answers.flatMap(({ statements }) => statements),
+    keys: answers.flatMap(({ keys }) => keys),
+  });
+  pool.caughtUp();
+}
+
+/** Asks for news. Our admission is for an inviter that has forgotten it (`ClosedPool.recall`). */
+function inquiry({ roster, root, digest }: ClosedPool): Knowledge {
+  const admission = roster.admissionOf(root);
+  return { statements: admission === undefined ? [] : [admission.signed], keys: [], digest };
+}
+
+export function startExchange(
+  pool: ClosedPool,
+  acquaintances: () => readonly Acquaintance[],
+  { clock, random, logger }: { clock: Clock; random: Random; logger: Logger },
+): Exchange {
+  let timer: Timer | undefined;
+  const known = (): readonly Acquaintance[] =>
+    acquaintances().filter(({ site }) => pool.roster.rootsOf(site).length > 0);
+
+  /** `isNews` is true if the member does not know everything that we know. */
+  const ask = async ({ site, address }: Acquaintance, isNews: boolean): Promise<boolean> => {
+    try {
+      const call = (question: Knowledge): Promise<Knowledge> =>
+        callPool('exchange', question, {
+          address,
+          credentials: credentialsFor(pool, site),
+          timeoutMs,
+        });
+      const answer = await call(isNews ? pool.knowledge : inquiry(pool));
+      pool.learn(answer);
+      pool.caughtUp();
+      // It does not know yet what only we know. The credentials are made anew, in case it was just expelled.
+      if (answer.digest !== pool.digest) await call(pool.knowledge);
+      return true;
+    } catch (error) {
+      const [proof] =
+        error instanceof Error && 'metadata' in error && error.metadata instanceof Metadata
+          ? error.metadata.get(expulsionTrailer)
+          : [];
+      // It is signed, so it cannot be forged.
+      pool.learn({ statements: signedTexts(proof?.toString()), keys: [] });
+      logger.debug({ site, address, error: String(error) }, 'exchange with a member failed');
+      return false;
+    }
+  };
+  const some = (count: number): readonly Acquaintance[] => {
+    const left = [...known()];
+    const chosen: Acquaintance[] = [];
+    while (left.length > 0 && chosen.length < count) {
+      chosen.push(...left.splice(Math.floor(random.next() * left.length), 1));
+    }
+    return chosen;
+  };
+  const now = (): void => {
+    timer = clock.after(everyMs * (0.75 + 0.5 * random.next()), now);
+    for (const one of some(1)) void ask(one, false);
+  };
+  const tellAll = async (): Promise<{ told: number; present: number }> => {
+    const answers = await Promise.all(known().map((one) => ask(one, true)));
+    return { told: answers.filter(Boolean).length, present: answers.length };
+  };
+  const stopListening = pool.onChange(({ isOurs }) => {
+    // Our own statements go to all members, because nobody else knows them yet.
+    if (isOurs) void tellAll();
+    else for (const one of some(passedOnTo)) void ask(one, true);
+  });
+  now();
+  return {
+    tellAll,
+    stop() {
+      timer?.cancel();
+      stopListening();
+    },
+  };
+}

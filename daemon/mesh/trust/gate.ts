@@ -1,0 +1,250 @@
+// The port of a closed pool. Callers with a certificate of the pool reach replication, and are known by their site.
+// All others can only present an invitation.
+
+import { Metadata, Server, ServerCredentials, type ServiceError } from '@grpc/grpc-js';
+import type { handleUnaryCall, UntypedHandleCall } from '@grpc/grpc-js';
+import { createServer, type Socket } from 'node:net';
+import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
+import { toServiceError } from '../../../proto/control/error-transport.ts';
+import {
+  PoolServiceService,
+  type JoinRequest,
+  type JoinResponse,
+  type Knowledge,
+  type SiteTokens,
+} from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import type { Gate } from '../replication/certificates.ts';
+import { endStatus, replicationService } from '../replication/grpc-service.ts';
+import { largestConnectionCount } from '../replication/limits.ts';
+import { FairPlaces } from '../../support/connection-limiter.ts';
+import type { Timer, Clock } from '../../support/clock.ts';
+import { listenOn } from '../../support/listen.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { ClosedPool } from './closed-pool.ts';
+import { judgeCaller, type Caller } from './caller.ts';
+import { answerTokens, type TokenList } from './shared-tokens.ts';
+
+/** The first byte of a TLS connection. */
+const tlsHandshake = 22;
+/**
+ * A caller that stays silent for this long gets an answer: replicas of an older version check like this that we are
+ * alive.
+ */
+const greetAfterMs = 400;
+const handshakeMs = 10_000;
+/** Strangers at a time; if more come, the host with the most has to make room. */
+const mostStrangers = 64;
+/** How long a stranger may stay. */
+const strangerMs = 15_000;
+/** An invitation and a root certificate fit into it many times. */
+const strangerBytes = 64 * 1024;
+/** How often we check whether the certificate was renewed. */
+const renewalLookMs = 60_000;
+/** Connections that gRPC has not closed by then are cut. */
+const lastWordsMs = 1_000;
+/** The trailer that tells an expelled site who expelled it. */
+export const expulsionTrailer = 'syncer-expulsion-bin';
+
+export interface GateOptions {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Whether replicas knock here. */
+  readonly greets: boolean;
+  readonly tokens: TokenList;
+}
+
+/** Returns the gate of a pool. */
+export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: GateOptions): Gate {
+  const open = new Map<Socket, Caller | undefined>();
+  const callers = new Map<string, Caller>();
+  const door = new Server({ 'grpc.max_receive_message_length': strangerBytes });
+  const inside = door.createConnectionInjector(ServerCredentials.createInsecure());
+  const closing: (() => void)[] = [];
+  const strangers = new FairPlaces(mostStrangers);
+  let timer: Timer | undefined;
+  let shown = pool.certificate;
+
+  const tls = createTlsServer({
+    ...pool.tls(),
+    requestCert: true,
+    // Callers without a certificate may still have an invitation.
+    rejectUnauthorized: false,
+    ALPNProtocols: ['h2'],
+    handshakeTimeout: handshakeMs,
+  });
+  const refresh = (): void => {
+    shown = pool.certificate;
+    tls.setSecureContext(pool.tls());
+  };
+  const renew = (): void => {
+    timer = clock.after(renewalLookMs, renew);
+    if (pool.certificate !== shown) refresh();
+  };
+  const stopListening = pool.onChange(() => {
+    refresh();
+    for (const [socket, caller] of open) {
+      const isOut =
+        caller === undefined
+          ? pool.roster.isClosed
+          : pool.roster.siteOf(caller.root) !== caller.site;
+      if (isOut) socket.destroy();
+    }
+  });
+
+  door.addService(PoolServiceService, {
+    join: ((call, callback) => {
+      const { site } = call.request;
+      // The port opens before gossip has started, and without its address the new site would never find us.
+      pool.located
+        .then(() => pool.admit(call.request, hostOf(call.getPeer())))
+        .then(
+          (answer) => {
+            logger.info({ site }, `${site} has joined the pool`);
+            callback(null, answer);
+          },
+          (error: unknown) => callback(toServiceError(error)),
+        );
+    }) satisfies handleUnaryCall<JoinRequest, JoinResponse>,
+    exchange: ((call, callback) => {
+      pool.recall(call.request.statements.slice(0, 1));
+      callback(refusal(pool, callers.get(call.getPeer())));
+    }) satisfies handleUnaryCall<Knowledge, Knowledge>,
+    shareTokens: ((call, callback) => {
+      callback(refusal(pool, callers.get(call.getPeer())));
+    }) satisfies handleUnaryCall<SiteTokens, SiteTokens>,
+  });
+  const refuse = (call: {
+    getPeer(): string;
+    emit(name: 'error', error: unknown): unknown;
+  }): void => {
+    const reason = callers.get(call.getPeer())?.refused ?? 'no certificate of this pool';
+    call.emit('error', endStatus({ code: 'unknown-cluster', reason }));
+  };
+  const { subscribe, push, lookup } = replicationService;
+  door.addService(
+    { subscribe, push, lookup },
+    {
+      subscribe: refuse as UntypedHandleCall,
+      push: refuse as UntypedHandleCall,
+      lookup: ((call, callback) => {
+        const reason = callers.get(call.getPeer())?.refused ?? 'no certificate of this pool';
+        callback(endStatus({ code: 'unknown-cluster', reason }));
+      }) satisfies handleUnaryCall<unknown, unknown>,
+    },
+  );
+
+  return {
+    speakerOf: (address) => callers.get(address)?.site,
+
+    async listen(server, { host, port }) {
+      const members = server.createConnectionInjector(ServerCredentials.createInsecure());
+      server.addService(PoolServiceService, {
+        join: ((_call, callback) => {
+          callback(toServiceError(new Error('a member needs no invitation')));
+        }) satisfies handleUnaryCall<JoinRequest, JoinResponse>,
+        exchange: ((call, callback) => {
+          const { request } = call;
+          const caller = callers.get(call.getPeer());
+          // While the pool is being closed, some callers have no certificate yet. They must not get its keys.
+          if (caller?.site === undefined) {
+            callback(refusal(pool, caller));
+            return;
+          }
+          pool.learn(request);
+          const { digest } = pool;
+          const isSame = request.digest === digest;
+          if (isSame) pool.caughtUp();
+          callback(null, isSame ? { statements: [], keys: [], digest } : pool.knowledge);
+        }) satisfies handleUnaryCall<Knowledge, Knowledge>,
+        shareTokens: ((call, callback) => {
+          const caller = callers.get(call.getPeer());
+          if (caller?.site !== pool.site) {
+            callback(refusal(pool, { root: '', site: undefined, refused: 'not of this site' }));
+            return;
+          }
+          try {
+            callback(null, answerTokens(tokens, call.request));
+          } catch (error) {
+            callback(toServiceError(error));
+          }
+        }) satisfies handleUnaryCall<SiteTokens, SiteTokens>,
+      });
+      tls.on('secureConnection', (socket: TLSSocket) => {
+        const caller = judgeCaller(pool, socket, clock.nowMs());
+        const address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
+        callers.set(address, caller);
+        open.set(socket, caller);
+        socket.once('close', () => {
+          open.delete(socket);
+          if (callers.get(address) === caller) callers.delete(address);
+        });
+        if (caller.site !== undefined) {
+          members.injectConnection(socket);
+          return;
+        }
+        if (!strangers.take(socket)) return;
+        const patience = setTimeout(() => socket.destroy(), strangerMs);
+        socket.once('close', () => clearTimeout(patience));
+        inside.injectConnection(socket);
+      });
+      tls.on('tlsClientError', (error: NodeJS.ErrnoException) => {
+        // Replicas check like this, several times a second, that we are alive (ha/failure-detector/tcp-probe.ts).
+        const isKnock = greets && error.code === 'ERR_SSL_UNSUPPORTED_PROTOCOL';
+        if (!isKnock) logger.debug({ error: error.message }, 'no TLS');
+      });
+
+      const places = new FairPlaces(largestConnectionCount);
+      const listener = createServer((socket) => {
+        socket.on('error', () => undefined);
+        if (!places.take(socket)) return;
+        const greeting = greets
+          ? setTimeout(() => socket.end('\0'), greetAfterMs)
+          : setTimeout(() => socket.destroy(), handshakeMs);
+        socket.once('close', () => clearTimeout(greeting));
+        socket.once('readable', () => {
+          clearTimeout(greeting);
+          const first = socket.read(1) as Buffer | null;
+          if (first === null) return;
+          socket.unshift(first);
+          if (first[0] === tlsHandshake) tls.emit('connection', socket);
+          else if (pool.roster.isClosed) socket.destroy();
+          else {
+            open.set(socket, undefined);
+            socket.once('close', () => open.delete(socket));
+            members.injectConnection(socket);
+          }
+        });
+      });
+      closing.push(() => listener.close());
+      renew();
+      return (await listenOn(listener, { host, port }, '--rpc-addr')).port;
+    },
+
+    close() {
+      timer?.cancel();
+      stopListening();
+      for (const end of closing) end();
+      door.forceShutdown();
+      // The last messages may still be on their way, such as how long this site will be away.
+      clock.after(lastWordsMs, () => {
+        for (const socket of open.keys()) socket.destroy();
+      });
+    },
+  };
+}
+
+function hostOf(address: string): string {
+  return address.slice(0, address.lastIndexOf(':'));
+}
+
+function refusal({ roster }: ClosedPool, caller: Caller | undefined): ServiceError {
+  const metadata = new Metadata();
+  const proof = caller === undefined ? undefined : roster.expelled.get(caller.root);
+  if (proof !== undefined) {
+    metadata.set(expulsionTrailer, Buffer.from(JSON.stringify(proof.signed)));
+  }
+  const reason = caller?.refused ?? 'no certificate of this pool was shown';
+  return Object.assign(new Error(reason), endStatus({ code: 'unknown-cluster', reason }), {
+    metadata,
+  });
+}

@@ -1,0 +1,131 @@
+// Joins a pool with an invitation. Nothing is sent before it is certain who answers.
+
+import { ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
+import { X509Certificate } from 'node:crypto';
+import { connect, createSecureContext } from 'node:tls';
+import { fromServiceError } from '../../../proto/control/error-transport.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import type { JoinResponse } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import { readAddress } from '../../support/address.ts';
+import { enterPool, type Place } from './enrolment.ts';
+import { callPool } from './call.ts';
+import { readCode, type Invitation } from './code.ts';
+import { hashOf } from './invitations.ts';
+import { joiningKey } from './pool-file.ts';
+import { consentText } from './statement.ts';
+import { pemOf, readRoot, type Root } from './site-key.ts';
+
+const timeoutMs = 5_000;
+/** The inviter may be restarting just now. */
+const patienceMs = 15_000;
+const againMs = 500;
+
+/** Joins, and stores the membership. Returns the inviting site, and all sites. Throws `invite.…` or `store.unwritable`. */
+export async function joinPool(
+  typed: string,
+  place: Place & { readonly isReplica: boolean },
+  nowMs: number,
+): Promise<{ readonly site: string; readonly sites: readonly string[] }> {
+  const invitation = readCode(typed);
+  const key = joiningKey(place.dataDir, hashOf(invitation.secret));
+  const { address, root } = await findInviter(invitation, nowMs);
+  const { site, node, isReplica: replica } = place;
+  const request = {
+    ...{ secret: Buffer.from(invitation.secret), site, node, root: key.root, replica },
+    consent: key.sign(consentText(site)),
+    nowMs,
+  };
+  const context = createSecureContext({ ca: pemOf(root.bytes), minVersion: 'TLSv1.3' });
+  const credentials = ChannelCredentials.createFromSecureContext(context, {
+    checkServerIdentity: () => undefined,
+  });
+  let answer: JoinResponse;
+  try {
+    answer = await callPool('join', request, { address, credentials, timeoutMs: patienceMs });
+  } catch (error) {
+    throw fromServiceError(error as ServiceError, { address, timeoutMs: patienceMs });
+  }
+  // We can reach the address that answered, whatever address the other side knows of itself.
+  const reached = answer.neighbours.flatMap(({ site: name, gossip }) =>
+    name === answer.site ? [{ site: name, rpc: address, gossip: otherPort(address, gossip) }] : [],
+  );
+  const neighbours = [...reached.slice(0, 1), ...answer.neighbours];
+  const sites = enterPool(place, key, { ...answer, neighbours });
+  return { site: answer.site, sites };
+}
+
+/** Returns `address` with the port of another one. */
+function otherPort(address: string, other: string): string {
+  return address.slice(0, address.lastIndexOf(':')) + other.slice(other.lastIndexOf(':'));
+}
+
+/** Returns the first address of the invitation at which the expected root answers. */
+async function findInviter(
+  { addresses, root: wanted }: Invitation,
+  nowMs: number,
+): Promise<{ readonly address: string; readonly root: Root }> {
+  const untilMs = performance.now() + patienceMs;
+  for (;;) {
+    const found = await Promise.allSettled(
+      addresses.map((address) => look(address, wanted, nowMs)),
+    );
+    for (const one of found) if (one.status === 'fulfilled') return one.value;
+    const reasons = found.flatMap((one) =>
+      one.status === 'rejected' ? [one.reason as unknown] : [],
+    );
+    const named = reasons.find((reason) => reason instanceof SyncerError);
+    if (named !== undefined) throw named;
+    if (performance.now() > untilMs) {
+      const texts = reasons.map((reason) => (reason instanceof Error ? reason.message : ''));
+      throw new SyncerError('invite.unreachable', { reasons: texts.join('; ') });
+    }
+    await new Promise((resolve) => setTimeout(resolve, againMs));
+  }
+}
+
+/** Reads the certificates that an address shows, and hangs up. */
+function look(
+  address: string,
+  wanted: string,
+  nowMs: number,
+): Promise<{ readonly address: string; readonly root: Root }> {
+  const { host, port } = readAddress(address);
+  return new Promise((resolve, reject) => {
+    const socket = connect({
+      ...{
+        host,
+        port: Number(port),
+        timeout: timeoutMs,
+        ALPNProtocols: ['h2'],
+        minVersion: 'TLSv1.3',
+      },
+      // The invitation contains the expected root.
+      rejectUnauthorized: false,
+    });
+    socket.once('error', (error: Error) => {
+      socket.destroy();
+      reject(error);
+    });
+    socket.once('timeout', () => socket.destroy(new Error(`${address} is silent`)));
+    socket.once('secureConnect', () => {
+      const { raw, issuerCertificate } = socket.getPeerCertificate(true);
+      socket.destroy();
+      // A server without a certificate does not belong to the pool either.
+      const root = readRoot(
+        (issuerCertificate as { raw?: Buffer } | undefined)?.raw ?? Buffer.of(),
+      );
+      if (root?.id.startsWith(wanted) !== true) {
+        reject(new SyncerError('invite.other-site', { address }));
+        return;
+      }
+      const { validFromDate: from, validToDate: to } = new X509Certificate(raw);
+      if (nowMs >= from.getTime() && nowMs <= to.getTime()) {
+        resolve({ address, root });
+        return;
+      }
+      const here = new Date(nowMs).toISOString();
+      const times = { here, from: from.toISOString(), to: to.toISOString() };
+      reject(new SyncerError('invite.clock', times));
+    });
+  });
+}

@@ -1,0 +1,147 @@
+// Who belongs to the pool: all statements, and what follows from them.
+
+import { judge, type Verdict } from './member-list.ts';
+import type { Root, RootId } from './site-key.ts';
+import {
+  isGenuine,
+  readStatement,
+  type Admission,
+  type Expulsion,
+  type SignedText,
+  type Statement,
+} from './statement.ts';
+
+/** Statements accepted from one speaker. An honest one makes some dozens in its life; more are a flood. */
+const mostOfOne = 1_000;
+
+export interface RosterSite {
+  readonly name: string;
+  readonly members: readonly Admission[];
+}
+
+export class Roster {
+  readonly founder: RootId;
+  readonly #heard = new Map<string, Statement>();
+  readonly #roots = new Map<RootId, Root>();
+  #verdict: Verdict;
+  /** By root: the site that it speaks for. */
+  #sites: ReadonlyMap<RootId, string> = new Map();
+
+  /** `founder` is the root that all others go back to. */
+  constructor(founder: RootId, texts: readonly SignedText[] = []) {
+    this.founder = founder;
+    this.#verdict = judge(founder, []);
+    this.merge(texts);
+  }
+
+  get texts(): readonly SignedText[] {
+    return [...this.#heard.values()].map(({ signed }) => signed);
+  }
+
+  /** Whether taking part needs a certificate. */
+  get isClosed(): boolean {
+    return this.#verdict.isClosed;
+  }
+
+  get expelled(): ReadonlyMap<RootId, Expulsion> {
+    return this.#verdict.expelled;
+  }
+
+  /** Sites whose roots were all expelled. */
+  get expelledSites(): readonly string[] {
+    const names = [...this.expelled.keys()].flatMap((root) => this.admissionOf(root)?.site ?? []);
+    return [...new Set(names)].filter((name) => this.rootsOf(name).length === 0);
+  }
+
+  get sites(): readonly RosterSite[] {
+    const byName = new Map<string, Admission[]>();
+    for (const [root, name] of this.#sites) {
+      const admission = this.admissionOf(root);
+      if (admission !== undefined) byName.set(name, [...(byName.get(name) ?? []), admission]);
+    }
+    return [...byName].map(([name, members]) => ({ name, members }));
+  }
+
+  /** Returns the site that a root speaks for; `undefined` if there is none. */
+  siteOf(root: RootId): string | undefined {
+    return this.#sites.get(root);
+  }
+
+  /** Returns the admission of a root, even after its expulsion. */
+  admissionOf(root: RootId): Admission | undefined {
+    return this.#admissions().find(({ admits }) => admits?.id === root);
+  }
+
+  /** Also works after its expulsion. */
+  rootOf(id: RootId): Root | undefined {
+    return this.#roots.get(id);
+  }
+
+  /** Returns the roots that speak for a site, in binary form. */
+  rootsOf(site: string): readonly Uint8Array[] {
+    return [...this.#sites].flatMap(([id, name]) => {
+      const root = name === site ? this.#roots.get(id) : undefined;
+      return root === undefined ? [] : [root.bytes];
+    });
+  }
+
+  /** Returns the ids of all known statements of a root. */
+  saidBy(root: RootId): readonly string[] {
+    return [...this.#heard.values()].flatMap(({ by, id }) => (by === root ? [id] : []));
+  }
+
+  /** Adds the new and genuine statements, and returns them. */
+  merge(texts: readonly SignedText[]): readonly Statement[] {
+    const known = new Set([...this.#heard.values()].map(({ signed }) => signed.text));
+    const fresh = texts
+      .filter(({ text }) => !known.has(text))
+      .map(readStatement)
+      .filter((one) => one !== undefined);
+    const taken: Statement[] = [];
+    // A statement may come before the admission of its signer.
+    for (let before = -1; taken.length > before;) {
+      before = taken.length;
+      taken.push(...fresh.filter((statement) => this.#take(statement)));
+    }
+    if (taken.length === 0) return taken;
+    this.#verdict = judge(this.founder, [...this.#heard.values()]);
+    this.#sites = this.#namesOf();
+    return taken;
+  }
+
+  #take(statement: Statement): boolean {
+    const { by, admits } = statement;
+    const root = admits?.id === by ? admits : this.#roots.get(by);
+    if (root === undefined || this.#heard.has(statement.id)) return false;
+    if (!isGenuine(statement, root) || this.saidBy(statement.by).length >= mostOfOne) return false;
+    this.#heard.set(statement.id, statement);
+    if (admits !== undefined) this.#roots.set(admits.id, admits);
+    return true;
+  }
+
+  /**
+   * A name belongs to the root that had it first here, and to those that this root has admitted (its replicas).
+   * Another root with a taken name speaks for no site.
+   */
+  #namesOf(): ReadonlyMap<RootId, string> {
+    const sites = new Map<RootId, string>();
+    const counting = new Set(this.#verdict.admissions);
+    const claims = this.#admissions().filter((one) => counting.has(one));
+    for (let before = -1; sites.size > before;) {
+      before = sites.size;
+      for (const { admits, site, by } of claims) {
+        if (admits === undefined) continue;
+        const isTaken = [...sites.values()].includes(site);
+        if (!sites.has(admits.id) && (!isTaken || sites.get(by) === site)) {
+          sites.set(admits.id, site);
+        }
+      }
+    }
+    return sites;
+  }
+
+  /** In the order of their arrival. */
+  #admissions(): readonly Admission[] {
+    return [...this.#heard.values()].filter((one) => one.kind === 'admit');
+  }
+}

@@ -1,0 +1,58 @@
+// Checks that peers can reach the address that we advertise.
+
+import { ok, skipped, warn, fail, type Check, type CheckContext } from '../check.ts';
+import { isWildcard, splitAddress } from '../addresses.ts';
+import { hostPort, isLoopback } from '../../../support/address.ts';
+import { hostAddresses, isInOwnSubnet, isOwnAddress } from '../../../support/host-addresses.ts';
+
+export const advertiseAddress: Check = {
+  id: 'advertise-address',
+  async run(context) {
+    const { advertise, bind, joinAddresses, running, isLocal = false } = context;
+    const told = advertise ?? bind;
+    const address = hostPort(told.host, told.port);
+    if (isWildcard(told.host)) {
+      if (advertise !== undefined) {
+        return fail('doctor.text.advertise-none', 'doctor.remedy.advertise', { address });
+      }
+      const chosen = await chosenAddress(context);
+      return chosen === undefined
+        ? warn('doctor.text.advertise-offline', 'doctor.remedy.advertise-offline')
+        : ok('doctor.text.advertise', { address: chosen });
+    }
+    if (!isOwnAddress(told.host)) {
+      if (advertise === undefined) {
+        return fail('doctor.text.bind-address-foreign', 'doctor.remedy.bind-address-foreign', {
+          address,
+        });
+      }
+      // Behind NAT this is intended. In our own subnet, it is more likely a former address from DHCP.
+      return running?.hadAdvertised === true || isInOwnSubnet(told.host)
+        ? warn('doctor.text.advertise-foreign', 'doctor.remedy.advertise-foreign', { address })
+        : ok('doctor.text.advertise-foreign', { address });
+    }
+    if (!isLoopback(told.host)) return ok('doctor.text.advertise', { address });
+    const peer = [
+      ...joinAddresses.map((text) => splitAddress(text).host),
+      ...(running?.members ?? []).map((member) => member.address),
+    ].find((host) => !isLoopback(host));
+    if (peer !== undefined) {
+      return fail('doctor.text.advertise-loopback', 'doctor.remedy.advertise', { address, peer });
+    }
+    if (isLocal) return warn('health.text.pool-local', 'health.remedy.pool-local');
+    if (joinAddresses.length > 0) return skipped('doctor.text.advertise-local', { address });
+    return warn('doctor.text.advertise-lonely', 'doctor.remedy.advertise', { address });
+  },
+};
+
+/** What a daemon that listens on all addresses advertises, or would; `undefined` without a network. */
+async function chosenAddress({
+  bind,
+  joinAddresses,
+  running,
+}: CheckContext): Promise<string | undefined> {
+  const own = running?.members.find(({ name }) => name === running.node);
+  const host = own?.address ?? (await hostAddresses(joinAddresses))[0]?.address;
+  if (host === undefined || isLoopback(host) || !isOwnAddress(host)) return undefined;
+  return hostPort(host, own?.port ?? bind.port);
+}

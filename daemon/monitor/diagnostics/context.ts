@@ -1,0 +1,154 @@
+// What the self-checks look at, taken from the configuration and from a running daemon.
+
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { stateRoot } from '../../../proto/control/state-root.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import { findEtcd } from '../../ha/etcd-member/binary.ts';
+import { isSupportedEtcd } from '../../ha/etcd-member/version.ts';
+import type { Config } from '../../config/schema.ts';
+import type { CheckContext, RegistryLook } from './check.ts';
+import type { RegistryCondition } from '../../registry/driver.ts';
+import { createDriver } from '../../registry/drivers.ts';
+import { requireSameRegistry } from '../../registry/same-registry.ts';
+import { findMarkers } from '../../mesh/trust/closed-marker.ts';
+import { hasPool } from '../../mesh/trust/pool-file.ts';
+import type { Clock } from '../../support/clock.ts';
+import { silentLogger } from '../../support/logger.ts';
+import { systemRandom } from '../../support/random.ts';
+import { etcdAccess, registryAccess } from '../../config/registry-access.ts';
+import { isLoopbackOnly, onLoopback } from '../../mesh/loopback-only.ts';
+import { rememberedSites } from './other-sites.ts';
+
+/** The store's file in the data directory. */
+const storeFileName = 'state.db';
+
+/**
+ * Returns the context of a check run. If no daemon runs, `running` is `undefined`, and `set` has the keys that
+ * somebody has set.
+ */
+export function checkContextOf(
+  config: Config,
+  clock: Clock,
+  running: CheckContext['running'],
+  set: readonly string[] = [],
+  configFile = '',
+): CheckContext {
+  const alone = isLoopbackOnly(config, set) ? 'local' : 'open';
+  const standing = running?.standing ?? (hasPool(config.dataDir) ? 'closed' : alone);
+  const closedMarkers = running === undefined ? markersOf(config, configFile) : undefined;
+  const isClosed = standing === 'closed' || standing === 'waiting' || closedMarkers !== undefined;
+  const isLocal = standing === 'local' && !isClosed;
+  return {
+    clock,
+    dataDirectory: config.dataDir,
+    storeFile: join(config.dataDir, storeFileName),
+    isLocal,
+    bind: isLocal ? onLoopback(config.gossip.bind) : config.gossip.bind,
+    rpc: isLocal ? onLoopback(config.rpc.bind) : config.rpc.bind,
+    guarded: {
+      gossip: isClosed || config.gossip.keys.length > 0,
+      rpc: isClosed || (config.tls.cert !== undefined && config.tls.ca !== undefined),
+    },
+    advertise: config.gossip.advertise,
+    joinAddresses: config.gossip.join,
+    registryAddresses: config.registry.addresses,
+    registryTls: () => registryAccess(config.registry, config.clusterName).tls,
+    askDriver:
+      config.registry.kind === 'servicecenter'
+        ? undefined
+        : (signal) => lookAt(config, clock, signal),
+    etcd: config.mode === 'single' ? undefined : etcdOf(config.cluster),
+    ...signInPart(config, clock),
+    others: running === undefined ? rememberedSites(config, clock) : undefined,
+    closedMarkers,
+    running,
+  };
+}
+
+/** Returns `undefined` unless a daemon would start by waiting for an invitation (mesh/security-mode.ts). */
+function markersOf(
+  { dataDir, tls, pool }: Config,
+  configFile: string,
+): readonly string[] | undefined {
+  if (hasPool(dataDir) || tls.ca !== undefined || tls.cert !== undefined) return undefined;
+  const markers = findMarkers({
+    dataDir,
+    configFile,
+    stateRoot: stateRoot(process.platform, homedir(), process.env),
+  });
+  return markers.length > 0 || pool.closed ? markers : undefined;
+}
+
+function signInPart({ ui }: Config, clock: Clock): Pick<CheckContext, 'signIn'> {
+  const { issuer } = ui.signIn;
+  if (issuer === undefined) return {};
+  // Loaded only here: few sites use sign-in, and the start should be fast.
+  const probe = async () => (await import('../../api/auth/from-config.ts')).probeSignIn(ui, clock);
+  return { signIn: { issuer, probe } };
+}
+
+/** Conditions of a registry that answers, but whose content is not trusted yet. */
+const answering: ReadonlySet<string> = new Set(['waiting-for-owners', 'suspicious-loss']);
+
+/** Starts a driver, and stops it as soon as it knows the condition of its registry. */
+async function lookAt(
+  { registry, clusterName: cluster, dataDir }: Config,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<RegistryLook> {
+  const bare = createDriver(
+    registry.kind,
+    { registry: registryAccess(registry, cluster), options: registry.options },
+    { clock, random: systemRandom, logger: silentLogger },
+  );
+  const { driver } = requireSameRegistry(bare, registry, {
+    dataDir,
+    logger: silentLogger,
+    readOnly: true,
+  });
+  const beganMs = clock.monotonicMs();
+  try {
+    const condition = await new Promise<RegistryCondition>((resolve, reject) => {
+      signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
+      const told = (now: RegistryCondition): void => {
+        if (now.state === 'answering' || now.reason !== 'starting') resolve(now);
+      };
+      driver.start({ changed: () => undefined, condition: told }, { known: 0 });
+    });
+    const { address, version } = driver.facts();
+    const trouble =
+      condition.state === 'answering' || answering.has(condition.reason) ? undefined : condition;
+    return { address, version, trouble, tookMs: clock.monotonicMs() - beganMs };
+  } finally {
+    await driver.stop();
+  }
+}
+
+function etcdOf(cluster: Config['cluster']): NonNullable<CheckContext['etcd']> {
+  const { etcd: endpoints, etcdBinary: binary } = cluster;
+  if (endpoints.length === 0) {
+    return { place: binary, own: true, probe: async () => (await findEtcd(binary)).version };
+  }
+  const place = endpoints.join(', ');
+  return {
+    place,
+    own: false,
+    async probe() {
+      const access = etcdAccess(cluster);
+      if (access === undefined) throw new Error('no address');
+      // Loaded only here: most syncers have no etcd, and its client is large.
+      const { createEtcdEndpoints } = await import('../../ha/etcd-member/endpoints.ts');
+      const client = createEtcdEndpoints(access);
+      try {
+        const { version } = await client.status();
+        if (!isSupportedEtcd(version)) {
+          throw new SyncerError('etcd.unsupported', { binary: place, version });
+        }
+        return version;
+      } finally {
+        client.close();
+      }
+    },
+  };
+}

@@ -1,0 +1,54 @@
+// The checks of other sites: one for each (`peer:NAME`), and `peers`, which fails if none of them answers.
+
+import { peerCheckId, peersCheckId } from '../../../proto/checks.ts';
+import { fail, ok, skipped, warn, type Check, type CheckContext } from './check.ts';
+import { probeSite, type OtherSite, type SiteFinding } from './site-probe.ts';
+
+/** Sites that are tried at a time. With the timeouts of a probe, 200 unreachable sites take 16 s. */
+const parallelSites = 64;
+/** No further site is tried after this time. */
+const budgetMs = 20_000;
+
+/** Returns the checks for one run. Each site is tried once, however many checks ask for it. */
+export function peerChecks({ others, clock }: CheckContext): readonly Check[] {
+  const sites = others?.sites ?? [];
+  const deadlineMs = clock.monotonicMs() + budgetMs;
+  const lanes: Promise<unknown>[] = [];
+  const findings = new Map<OtherSite, Promise<SiteFinding | undefined>>();
+
+  /** Resolves with `undefined` if there was no time left. */
+  const findingOf = (site: OtherSite): Promise<SiteFinding | undefined> => {
+    const known = findings.get(site);
+    if (known !== undefined) return known;
+    const lane = findings.size % parallelSites;
+    const finding = Promise.allSettled([lanes[lane]]).then(() =>
+      others === undefined || clock.monotonicMs() > deadlineMs
+        ? undefined
+        : probeSite(site, others),
+    );
+    lanes[lane] = finding;
+    findings.set(site, finding);
+    return finding;
+  };
+
+  const each = sites.map((site): Check => ({
+    id: peerCheckId(site.cluster),
+    async run() {
+      const { status, text, remedy } =
+        (await findingOf(site)) ?? skipped('doctor.text.peer-untried');
+      return { status, text, remedy };
+    },
+  }));
+  const all: Check = {
+    id: peersCheckId,
+    async run() {
+      if (sites.length === 0) return skipped('doctor.text.peers-none');
+      const found = await Promise.all(sites.map(findingOf));
+      const values = { count: found.filter((one) => one?.answers).length, total: sites.length };
+      if (values.count === 0) return fail('doctor.text.peers', 'doctor.remedy.peers-none', values);
+      if (values.count === sites.length) return ok('doctor.text.peers', values);
+      return warn('doctor.text.peers', 'doctor.remedy.peers-some', values);
+    },
+  };
+  return [...each, all];
+}

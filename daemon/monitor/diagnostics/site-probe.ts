@@ -1,0 +1,173 @@
+// Tries one other site: both ports of each of its syncers, their certificates and their clocks.
+
+import { connect } from 'node:net';
+import { textOf, type TextValue } from '../../../proto/health.ts';
+import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { MessageKey } from '../../../proto/translate.ts';
+import type { PingResult } from '../../mesh/gossip/pool.ts';
+import type { SyncerPlace } from '../../mesh/membership/known-sites.ts';
+import type { ClockOffset, RpcAnswer } from '../../mesh/replication/probe.ts';
+import { splitAddress } from './addresses.ts';
+import type { CheckFinding } from './check.ts';
+
+/** How long a port has to accept a connection, and then to answer. */
+export const probeTimeoutMs = 4_000;
+const clockToleranceMs = 2_000;
+
+export interface OtherSite {
+  readonly cluster: string;
+  /** Empty if only its copies are known. */
+  readonly syncers: readonly SyncerPlace[];
+  /** Set while its export arrives here, which also works through a relay or a connection that it opened. */
+  readonly stream?: { readonly clock: ClockOffset | undefined };
+  /** Whether it was stopped on purpose. */
+  readonly hasLeft?: boolean;
+}
+
+export interface SiteProbes {
+  rpc(cluster: string, syncer: SyncerPlace): Promise<RpcAnswer>;
+  /** Missing without a running daemon, because a ping needs a member with the keys of the pool. */
+  readonly ping?: (node: string, address: string) => Promise<PingResult>;
+}
+
+export interface SiteFinding extends CheckFinding {
+  readonly answers: boolean;
+}
+
+type Trouble =
+  | 'unreachable'
+  | 'silent'
+  | 'certificate'
+  | 'not-syncer'
+  | 'other-site'
+  | 'gossip-closed'
+  | 'gossip-refused'
+  | 'gossip-udp'
+  | 'clock';
+
+/** These need a change of the settings. The others may pass by themselves. */
+const failing: ReadonlySet<Trouble> = new Set(['certificate', 'not-syncer', 'other-site']);
+
+interface SyncerFinding {
+  readonly answers: boolean;
+  readonly troubles: readonly { readonly kind: Trouble; readonly values: Values }[];
+  readonly clock: ClockOffset | undefined;
+}
+
+type Values = Readonly<Record<string, TextValue>>;
+
+export async function probeSite(site: OtherSite, probes: SiteProbes): Promise<SiteFinding> {
+  const { cluster, syncers, stream } = site;
+  if (syncers.length === 0 && stream === undefined) {
+    const remedy = textOf('doctor.remedy.peer-unknown', { cluster });
+    return { answers: false, status: 'warn', text: textOf('doctor.text.peer-unknown'), remedy };
+  }
+  const found = await Promise.all(syncers.map((syncer) => probeSyncer(site, syncer, probes)));
+  const answers = stream !== undefined || found.some((one) => one.answers);
+  const troubles = found.flatMap((one) => one.troubles);
+  const worst = troubles.find(({ kind }) => failing.has(kind)) ?? troubles[0];
+  if (worst === undefined) {
+    return { answers, status: 'ok', text: okText(site, found, probes), remedy: undefined };
+  }
+  const texts = troubles.map(({ kind, values }) => textOf(`doctor.trouble.${kind}`, values));
+  if (site.hasLeft === true && !answers) texts.unshift(textOf('doctor.text.peer-left'));
+  if (stream !== undefined && !found.some((one) => one.answers)) {
+    texts.push(textOf('doctor.text.peer-indirect'));
+  }
+  return {
+    answers,
+    status: failing.has(worst.kind) && stream === undefined ? 'fail' : 'warn',
+    text: texts.reduce((first, second) => textOf('doctor.text.both', { first, second })),
+    remedy: textOf(remedies[worst.kind], { cluster }),
+  };
+}
+
+const remedies: Readonly<Record<Trouble, MessageKey>> = {
+  unreachable: 'doctor.remedy.peer-unreachable',
+  silent: 'doctor.remedy.peer-unreachable',
+  certificate: 'doctor.remedy.peer-certificate',
+  'not-syncer': 'doctor.remedy.peer-address',
+  'other-site': 'doctor.remedy.peer-address',
+  'gossip-closed': 'doctor.remedy.peer-gossip',
+  'gossip-udp': 'doctor.remedy.peer-gossip',
+  'gossip-refused': 'doctor.remedy.peer-gossip-key',
+  clock: 'doctor.remedy.clock',
+};
+
+async function probeSyncer(
+  { cluster, stream }: OtherSite,
+  syncer: SyncerPlace,
+  probes: SiteProbes,
+): Promise<SyncerFinding> {
+  const { rpc: address, tls } = syncer;
+  const [gossipTrouble, answer] = await Promise.all([
+    probeGossip(syncer, probes),
+    connectError(address).then(async (detail) =>
+      detail === undefined
+        ? probes.rpc(cluster, syncer)
+        : ({ kind: 'unreachable', detail } as const),
+    ),
+  ]);
+  const failed = (kind: Trouble, detail = ''): SyncerFinding => ({
+    ...{ answers: false, clock: undefined },
+    troubles: [{ kind, values: { address, detail } }, ...gossipTrouble],
+  });
+  if (answer.kind === 'unreachable') return failed('unreachable', answer.detail);
+  if (answer.kind === 'silent') return failed('silent');
+  if (answer.kind === 'refused') return failed(tls ? 'certificate' : 'not-syncer', answer.detail);
+  if ((answer.cluster ?? cluster) !== cluster) return failed('other-site', answer.cluster);
+  // Heartbeats measure more exactly than a single request with its handshake.
+  const clock = stream?.clock ?? answer.clock;
+  const { offsetMs = 0, errorMs = 0 } = clock ?? {};
+  const skew = {
+    offset: { durationMs: Math.abs(offsetMs) },
+    direction: offsetMs > 0 ? 'ahead' : 'behind',
+  };
+  const isOff = Math.abs(offsetMs) - errorMs > clockToleranceMs;
+  const clockTrouble = isOff ? [{ kind: 'clock', values: skew } as const] : [];
+  return { answers: true, clock, troubles: [...gossipTrouble, ...clockTrouble] };
+}
+
+async function probeGossip(
+  { node, gossip: address }: SyncerPlace,
+  { ping }: SiteProbes,
+): Promise<SyncerFinding['troubles']> {
+  if (address === undefined) return [];
+  const [detail, pinged] = await Promise.all([connectError(address), ping?.(node, address)]);
+  const udp = pinged === undefined ? 'untried' : pinged.udp ? 'yes' : 'no';
+  if (detail !== undefined) return [{ kind: 'gossip-closed', values: { address, detail, udp } }];
+  if (pinged?.tcp === false) return [{ kind: 'gossip-refused', values: { address } }];
+  return udp === 'no' ? [{ kind: 'gossip-udp', values: { address } }] : [];
+}
+
+function okText({ syncers }: OtherSite, found: readonly SyncerFinding[], probes: SiteProbes): Text {
+  if (syncers.length === 0) return textOf('doctor.text.peer-indirect');
+  const bounds = found.flatMap(({ clock }) =>
+    clock ? [Math.abs(clock.offsetMs) + clock.errorMs] : [],
+  );
+  const hasGossip = syncers.some(({ gossip }) => gossip !== undefined);
+  return textOf('doctor.text.peer', {
+    addresses: syncers.map(({ rpc }) => rpc).join(', '),
+    tls: syncers.every(({ tls }) => tls) ? 'yes' : 'no',
+    gossip: !hasGossip ? 'none' : probes.ping === undefined ? 'tcp' : 'both',
+    clock: bounds.length === found.length ? 'known' : 'unknown',
+    offset: { durationMs: Math.max(1, ...bounds) },
+  });
+}
+
+/** Returns why no TCP connection can be opened, or `undefined` if one can. */
+function connectError(address: string): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    const socket = connect({
+      ...splitAddress(address),
+      signal: AbortSignal.timeout(probeTimeoutMs),
+    });
+    socket.once('connect', () => {
+      socket.destroy();
+      resolve(undefined);
+    });
+    socket.on('error', ({ code, message }: NodeJS.ErrnoException) =>
+      resolve(code === 'ABORT_ERR' ? 'ETIMEDOUT' : (code ?? message)),
+    );
+  });
+}

@@ -1,0 +1,136 @@
+// The answer if no instance fits: another name for it, what became of it, or who may still have it.
+
+import { nearest } from '../../support/nearest.ts';
+import type { KnownService } from '../../sync/types.ts';
+import { isNobodysHost } from '../../sync/rules/address-scope.ts';
+import { answer, type Answer } from './answer.ts';
+import type { Facts, Site } from './facts.ts';
+import { silentSince } from './present.ts';
+import { isNamed, isOfVersion } from './question.ts';
+
+/** The service is at the registry here, and cannot be copied from there. */
+export function leftOutHere({ question: { name }, registry }: Facts): Answer | undefined {
+  if (name === '') return undefined;
+  const service = registry.unreachable.find((each) => `/${each}`.endsWith(`/${name}`));
+  if (service !== undefined) return answer('inside-only', { service }, 'show-site');
+  const path = registry.unreadable.find((each) => each.split('/').includes(name));
+  return path === undefined ? undefined : answer('unreadable-here', { name, path }, 'show-site');
+}
+
+/** The service is known under that name, or was. */
+export function absentNames(facts: Facts): Answer | undefined {
+  const { question, services, registry, sites } = facts;
+  const { name } = question;
+  if (name === '') return undefined;
+  const named = services.filter((each) => isNamed(name, each, registry.ignoresCase));
+  const fitting = named.filter((each) => isOfVersion(question, each));
+  if (fitting.length === 0 && named.length > 0) return otherVersion(facts, named);
+  const renamed = services.find(({ origin }) => isNamed(name, origin, false));
+  if (fitting.length === 0 && renamed !== undefined) {
+    const { cluster: site, name: now, rule } = renamed;
+    return answer('renamed', { name, site, now, rule }, 'ask', now);
+  }
+  if (facts.withdrawn && fitting.some(({ cluster }) => cluster !== facts.cluster)) {
+    return answer('withdrawn', { service: name }, 'reopen');
+  }
+  // If a site starts to keep a service back, its copies here are removed. The record would only
+  // show that they are gone.
+  const keeping = sites.find(({ keepsBack }) => keepsBack);
+  if (keeping !== undefined) {
+    return answer(
+      'kept-there',
+      { service: name, site: keeping.cluster },
+      'ask-there',
+      keeping.cluster,
+    );
+  }
+  const gone = fromRecord(facts);
+  if (gone !== undefined) return gone;
+  const [empty] = fitting;
+  if (empty === undefined) return undefined;
+  return answer('no-instance', { service: name, site: empty.cluster }, 'show-services', name);
+}
+
+function otherVersion({ question }: Facts, named: readonly KnownService[]): Answer | undefined {
+  const { name, version, environment } = question;
+  const there = named.filter((each) => isOfVersion({ version: '', environment }, each));
+  const isEnvironment = there.length === 0;
+  const others = (isEnvironment ? named : there).map((each) =>
+    isEnvironment ? each.environment : each.version,
+  );
+  const known = [...new Set(others)].filter((each) => each !== '').sort();
+  const asked = isEnvironment ? environment : version;
+  const code = isEnvironment ? 'other-environment' : 'other-version';
+  const values = { service: name, asked, known: known.join(', ') || 'none' };
+  return answer(code, values, 'ask', [name, known[0] ?? ''].join(' ').trim());
+}
+
+/** Explains what happened to the copies that were here. */
+function fromRecord({ question, decisions, sites }: Facts): Answer | undefined {
+  const last = decisions.find(({ action }) => action === 'removed');
+  if (last === undefined) return undefined;
+  const { cluster: site, timeMs, reason } = last;
+  const service = last.service === '' ? question.name : last.service;
+  const known = sites.find(({ cluster }) => cluster === site);
+  switch (reason.key) {
+    case 'reason.withdrawn':
+      return answer('withdrawn', { service }, 'reopen');
+    case 'reason.retired':
+      if (known?.link === 'connected') break;
+      return answer('closed', { service, site }, 'reopen', site);
+    case 'reason.policy-over': {
+      if (known === undefined || known.link === 'connected') break;
+      const since = { elapsedSinceMs: silentSince(known) };
+      return answer('expired', { service, site, since }, 'show-site', site);
+    }
+  }
+  const until = { atSecondMs: timeMs };
+  return answer('gone', { service, site, until }, 'show-activity', service);
+}
+
+/** Nothing is known about it: a typing mistake, or a site that cannot be asked. */
+export function nobodyOffers(facts: Facts): Answer {
+  const { question, registry, sites, services } = facts;
+  const { name, address } = question;
+  const asked = name || (address?.text ?? question.text);
+  if (name === '' && address !== undefined && isNobodysHost(address.host)) {
+    return answer('own-machine', { address: address.text }, 'show-services');
+  }
+  if (name !== '') {
+    const names = new Set(services.flatMap((each) => [each.name, each.app]));
+    const bare = name.slice(name.lastIndexOf('/') + 1);
+    const meant = nearest(bare, names);
+    if (meant !== undefined) {
+      const isCase = meant.toLowerCase() === bare.toLowerCase();
+      return answer(isCase ? 'other-case' : 'near-name', { name, meant }, 'ask', meant);
+    }
+  }
+  const [path] = registry.unreadable;
+  if (name !== '' && path !== undefined) {
+    return answer('unreadable-here', { name, path }, 'show-site');
+  }
+  const unheard = sites.find((site) => site.link !== 'connected' && !isBeingRead(site));
+  if (unheard !== undefined) {
+    return answer(
+      'not-heard',
+      { name: asked, site: unheard.cluster },
+      'show-site',
+      unheard.cluster,
+    );
+  }
+  const refused = sites.find(({ excess }) => excess !== undefined)?.cluster;
+  if (refused !== undefined) {
+    return answer('too-large', { name: asked, site: refused }, 'show-site', refused);
+  }
+  const unread = sites.find(isBeingRead);
+  if (unread !== undefined)
+    return answer('not-read', { name: asked, site: unread.cluster }, 'watch');
+  if (sites.length === 0) return answer('alone', { name: asked }, 'show-site');
+  if (name === '') return answer('no-address', { address: asked }, 'show-services');
+  return answer('nobody', { name: asked }, 'show-services');
+}
+
+/** The link is being opened, or the export has not arrived completely. */
+function isBeingRead({ link, linkReason, isWhole }: Site): boolean {
+  return link === 'connecting' ? linkReason === '' : link === 'connected' && !isWhole;
+}

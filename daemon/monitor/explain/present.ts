@@ -1,0 +1,222 @@
+// The answer if matching instances are known: in the registry, or offered by a site.
+
+import { textArgument, textOf, type TextValue } from '../../../proto/health.ts';
+import type { Reason } from '../../model/reason.ts';
+import { serviceTitle } from '../../model/service.ts';
+import { nowhere } from '../../sync/rules/address-scope.ts';
+import { answer, isReachable, type Answer } from './answer.ts';
+import type { Facts, FoundInstance, Site } from './facts.ts';
+
+/** The situations of an instance, the most important first: what consumers get, then what prevents the others. */
+const situations = [
+  'here',
+  'unreachable',
+  'own-address',
+  'held',
+  'silent',
+  'doubtful',
+  'paused',
+  'excluded',
+  'refused',
+  'conflict',
+  'expired',
+  'pending',
+  'leaving',
+  'unreadable',
+  'down',
+] as const;
+
+type Situation = (typeof situations)[number];
+
+export function answerFromInstances(facts: Facts): Answer | undefined {
+  const services = groupsOf(facts.instances, ({ key }) => key.name);
+  const answers = Array.from(services.values(), (instances) => judge(facts, instances));
+  // For an application or a host, prefer the service that has a problem.
+  return answers.find(({ code }) => !isReachable(code)) ?? answers[0];
+}
+
+function judge(facts: Facts, instances: readonly FoundInstance[]): Answer {
+  const sites = new Map(facts.sites.map((site) => [site.cluster, site]));
+  const by = groupsOf(instances, (each) => situationOf(each, sites.get(each.originCluster)));
+  const situation = situations.find((each) => by.has(each)) ?? 'down';
+  return answerFor(facts, situation, by.get(situation) ?? [], sites);
+}
+
+/** An application may have a hundred thousand instances: each is looked at once. */
+function groupsOf<Key>(
+  instances: readonly FoundInstance[],
+  keyOf: (instance: FoundInstance) => Key,
+): ReadonlyMap<Key, readonly FoundInstance[]> {
+  const groups = new Map<Key, FoundInstance[]>();
+  for (const instance of instances) {
+    const key = keyOf(instance);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [instance]);
+    else group.push(instance);
+  }
+  return groups;
+}
+
+function situationOf(found: FoundInstance, site?: Site): Situation {
+  const { state, stateReason, instance, unreachable } = found;
+  switch (state) {
+    case 'native':
+    case 'in-sync':
+      break;
+    case 'held':
+      return 'held';
+    case 'quarantined':
+      return outOfReach(stateReason) ?? 'silent';
+    case 'kept':
+      return site?.link === 'connected' ? 'doubtful' : 'silent';
+    case 'pending':
+      // Whatever else waits is a copy that should not be here any more.
+      if (stateReason?.key.endsWith('not-written') !== true) return 'leaving';
+      if (site?.paused === true) return 'paused';
+      if (stateReason.key === 'reason.change-not-written') break;
+      return 'pending';
+    case 'left-out':
+      return leftOut(stateReason);
+  }
+  if (instance.status !== 'UP') return 'down';
+  // Of copies, it is known whether they can be reached. A native instance has only its address.
+  const reason = state === 'native' ? nowhere(instance.endpoints) : unreachable;
+  return outOfReach(reason) ?? 'here';
+}
+
+/** Returns whether it is out of reach, according to a connection attempt or the kind of its address. */
+function outOfReach(reason: Reason | undefined): Situation | undefined {
+  if (reason?.key === 'reason.reach-nobody') return 'own-address';
+  return reason?.key.startsWith('reason.reach-') === true ? 'unreachable' : undefined;
+}
+
+function leftOut(reason: Reason | undefined): Situation {
+  const key = reason?.key ?? '';
+  if (key === 'reason.excluded' || key === 'reason.reserve') return 'excluded';
+  if (key === 'reason.policy-over') return 'expired';
+  if (key.startsWith('reason.endpoint-')) return 'conflict';
+  if (key.startsWith('reason.failed-')) return 'refused';
+  return outOfReach(reason) ?? 'unreadable';
+}
+
+function answerFor(
+  facts: Facts,
+  situation: Situation,
+  instances: readonly FoundInstance[],
+  sites: ReadonlyMap<string, Site>,
+): Answer {
+  const [first] = instances;
+  const site = first?.originCluster ?? '';
+  const name = first?.key.name ?? '';
+  const service = subjectOf(instances);
+  const count = instances.length;
+  const address = first === undefined ? '' : placeOf(first);
+  const reason = first?.stateReason;
+  const told = (name: string): string => textArgument(reason, name) ?? '';
+  switch (situation) {
+    case 'here': {
+      const own = ownServices(facts, instances);
+      const rule = own[0]?.rule ?? '';
+      if (own.length > 0 && own.every(({ included }) => !included)) {
+        return answer('kept-home', { service, rule }, 'edit-rule', rule);
+      }
+      const isOurs = instances.every(({ state }) => state === 'native');
+      const here = answer('here', { service, count, address }, 'show-instances', name);
+      const sites = [...new Set(own.flatMap(({ offeredTo = [] }) => offeredTo))].join(', ');
+      const isLimited = own.length > 0 && own.every(({ offeredTo }) => offeredTo !== undefined);
+      return (
+        (isOurs ? notTakenThere(facts, service) : undefined) ??
+        (isLimited
+          ? { ...here, sentence: textOf('why.offered-to', { service, rule, sites }) }
+          : here)
+      );
+    }
+    case 'unreachable': {
+      const how =
+        (first?.unreachable ?? reason)?.key === 'reason.reach-refused' ? 'refused' : 'silent';
+      return answer('unreachable', { service, site, address, how }, 'show-instances', name);
+    }
+    case 'own-address':
+      return answer('own-address', { service, address }, 'show-instances', name);
+    case 'down': {
+      const states = [...new Set(instances.map(({ instance }) => instance.status))].join(', ');
+      return answer('down', { service, count, states }, 'show-instances', name);
+    }
+    case 'held':
+      return answer('held', { service, site, count }, 'decide', site);
+    case 'silent':
+    case 'expired': {
+      const since = { elapsedSinceMs: silentSince(sites.get(site)) };
+      return answer(situation, { service, site, since }, 'show-site', site);
+    }
+    case 'doubtful':
+      return answer('doubtful', { service, site }, 'show-activity', name);
+    case 'paused': {
+      const since = beginOf(sites.get(site)?.pausedSinceMs);
+      return answer('paused', { service, site, ...since }, 'resume', facts.pausedAll ? '' : site);
+    }
+    case 'excluded': {
+      const rule = told('rule');
+      return answer('excluded', { service, site, rule }, 'edit-rule', rule);
+    }
+    case 'refused': {
+      const detail = told('detail');
+      return answer('refused', { service, site, detail }, 'show-activity', name);
+    }
+    case 'conflict': {
+      const taken = told('endpoint');
+      const by = told('cluster') || facts.cluster;
+      return answer('conflict', { service, site, address: taken, by }, 'ask', taken);
+    }
+    case 'pending':
+      return answer('pending', { service, site, count: facts.waiting }, 'watch');
+    case 'leaving':
+      return answer('leaving', { service, site, reason: reason ?? '' }, 'show-activity', name);
+    case 'unreadable':
+      return answer('unreadable', { service, site }, 'show-instances', name);
+  }
+}
+
+/** Since when something is paused, if that is known. */
+function beginOf(atMs: number | undefined): Readonly<Record<string, TextValue>> {
+  return atMs === undefined ? { known: 'no', since: '' } : { known: 'yes', since: { atMs } };
+}
+
+/** Returns the address of an instance without the rest of its endpoint. */
+export function placeOf({ instance }: FoundInstance): string {
+  return instance.endpoints[0]?.split('?')[0] ?? instance.hostName;
+}
+
+/** Silence starts at the last sign of life, not when it was noticed. */
+export function silentSince(site: Site | undefined): number {
+  return site?.lastHeardMs ?? site?.sinceMs ?? 0;
+}
+
+/** Returns the whole title of one version, or the common name of several. */
+function subjectOf(instances: readonly FoundInstance[]): string {
+  const titles = new Set(instances.map(({ key }) => serviceTitle(key)));
+  const [title = ''] = titles;
+  return titles.size === 1 ? title : (instances[0]?.key.name ?? '');
+}
+
+/** Returns the services of these instances if all are native, and there are other sites to export them to. */
+function ownServices(
+  { services, cluster, sites }: Facts,
+  instances: readonly FoundInstance[],
+): Facts['services'] {
+  if (sites.length === 0 || instances.some(({ state }) => state !== 'native')) return [];
+  const titles = new Set(instances.map(({ key }) => serviceTitle(key)));
+  return services.filter((each) => each.cluster === cluster && titles.has(serviceTitle(each)));
+}
+
+/** Returns the answer for a service of this site if another site takes nothing from here. */
+function notTakenThere(facts: Facts, service: string): Answer | undefined {
+  const [paused] = facts.pausedThere;
+  if (paused !== undefined) {
+    const { cluster: site, sinceMs } = paused;
+    return answer('paused-there', { service, site, ...beginOf(sinceMs) }, 'resume-there', site);
+  }
+  const [site] = facts.refusedThere;
+  if (site === undefined) return undefined;
+  return answer('refused-there', { service, site }, 'show-site', site);
+}

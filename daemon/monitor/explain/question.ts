@@ -1,0 +1,96 @@
+// Reads what people ask for: a service, an application, an id, an address, or a service at an address, as they
+// type it or copy it from somewhere.
+
+import { isIP } from 'node:net';
+import { withoutQuotes, withPlainSigns } from '../../../proto/typed-text.ts';
+import type { ServiceKey } from '../../model/service.ts';
+import { bracketed, hostPort, readAddress } from '../../support/address.ts';
+import type { InstanceRow } from '../../sync/types.ts';
+
+export interface Address {
+  /** In lower case, an IPv6 address without brackets. */
+  readonly host: string;
+  /** `undefined` for any port. */
+  readonly port: number | undefined;
+  /** As it is written in an endpoint. */
+  readonly text: string;
+}
+
+export interface Question {
+  /** The whole question, as shown to people. */
+  readonly text: string;
+  /** A service, `application/service`, an application, an id; empty if only an address was given. */
+  readonly name: string;
+  /** Empty for any. */
+  readonly version: string;
+  /** Empty for any. */
+  readonly environment: string;
+  readonly address: Address | undefined;
+}
+
+/** Reads `shop/orders 1.0.0 (production)`, `10.0.0.7:8080`, `rest://10.0.0.7:8080?x=y`, `orders 10.0.0.7`. */
+export function readQuestion(typed: string): Question {
+  const text = withoutQuotes(withPlainSigns(typed)).replace(/\s*\?+$/, '');
+  let address: Address | undefined;
+  const words: string[] = [];
+  for (const word of text.split(/[\s,;]+/).filter((each) => each !== '')) {
+    // After `application/service` comes its version, which may have four parts, like an address.
+    const isVersion = words.length === 1 && words[0]?.includes('/') === true && isDotted(word);
+    const read = isVersion ? undefined : addressOf(word);
+    if (read !== undefined && address === undefined) address = read;
+    else words.push(word);
+  }
+  const [name = '', ...rest] = words;
+  const version = rest.find(isDotted) ?? '';
+  const environment = rest.find((word) => word !== version) ?? '';
+  return { text, name, version, environment: environment.replaceAll(/[()]/g, ''), address };
+}
+
+function isDotted(word: string): boolean {
+  return /^\d[\w.-]*$/.test(word);
+}
+
+/** Returns the address that an endpoint or a word names; `undefined` for any other word. */
+export function addressOf(word: string): Address | undefined {
+  const parts = readAddress(word);
+  const host = parts.host.toLowerCase();
+  const port = parts.port === '' ? undefined : Number(parts.port);
+  const isHost = isIP(host) === 6 || /^[^:@]+$/.test(host);
+  const isAddress = parts.scheme !== '' || port !== undefined || isIP(host) !== 0;
+  if (!isHost || !(isAddress || host === 'localhost')) return undefined;
+  return { host, port, text: port === undefined ? bracketed(host) : hostPort(host, port) };
+}
+
+/** Whether an instance has an endpoint or a host name at this address; with `any-port`, the port does not matter. */
+export function isAt(
+  { instance }: Pick<InstanceRow, 'instance'>,
+  { host, port }: Address,
+  wish: 'exact' | 'any-port' = 'exact',
+): boolean {
+  const isHost = instance.hostName.toLowerCase() === host;
+  return instance.endpoints.some((endpoint) => {
+    const there = addressOf(endpoint);
+    if (there === undefined || (there.host !== host && !isHost)) return false;
+    return wish === 'any-port' || port === undefined || there.port === port;
+  });
+}
+
+/**
+ * Whether this is the service asked for, in any version and environment; `fold` is true if the registry ignores case.
+ */
+export function isNamed(name: string, key: ServiceKey, fold: boolean): boolean {
+  const same = (text: string): boolean =>
+    text === name || (fold && text.toLowerCase() === name.toLowerCase());
+  return same(key.name) || same(`${key.app}/${key.name}`);
+}
+
+/** Whether version and environment are those of the question, if it has any. */
+export function isOfVersion(
+  { version, environment }: Pick<Question, 'version' | 'environment'>,
+  key: ServiceKey,
+): boolean {
+  return (
+    (version === '' || version === key.version) &&
+    (environment === '' || environment.toLowerCase() === key.environment.toLowerCase())
+  );
+}

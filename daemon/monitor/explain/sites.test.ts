@@ -1,0 +1,34 @@
+import { describe, expect, it } from 'vitest';
+import { renderText } from '../../../proto/health.ts';
+import { factsOf, found, nowMs, say, silent, site } from './facts.fixture.ts';
+import { siteLines } from './sites.ts';
+
+describe('the answer for each site', () => {
+  it('lists what each site has, and counts those that have nothing', () => {
+    const lines = siteLines(
+      factsOf('payments', {
+        instances: [found('beijing', 'native'), found('shanghai', 'in-sync', { status: 'DOWN' })],
+        sites: [
+          site('shanghai'),
+          site('wuhan', silent),
+          ...['a', 'b', 'c', 'd'].map((name) => site(name)),
+        ],
+      }),
+    );
+    expect(lines.map(({ cluster, text }) => [cluster, renderText(text, say, nowMs)])).toEqual([
+      ['beijing', '1 instance of its own, 1 UP'],
+      ['shanghai', 'offers 1 instance, 0 UP'],
+      ['wuhan', 'silent for 4 min'],
+      ['', '4 other sites do not offer it'],
+    ]);
+  });
+
+  it('says which instances of a site are left out, also if local ones are here', () => {
+    const instances = [found('beijing', 'native'), found('shanghai', 'left-out')];
+    const lines = siteLines(factsOf('payments', { instances, sites: [site('shanghai')] }));
+    expect(lines.map(({ text }) => renderText(text, say, nowMs))).toEqual([
+      '1 instance of its own, 1 UP',
+      'offers 1 instance, 1 UP; 1 left out here',
+    ]);
+  });
+});

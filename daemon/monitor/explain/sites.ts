@@ -1,0 +1,57 @@
+// Which sites have it: a line for this site, and for each that has it or does not know. The others are counted.
+
+import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { textOf } from '../../../proto/health.ts';
+import type { Facts, Site } from './facts.ts';
+import { silentSince } from './present.ts';
+
+export interface SiteLine {
+  /** Empty for all others. */
+  readonly cluster: string;
+  readonly text: Text;
+}
+
+type Counts = Readonly<Record<'count' | 'up' | 'leftOut', number>>;
+const none: Counts = { count: 0, up: 0, leftOut: 0 };
+
+export function siteLines({ cluster, sites, instances }: Facts): readonly SiteLine[] {
+  const counts = new Map<string, Counts>();
+  for (const { originCluster, instance, state } of instances) {
+    const { count, up, leftOut } = counts.get(originCluster) ?? none;
+    const isUp = instance.status === 'UP';
+    counts.set(originCluster, {
+      count: count + 1,
+      up: up + Number(isUp),
+      leftOut: leftOut + Number(state === 'left-out'),
+    });
+  }
+  const countsOf = (name: string): Counts => counts.get(name) ?? none;
+  const lines = sites.flatMap((site) => {
+    const text = lineOf(site, countsOf(site.cluster));
+    return text === undefined ? [] : [{ cluster: site.cluster, text }];
+  });
+  const told = new Set(lines.map((line) => line.cluster));
+  const without = sites.filter((site) => !told.has(site.cluster));
+  const others =
+    without.length > mostNamed
+      ? [{ cluster: '', text: textOf('why.site.others', { count: without.length }) }]
+      : without.map((site) => ({ cluster: site.cluster, text: textOf('why.site.none') }));
+  return [{ cluster, text: textOf('why.site.own', countsOf(cluster)) }, ...lines, ...others];
+}
+
+/** How many sites without it are named. More are only counted. */
+const mostNamed = 3;
+
+/** Returns nothing for a site that answers and does not have it. */
+function lineOf(site: Site, counts: Counts): Text | undefined {
+  if (site.keepsBack) return textOf('why.site.keeps-back');
+  if (site.link !== 'connected') {
+    const since = { elapsedSinceMs: silentSince(site) };
+    return textOf('why.site.away', { link: site.link, since, count: counts.count });
+  }
+  if (site.excess !== undefined) return textOf('why.site.too-large');
+  if (site.isWhole === false) return textOf('why.site.not-read');
+  if (counts.count === 0) return undefined;
+  if (site.paused) return textOf('why.site.paused', { ...counts });
+  return textOf(counts.leftOut > 0 ? 'why.site.left-out' : 'why.site.offers', { ...counts });
+}

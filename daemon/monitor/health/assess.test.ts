@@ -1,0 +1,340 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { healthTable, renderSentence, renderText, type HealthCode } from '../../../proto/health.ts';
+import type { ConfigProblem } from '../../config/problems.ts';
+import type { SyncStatus } from '../../sync/types.ts';
+import type { ClusterTrouble } from '../../ha/diagnosis.ts';
+import { poolMember } from '../../api/control/samples.fixture.ts';
+import { assess, type HealthInput } from './assess.ts';
+import { condition } from './condition.ts';
+import { anyStatus, chinese, english, input, nowMs, peer } from './input.fixture.ts';
+import { overallOf, sentence } from './summary.ts';
+
+function codes(sync: Partial<SyncStatus>, more: Partial<HealthInput> = {}): HealthCode[] {
+  return assess(input(sync, more)).map(({ code }) => code);
+}
+
+describe('conditions', () => {
+  it('are none where all is measured and well', () => {
+    expect(codes({})).toEqual([]);
+  });
+
+  it('say that another site takes nothing from here, beside that all of it is here', () => {
+    const facts = input({}, { pausedThere: [{ cluster: 'shanghai', sinceMs: nowMs }] });
+    const conditions = assess(facts);
+    expect(conditions.map(({ code }) => code)).toEqual(['paused-there']);
+    const said = renderSentence(sentence(facts.sync, conditions, nowMs), english, nowMs);
+    expect(said).toMatch(/^In sync with 1 site; .*shanghai has paused what comes from here since/);
+  });
+
+  it('do not count a site as in sync that has no memory for what comes from here', () => {
+    const facts = input({}, { refusedThere: ['shanghai'] });
+    expect(renderSentence(sentence(facts.sync, assess(facts), nowMs), english, nowMs)).toBe(
+      'In sync with 0 of 1 site; shanghai has too little memory for what comes from here.',
+    );
+  });
+
+  it('remember after a restart since when a site has been absent, and whether it was stopped on purpose', () => {
+    const sinceMs = nowMs - 3 * 86_400_000;
+    const after = (isMeant: boolean, link: 'connecting' | 'silent', linkReason = '') => {
+      const absent = { lastHeardMs: undefined, absence: { sinceMs, isMeant }, copies: 4 };
+      const facts = input({ peers: [peer({ link, linkReason, ...absent })] });
+      const conditions = assess(facts);
+      return [
+        overallOf(facts.sync, conditions, nowMs),
+        conditions[0]?.code,
+        conditions[0]?.sinceMs,
+      ];
+    };
+    expect(after(true, 'connecting')).toEqual(['alone', 'peer-left', sinceMs]);
+    expect(after(false, 'connecting')).toEqual(['degraded', 'peer-connecting', sinceMs]);
+    // It runs again, and cannot be reached.
+    expect(after(true, 'silent', 'refused')).toEqual(['degraded', 'peer-silent', sinceMs]);
+  });
+
+  it('say once that all sites are paused, with the only command that ends it', () => {
+    const paused = { pausedAll: true, peers: [peer({ paused: true })] };
+    expect(codes(paused)).toEqual(['paused-all']);
+  });
+
+  it('name a site in a command as the shell wants it', () => {
+    const sites = ['b', 'lab one', '上海'].map((cluster) => peer({ cluster, paused: true }));
+    const remedies = assess(input({ peers: sites })).map(({ remedy }) =>
+      renderText(remedy, english, nowMs),
+    );
+    expect(remedies).toEqual([
+      '“syncer resume b” ends the pause.',
+      "“syncer resume 'lab one'” ends the pause.",
+      '“syncer resume 上海” ends the pause.',
+    ]);
+  });
+
+  const held = [peer({ held: 60 })];
+  const unknown = { state: 'unknown', reason: 'unreachable', detail: 'ECONNREFUSED' } as const;
+  it.each<[HealthCode, Partial<SyncStatus>]>([
+    ['registry-unreachable', { condition: unknown }],
+    ['peer-silent', { peers: [peer({ link: 'silent' })] }],
+    ['peer-connecting', { peers: [peer({ link: 'connecting' })] }],
+    ['peer-stale', { peers: [peer({ lastHeardMs: nowMs - 6_000 })] }],
+    ['peer-left', { peers: [peer({ link: 'left', clockOffsetMs: -600_000 })] }],
+    ['unknown-copies', { peers: [peer({ link: 'connecting', wasHeard: false })] }],
+    ['peer-away', { peers: [peer({ link: 'left', awayUntilMs: nowMs + 1 })] }],
+    ['peer-overdue', { peers: [peer({ link: 'silent', awayUntilMs: nowMs - 1 })] }],
+    ['peer-origin-unknown', { peers: [peer({ originHealth: 'unknown', originReason: 'x' })] }],
+    ['peer-too-large', { peers: [peer({ excess: { records: 9, room: 5 } })] }],
+    ['peer-paused', { peers: [peer({ paused: true })] }],
+    ['clock-skew', { peers: [peer({ clockOffsetMs: -600_000 })] }],
+    ['held-removals', { peers: held }],
+    ['paused-all', { pausedAll: true }],
+    ['queue-backlog', { queue: { waiting: 9, inFlight: 1, writesPerSecond: 1, etaMs: 61_000 } }],
+    ['leases-late', { leases: { kept: 10, inTimeShare: 0.9899, lastRoundMs: nowMs } }],
+    [
+      'copies-contested',
+      { contested: { copies: 2, times: 3, service: 'orders', sinceMs: nowMs - 60_000 } },
+    ],
+    ['own-copies', { ownCopies: 3 }],
+    ['service-conflicts', { conflicts: 1 }],
+    ['store-trouble', { storeTrouble: 'ENOSPC' }],
+  ])('%s', (code, sync) => {
+    expect(codes(sync)).toEqual([code]);
+  });
+
+  it('say in the language of the reader why the changed configuration is not used', () => {
+    const parameters = { key: 'guard.count', value: 'x', source: 'a.yaml:1', nearest: 'none' };
+    const expects = { key: 'config.expects.number', parameters: {} } as const;
+    const mistakes: readonly ConfigProblem[] = [
+      { code: 'config.wrong-value', parameters, expects },
+      { code: 'config.file-unreadable', parameters: { file: 'a', reason: 'empty' } },
+    ];
+    const said = mistakes.map((mistake) => {
+      const config = { mistakes: [mistake], restartKeys: [], waiting: 0 };
+      return renderText(assess(input({}, { config }))[0]!.text, chinese, nowMs);
+    });
+    expect(said).toEqual([
+      '修改后的配置文件未生效：guard.count 不能为 x（a.yaml:1）：应为数字。',
+      '修改后的配置文件未生效：无法读取配置文件 a：文件为空。',
+    ]);
+  });
+
+  const left = { instances: 12, services: 1, untilMs: nowMs + 23_000 };
+  it.each([
+    [
+      ...(['waiting-for-owners', left] as const),
+      'The registry is back after an outage, and applications have another 23 s to register again; still missing: 12 instances, 1 service.',
+      '注册中心中断后已恢复；各应用还可在 23 秒内重新注册；仍缺失 12 个实例、1 个服务。',
+    ],
+    [
+      ...(['waiting-for-owners', { untilMs: nowMs + 23_000 }] as const),
+      'The registry is back after an outage, and applications have another 23 s to register again.',
+      '注册中心中断后已恢复；各应用还可在 23 秒内重新注册。',
+    ],
+    [
+      ...(['waiting-for-owners', undefined] as const),
+      'The registry is back after an outage, and applications have time to register again: words of a driver.',
+      '注册中心中断后已恢复；各应用有一个完整租约的时间重新注册：words of a driver。',
+    ],
+    [
+      ...(['suspicious-loss', left] as const),
+      'Too many instances vanished from the registry at once. Missing: 12 instances, 1 service; what is not back within 23 s counts as gone.',
+      '注册中心中一次消失了过多实例：缺失 12 个实例、1 个服务；23 秒内未恢复的将视为已注销。',
+    ],
+    [
+      ...(['suspicious-loss', { instances: 1, services: 0 }] as const),
+      'Too many instances vanished from the registry at once. Missing: 1 instance; nothing is removed until the registry shows more.',
+      '注册中心中一次消失了过多实例：缺失 1 个实例；在注册中心给出更多依据之前予以保留。',
+    ],
+    [
+      ...(['suspicious-loss', {}] as const),
+      'The registry is empty, and may have lost its content.',
+      '注册中心为空，可能丢失了内容。',
+    ],
+    [
+      ...(['differing-nodes', { instances: 2, services: 0 }] as const),
+      'The nodes of the registry disagree; missing at some: 2 instances.',
+      '注册中心集群各节点内容不一致：部分节点缺失 2 个实例。',
+    ],
+  ])('say in both languages what a registry may have lost: %s %j', (reason, missing, ...said) => {
+    const state = { state: 'unknown', reason, detail: 'words of a driver', missing } as const;
+    const [found] = assess(input({ condition: state }));
+    expect([english, chinese].map((to) => renderText(found!.text, to, nowMs))).toEqual(said);
+  });
+
+  it.each([
+    [
+      'suspicious-loss: 60 instances and 3 services are missing',
+      'too many instances vanished at once, or it is empty',
+      '一次消失了过多实例，或注册中心为空',
+    ],
+    [
+      'unreachable: connect ECONNREFUSED 10.0.0.1:80',
+      '10.0.0.1:80 refused the connection',
+      '10.0.0.1:80 拒绝连接',
+    ],
+    ['words of an old version', 'words of an old version', 'words of an old version'],
+  ])('say in both languages what another site reports: %s', (originReason, ...said) => {
+    const [found] = assess(input({ peers: [peer({ originHealth: 'unknown', originReason })] }));
+    const texts = [english, chinese].map((to) => renderText(found!.text, to, nowMs));
+    expect(texts.map((text) => /[(（](.*)[)）]/.exec(text)?.[1])).toEqual(said);
+  });
+
+  it('begin with an expulsion, which explains why nobody answers', () => {
+    const pool = { standing: 'closed', expelled: [], expelledBy: 'shanghai' };
+    const facts = input({ peers: [peer({ link: 'silent' })] }, { pool });
+    const conditions = assess(facts);
+    expect(conditions.map(({ code }) => code)).toEqual(['pool-expelled']);
+    expect(renderSentence(sentence(facts.sync, conditions, nowMs), english, nowMs)).toBe(
+      'In sync with 0 of 1 site; this site was expelled from its pool by shanghai.',
+    );
+  });
+
+  it.each(Object.entries(healthTable).filter(([, severity]) => severity === 'error'))(
+    '%s has a place in the summary',
+    (code) => {
+      expect(condition(code as HealthCode, { subject: 'x' }).clause).toBeDefined();
+    },
+  );
+
+  it('knows a join to an RPC port, a taken name, a failed replica and a lonely member', () => {
+    const failure = { address: '10.0.0.10:30191', reason: 'rpc-port', detail: '' } as const;
+    const addresses = [failure.address];
+    const join = { addresses, state: 'joining', attempts: 3, failures: [failure] } as const;
+    const members = [poolMember('bj-1', 'beijing')];
+    expect(codes({ peers: [] }, { join, members })).toEqual(['join-rpc-port']);
+    expect(codes({ peers: [] }, { members })).toEqual(['no-peers']);
+    const conflict = {
+      cluster: 'beijing',
+      kept: 'a',
+      keptMembers: ['bj-1'],
+      refusedMembers: ['x'],
+      own: true,
+    };
+    const replicas = [poolMember('bj-2', 'beijing', { status: 'failed' })];
+    const view = { peers: [], conflicts: [conflict], replicas };
+    expect(codes({}, { view })).toEqual(['name-taken', 'replica-failed']);
+    // What is left out comes of that, and is no news of its own.
+    const doubles = [{ cluster: 'second', beside: 'beijing', members: ['x'] }];
+    const shared = { peers: [], conflicts: [], replicas: [], doubles };
+    expect(codes({ conflicts: 12 }, { view: shared })).toEqual(['same-registry']);
+  });
+
+  const electing = { code: 'no-leader', reason: { type: 'electing' } } as const;
+  const quorum = { type: 'quorum', answering: 1, members: 3 } as const;
+  const troubles: readonly (readonly [ClusterTrouble, RegExp, RegExp])[] = [
+    [
+      { code: 'no-leader', reason: quorum },
+      /etcd has no quorum: 1 of 3 members answers\.$/,
+      /3 个成员中有 1 个应答/,
+    ],
+    [
+      { code: 'no-leader', reason: { type: 'registry', replicas: 3, all: true } },
+      /the registry answers none of its replicas/,
+      /注册中心对所有节点都没有应答/,
+    ],
+    [
+      { code: 'no-leader', reason: { type: 'registry', replicas: 1, all: false } },
+      /does not answer this replica/,
+      /对 1 个节点没有应答/,
+    ],
+    [
+      { code: 'no-leader', reason: { type: 'forming', replicas: 1 } },
+      /needs two replicas to start, and there is 1/,
+      /目前有 1 个/,
+    ],
+    [
+      { code: 'no-leader', reason: { type: 'forming', replicas: 3 } },
+      /leads: its etcd is starting\.$/,
+      /etcd 正在启动/,
+    ],
+    [
+      { code: 'no-leader', reason: { type: 'away', detail: 'refused' } },
+      /\(refused\)/,
+      /（refused）/,
+    ],
+    [
+      { code: 'no-leader', reason: { type: 'foreign', detail: '/k' } },
+      /something at \/k that no syncer/,
+      /\/k/,
+    ],
+    [electing, /an election is under way/, /正在选举/],
+    [{ code: 'etcd-away', leader: 'bj-2', reason: quorum }, /^bj-2 was the leader when/, /bj-2/],
+    [{ code: 'waits-for-single', single: 'bj-3' }, /^bj-3 of this site/, /bj-3/],
+  ];
+  it.each(troubles)('say of the lead: %j', (trouble, words, chineseWords) => {
+    const lead = { cluster: 'beijing', trouble, leaderlessMs: 90_000 };
+    const [found, ...more] = assess(input({}, { lead }));
+    expect(more).toEqual([]);
+    expect(found?.code).toBe(trouble.code);
+    expect(renderText(found!.text, english, nowMs)).toMatch(words);
+    expect(renderText(found!.text, chinese, nowMs)).toMatch(chineseWords);
+    for (const part of [found!.text, found!.remedy, found!.clause!]) {
+      for (const translate of [english, chinese]) {
+        expect(renderText(part, translate, nowMs)).not.toMatch(/[{}]|undefined|NaN/);
+      }
+    }
+  });
+
+  it.each([
+    ['connecting', '', /reachable for 1 min( 0 s)?\.$/],
+    ['connecting', 'refused', /: refused$/],
+    ['silent', '', /here\.$/],
+  ] as const)(
+    'end in no colon where a link that is %s gives no reason (%j)',
+    (link, reason, end) => {
+      const [found] = assess(input({ peers: [peer({ link, linkReason: reason, copies: 0 })] }));
+      expect(renderText(found!.text, english, nowMs)).toMatch(end);
+    },
+  );
+
+  it('say nothing of a change of the leader that is quick', () => {
+    const lead = { cluster: 'beijing', trouble: electing, leaderlessMs: 900 };
+    expect(codes({}, { lead })).toEqual([]);
+    expect(codes({}, { lead: { ...lead, leaderlessMs: 6_000 } })).toEqual(['no-leader']);
+  });
+
+  it('have a text and a remedy without holes in both languages, the worst first', () => {
+    const rank = { error: 0, warning: 1, info: 2 };
+    fc.assert(
+      fc.property(anyStatus, (sync) => {
+        const found = assess(input(sync));
+        const ranks = found.map(({ severity }) => rank[severity]);
+        expect(ranks).toEqual([...ranks].sort());
+        for (const { code, severity, text, remedy, clause } of found) {
+          expect(severity).toBe(healthTable[code]);
+          for (const part of [text, remedy, ...(clause === undefined ? [] : [clause])]) {
+            for (const translate of [english, chinese]) {
+              expect(renderText(part, translate, nowMs)).not.toMatch(/[{}%]\w|undefined|NaN/);
+            }
+          }
+        }
+      }),
+    );
+  });
+});
+
+describe('certificates', () => {
+  const dayMs = 86_400_000;
+  const ending = (days: number, life: number): HealthCode[] =>
+    codes(
+      {},
+      {
+        certificates: [
+          {
+            ...{ key: 'tls.cert', file: '/etc/syncer/own.pem' },
+            beginMs: nowMs - (life - days) * dayMs,
+            endMs: nowMs + days * dayMs,
+          },
+        ],
+      },
+    );
+
+  it('are spoken of near their end, long-lived and short-lived ones', () => {
+    expect(ending(20, 365)).toEqual([]);
+    expect(ending(13, 365)).toEqual(['certificate-ending']);
+    expect(ending(-1, 365)).toEqual(['certificate-ended']);
+    // Not yet valid.
+    expect(ending(366, 365)).toEqual(['certificate-early']);
+    // Renewed every day at two thirds of its life.
+    expect(ending(0.3, 1)).toEqual([]);
+    expect(ending(0.1, 1)).toEqual(['certificate-ending']);
+  });
+});

@@ -1,0 +1,196 @@
+// Turns measurements into conditions. A pure function of the status of sync, the members of the pool, and the
+// state of joining. Missing measurements count neither as good nor as bad.
+
+import type { PoolMember, PoolTrouble } from '../../mesh/gossip/pool.ts';
+import type { JoinState } from '../../mesh/membership/join-loop.ts';
+import { textOfProblem } from '../../config/problems.ts';
+import type { ConfigStanding, StorageState } from '../../api/control/ports.ts';
+import type { PoolView } from '../../mesh/membership/peers.ts';
+import type { Lack } from '../../registry/driver.ts';
+import type { SyncStatus } from '../../sync/types.ts';
+import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Severity, TextValue } from '../../../proto/health.ts';
+import { shellWord } from '../../../proto/typed-text.ts';
+import { certificateConditions, type CertificateLife } from './certificate-conditions.ts';
+import { leadConditions, type LeadView } from './cluster-conditions.ts';
+import { condition, type Condition } from './condition.ts';
+import { notifyConditions, type FailingWebhook } from './notify-conditions.ts';
+import { ownNameRefused, refusedPeerNames } from './name-conditions.ts';
+import { pauseFacts, peerConditions } from './peer-conditions.ts';
+import { poolConditions } from './pool-conditions.ts';
+import { storageConditions } from './storage-conditions.ts';
+import { rulesConditions } from './rules-conditions.ts';
+import { backlogConditions, unreadableConditions, type ReportedLink } from './sync-conditions.ts';
+
+/** The input of the assessment. */
+export interface HealthInput {
+  readonly nowMs: number;
+  /** Our own node name. */
+  readonly node: string;
+  readonly sync: SyncStatus;
+  /** Sites where a person has paused the import from here, if any. */
+  readonly pausedThere?: readonly { readonly cluster: string; readonly sinceMs?: number }[];
+  /** Sites that have too little memory for our export, if any. */
+  readonly refusedThere?: readonly string[];
+  readonly exportLinks?: readonly ReportedLink[];
+  /** `undefined` if the daemon runs without a pool. */
+  readonly members: readonly PoolMember[] | undefined;
+  readonly join: JoinState | undefined;
+  readonly view: PoolView | undefined;
+  /** `undefined` for a single syncer. */
+  readonly lead?: LeadView | undefined;
+  /** Our own certificates, as far as they could be read. */
+  readonly certificates: readonly CertificateLife[];
+  /** The state of the configuration file, if it has changed since the start. */
+  readonly config?: ConfigStanding;
+  /** Who may take part in the pool, if known. */
+  readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'> & Partial<Pick<Pool, 'sites'>>;
+  readonly storage?: StorageState;
+  readonly webhooks?: readonly FailingWebhook[];
+  /** The name by which a closed pool knows this site. */
+  readonly poolSite?: string | undefined;
+  /** Problems of the pool in the last minutes. */
+  readonly troubles: readonly (PoolTrouble & { readonly lastMs: number })[];
+}
+
+/** Below this share of leases renewed in time, copies are about to expire. */
+const leasesInTimeShare = 0.99;
+
+/** Returns all conditions, the worst first, then the oldest. */
+export function assess(input: HealthInput): readonly Condition[] {
+  const refusedName = ownNameRefused(input);
+  // The others do not answer a site that they have expelled, or whose name they refuse. That is no trouble of their own.
+  const peers =
+    (input.pool?.expelledBy ?? '') === '' && refusedName === undefined ? input.sync.peers : [];
+  return [
+    ...registryConditions(input.sync),
+    ...peers
+      .flatMap((peer) => peerConditions(peer, input.nowMs, input.pool?.expelled))
+      // A pause of all sites is one matter, and no site can be resumed by itself.
+      .filter(({ code }) => code !== 'peer-paused' || !input.sync.pausedAll),
+    ...(input.pausedThere ?? []).map(({ cluster, sinceMs }) => {
+      const facts = pauseFacts({ pausedSinceMs: sinceMs });
+      const values = { ...facts.values, own: shellWord(input.sync.cluster) };
+      return condition('paused-there', { ...facts, subject: cluster, values });
+    }),
+    ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
+    ...backlogConditions(input.sync.queue, input.exportLinks ?? []),
+    ...unreadableConditions(input.sync.registry),
+    ...poolConditions(input),
+    ...(refusedName === undefined ? refusedPeerNames(input) : [refusedName]),
+    ...(input.lead === undefined ? [] : leadConditions(input.lead, input.nowMs)),
+    ...syncConditions(input.sync, (input.view?.doubles ?? []).length > 0),
+    ...storageConditions(input.storage ?? {}, input.sync.storeTrouble, input.nowMs),
+    ...certificateConditions(input.certificates, input.nowMs),
+    ...(input.config === undefined ? [] : configConditions(input.config)),
+    ...notifyConditions(input.webhooks ?? []),
+    ...(input.config?.rules === undefined ? [] : rulesConditions(input.config.rules)),
+  ].sort(worstFirst);
+}
+
+const rank: Readonly<Record<Severity, number>> = { error: 0, warning: 1, info: 2 };
+
+function worstFirst(a: Condition, b: Condition): number {
+  const bySeverity = rank[a.severity] - rank[b.severity];
+  if (bySeverity !== 0) return bySeverity;
+  const aSince = a.sinceMs ?? Number.MAX_SAFE_INTEGER;
+  const bSince = b.sinceMs ?? Number.MAX_SAFE_INTEGER;
+  if (aSince !== bSince) return aSince - bSince;
+  return `${a.code} ${a.subject}` < `${b.code} ${b.subject}` ? -1 : 1;
+}
+
+function registryConditions(sync: SyncStatus): readonly Condition[] {
+  const state = sync.condition;
+  if (state.state === 'answering') return [];
+  return [
+    condition(`registry-${state.reason}`, {
+      subject: sync.registry.address,
+      sinceMs: sync.conditionSinceMs,
+      values: { detail: state.detail, ...lossOf(state.missing) },
+    }),
+  ];
+}
+
+/** What is missing (`known`: nothing is known of it, `counted`, or `told` in `detail`), and until when it may return. */
+function lossOf(missing: Lack | undefined): Readonly<Record<string, TextValue>> {
+  const { instances, services = 0, untilMs } = missing ?? {};
+  const known = instances === undefined ? 'nothing' : 'counted';
+  return {
+    known: missing === undefined ? 'told' : known,
+    instances: instances ?? 0,
+    services,
+    ends: untilMs === undefined ? 'never' : 'then',
+    left: untilMs === undefined ? '' : { remainingUntilMs: untilMs },
+  };
+}
+
+/**
+ * Returns the conditions of the synchronisation. `isShared` means that another cluster uses our
+ * registry, which causes all conflicts.
+ */
+function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition[] {
+  const found: Condition[] = [];
+  const held = sync.peers.reduce((sum, peer) => sum + peer.held, 0);
+  if (held > 0) {
+    const clusters = sync.peers.filter((peer) => peer.held > 0).map((peer) => peer.cluster);
+    found.push(
+      condition('held-removals', {
+        subject: clusters.join(', '),
+        values: { count: held, clusters: clusters.join(', ') },
+      }),
+    );
+  }
+  if (sync.withdrawn === true) {
+    const values = { count: sync.foreignInstances };
+    found.push(condition('withdrawn', { subject: '', values }));
+  }
+  if (sync.pausedAll) found.push(condition('paused-all', { subject: '', ...pauseFacts(sync) }));
+  const share = sync.leases.inTimeShare;
+  if (share !== undefined && share < leasesInTimeShare) {
+    found.push(
+      condition('leases-late', {
+        subject: '',
+        // Rounded down: 98.99 % must not read as 99 %.
+        values: {
+          percent: Math.floor(share * 100),
+          count: sync.leases.renewed ?? sync.leases.kept,
+        },
+      }),
+    );
+  }
+  if (sync.contested !== undefined) {
+    const { copies: count, times, service, sinceMs } = sync.contested;
+    const values = { count, times, service };
+    found.push(condition('copies-contested', { subject: service, sinceMs, values }));
+  }
+  const { ownCopies = 0 } = sync;
+  if (ownCopies > 0 && !isShared) {
+    found.push(condition('own-copies', { subject: '', values: { count: ownCopies } }));
+  }
+  if (sync.conflicts > 0 && !isShared) {
+    found.push(condition('service-conflicts', { subject: '', values: { count: sync.conflicts } }));
+  }
+  if (sync.storeTrouble !== undefined) {
+    found.push(condition('store-trouble', { subject: '', values: { detail: sync.storeTrouble } }));
+  }
+  return found;
+}
+
+function configConditions({
+  mistakes,
+  restartKeys,
+  waiting,
+}: ConfigStanding): readonly Condition[] {
+  const subject = '';
+  // The others are often a consequence of the first.
+  const [mistake] = mistakes;
+  return [
+    ...(mistake === undefined
+      ? []
+      : [condition('config-mistake', { subject, values: { detail: textOfProblem(mistake) } })]),
+    ...(waiting === 0 ? [] : [condition('config-waits', { subject, values: { count: waiting } })]),
+    ...(restartKeys.length === 0
+      ? []
+      : [condition('config-restart', { subject, values: { keys: restartKeys.join(', ') } })]),
+  ];
+}

@@ -1,0 +1,97 @@
+// Problems with the leader of a cluster of replicas, and with the encryption of their etcd.
+
+import type { EncryptionView } from '../../ha/etcd-member/encryption.ts';
+import type { ClusterTrouble, NoLeaderReason } from '../../ha/diagnosis.ts';
+import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { textOf, type TextValue } from '../../../proto/health.ts';
+import { condition, type Condition } from './condition.ts';
+
+/** The lead as a replica knows it. */
+export interface LeadView {
+  readonly cluster: string;
+  readonly trouble: ClusterTrouble | undefined;
+  /** How long there has been no leader, if known. */
+  readonly leaderlessMs: number | undefined;
+  readonly encryption?: EncryptionView;
+}
+
+/** A change of leader takes less than this. Only a longer gap is reported. */
+const electionMs = 5_000;
+
+/** Returns the conditions of the leadership. A normal change of leader causes none. */
+export function leadConditions(view: LeadView, nowMs: number): readonly Condition[] {
+  const { trouble, leaderlessMs = Number.POSITIVE_INFINITY } = view;
+  if (trouble === undefined) return encryptionConditions(view.encryption);
+  const isChange = trouble.code === 'no-leader' && trouble.reason.type === 'electing';
+  if (isChange && leaderlessMs < electionMs) return [];
+  return [leadCondition(view.cluster, trouble, view.leaderlessMs, nowMs)];
+}
+
+/** Returns the condition for a problem. */
+export function leadCondition(
+  cluster: string,
+  trouble: ClusterTrouble,
+  leaderlessMs: number | undefined,
+  nowMs: number,
+): Condition {
+  switch (trouble.code) {
+    case 'waits-for-single':
+      return condition(trouble.code, { subject: trouble.single });
+    case 'etcd-away': {
+      const { leader, reason } = trouble;
+      return condition(trouble.code, { subject: leader, values: valuesOf(reason) });
+    }
+    case 'no-leader':
+      return condition(trouble.code, {
+        subject: cluster,
+        sinceMs: leaderlessMs === undefined ? undefined : nowMs - leaderlessMs,
+        values: valuesOf(trouble.reason),
+      });
+  }
+}
+
+/** A change-over that proceeds by itself causes none. */
+function encryptionConditions(view: EncryptionView | undefined): readonly Condition[] {
+  return view === undefined || view.nodes.length === 0 || view.reason === 'turn'
+    ? []
+    : [waitCondition(view)];
+}
+
+/** Returns whether etcd is encrypted, or what it waits for, as a sentence. */
+export function encryptionText(view: EncryptionView): Text {
+  const { encrypted, reason, nodes } = view;
+  if (nodes.length > 0) return waitCondition(view).text;
+  const foreign = encrypted === true ? 'foreignTls' : 'foreignPlain';
+  const own = encrypted === true ? 'encrypted' : reason;
+  return textOf('health.encryption', { state: reason === 'foreign' ? foreign : own });
+}
+
+function waitCondition({ encrypted, reason, nodes }: EncryptionView): Condition {
+  const values = { encrypted: encrypted === true ? 'yes' : 'no', reason };
+  return condition('etcd-tls-waits', { subject: nodes.join(', '), values });
+}
+
+/** All values for the texts, whatever the reason, so that none is ever missing. */
+function valuesOf(reason: NoLeaderReason): Readonly<Record<string, TextValue>> {
+  const none = {
+    reason: reason.type,
+    replicas: 0,
+    answering: 0,
+    members: 0,
+    all: 'no',
+    detail: '',
+  };
+  switch (reason.type) {
+    case 'forming':
+    case 'quorum':
+    case 'away':
+    case 'foreign': {
+      const { type: _, ...values } = reason;
+      return { ...none, ...values };
+    }
+    case 'registry':
+      return { ...none, replicas: reason.replicas, all: reason.all ? 'yes' : 'no' };
+    case 'electing':
+      return none;
+  }
+}

@@ -1,0 +1,53 @@
+// Measurements of a healthy site with one peer, for tests to change.
+
+import fc from 'fast-check';
+import { createTranslator } from '../../../proto/translate.ts';
+import { peerStatus, poolMember, syncStatus } from '../../api/control/samples.fixture.ts';
+import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
+import type { HealthInput } from './assess.ts';
+
+export const english = createTranslator('en');
+export const chinese = createTranslator('zh-CN');
+export const nowMs = Date.UTC(2026, 4, 6, 7, 8, 9);
+
+export function peer(more: Partial<PeerStatus> = {}): PeerStatus {
+  return peerStatus({ lastHeardMs: nowMs - 500, sinceMs: nowMs - 60_000, ...more });
+}
+
+export function input(sync: Partial<SyncStatus>, more: Partial<HealthInput> = {}): HealthInput {
+  return {
+    nowMs,
+    node: 'bj-1',
+    sync: syncStatus({ peers: [peer()], ...sync }),
+    members: [poolMember('bj-1', 'beijing'), poolMember('sh-1', 'shanghai')],
+    join: undefined,
+    view: undefined,
+    certificates: [],
+    troubles: [],
+    ...more,
+  };
+}
+
+const maybe = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
+  fc.option(value, { nil: undefined });
+
+const anyPeer = fc
+  .record({
+    link: fc.constantFrom('connecting', 'connected', 'silent', 'left'),
+    lastHeardMs: maybe(fc.integer({ min: nowMs - 9e8, max: nowMs })),
+    originHealth: fc.constantFrom('healthy', 'unknown'),
+    clockOffsetMs: maybe(fc.integer({ min: -1e6, max: 1e6 })),
+    copies: fc.nat(1e5),
+    pending: fc.nat(3),
+    held: fc.nat(3),
+    expiresAtMs: maybe(fc.integer({ min: nowMs, max: nowMs + 9e8 })),
+    paused: fc.boolean(),
+  })
+  .map((more) => peer(more as Partial<PeerStatus>));
+
+export const anyStatus = fc.record({
+  peers: fc.array(anyPeer, { maxLength: 4 }),
+  pausedAll: fc.boolean(),
+  conflicts: fc.nat(2),
+  storeTrouble: maybe(fc.constant('ENOSPC')),
+});

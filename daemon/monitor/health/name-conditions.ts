@@ -1,0 +1,32 @@
+// A closed pool knows each site by the name that it joined with, and refuses it under another one.
+
+import { readTags } from '../../mesh/membership/tags.ts';
+import type { HealthInput } from './assess.ts';
+import { condition, type Condition } from './condition.ts';
+
+/** A site that has just joined may appear in gossip before its admission is known here. */
+const admissionDelayMs = 5_000;
+
+/** Returns the condition of a site that runs under another name than the pool knows it by. */
+export function ownNameRefused({ sync, poolSite }: HealthInput): Condition | undefined {
+  if (poolSite === undefined || poolSite === sync.cluster) return undefined;
+  return condition('name-refused', { subject: poolSite, values: { cluster: sync.cluster } });
+}
+
+/** Returns a condition for each name that a running member has although no site was admitted with it. */
+export function refusedPeerNames({
+  pool,
+  members = [],
+  sync,
+  nowMs,
+}: HealthInput): readonly Condition[] {
+  if (pool?.standing !== 'closed' || pool.sites === undefined) return [];
+  const known = new Set([...pool.sites, ...pool.expelled, sync.cluster]);
+  return members.flatMap((member) => {
+    const cluster = readTags(member)?.cluster;
+    const isRunning = member.status === 'alive' && nowMs - member.sinceMs >= admissionDelayMs;
+    if (cluster === undefined || known.has(cluster) || !isRunning) return [];
+    known.add(cluster);
+    return [condition('peer-name-refused', { subject: cluster, values: { member: member.name } })];
+  });
+}

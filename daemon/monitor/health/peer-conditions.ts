@@ -1,0 +1,166 @@
+// Problems between us and one peer.
+
+import type { TextValue } from '../../../proto/health.ts';
+import { causeOf } from '../../model/reason.ts';
+import type { PeerStatus } from '../../sync/types.ts';
+import { condition, type Condition, type ConditionFacts } from './condition.ts';
+
+/**
+ * Heartbeats arrive every second. After this time without one, the figures of a connected link are
+ * outdated. A higher value shows a stalled peer as healthy for longer.
+ */
+export const staleAfterMs = 5_000;
+/** A link that is not up after this is reported. A higher value hides refused connections. */
+const connectingPatienceMs = 10_000;
+/** Clocks further apart than this make times in the two logs incomparable. */
+const skewMs = 2_000;
+
+/** Returns the conditions of one peer. */
+export function peerConditions(
+  peer: PeerStatus,
+  nowMs: number,
+  expelled: readonly string[] = [],
+): readonly Condition[] {
+  const found = [...linkConditions(peer, nowMs, expelled)];
+  const subject = peer.cluster;
+  // What a silent peer last said about its registry is outdated.
+  if (peer.link === 'connected' && peer.originHealth === 'unknown') {
+    found.push(
+      condition('peer-origin-unknown', {
+        subject,
+        values: { ...originCause(peer.originReason), count: peer.copies },
+      }),
+    );
+  }
+  if (isRefused(peer)) {
+    found.push(condition('peer-too-large', { subject, values: { ...peer.excess } }));
+  }
+  if (peer.paused) found.push(condition('peer-paused', { subject, ...pauseFacts(peer) }));
+  if (peer.unreachable !== undefined && peer.unreachable > 0) {
+    found.push(condition('unreachable-copies', { subject, values: { count: peer.unreachable } }));
+  }
+  const { clockOffsetMs = 0 } = peer;
+  // Nobody knows what the clock of an absent site shows now.
+  if (peer.link === 'connected' && Math.abs(clockOffsetMs) > skewMs) {
+    found.push(
+      condition('clock-skew', {
+        subject,
+        values: {
+          direction: clockOffsetMs > 0 ? 'ahead' : 'behind',
+          offset: { durationMs: Math.abs(clockOffsetMs) },
+        },
+      }),
+    );
+  }
+  return found;
+}
+
+/** Whether its export does not fit into our memory. The link is down for a moment whenever that is asked for again. */
+export function isRefused({ excess, link }: PeerStatus): boolean {
+  return excess !== undefined && (link === 'connected' || link === 'connecting');
+}
+
+/** The same from what another site reports, such as `unreachable: no answer`. Some versions report only words. */
+export function originCause(originReason: string): Readonly<Record<string, string>> {
+  const [, code, detail] = /^([a-z-]+): (.*)$/s.exec(originReason) ?? [];
+  return causeOf(code ?? 'other', detail ?? originReason);
+}
+
+/** Since when and until when something is paused, as far as that is known. */
+export function pauseFacts({
+  pausedSinceMs: sinceMs,
+  pausedUntilMs: untilMs,
+}: Pick<PeerStatus, 'pausedSinceMs' | 'pausedUntilMs'>): Pick<
+  ConditionFacts,
+  'sinceMs' | 'values'
+> {
+  return {
+    sinceMs,
+    values: {
+      begun: sinceMs === undefined ? 'unknown' : 'known',
+      begin: sinceMs === undefined ? '' : { atMs: sinceMs },
+      ends: untilMs === undefined ? 'never' : 'then',
+      end: untilMs === undefined ? '' : { atMs: untilMs },
+    },
+  };
+}
+
+function linkConditions(
+  peer: PeerStatus,
+  nowMs: number,
+  expelled: readonly string[],
+): readonly Condition[] {
+  const subject = peer.cluster;
+  const detail = peer.linkReason === '' ? 'none' : peer.linkReason;
+  if (peer.link !== 'connected' && peer.awayUntilMs !== undefined) {
+    const { awayUntilMs } = peer;
+    return awayUntilMs > nowMs
+      ? [away('peer-away', peer, { back: { remainingUntilMs: awayUntilMs } })]
+      : [away('peer-overdue', peer, { late: { elapsedSinceMs: awayUntilMs } })];
+  }
+  switch (peer.link) {
+    case 'silent':
+      return [
+        condition('peer-silent', {
+          subject,
+          // Silence starts at the last sign of life, not when it was noticed.
+          sinceMs: peer.lastHeardMs ?? peer.absence?.sinceMs ?? peer.sinceMs,
+          values: { ...countdown(peer), detail },
+        }),
+      ];
+    case 'connecting':
+      if (hasLeft(peer)) return [departure(peer, expelled)];
+      if (nowMs - peer.sinceMs < connectingPatienceMs) return [];
+      if (peer.wasHeard === false && peer.copies > 0) {
+        const facts = { subject, sinceMs: peer.sinceMs, values: { count: peer.copies } };
+        return [condition('unknown-copies', facts)];
+      }
+      return [
+        condition('peer-connecting', {
+          subject,
+          sinceMs: peer.absence?.sinceMs ?? peer.sinceMs,
+          values: { detail },
+        }),
+      ];
+    case 'left':
+      return [departure(peer, expelled)];
+    case 'connected': {
+      const heardMs = peer.lastHeardMs ?? peer.sinceMs;
+      if (nowMs - heardMs <= staleAfterMs) return [];
+      return [condition('peer-stale', { subject, sinceMs: heardMs })];
+    }
+  }
+}
+
+/** Whether a site was stopped on purpose. After our own start, nobody tries to reach it, and we know it from before. */
+export function hasLeft({ link, linkReason, absence }: PeerStatus): boolean {
+  return (
+    link === 'left' || (link === 'connecting' && linkReason === '' && absence?.isMeant === true)
+  );
+}
+
+function departure(peer: PeerStatus, expelled: readonly string[]): Condition {
+  return condition(expelled.includes(peer.cluster) ? 'peer-expelled' : 'peer-left', {
+    subject: peer.cluster,
+    sinceMs: peer.absence?.sinceMs ?? peer.sinceMs,
+    values: countdown(peer),
+  });
+}
+
+function away(
+  code: 'peer-away' | 'peer-overdue',
+  peer: PeerStatus,
+  values: Readonly<Record<string, TextValue>>,
+): Condition {
+  const facts = { subject: peer.cluster, sinceMs: peer.lastHeardMs ?? peer.sinceMs };
+  return condition(code, { ...facts, values: { ...countdown(peer), ...values } });
+}
+
+/** How many copies are kept, and for how long: `fate` is `none`, `kept` or `until`. */
+function countdown(
+  peer: PeerStatus,
+): Readonly<Record<string, string | number | { remainingUntilMs: number }>> {
+  if (peer.copies === 0) return { fate: 'none', count: 0, left: '' };
+  if (peer.expiresAtMs === undefined) return { fate: 'kept', count: peer.copies, left: '' };
+  return { fate: 'until', count: peer.copies, left: { remainingUntilMs: peer.expiresAtMs } };
+}

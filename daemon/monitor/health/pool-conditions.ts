@@ -1,0 +1,99 @@
+// Problems of the pool: joining, names, members of our own cluster, invalid data from others.
+
+import type { JoinFailure } from '../../mesh/gossip/pool.ts';
+import type { Doubles, IdentityConflict } from '../../mesh/membership/peers.ts';
+import type { HealthInput } from './assess.ts';
+import { condition, type Condition } from './condition.ts';
+
+/** Returns the conditions of the pool; none when the daemon runs without one. */
+export function poolConditions(input: HealthInput): readonly Condition[] {
+  if (input.members === undefined) return [];
+  // It is meant to reach nobody, so failed joins say nothing.
+  if (input.pool?.standing === 'waiting') {
+    return [
+      condition('pool-waiting', {
+        subject: '',
+        values: waitingFacts(input.storage?.markers ?? []),
+      }),
+    ];
+  }
+  return [
+    ...joinConditions(input),
+    ...(input.view?.conflicts ?? []).map(nameConflict),
+    ...(input.view?.doubles ?? []).map((doubles) => sameRegistry(doubles, input.sync.cluster)),
+    ...replicaConditions(input),
+    ...versionConditions(input),
+    ...expulsion(input),
+    ...input.troubles
+      // A closed pool is supposed to keep out members without its key.
+      .filter(({ code }) => code !== 'key-mismatch' || input.pool?.standing !== 'closed')
+      .map((trouble) =>
+        condition(`pool-${trouble.code}`, {
+          subject: trouble.source,
+          values: { detail: trouble.detail, count: trouble.count },
+        }),
+      ),
+  ];
+}
+
+/** Returns the values for the texts of `pool-waiting`. Without markers, the reason is the setting `pool.closed`. */
+export function waitingFacts(markers: readonly string[]): Readonly<Record<string, string>> {
+  return { why: markers.length > 0 ? 'lost' : 'setting', files: markers.join(', ') };
+}
+
+function expulsion({ pool }: HealthInput): readonly Condition[] {
+  const by = pool?.expelledBy ?? '';
+  return by === '' ? [] : [condition('pool-expelled', { subject: '', values: { by } })];
+}
+
+function joinConditions({ join, members, node, pool }: HealthInput): readonly Condition[] {
+  const company = (members ?? []).some(({ name }) => name !== node);
+  if (pool?.standing === 'local' && !company) return [condition('pool-local', { subject: '' })];
+  if (join === undefined || join.state === 'joined') {
+    return company ? [] : [condition('no-peers', { subject: '' })];
+  }
+  if (join.state === 'alone') return company ? [] : [condition('no-peers', { subject: '' })];
+  if (join.failures.length > 0) return join.failures.map(joinFailure);
+  return [];
+}
+
+function joinFailure(failure: JoinFailure): Condition {
+  return condition(`join-${failure.reason}`, {
+    subject: failure.address,
+    values: { address: failure.address, detail: failure.detail },
+  });
+}
+
+export function nameConflict(conflict: IdentityConflict): Condition {
+  return condition(conflict.own ? 'name-taken' : 'name-shared', {
+    subject: conflict.cluster,
+    values: {
+      cluster: conflict.cluster,
+      kept: conflict.keptMembers.join(', '),
+      refused: conflict.refusedMembers.join(', '),
+    },
+  });
+}
+
+/** `own` is the name of our cluster. */
+export function sameRegistry({ cluster, beside, members }: Doubles, own: string): Condition {
+  return condition(beside === own ? 'same-registry' : 'peers-same-registry', {
+    subject: cluster,
+    values: { cluster: beside, members: members.join(', ') },
+  });
+}
+
+function replicaConditions({ view, node }: HealthInput): readonly Condition[] {
+  return (view?.replicas ?? [])
+    .filter((member) => member.status === 'failed' && member.name !== node)
+    .map((member) =>
+      condition('replica-failed', { subject: member.name, sinceMs: member.sinceMs }),
+    );
+}
+
+/** Syncers that we cannot replicate with: other protocol versions, and the original Go syncer. */
+function versionConditions({ view }: HealthInput): readonly Condition[] {
+  return (view?.peers ?? [])
+    .filter((peer) => !peer.replicates && peer.presence === 'live')
+    .map((peer) => condition('peer-foreign-version', { subject: peer.cluster }));
+}

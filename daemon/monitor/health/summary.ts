@@ -1,0 +1,180 @@
+// The overall state in one word and one sentence, and whether the daemon is alive and ready, for a
+// supervisor.
+
+import { isWaitForOwners } from '../../registry/informer/trust.ts';
+import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
+import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { textOf, type Overall } from '../../../proto/health.ts';
+import type { Condition } from './condition.ts';
+import { hasLeft, staleAfterMs } from './peer-conditions.ts';
+
+/** The number of conditions in the sentence. More would make it too long. */
+const clauseLimit = 2;
+
+/**
+ * A site is catching up when a change has been due for this long. A lower value shows a site with steady changes so, a
+ * higher one shows a backlog later. It counts as a difference only later (`differentAfterMs`).
+ */
+const catchingUpAfterMs = 1_000;
+
+/** Returns the overall state. Good states require recent figures. */
+export function overallOf(
+  sync: SyncStatus,
+  conditions: readonly Condition[],
+  nowMs: number,
+): Overall {
+  if (sync.condition.state === 'unknown' && sync.condition.reason === 'starting') return 'starting';
+  if (sync.condition.state === 'unknown') return 'unknown';
+  if (conditions.some(({ severity }) => severity === 'error')) return 'degraded';
+  if (sync.pausedAll || sync.withdrawn === true) return 'paused';
+  const present = sync.peers.filter(isPresent);
+  const held = conditions.some(({ code }) => code === 'held-removals');
+  const backlog = conditions.some(({ code }) => isBacklog(code));
+  if (conditions.some(({ code, severity }) => severity === 'warning' && isDegrading(code))) {
+    return 'degraded';
+  }
+  if (held) return 'holding';
+  if (present.length === 0) return 'alone';
+  if (present.some(({ paused }) => paused)) return 'paused';
+  if (backlog || !present.every((peer) => isInSync(peer, nowMs))) return 'catching-up';
+  return 'in-sync';
+}
+
+/** Warnings that have their own overall state do not count as degraded. */
+function isDegrading(code: Condition['code']): boolean {
+  return code !== 'held-removals' && !isBacklog(code) && !/^(config|notify)-/.test(code);
+}
+
+function isBacklog(code: Condition['code']): boolean {
+  return code === 'queue-backlog' || code === 'backlog-there';
+}
+
+/** Sites that were stopped on purpose do not count as missing. */
+function isPresent(peer: PeerStatus): boolean {
+  return peer.link === 'connected' || (!hasLeft(peer) && peer.awayUntilMs === undefined);
+}
+
+/** Whether a recent heartbeat reports a healthy registry, and nothing from the peer has been waiting here for long. */
+function isInSync(peer: PeerStatus, nowMs: number): boolean {
+  return (
+    peer.link === 'connected' &&
+    // While an export is still being read, none of its instances count as waiting.
+    peer.isWhole !== false &&
+    peer.lastHeardMs !== undefined &&
+    nowMs - peer.lastHeardMs <= staleAfterMs &&
+    peer.originHealth === 'healthy' &&
+    (peer.pending === 0 || (peer.pendingForMs ?? Infinity) < catchingUpAfterMs) &&
+    peer.held === 0 &&
+    !peer.paused
+  );
+}
+
+/**
+ * Returns the clauses of the sentence, for `renderSentence`: the overall state first, then the
+ * worst conditions.
+ */
+export function sentence(
+  sync: SyncStatus,
+  conditions: readonly Condition[],
+  nowMs: number,
+): readonly Text[] {
+  const overall = overallOf(sync, conditions, nowMs);
+  const said = conditions.flatMap(({ clause }) => (clause === undefined ? [] : [clause]));
+  const rest = conditions.filter(
+    ({ severity, clause }) => severity === 'error' && clause === undefined,
+  ).length;
+  const unsaid = Math.max(0, said.length - clauseLimit) + rest;
+  return [
+    main(overall, sync, conditions, nowMs),
+    ...(overall === 'in-sync' ? delay(sync) : []),
+    ...said.slice(0, clauseLimit),
+    ...(unsaid > 0 ? [textOf('health.sentence.more', { count: unsaid })] : []),
+  ];
+}
+
+function main(
+  overall: Overall,
+  sync: SyncStatus,
+  conditions: readonly Condition[],
+  nowMs: number,
+): Text {
+  const present = sync.peers.filter(isPresent);
+  const lacksOurs = ({ cluster }: PeerStatus): boolean =>
+    conditions.some(
+      ({ code, subject }) =>
+        (code === 'refused-there' || code === 'backlog-there') && subject === cluster,
+    );
+  const good = present.filter((peer) => isInSync(peer, nowMs) && !lacksOurs(peer)).length;
+  switch (overall) {
+    case 'in-sync':
+      return textOf('health.sentence.in-sync', { count: good });
+    case 'degraded':
+    case 'holding':
+      return present.length === 0
+        ? textOf('health.sentence.no-clusters')
+        : textOf('health.sentence.partly', { good, total: present.length });
+    case 'catching-up':
+      return textOf('health.sentence.catching-up', {
+        good,
+        total: present.length,
+        count: sync.queue.waiting + sync.queue.inFlight,
+        known: sync.queue.etaMs === undefined ? 'no' : 'yes',
+        eta: sync.queue.etaMs === undefined ? '' : { durationMs: sync.queue.etaMs },
+      });
+    case 'paused':
+      if (sync.withdrawn === true) return textOf('health.sentence.withdrawn');
+      if (!sync.pausedAll) {
+        return textOf('health.sentence.partly', { good, total: present.length });
+      }
+      return textOf('health.sentence.paused', { count: sync.foreignInstances });
+    case 'alone':
+      // A site that is away still is one of the pool.
+      return textOf(`health.sentence.${sync.peers.length === 0 ? 'alone' : 'no-clusters'}`);
+    case 'starting':
+      return textOf('health.sentence.starting');
+    case 'unknown':
+      return textOf(`health.sentence.${isInDoubt(sync) ? 'doubtful' : 'unknown'}`);
+  }
+}
+
+/** Whether the registry answers, and only its content is in doubt. */
+function isInDoubt({ condition }: SyncStatus): boolean {
+  if (condition.state === 'answering') return false;
+  return isWaitForOwners(condition.reason) || condition.reason === 'differing-nodes';
+}
+
+/** Returns the median and the worst delay of all measured peers, or that the delay is unknown. */
+function delay(sync: SyncStatus): readonly Text[] {
+  const measured = sync.peers.filter((peer) => peer.lag.samples > 0);
+  const medians = measured.flatMap(({ lag }) => (lag.p50Ms === undefined ? [] : [lag.p50Ms]));
+  const worsts = measured.flatMap(({ lag }) => (lag.worstMs === undefined ? [] : [lag.worstMs]));
+  if (medians.length === 0 || worsts.length === 0) return [textOf('health.sentence.delay-unknown')];
+  // Earlier versions at the other end report only a part of the delay.
+  const isWhole = measured.every(({ lag }) => lag.p50ErrorMs !== undefined);
+  return [
+    textOf(isWhole ? 'health.sentence.delay' : 'health.sentence.delay-least', {
+      // The slowest median counts: an average over several links would hide it.
+      median: { durationMs: Math.max(...medians) },
+      worst: { durationMs: Math.max(...worsts) },
+    }),
+  ];
+}
+
+/** What `/healthz` and `/readyz` answer. */
+export interface Probes {
+  /** The process works. A supervisor should restart it only if this is false. */
+  readonly live: boolean;
+  /** The syncer is working: the registry has been read, and the store accepts writes. */
+  readonly ready: boolean;
+}
+
+/**
+ * Derives the probes. `live` only means that this code runs. A restart would not help against a silent registry or
+ * peer, or a full disk, and other sites would see one more failure.
+ */
+export function probes(sync: SyncStatus): Probes {
+  return {
+    live: true,
+    ready: sync.condition.state === 'answering' && sync.storeTrouble === undefined,
+  };
+}

@@ -1,0 +1,46 @@
+// Conditions of a registry that answers, but not well enough: it is too slow, here or at another site, or one of its
+// services cannot be read.
+
+import type { ImportReport } from '../../model/import-report.ts';
+import type { SyncStatus } from '../../sync/types.ts';
+import { condition, type Condition } from './condition.ts';
+
+/** The queue is a backlog when emptying it takes longer than this. A higher value hides slow writes. */
+const backlogEtaMs = 60_000;
+/** Without a known rate, this many waiting writes are a backlog. Higher values hide a stuck queue. */
+const backlogCount = 1_000;
+
+/** Our export to another site, with what that site has reported. */
+export interface ReportedLink {
+  readonly cluster: string;
+  readonly state: string;
+  readonly report: Pick<ImportReport, 'backlogWrites' | 'backlogMs'> | undefined;
+}
+
+export function backlogConditions(
+  { waiting, inFlight, etaMs, backlogMs }: SyncStatus['queue'],
+  links: readonly ReportedLink[],
+): readonly Condition[] {
+  const there = links.flatMap(({ cluster: subject, state, report }) => {
+    if (state !== 'connected' || report?.backlogMs === undefined) return [];
+    const values = { count: report.backlogWrites ?? 0, age: { durationMs: report.backlogMs } };
+    return [condition('backlog-there', { subject, values })];
+  });
+  const isLong =
+    etaMs === undefined ? waiting >= backlogCount : waiting > 0 && etaMs > backlogEtaMs;
+  if (!isLong && backlogMs === undefined) return there;
+  const values = {
+    count: waiting === 0 ? inFlight : waiting,
+    known: etaMs === undefined ? 'no' : 'yes',
+    eta: etaMs === undefined ? '' : { durationMs: etaMs },
+    aged: backlogMs === undefined ? 'no' : 'yes',
+    age: backlogMs === undefined ? '' : { durationMs: backlogMs },
+  };
+  return [condition('queue-backlog', { subject: '', values }), ...there];
+}
+
+export function unreadableConditions({ findings }: SyncStatus['registry']): readonly Condition[] {
+  const services = findings['unreadable-services'];
+  if (services === undefined) return [];
+  return [condition('services-unreadable', { subject: '', values: { services } })];
+}

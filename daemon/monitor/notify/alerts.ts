@@ -1,0 +1,102 @@
+// Decides which conditions people are notified of, and when: those that last, once when they start and once when they
+// are over, combined into few messages. Pure: the caller brings the time and the conditions.
+
+import type { HealthCode } from '../../../proto/health.ts';
+import type { Condition } from '../health/condition.ts';
+
+/** A condition of daemon/monitor/health, as far as a message needs it. */
+export type Matter = Omit<Condition, 'clause'>;
+
+/** The content of one message. */
+export interface Bulletin {
+  readonly begun: readonly Matter[];
+  readonly over: readonly Matter[];
+  /** Everything that people know about and that still lasts, including what has just begun. */
+  readonly standing: readonly Matter[];
+  /** When it was written, if it may be sent later. Milliseconds since 1970. */
+  readonly atMs?: number;
+}
+
+/** Conditions that end without anybody's help. */
+const needNobody: ReadonlySet<HealthCode> = new Set(['queue-backlog', 'registry-starting']);
+
+/** The least time between two messages. Each message doubles it, so that flapping is no flood. */
+const firstGapMs = 60_000;
+const longestGapMs = 15 * 60_000;
+/** After this time without a message, the next one is sent at once again. */
+const calmMs = 60 * 60_000;
+
+interface Seen {
+  matter: Matter;
+  /** Since when it has lasted, or been over, without a break. */
+  changedMs: number;
+  lasts: boolean;
+  told: boolean;
+}
+
+export class Bulletins {
+  readonly #afterMs: number;
+  readonly #seen = new Map<string, Seen>();
+  #lastMs = Number.NEGATIVE_INFINITY;
+  #gapMs = firstGapMs;
+
+  /** `afterMs` is how long something lasts, or is over, before people are told. */
+  constructor(afterMs: number, told: readonly Matter[] = []) {
+    this.#afterMs = afterMs;
+    for (const matter of told) {
+      const seen = { matter, changedMs: Number.NEGATIVE_INFINITY, lasts: true, told: true };
+      this.#seen.set(identityOf(matter), seen);
+    }
+  }
+
+  /** What has been put into a message and is not over. It is stored, so that a restart repeats nothing. */
+  get told(): readonly Matter[] {
+    return [...this.#seen.values()].filter(({ told }) => told).map(({ matter }) => matter);
+  }
+
+  /** Takes the conditions of this moment (of a clock that only grows); returns the message that is due. */
+  next(conditions: readonly Matter[], nowMs: number): Bulletin | undefined {
+    this.#look(conditions, nowMs);
+    if (nowMs - this.#lastMs < this.#gapMs) return undefined;
+    const begun: Matter[] = [];
+    const over: Matter[] = [];
+    for (const [identity, seen] of this.#seen) {
+      if (nowMs - seen.changedMs < this.#afterMs || seen.lasts === seen.told) continue;
+      seen.told = seen.lasts;
+      (seen.lasts ? begun : over).push(seen.matter);
+      if (!seen.lasts) this.#seen.delete(identity);
+    }
+    if (begun.length + over.length === 0) return undefined;
+    const isCalm = nowMs - this.#lastMs >= calmMs;
+    this.#gapMs = isCalm ? firstGapMs : Math.min(longestGapMs, this.#gapMs * 2);
+    this.#lastMs = nowMs;
+    return { begun, over, standing: this.told };
+  }
+
+  #look(conditions: readonly Matter[], nowMs: number): void {
+    const present = new Set<string>();
+    for (const matter of conditions) {
+      if (matter.severity === 'info' || needNobody.has(matter.code)) continue;
+      const identity = identityOf(matter);
+      present.add(identity);
+      const seen = this.#seen.get(identity);
+      if (seen === undefined) {
+        this.#seen.set(identity, { matter, changedMs: nowMs, lasts: true, told: false });
+        continue;
+      }
+      seen.matter = matter;
+      if (!seen.lasts) Object.assign(seen, { lasts: true, changedMs: nowMs });
+    }
+    for (const [identity, seen] of this.#seen) {
+      if (present.has(identity) || !seen.lasts) continue;
+      // Nobody was told that it began, so nobody needs to know that it has ended.
+      if (!seen.told) this.#seen.delete(identity);
+      else Object.assign(seen, { lasts: false, changedMs: nowMs });
+    }
+  }
+}
+
+/** Held removals are one matter, whichever clusters they are of. */
+export function identityOf({ code, subject }: Matter): string {
+  return code === 'held-removals' ? code : `${code} ${subject}`;
+}

@@ -1,0 +1,84 @@
+// Sends the outbox of one receiver, one request at a time, and knows why that fails.
+
+import type { FailingWebhook } from '../health/notify-conditions.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { Random } from '../../support/random.ts';
+import type { Delivery } from './responses.ts';
+import type { Bulletin } from './alerts.ts';
+import type { Form } from './formats.ts';
+import { Outbox } from './outbox.ts';
+import type { Receiver } from './receivers.ts';
+
+export interface ChannelParts {
+  /** Never rejects. */
+  readonly send: (receiver: Receiver, bulletin: Bulletin) => Promise<Delivery>;
+  readonly maySend: () => boolean;
+  /** Called when a message has left the outbox. */
+  readonly onDone: () => void;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** DingTalk and WeCom allow 20 messages a minute. The strictest of the others, Slack, allows one a second. */
+function gapMsOf(form: Form): number {
+  return form === 'dingtalk' || form === 'wecom' ? 4_000 : 1_000;
+}
+
+export class Channel {
+  readonly receiver: Receiver;
+  readonly outbox: Outbox;
+  readonly #parts: ChannelParts;
+  #timer: Timer | undefined;
+  #isStopped = false;
+  #failure: Pick<FailingWebhook, 'why' | 'isRefused' | 'sinceMs'> | undefined;
+
+  constructor(receiver: Receiver, parts: ChannelParts) {
+    this.receiver = receiver;
+    this.outbox = new Outbox(gapMsOf(receiver.form), parts.random);
+    this.#parts = parts;
+  }
+
+  /** Lasts until every message that failed has left the outbox. */
+  get failure(): FailingWebhook | undefined {
+    if (this.#failure === undefined || !this.outbox.isFailing) return undefined;
+    const { name, key } = this.receiver;
+    return { ...this.#failure, name, key, waiting: this.outbox.waiting.length };
+  }
+
+  /** Sends what is due, and goes on until the outbox is empty or another replica sends. */
+  flush(): void {
+    const { clock, maySend } = this.#parts;
+    this.#timer?.cancel();
+    if (this.#isStopped || !maySend()) return;
+    const bulletin = this.outbox.take(clock.monotonicMs());
+    if (bulletin !== undefined) void this.#send(bulletin);
+    else if (Number.isFinite(this.outbox.dueMs)) {
+      this.#timer = clock.after(Math.ceil(this.outbox.dueMs - clock.monotonicMs()), () =>
+        this.flush(),
+      );
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  async #send(bulletin: Bulletin): Promise<void> {
+    const { send, onDone, clock, logger } = this.#parts;
+    const result = await send(this.receiver, bulletin);
+    if (this.#isStopped) return;
+    const sinceMs = this.failure?.sinceMs ?? clock.nowMs();
+    const isGivenUp = this.outbox.settle(result, clock.monotonicMs());
+    if (!result.ok) {
+      this.#failure = { why: result.why, isRefused: !result.retry, sinceMs };
+      const facts = { receiver: this.receiver.name, reason: result.why };
+      if (isGivenUp) logger.error(facts, 'gave up a notification that its receiver keeps refusing');
+      else logger.warn(facts, 'a notification was not delivered, and will be retried');
+    }
+    if (result.ok || isGivenUp) onDone();
+    this.flush();
+  }
+}

@@ -1,0 +1,70 @@
+// Sends one message to one receiver, and reports why it did not arrive.
+
+import { request, type Dispatcher } from 'undici';
+import { redacted } from '../../config/problems.ts';
+import { internetAgent } from '../../support/internet-agent.ts';
+import { trustSystemAuthorities } from '../../support/system-ca.ts';
+import { judge, retryAfterMsOf, type Delivery } from './responses.ts';
+import { oneLine, type Message } from './formats.ts';
+import type { Receiver } from './receivers.ts';
+
+const timeoutMs = 10_000;
+const maxAnswerBytes = 65_536;
+const maxReasonLength = 200;
+
+/** Unlike registries and peers, chat tools are mostly reached through a company's proxy. */
+let agent: Dispatcher | undefined;
+
+/** Never rejects. */
+export async function deliver(
+  receiver: Receiver,
+  message: Message,
+  signal?: AbortSignal,
+): Promise<Delivery> {
+  const result = await post(receiver, message, signal);
+  if (result.ok) return result;
+  // Error pages often quote the request.
+  const why = receiver.secrets.reduce((text, one) => text.replaceAll(one, redacted), result.why);
+  return { ...result, why: oneLine(why).slice(0, maxReasonLength) };
+}
+
+async function post(
+  receiver: Receiver,
+  { url, headers, body }: Message,
+  signal: AbortSignal | undefined,
+): Promise<Delivery> {
+  const limit = AbortSignal.timeout(timeoutMs);
+  try {
+    if (url.startsWith('https:')) trustSystemAuthorities();
+    agent ??= internetAgent({ connect: { timeout: timeoutMs } });
+    const response = await request(url, {
+      ...{ method: 'POST', headers: { ...headers, ...receiver.headers }, body, dispatcher: agent },
+      signal: signal === undefined ? limit : AbortSignal.any([signal, limit]),
+    });
+    const result = judge(receiver.form, response.statusCode, await beginningOf(response.body));
+    // A date counts from the receiver's clock, which may differ from ours.
+    const nowMs = Date.parse(String(response.headers.date)) || Date.now();
+    const retryAfterMs = retryAfterMsOf(String(response.headers['retry-after']), nowMs);
+    return result.ok || retryAfterMs === undefined
+      ? result
+      : { ...result, retry: true, retryAfterMs };
+  } catch (error) {
+    return { ok: false, why: limit.aborted ? 'timeout' : reasonOf(error), retry: true };
+  }
+}
+
+async function beginningOf(body: AsyncIterable<Buffer>): Promise<string> {
+  let read = Buffer.alloc(0);
+  for await (const chunk of body) {
+    read = Buffer.concat([read, chunk]);
+    if (read.length >= maxAnswerBytes) break;
+  }
+  return read.toString();
+}
+
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  // A refused connection to both addresses of a name has its reasons inside, and no text of its own.
+  const inner = error instanceof AggregateError ? (error.errors[0] as unknown) : error.cause;
+  return error.message === '' && inner instanceof Error ? inner.message : error.message;
+}

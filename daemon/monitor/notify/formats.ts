@@ -1,0 +1,247 @@
+// Words a message for each kind of receiver. What registries and peers said remains plain text everywhere: no
+// mark-up, no mentions of people, no links.
+
+import { createHmac } from 'node:crypto';
+import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { renderSentence, renderText } from '../../../proto/health.ts';
+import type { Translate } from '../../../proto/translate.ts';
+import type { Bulletin, Matter } from './alerts.ts';
+
+export const forms = [
+  'json',
+  'alertmanager',
+  'slack',
+  'teams',
+  'feishu',
+  'dingtalk',
+  'wecom',
+] as const;
+export type Form = (typeof forms)[number];
+
+/** The sender, its language, and its proof of identity. */
+export interface Sender {
+  readonly cluster: string;
+  readonly node: string;
+  readonly version: string;
+  readonly say: Translate;
+  readonly secret: string | undefined;
+  /** What has happened so far, as parts of a sentence. May be empty. */
+  readonly incident: (matter: Matter) => readonly Text[];
+}
+
+export interface Message {
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+/**
+ * Chat tools cut long messages, or refuse them. WeCom allows 2,048 bytes, in which title and last lines must fit, too.
+ * A Chinese character has three.
+ */
+const longestBytes = 1_600;
+const mostMatters = 10;
+/** An alert that is not repeated ends by itself, as Prometheus' own do. */
+const alertLivesMs = 10 * 60_000;
+
+/** Returns the form that an address takes, by the host or path of the usual services. */
+export function formOf(url: string): Form {
+  const { hostname, pathname, searchParams } = new URL(url);
+  const ends = (...hosts: string[]): boolean =>
+    hosts.some((host) => hostname === host || hostname.endsWith(`.${host}`));
+  if (ends('slack.com', 'slack-gov.com')) return 'slack';
+  if (ends('webhook.office.com', 'outlook.office.com', 'outlook.office365.com')) return 'teams';
+  if (ends('logic.azure.com', 'logic.azure.cn', 'logic.azure.us', 'powerplatform.com'))
+    return 'teams';
+  if (ends('feishu.cn', 'larksuite.com', 'larkoffice.com')) return 'feishu';
+  if (ends('dingtalk.com', 'dingtalk.io')) return 'dingtalk';
+  if (ends('qyapi.weixin.qq.com')) return 'wecom';
+  // Private installations and reverse proxies keep the path.
+  if (pathname.includes('/open-apis/bot/v2/hook/')) return 'feishu';
+  if (pathname.endsWith('/robot/send') && searchParams.has('access_token')) return 'dingtalk';
+  if (pathname.endsWith('/cgi-bin/webhook/send')) return 'wecom';
+  return pathname.endsWith('/api/v2/alerts') ? 'alertmanager' : 'json';
+}
+
+/** Returns the request that sends `bulletin`. */
+export function messageOf(
+  form: Form,
+  url: string,
+  bulletin: Bulletin,
+  sender: Sender,
+  nowMs: number,
+): Message {
+  const send = (content: unknown, headers: Message['headers'] = {}, to = url): Message => ({
+    url: to,
+    headers: { 'content-type': 'application/json; charset=utf-8', ...headers },
+    body: JSON.stringify(content),
+  });
+  // A late message describes its own time. Only the signature has to be fresh.
+  const { atMs = nowMs } = bulletin;
+  const text = textOf(bulletin, sender, atMs);
+  const title = titleOf(sender, atMs);
+  const seconds = Math.floor(nowMs / 1000);
+  switch (form) {
+    case 'json': {
+      const message = send(plainOf(bulletin, sender, atMs));
+      if (sender.secret === undefined) return message;
+      const signature = hmac(sender.secret, `${seconds}.${message.body}`, 'hex');
+      const headers = { ...message.headers, 'x-syncer-signature': `t=${seconds},v1=${signature}` };
+      return { ...message, headers };
+    }
+    case 'alertmanager':
+      return send(alertsOf(bulletin, sender, nowMs));
+    case 'slack':
+      // Slack reads <…> as links and mentions, Mattermost also a bare @channel.
+      return send({ mrkdwn: false, text: withoutMentions(escapeEntities(`${title}\n${text}`)) });
+    case 'teams':
+      return send({ type: 'message', attachments: [card(title, text)] });
+    case 'feishu': {
+      const content = [[{ tag: 'text', text }]];
+      const signed =
+        sender.secret === undefined
+          ? {}
+          : { timestamp: `${seconds}`, sign: hmac(`${seconds}\n${sender.secret}`, '', 'base64') };
+      return send({
+        ...signed,
+        msg_type: 'post',
+        content: { post: { en_us: { title, content }, zh_cn: { title, content } } },
+      });
+    }
+    case 'dingtalk': {
+      const to = new URL(url);
+      if (sender.secret !== undefined) {
+        to.searchParams.set('timestamp', `${nowMs}`);
+        const sign = hmac(sender.secret, `${nowMs}\n${sender.secret}`, 'base64');
+        to.searchParams.set('sign', sign);
+      }
+      const content = withoutMentions(`${title}\n${text}`);
+      return send({ msgtype: 'text', text: { content }, at: { isAtAll: false } }, {}, to.href);
+    }
+    case 'wecom':
+      return send({ msgtype: 'text', text: { content: withoutMentions(`${title}\n${text}`) } });
+  }
+}
+
+/** With the time and its zone: a container has another one than the reader of its messages. */
+function titleOf({ say, cluster, node }: Sender, nowMs: number): string {
+  return oneLine(say('notify.title', { cluster, node, at: nowMs }));
+}
+
+function textOf({ begun, over, standing }: Bulletin, sender: Sender, nowMs: number): string {
+  const { say } = sender;
+  const told = [
+    ...begun.map((matter) =>
+      say('notify.begun', {
+        text: oneLine(renderText(matter.text, say, nowMs)),
+        remedy: oneLine(renderText(matter.remedy, say, nowMs)),
+      }),
+    ),
+    ...over.map((matter) =>
+      // For something that is over, only the outcome matters.
+      say('notify.over', {
+        text: oneLine(incidentOf(matter, sender, nowMs) ?? renderText(matter.text, say, nowMs)),
+      }),
+    ),
+  ];
+  const lines = told.slice(0, mostMatters);
+  while (lines.length > 1 && Buffer.byteLength(lines.join('\n')) > longestBytes) lines.pop();
+  const unsaid = told.length - lines.length;
+  const rest = [
+    ...(unsaid > 0 ? [say('notify.more', { count: unsaid })] : []),
+    ...(standing.length > begun.length
+      ? [say('notify.standing', { count: standing.length - begun.length })]
+      : []),
+    ...(standing.length === 0 ? [say('notify.all-over')] : []),
+  ];
+  return [cut(lines.join('\n')), ...rest].join('\n');
+}
+
+/** Cuts a text that is too long by itself, between two characters. */
+function cut(text: string): string {
+  return Buffer.from(text)
+    .subarray(0, longestBytes)
+    .toString()
+    .replace(/\uFFFD$/, '');
+}
+
+function incidentOf(matter: Matter, sender: Sender, nowMs: number): string | undefined {
+  const parts = sender.incident(matter);
+  return parts.length === 0 ? undefined : renderSentence(parts, sender.say, nowMs);
+}
+
+function plainOf({ begun, over, standing }: Bulletin, sender: Sender, nowMs: number): unknown {
+  const plain = (matter: Matter) => ({
+    ...{ code: matter.code, severity: matter.severity },
+    ...{ subject: matter.subject, sinceMs: matter.sinceMs },
+    text: renderText(matter.text, sender.say, nowMs),
+    remedy: renderText(matter.remedy, sender.say, nowMs),
+    incident: incidentOf(matter, sender, nowMs),
+  });
+  return {
+    ...{ version: 1, timeMs: nowMs, cluster: sender.cluster, node: sender.node },
+    syncer: sender.version,
+    begun: begun.map(plain),
+    over: over.map(plain),
+    standing: standing.map(plain),
+  };
+}
+
+function alertsOf(bulletin: Bulletin, sender: Sender, nowMs: number): unknown {
+  const { over, standing, atMs = nowMs } = bulletin;
+  const alert = (matter: Matter, endsMs: number) => ({
+    labels: {
+      alertname: 'Syncer',
+      code: matter.code,
+      severity: matter.severity === 'error' ? 'critical' : 'warning',
+      cluster: sender.cluster,
+      ...(matter.subject === '' ? {} : { subject: matter.subject }),
+    },
+    annotations: {
+      summary: renderText(matter.text, sender.say, atMs),
+      description: renderText(matter.remedy, sender.say, atMs),
+    },
+    // Without a beginning, Alertmanager uses the end, which is in the future. It keeps the earliest one of an alert.
+    startsAt: new Date(matter.sinceMs ?? atMs).toISOString(),
+    endsAt: new Date(endsMs).toISOString(),
+  });
+  return [
+    ...standing.map((matter) => alert(matter, nowMs + alertLivesMs)),
+    ...over.map((matter) => alert(matter, nowMs)),
+  ];
+}
+
+/** An adaptive card of text runs, in which Markdown has no effect. */
+function card(title: string, text: string): unknown {
+  const run = (content: string, weight: string) => ({
+    type: 'RichTextBlock',
+    inlines: [{ type: 'TextRun', text: content, weight }],
+  });
+  const lines = text.split('\n').map((line) => run(line, 'Default'));
+  return {
+    contentType: 'application/vnd.microsoft.card.adaptive',
+    content: {
+      $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
+      ...{ type: 'AdaptiveCard', version: '1.4' },
+      body: [run(title, 'Bolder'), ...lines],
+    },
+  };
+}
+
+function hmac(key: string, text: string, encoding: 'hex' | 'base64'): string {
+  return createHmac('sha256', key).update(text).digest(encoding);
+}
+
+function escapeEntities(text: string): string {
+  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+}
+
+/** A word joiner behind the @ is invisible, and makes it no mention. */
+function withoutMentions(text: string): string {
+  return text.replaceAll('@', '@\u2060');
+}
+
+/** A line end in a name must not begin a line that looks like ours. */
+export function oneLine(text: string): string {
+  return text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ').trim();
+}

@@ -1,0 +1,90 @@
+// The log. Each line of pino is redacted, then written for people or machines, kept in the ring and, if configured,
+// in a file.
+
+import { pino } from 'pino';
+import { prettyFactory } from 'pino-pretty';
+import { redact } from '../../../proto/redact.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { LogEntry, LogLevel, LogRing } from './log-ring.ts';
+import type { RotatingFile } from './rotating-file.ts';
+
+export interface LogSettings {
+  readonly level: 'debug' | 'info' | 'warn' | 'error';
+  /** `auto`: readable if `output` is a terminal, otherwise JSON. */
+  readonly format: 'auto' | 'pretty' | 'json';
+  readonly output: { readonly isTTY?: boolean; write(text: string): unknown };
+  readonly ring: LogRing;
+  /** Always gets JSON lines. */
+  readonly file?: RotatingFile;
+  /** Values that must never appear: passwords, tokens, keys. */
+  readonly secrets: readonly string[];
+}
+
+/** A logger whose level also applies to its existing children. */
+export interface LeveledLogger extends Logger {
+  setLevel(level: LogSettings['level']): void;
+}
+
+/**
+ * Returns the daemon's logger. Parts take a child with `{ part: 'gossip' }`, which is shown in front
+ * of the message.
+ */
+export function createLogger(settings: LogSettings): LeveledLogger {
+  const children = new Set<WeakRef<{ level: string }>>();
+  // As they appear inside a JSON line.
+  const secrets = settings.secrets.map((secret) => JSON.stringify(secret).slice(1, -1));
+  const terminal = settings.output.isTTY === true;
+  const readable =
+    settings.format === 'pretty' || (settings.format === 'auto' && terminal)
+      ? prettyFactory({
+          colorize: terminal,
+          translateTime: 'SYS:HH:MM:ss.l',
+          messageFormat: '{if part}{part}: {end}{msg}',
+          ignore: 'part',
+          singleLine: true,
+        })
+      : undefined;
+  const logger = pino(
+    {
+      level: settings.level,
+      base: null,
+      formatters: { level: (label) => ({ level: label }) },
+      onChild: (child) => void children.add(new WeakRef(child)),
+    },
+    {
+      write(raw: string) {
+        const line = redact(raw, secrets);
+        settings.output.write(readable === undefined ? line : readable(line));
+        settings.file?.write(line);
+        const entry = parseLine(line);
+        if (entry !== undefined) settings.ring.push(entry);
+      },
+    },
+  );
+  return Object.assign(logger, {
+    setLevel(level: LogSettings['level']): void {
+      logger.level = level;
+      for (const child of children) {
+        const living = child.deref();
+        if (living === undefined) children.delete(child);
+        else living.level = level;
+      }
+    },
+  });
+}
+
+function parseLine(line: string): LogEntry | undefined {
+  try {
+    const { level, time, part, msg, ...fields } = JSON.parse(line) as Record<string, unknown>;
+    return {
+      timeMs: Number(time),
+      level: level as LogLevel,
+      part: typeof part === 'string' ? part : '',
+      message: typeof msg === 'string' ? msg : '',
+      fields,
+    };
+  } catch {
+    // Redaction has broken the JSON. The line was written anyway, and is only missing in the ring.
+    return undefined;
+  }
+}

@@ -1,0 +1,53 @@
+// Options that several kinds of registry have in common.
+
+import type { DriverOption } from './plugin/definition.ts';
+
+export const requestTimeoutMs = {
+  type: 'number',
+  default: 10_000,
+  minimum: 1,
+  about: {
+    en: 'Time limit of one read or write. With a higher one, a dead server is noticed later',
+    'zh-CN': '单次读写的时限；调大后会更晚发现失效的服务器',
+  },
+} as const satisfies DriverOption;
+
+export const writeConnections = {
+  type: 'whole-number',
+  default: 64,
+  minimum: 1,
+  about: {
+    en: 'Connections for writes, per address. With fewer, writing is slower',
+    'zh-CN': '每个地址的写连接数；调小后写入变慢',
+  },
+} as const satisfies DriverOption;
+
+export const ownersWaitMs = {
+  type: 'number',
+  default: 120_000,
+  minimum: 1,
+  about: {
+    en: 'How long applications have to register again after the registry was empty',
+    'zh-CN': '注册中心曾为空时，等待应用重新注册的时间',
+  },
+} as const satisfies DriverOption;
+
+export const fullReadMs = {
+  type: 'number',
+  default: 300_000,
+  minimum: 1,
+  about: {
+    en: 'Time between two full readings, besides those after a detected gap',
+    'zh-CN': '两次完整读取的间隔（发现缺口时另外读取）',
+  },
+} as const satisfies DriverOption;
+
+export const auditMs = {
+  type: 'number',
+  default: 45_000,
+  minimum: 1,
+  about: {
+    en: 'Time between two checks of the server’s state',
+    'zh-CN': '两次检查服务器状态的间隔',
+  },
+} as const satisfies DriverOption;

@@ -1,0 +1,300 @@
+// Consul's calls that the driver uses (consul.md), with parsed answers. If the token may not see
+// everything in an answer, that is an error, because what is missing may exist.
+
+import type { StringMap } from '../../../model/service.ts';
+import { decoded } from '../../http/json.ts';
+import type { Outcome, Trouble } from '../../result.ts';
+import type { Answer, Call, HttpClient } from './client.ts';
+import type { ConsulSettings } from './options.ts';
+import {
+  decodeTransaction,
+  encodeOperation,
+  encodeTransaction,
+  type Operation,
+  type OperationText,
+} from './transaction-wire.ts';
+import {
+  decodeAgent,
+  decodeChecks,
+  decodeInstances,
+  decodeNames,
+  decodeNodeMeta,
+  decodeServers,
+  decodeStandings,
+  type ConsulCheck,
+  type ConsulInstance,
+  type Standing,
+} from './wire.ts';
+
+/** An answer, with Consul's index of its content. */
+export interface Indexed<T> {
+  readonly index: number;
+  readonly value: T;
+}
+
+/** Waits until the index differs from this one. */
+export interface Blocking {
+  readonly index: number;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Everything was done, or nothing. `errors` then has Consul's texts by the number of the operation.
+ */
+export type Transacted =
+  | { readonly done: true; readonly found: ReadonlyMap<string, number> }
+  | { readonly done: false; readonly errors: ReadonlyMap<number, string> };
+
+export interface ConsulApi {
+  /** Returns the names of all services, each with its tags as one text. */
+  names(blocking?: Blocking): Promise<Outcome<Indexed<ReadonlyMap<string, string>>>>;
+  /** Returns the same, read from the leader. */
+  freshNames(): Promise<Outcome<Indexed<ReadonlyMap<string, string>>>>;
+  /** Returns the checks that do not pass, of all services and nodes. */
+  failingChecks(blocking?: Blocking): Promise<Outcome<Indexed<readonly ConsulCheck[]>>>;
+  /**
+   * Returns only the index of all nodes. It changes with the address of a node, which changes no
+   * service.
+   */
+  nodes(blocking: Blocking): Promise<Outcome<Indexed<void>>>;
+  /**
+   * Returns all instances of a service, or those that match `filter`. An unknown service has none.
+   * Consul's look-ups ignore case, so a query for `Orders` also finds `ORDERS`, which is left out. If
+   * nobody can ask for a service of this name, there are none.
+   */
+  service(
+    name: string,
+    how?: {
+      readonly filter?: string;
+      readonly consistent?: boolean;
+      readonly signal?: AbortSignal;
+    },
+  ): Promise<Outcome<Indexed<readonly ConsulInstance[]>>>;
+  /** Returns the index of a service. It grows only when one of its instances changes. */
+  serviceIndex(name: string): Promise<Outcome<number>>;
+  /**
+   * Returns a summary of all instances in one answer, from the call that Consul's own page of nodes
+   * uses. That call is undocumented, so it may only decide what to read.
+   */
+  standings(): Promise<Outcome<Indexed<readonly Standing[]>>>;
+  /** Succeeds if the server answers and has a leader. */
+  alive(): Promise<Outcome<void>>;
+  /** Returns the servers of the Consul behind this address, as `host:port`. */
+  servers(address: string): Promise<Outcome<readonly string[]>>;
+  agent(): Promise<Outcome<{ readonly version: string; readonly datacenter: string }>>;
+  /** Returns `off` if this Consul has no access control. An unknown token is an error. */
+  token(): Promise<Outcome<'valid' | 'off'>>;
+  /** Returns the metadata of a node, or `undefined` if there is no node of this name. */
+  nodeMeta(node: string, signal: AbortSignal): Promise<Outcome<StringMap | undefined>>;
+  /** Returns an operation in the format for `transact`. */
+  readonly encode: (operation: Operation) => OperationText;
+  /** Carries out all of the operations, or none. */
+  transact(operations: readonly OperationText[], signal: AbortSignal): Promise<Outcome<Transacted>>;
+}
+
+/** Matches no instance, for calls that only need the index in the headers. */
+const nothing = 'ServiceID == ""';
+
+export function createApi(
+  http: HttpClient,
+  settings: Pick<
+    ConsulSettings,
+    'credentials' | 'datacenter' | 'namespace' | 'partition' | 'waitMs'
+  >,
+): ConsulApi {
+  const { datacenter, namespace, partition, waitMs } = settings;
+  const scope = {
+    ...(datacenter === undefined ? {} : { dc: datacenter }),
+    ...(namespace === undefined ? {} : { ns: namespace }),
+    ...(partition === undefined ? {} : { partition }),
+  };
+  const url = (path: string, query: StringMap = {}): string => {
+    const text = new URLSearchParams({ ...scope, ...query }).toString();
+    return text === '' ? path : `${path}?${text}`;
+  };
+  /**
+   * For lists. With `discovery_max_stale`, an agent lets any server answer. That server may not know
+   * a change yet that another one has just reported, and it would be missed.
+   */
+  const listUrl = (path: string, query: StringMap = {}): string =>
+    url(path, { leader: '', ...query });
+  const ownToken: ConsulApi['token'] = async () => {
+    const answer = await http.call({
+      method: 'GET',
+      // A token may be known only in its own datacenter.
+      path: url('/v1/acl/token/self'),
+      use: 'read',
+    });
+    if (answer.kind === 'ok') return { ok: true, value: 'valid' };
+    const off = answer.kind === 'refused' && /ACL support disabled/i.test(answer.message);
+    return off ? { ok: true, value: 'off' } : { ok: false, trouble: answer };
+  };
+  const read = async <T>(
+    call: Omit<Call, 'method'>,
+    decode: (body: unknown, translates: boolean) => T,
+  ): Promise<Outcome<Indexed<T>>> => {
+    const answer = await http.call({ method: 'GET', ...call });
+    if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+    const trouble = unseen(answer);
+    if (trouble !== undefined) return { ok: false, trouble };
+    if (settings.credentials === undefined && answer.facts.deniesByDefault) {
+      // The default policy is in the configuration even if access control is off.
+      const token = await ownToken();
+      if (!token.ok || token.value !== 'off') return { ok: false, trouble: tokenWanted };
+    }
+    const { index, translates } = answer.facts;
+    return decoded(() => ({ index, value: decode(answer.body, translates) }), call.path);
+  };
+  const watch = (path: string, query: StringMap, blocking: Blocking | undefined) =>
+    blocking === undefined
+      ? { path: listUrl(path, query), use: 'read' as const }
+      : {
+          path: listUrl(path, {
+            ...query,
+            index: String(blocking.index),
+            wait: `${Math.ceil(waitMs)}ms`,
+          }),
+          use: 'watch' as const,
+          signal: blocking.signal,
+          // Consul waits up to a sixteenth longer.
+          waitMs: waitMs * (17 / 16),
+        };
+
+  return {
+    names: (blocking) => read(watch('/v1/catalog/services', {}, blocking), decodeNames),
+
+    freshNames: () =>
+      read({ path: url('/v1/catalog/services', { consistent: '' }), use: 'write' }, decodeNames),
+
+    failingChecks: (blocking) =>
+      read(
+        watch('/v1/health/state/any', { filter: 'Status != "passing"' }, blocking),
+        decodeChecks,
+      ),
+
+    nodes: (blocking) =>
+      read(watch('/v1/catalog/nodes', { filter: 'Node == ""' }, blocking), () => undefined),
+
+    async service(name, { filter, consistent = false, signal } = {}) {
+      const answer = await read(
+        {
+          path: listUrl(`/v1/health/service/${encodeURIComponent(name)}`, {
+            ...(filter === undefined ? {} : { filter }),
+            ...(consistent ? { consistent: '' } : {}),
+          }),
+          // Only writers pass a signal, the feed does not.
+          ...(signal === undefined ? { use: 'read' } : { use: 'write', signal }),
+        },
+        (body, translates) =>
+          decodeInstances(body, translates).filter((instance) => instance.name === name),
+      );
+      const isHidden = !answer.ok && isUnaskable(name, answer.trouble);
+      return isHidden ? { ok: true, value: { index: 0, value: [] } } : answer;
+    },
+
+    async serviceIndex(name) {
+      const path = listUrl(`/v1/catalog/service/${encodeURIComponent(name)}`, { filter: nothing });
+      const answer = await read({ path, use: 'read' }, () => undefined);
+      return answer.ok ? { ok: true, value: answer.value.index } : answer;
+    },
+
+    standings: () => read({ path: url('/v1/internal/ui/nodes'), use: 'read' }, decodeStandings),
+
+    async alive() {
+      const answer = await http.call({
+        method: 'GET',
+        path: url('/v1/status/leader'),
+        use: 'read',
+      });
+      if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+      return typeof answer.body === 'string' && answer.body !== ''
+        ? { ok: true, value: undefined }
+        : { ok: false, trouble: noLeader };
+    },
+
+    async servers(address) {
+      const path = url('/v1/status/peers');
+      const answer = await http.call({ method: 'GET', path, use: 'read', address });
+      if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+      return decoded(() => decodeServers(answer.body), path);
+    },
+
+    async agent() {
+      const answer = await http.call({ method: 'GET', path: '/v1/agent/self', use: 'read' });
+      if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+      return decoded(() => decodeAgent(answer.body), '/v1/agent/self');
+    },
+
+    token: ownToken,
+
+    async nodeMeta(node, signal) {
+      const path = url('/v1/catalog/nodes', {
+        filter: `Node == ${quoted(node)}`,
+        consistent: '',
+      });
+      const answer = await read({ path, use: 'read', signal }, (body) =>
+        decodeNodeMeta(body, node),
+      );
+      return answer.ok ? { ok: true, value: answer.value.value } : answer;
+    },
+
+    encode: (operation) => encodeOperation(operation, settings),
+
+    async transact(operations, signal) {
+      const answer = await http.call({
+        method: 'PUT',
+        path: url('/v1/txn'),
+        body: encodeTransaction(operations),
+        use: 'write',
+        signal,
+      });
+      if (answer.kind === 'ok') {
+        return decoded(() => ({ done: true, ...decodeTransaction(answer.body) }), '/v1/txn');
+      }
+      if (answer.kind === 'failed' || answer.status !== 409) return { ok: false, trouble: answer };
+      return decoded(() => ({ done: false, ...decodeTransaction(answer.message) }), '/v1/txn');
+    },
+  };
+}
+
+/** Returns a quoted text for a filter expression. */
+export function quoted(text: string): string {
+  return JSON.stringify(text);
+}
+
+/** Consul refuses paths with other characters. */
+export const printable = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]*$/u;
+
+/**
+ * Returns true if Consul refused a path because of this name. Its catalog accepts any name, but then
+ * no consumer can ask for it, nor can we.
+ */
+function isUnaskable(name: string, trouble: Trouble): boolean {
+  if (trouble.kind !== 'refused') return false;
+  if (trouble.status === 400) return !printable.test(name);
+  // It redirects to a path without empty parts and dots. Before 1.19, escaping does not help.
+  return [301, 307].includes(trouble.status) && /(^|\/)\.{0,2}(\/|$)/.test(name);
+}
+
+const noLeader: Trouble = {
+  kind: 'refused',
+  status: 500,
+  code: '',
+  message: 'No cluster leader',
+};
+
+function unseen({ facts }: Extract<Answer, { readonly kind: 'ok' }>): Trouble | undefined {
+  if (facts.filtered) {
+    return refusal('the answer is filtered: the token may not read every service and node');
+  }
+  return facts.knownLeader ? undefined : noLeader;
+}
+
+/** Returns the trouble of a token that may not see everything. */
+export function refusal(message: string): Trouble {
+  return { kind: 'refused', status: 403, code: '', message };
+}
+
+const tokenWanted = refusal(
+  'without a token, nobody can tell whether this Consul shows everything: set registry.credentials.token',
+);

@@ -1,0 +1,201 @@
+// Converts instances between Consul and the common model (README.md, "What becomes of each field").
+
+import type { DataCenterInfo, Instance, InstanceStatus } from '../../../model/service.ts';
+import { readInstanceStamp, type InstanceStamp } from '../../../model/stamp.ts';
+import {
+  dataCenterFrom,
+  dataCenterText,
+  defaultHealthCheck,
+  healthFrom,
+  healthText,
+  listIn,
+  outdated,
+  statuses,
+} from '../../codec/instance-fields.ts';
+import { tagsForNacosSync } from '../../codec/nacos-sync.ts';
+import { modelVersion } from '../../codec/metadata-keys.ts';
+import { sameEndpoints } from '../../codec/endpoints.ts';
+import { endpointsOf, nowhere, placeIn, placeOf } from './endpoints.ts';
+import { contentKeys, pairsOf, propertiesIn, textIn, type Pairs } from './metadata.ts';
+import { nativeFieldsFrom, nativeProperties } from './native-fields.ts';
+import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
+import type { ServiceEntry } from './transaction-wire.ts';
+import type { ConsulInstance } from './wire.ts';
+
+/** An entry with its check, which is critical unless `status` is `UP`. */
+export interface Registration extends Omit<ServiceEntry, 'meta'> {
+  readonly meta: Pairs;
+  /** The status that consumers see. */
+  readonly status: InstanceStatus;
+  /** Whether it gets a passing check if it is `UP`. */
+  readonly checked: boolean;
+}
+
+/** fabio routes to instances with such a tag, but only if they have a passing check. */
+const routeTag = 'urlprefix-';
+
+/** Returns the id of the check that shows the status of a copy. */
+export const checkIdOf = (entryId: string): string => `syncer:${entryId}`;
+
+export function decodeInstance(from: ConsulInstance): Instance {
+  const { meta } = from;
+  const identity = identityOf(from.name, meta);
+  const serviceId = serviceIdOf(identity);
+  const modelled = isModelled(from);
+  const said = textIn(meta, contentKeys.health);
+  const instance: Instance = {
+    serviceId,
+    instanceId: instanceIdOf(from, serviceId),
+    endpoints: listIn(textIn(meta, contentKeys.endpoints)) ?? endpointsOf(placeIn(from)),
+    hostName: textIn(meta, contentKeys.hostName) ?? from.node,
+    status: statusOf(from),
+    properties: modelled ? propertiesIn(meta) : { ...nativeProperties(from), ...meta },
+    healthCheck: healthFrom(said) ?? defaultHealthCheck,
+    dataCenterInfo: modelled
+      ? dataCenterFrom(textIn(meta, contentKeys.dataCenter))
+      : nativeDataCenter(from),
+    version: identity.key.version,
+  };
+  if (stampIn(from) === undefined || standsAsWritten(from, instance)) return instance;
+  return { ...instance, properties: { ...instance.properties, ...outdated } };
+}
+
+/** Returns the address, the weights and the status that consumers see. */
+function standingOf({ endpoints, properties, status }: Instance) {
+  const place = placeOf(endpoints);
+  const { tags, weights } = nativeFieldsFrom(properties);
+  return {
+    ...(place ?? nowhere),
+    ...{ tags, weights, checked: tags.some((tag) => tag.startsWith(routeTag)) },
+    status: place === undefined && status === 'UP' ? 'OUTOFSERVICE' : status,
+  } as const;
+}
+
+/**
+ * Returns false if an earlier version wrote this copy, and this version would write another
+ * address, weight, status or check.
+ */
+function standsAsWritten(from: ConsulInstance, instance: Instance): boolean {
+  const { address, port, secure, weights, status, checked } = standingOf(instance);
+  return (
+    from.address === address &&
+    from.port === port &&
+    (from.meta[contentKeys.secure] === 'true') === secure &&
+    from.weights.passing === weights.passing &&
+    from.weights.warning === weights.warning &&
+    (hidingChecks(from).length === 0) === (status === 'UP') &&
+    (!checked || from.checks.some(({ id }) => id === checkIdOf(from.id)))
+  );
+}
+
+/**
+ * Returns the entry of `instance` in the service of `identity`. `serviceContent` is the content of
+ * that service, from service-content.ts.
+ */
+export function encodeInstance(
+  instance: Instance,
+  identity: Identity,
+  serviceContent: string | undefined,
+): Registration {
+  const { properties, endpoints, hostName } = instance;
+  const standing = standingOf(instance);
+  const { address, port, secure, tags, weights, status, checked } = standing;
+  const optional = (key: string, value: string | undefined): Record<string, string> =>
+    value === undefined ? {} : { [key]: value };
+  const sameList = sameEndpoints(endpointsOf(standing), endpoints);
+  const own = {
+    ...identityMetadata(identity, {}),
+    [contentKeys.model]: modelVersion,
+    ...optional(contentKeys.secure, secure ? 'true' : undefined),
+    ...optional(contentKeys.endpoints, sameList ? undefined : JSON.stringify(endpoints)),
+    [contentKeys.hostName]: hostName,
+    ...optional(contentKeys.status, status === 'UP' ? undefined : instance.status),
+    [contentKeys.health]: healthText(instance.healthCheck ?? defaultHealthCheck),
+    ...optional(
+      contentKeys.dataCenter,
+      instance.dataCenterInfo && dataCenterText(instance.dataCenterInfo),
+    ),
+    ...optional(contentKeys.service, serviceContent),
+  };
+  return {
+    tags: readInstanceStamp(properties) === undefined ? tags : [...tags, ...tagsForNacosSync],
+    weights,
+    id: entryIdOf(serviceIdOf(identity), instance.instanceId),
+    name: identity.name,
+    address,
+    port,
+    // Without these pairs, a property `version` would be read as the version of the service.
+    meta: pairsOf(properties, { ...own, ...versionMetadata(identity, properties) }),
+    ...{ status, checked },
+  };
+}
+
+/**
+ * Returns the id of the entry on our node. It contains both ids, because an instance id is only
+ * unique in its service, but an entry id must be unique on its node.
+ */
+export function entryIdOf(serviceId: string, instanceId: string): string {
+  return `${serviceId}/${instanceId}`;
+}
+
+/**
+ * Returns the instance id in the common model. That of a native includes the node, because Consul's
+ * ids are only unique on a node, and are usually the name of the service.
+ */
+function instanceIdOf(from: ConsulInstance, serviceId: string): string {
+  const prefix = `${serviceId}/`;
+  if (isModelled(from) && from.id.startsWith(prefix) && from.id.length > prefix.length) {
+    return from.id.slice(prefix.length);
+  }
+  return `${from.id}@${from.node}`;
+}
+
+/**
+ * Returns `instance` as the registry will return it, except for service and version, which the
+ * registry decides.
+ */
+export function normaliseInstance(instance: Instance): Instance {
+  return { ...instance, healthCheck: instance.healthCheck ?? defaultHealthCheck };
+}
+
+/** Returns the stamp of a copy, or `undefined` for an application's own instance. */
+export function stampIn({ meta }: Pick<ConsulInstance, 'meta'>): InstanceStamp | undefined {
+  return readInstanceStamp(meta[contentKeys.model] === undefined ? meta : propertiesIn(meta));
+}
+
+function isModelled({ meta }: ConsulInstance): boolean {
+  return meta[contentKeys.model] !== undefined;
+}
+
+/**
+ * Returns the status that consumers see. A critical check of the instance or its node hides the
+ * instance, a warning does not. The metadata of a hidden instance may contain the exact status.
+ */
+function statusOf(from: ConsulInstance): InstanceStatus {
+  const hiding = hidingChecks(from);
+  if (hiding.length === 0) return 'UP';
+  const said = from.meta[contentKeys.status] ?? '';
+  // A copy can be UP and still hidden, if it has no endpoint to call.
+  if (statuses.has(said) && (said !== 'UP' || isModelled(from))) return said as InstanceStatus;
+  const maintained = hiding.some(({ id }) => /^_(node|service)_maintenance(:|$)/.test(id));
+  return maintained ? 'OUTOFSERVICE' : 'DOWN';
+}
+
+/** Returns the checks that hide an instance from consumers. */
+function hidingChecks({ checks }: ConsulInstance): ConsulInstance['checks'] {
+  return checks.filter(({ status }) => status !== 'passing' && status !== 'warning');
+}
+
+function versionMetadata(
+  identity: Identity,
+  properties: Instance['properties'],
+): Readonly<Record<string, string>> {
+  const { version } = properties;
+  return version === undefined ? {} : identityMetadata(identity, { version });
+}
+
+/** ServiceCenter requires a region and a zone. The datacenter replaces what is missing. */
+function nativeDataCenter({ datacenter, zone }: ConsulInstance): DataCenterInfo | undefined {
+  if (datacenter === '') return undefined;
+  return { name: datacenter, region: datacenter, availableZone: zone === '' ? datacenter : zone };
+}

@@ -1,0 +1,52 @@
+// Consul's fields that the common model lacks. They become properties with the prefix `consul-`, so
+// that a copy in another Consul has the same values.
+
+import type { StringMap } from '../../../model/service.ts';
+import type { ConsulInstance } from './wire.ts';
+
+type NativeFields = Pick<ConsulInstance, 'tags' | 'weights'>;
+
+const tagsKey = 'consul-tags';
+const weightsKey = 'consul-weights';
+/** Consul's defaults. */
+const usualWeights = { passing: 1, warning: 1 } as const;
+
+/** Returns the properties for the fields of a native instance. Defaults are left out. */
+export function nativeProperties({ tags, weights }: NativeFields): StringMap {
+  const { passing, warning } = weights;
+  const usual = passing === usualWeights.passing && warning === usualWeights.warning;
+  return {
+    ...(tags.length === 0 ? {} : { [tagsKey]: JSON.stringify(tags) }),
+    ...(usual ? {} : { [weightsKey]: `${passing}/${warning}` }),
+  };
+}
+
+/** Returns the fields for a copy from its properties. Missing or invalid ones get the defaults. */
+export function nativeFieldsFrom(properties: StringMap): NativeFields {
+  const weights = /^(\d{1,5})\/(\d{1,5})$/.exec(properties[weightsKey] ?? ofNacos(properties));
+  const [passing, warning] = [Number(weights?.[1]), Number(weights?.[2])];
+  return {
+    tags: tagsIn(properties[tagsKey]),
+    // Consul requires a passing weight of at least 1, and accepts weights up to 65,535.
+    weights:
+      weights === null || passing < 1 || passing > 65_535 || warning > 65_535
+        ? usualWeights
+        : { passing, warning },
+  };
+}
+
+/** Converts the weight of a Nacos instance, which may be a fraction. */
+function ofNacos({ 'nacos-weight': weight = '' }: StringMap): string {
+  return `${Math.max(1, Math.round(Number(weight)))}/1`;
+}
+
+function tagsIn(text: string | undefined): readonly string[] {
+  if (text === undefined) return [];
+  try {
+    const value: unknown = JSON.parse(text);
+    return Array.isArray(value) && value.every((each) => typeof each === 'string') ? value : [];
+  } catch {
+    // An application's own property can have this name.
+    return [];
+  }
+}

@@ -1,0 +1,75 @@
+// The options of the driver for Consul.
+
+import { auditMs, fullReadMs, ownersWaitMs, requestTimeoutMs } from '../../default-options.ts';
+import { urlOf } from '../../http/addresses.ts';
+import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
+import { WrongSetting } from '../../invalid-setting.ts';
+
+export const consul = {
+  kind: 'consul',
+  title: { en: 'Consul' },
+  address: { usual: 'http://127.0.0.1:8500' },
+  // Consul has no users.
+  login: ['token', 'token-file'],
+  options: {
+    datacenter: {
+      type: 'text',
+      about: {
+        en: 'Datacenter, if it is not that of the agent',
+        'zh-CN': '数据中心（与 agent 所在的不同时）',
+      },
+    },
+    namespace: {
+      type: 'text',
+      about: { en: 'Namespace (Consul Enterprise)', 'zh-CN': '命名空间（Consul 企业版）' },
+    },
+    partition: {
+      type: 'text',
+      about: { en: 'Partition (Consul Enterprise)', 'zh-CN': '分区（Consul 企业版）' },
+    },
+    requestTimeoutMs,
+    waitMs: {
+      type: 'number',
+      default: 60_000,
+      minimum: 1,
+      maximum: 600_000,
+      about: {
+        en: 'Longest wait of a blocking query. With a higher one, there are fewer queries while nothing changes, but Consul keeps abandoned ones longer',
+        'zh-CN': '阻塞查询的最长等待时间；调大后空闲时查询更少，但 Consul 会更久保留已断开的查询',
+      },
+    },
+    fullReadMs,
+    auditMs,
+    ownersWaitMs,
+  },
+} as const satisfies KindDescription;
+
+export type ConsulSettings = Omit<SettingsOf<typeof consul>, 'addresses'> & {
+  /** Scheme, host and port only. */
+  readonly addresses: readonly string[];
+  /** The node of our copies. */
+  readonly node: string;
+};
+
+/** Throws an error that names the key, the value and the remedy. */
+export function consulSettings(options: unknown): ConsulSettings {
+  const { addresses, ...rest } = readSettings(consul, options);
+  return { ...rest, addresses: addresses.map(originOf), node: `syncer-${rest.cluster}` };
+}
+
+function originOf(address: string): string {
+  const { origin, username, password, pathname, search, hash } = urlOf(address, 'http://host:8500');
+  if (username + password !== '') {
+    throw new WrongSetting(
+      'addresses',
+      `'${origin}' has a user; Consul takes a token (registry.credentials.token)`,
+      { is: 'base-url' },
+    );
+  }
+  if (pathname + search + hash === '/') return origin;
+  throw new WrongSetting(
+    'addresses',
+    `'${address}' has more than scheme, host and port; take the rest away`,
+    { is: 'no-path' },
+  );
+}

@@ -1,0 +1,62 @@
+// The node of our copies. It has no agent that could remove its entries. Its metadata names the
+// process that manages their leases: the one that renewed or wrote last (README.md, "Leases").
+
+import { randomUUID } from 'node:crypto';
+import type { Outcome } from '../../result.ts';
+import type { ConsulApi } from './api.ts';
+import type { ConsulSettings } from './options.ts';
+import type { Operation } from './transaction-wire.ts';
+import type { Transactions } from './transactions.ts';
+
+/** A key in the node's metadata. */
+const keeperKey = 'syncer-keeper';
+/** A node needs an address, but each copy has its own, so nobody should call this one. */
+const noAddress = '0.0.0.0';
+
+export interface OwnNode {
+  readonly name: string;
+  /**
+   * Creates the node, and makes this process its keeper. Changes nothing if that is already the
+   * case.
+   */
+  readonly operation: Operation;
+  /** Returns true if no other process has written or renewed there since this one. */
+  isKept(signal: AbortSignal): Promise<Outcome<boolean>>;
+  /** Makes this process the keeper, if it is not yet. */
+  claim(transactions: Transactions, signal: AbortSignal): Promise<Outcome<void>>;
+}
+
+export function createOwnNode(
+  api: Pick<ConsulApi, 'nodeMeta'>,
+  settings: Pick<ConsulSettings, 'node' | 'cluster'>,
+): OwnNode {
+  const keeper = randomUUID();
+  const isKept: OwnNode['isKept'] = async (signal) => {
+    const meta = await api.nodeMeta(settings.node, signal);
+    return meta.ok ? { ok: true, value: meta.value?.[keeperKey] === keeper } : meta;
+  };
+  return {
+    name: settings.node,
+    operation: {
+      kind: 'set-node',
+      node: settings.node,
+      address: noAddress,
+      // Consul's own tools recognise a node without an agent by these keys. `external-probe`
+      // prevents pings.
+      meta: {
+        'external-node': 'true',
+        'external-probe': 'false',
+        'syncer-cluster': settings.cluster,
+        [keeperKey]: keeper,
+      },
+    },
+    isKept,
+    async claim(transactions, signal) {
+      const kept = await isKept(signal);
+      if (!kept.ok || kept.value) return kept.ok ? { ok: true, value: undefined } : kept;
+      // Each transaction begins with the operation above, so an empty one is enough.
+      const claimed = await transactions.submit([], signal);
+      return claimed.ok ? { ok: true, value: undefined } : claimed;
+    },
+  };
+}

@@ -1,0 +1,177 @@
+// Parses Consul's JSON (consul.md, "API"). Missing fields get defaults. A wrong format throws an
+// `AnswerError` that names the place.
+
+import type { StringMap } from '../../../model/service.ts';
+import {
+  AnswerError,
+  listIn,
+  listOf,
+  numberAt,
+  objectOf,
+  textAt,
+  textMapIn,
+  textsIn,
+  type Json,
+} from '../../http/json.ts';
+
+export interface ConsulCheck {
+  readonly node: string;
+  readonly id: string;
+  /** `passing`, `warning`, `critical`, or any other text, because the catalog does not check it. */
+  readonly status: string;
+  /** Empty for a check of the whole node. */
+  readonly service: string;
+}
+
+/** An instance as the health API returns it, with its node. */
+export interface ConsulInstance {
+  readonly node: string;
+  readonly nodeAddress: string;
+  readonly datacenter: string;
+  readonly zone: string;
+  /** Unique on its node. */
+  readonly id: string;
+  /** The service's name. */
+  readonly name: string;
+  /** Empty or `typical` for an application, otherwise a proxy or gateway. */
+  readonly kind: string;
+  /** Empty if it has the address of its node. */
+  readonly address: string;
+  readonly port: number;
+  readonly tags: readonly string[];
+  readonly meta: StringMap;
+  readonly weights: { readonly passing: number; readonly warning: number };
+  readonly checks: readonly ConsulCheck[];
+  readonly modifyIndex: number;
+  /** Differs between two registrations of the same instance. `undefined` if its node has no id. */
+  readonly registered?: string | undefined;
+}
+
+/**
+ * Returns the names from an answer of `/catalog/services`, each with its tags as one text. Before
+ * 1.21.2, Consul accepted entries without a name. No consumer can ask for these, nor can we.
+ */
+export function decodeNames(body: unknown): ReadonlyMap<string, string> {
+  return new Map(
+    Object.entries(objectOf(body, 'answer'))
+      .filter(([name]) => name !== '')
+      // Consul lists the tags in another order each time.
+      .map(([name, tags]) => [name, JSON.stringify([...textsIn(tags, 'tags')].sort())]),
+  );
+}
+
+/**
+ * Parses an answer of `/health/service/{name}`. With `isFar`, instances have the address for callers
+ * in other datacenters, if there is one.
+ */
+export function decodeInstances(body: unknown, isFar = false): readonly ConsulInstance[] {
+  return listOf(body, 'answer').map((each) => decodeInstance(each, isFar));
+}
+
+/** Parses an answer of `/health/state/{state}`. */
+export function decodeChecks(body: unknown): readonly ConsulCheck[] {
+  return listOf(body, 'answer').map(decodeCheck);
+}
+
+/** These fields show whether an instance has changed. */
+export type Standing = Pick<ConsulInstance, 'name' | 'node' | 'nodeAddress' | 'modifyIndex'>;
+
+/**
+ * Returns the instances of all nodes from an answer of `/internal/ui/nodes`, without those of the
+ * mesh, and those that a peer exports to this Consul. Other calls do not list these.
+ */
+export function decodeStandings(body: unknown): readonly Standing[] {
+  return listOf(body, 'answer').flatMap((each) => {
+    const node = objectOf(each, 'node');
+    if (textAt(node, 'PeerName') !== '') return [];
+    return listIn(node.Services, 'Services')
+      .map((one) => objectOf(one, 'service'))
+      .filter((service) => isPlain({ kind: textAt(service, 'Kind') }))
+      .map((service) => ({
+        name: textAt(service, 'Service'),
+        node: textAt(node, 'Node'),
+        nodeAddress: textAt(node, 'Address'),
+        modifyIndex: numberAt(service, 'ModifyIndex'),
+      }));
+  });
+}
+
+/** Returns false for proxies and gateways of the mesh, which are useless without it. */
+export function isPlain({ kind }: Pick<ConsulInstance, 'kind'>): boolean {
+  return kind === '' || kind === 'typical';
+}
+
+/** Parses an answer of `/status/peers`. */
+export function decodeServers(body: unknown): readonly string[] {
+  return textsIn(listOf(body, 'peers'), 'peers');
+}
+
+/** Parses an answer of `/agent/self`. */
+export function decodeAgent(body: unknown): {
+  readonly version: string;
+  readonly datacenter: string;
+} {
+  const config = objectOf(objectOf(body, 'answer').Config, 'Config');
+  return { version: textAt(config, 'Version'), datacenter: textAt(config, 'Datacenter') };
+}
+
+/** Returns the metadata of this node from an answer of `/catalog/nodes`. */
+export function decodeNodeMeta(body: unknown, node: string): StringMap | undefined {
+  const found = listOf(body, 'answer')
+    .map((each) => objectOf(each, 'node'))
+    .find((each) => each.Node === node);
+  return found === undefined ? undefined : textMapIn(found.Meta, 'Meta');
+}
+
+function decodeInstance(value: unknown, isFar: boolean): ConsulInstance {
+  const entry = objectOf(value, 'entry');
+  const node = objectOf(entry.Node, 'Node');
+  const service = objectOf(entry.Service, 'Service');
+  const weights = service.Weights === undefined ? {} : objectOf(service.Weights, 'Weights');
+  const locality = node.Locality ?? service.Locality;
+  const wanOf = ({ TaggedAddresses }: Json): unknown =>
+    isFar ? objectOf(TaggedAddresses ?? {}, 'TaggedAddresses').wan : undefined;
+  const place = objectOf(wanOf(service) ?? service, 'wan');
+  const address = textAt(place, 'Address');
+  const instance: ConsulInstance = {
+    node: textAt(node, 'Node'),
+    nodeAddress: textAt(node, 'Address'),
+    datacenter: textAt(node, 'Datacenter'),
+    zone:
+      locality === undefined || locality === null
+        ? ''
+        : textAt(objectOf(locality, 'Locality'), 'Zone'),
+    id: textAt(service, 'ID'),
+    name: textAt(service, 'Service'),
+    kind: textAt(service, 'Kind'),
+    address: address === '' ? textAt({ address: wanOf(node) }, 'address') : address,
+    port: numberAt(place, 'Port') || numberAt(service, 'Port'),
+    tags: textsIn(service.Tags, 'Tags'),
+    meta: textMapIn(service.Meta, 'Meta'),
+    weights: { passing: weightOf(weights.Passing), warning: weightOf(weights.Warning) },
+    checks: listIn(entry.Checks, 'Checks').map(decodeCheck),
+    modifyIndex: numberAt(service, 'ModifyIndex'),
+    registered:
+      textAt(node, 'ID') === ''
+        ? undefined
+        : `${textAt(node, 'ID')}@${numberAt(service, 'CreateIndex')}`,
+  };
+  if (instance.node === '' || instance.id === '' || instance.name === '') {
+    throw new AnswerError('entry without node, id or service');
+  }
+  return instance;
+}
+
+function decodeCheck(value: unknown): ConsulCheck {
+  const check = objectOf(value, 'check');
+  return {
+    node: textAt(check, 'Node'),
+    id: textAt(check, 'CheckID'),
+    status: textAt(check, 'Status'),
+    service: textAt(check, 'ServiceName'),
+  };
+}
+
+function weightOf(value: unknown): number {
+  return typeof value === 'number' && Number.isSafeInteger(value) ? value : 1;
+}

@@ -1,0 +1,198 @@
+// Eureka's calls that the driver uses (eureka.md), with parsed answers.
+
+import type { EurekaAddress } from './options.ts';
+import { decoded } from '../../http/json.ts';
+import type { Outcome, Trouble } from '../../result.ts';
+import type { Call, HttpClient } from './client.ts';
+import { contentKeys } from '../../codec/metadata-keys.ts';
+import {
+  decodeApplication,
+  decodeListing,
+  decodeSingle,
+  encodeRegistration,
+  type EurekaInstance,
+  type Listing,
+} from './wire.ts';
+
+export interface EurekaApi {
+  /** Returns everything. `onlyOwn` leaves out what the server knows of other regions. */
+  all(onlyOwn?: boolean): Promise<Outcome<Listing>>;
+  /**
+   * Returns the changes of the last three minutes, or `undefined` if the server has no deltas, at
+   * present or at all.
+   */
+  delta(onlyOwn?: boolean): Promise<Outcome<Listing | undefined>>;
+  /**
+   * The server does not cache this answer. Returns `undefined` for 404, which is also the answer
+   * for an expired lease that is still listed.
+   */
+  instance(
+    app: string,
+    id: string,
+    how?: { readonly signal?: AbortSignal; readonly address?: EurekaAddress },
+  ): Promise<Outcome<EurekaInstance | undefined>>;
+  /** The server caches this answer, usually for 30 s. */
+  application(
+    app: string,
+    how?: { readonly signal?: AbortSignal; readonly address?: EurekaAddress },
+  ): Promise<Outcome<readonly EurekaInstance[]>>;
+  register(instance: EurekaInstance, signal: AbortSignal): Promise<Outcome<void>>;
+  /** Returns `false` if the server does not know the instance. */
+  renew(app: string, id: string, signal: AbortSignal): Promise<Outcome<boolean>>;
+  /** Returns `false` if the server did not know the instance. */
+  cancel(
+    app: string,
+    id: string,
+    signal: AbortSignal,
+    address?: EurekaAddress,
+  ): Promise<Outcome<boolean>>;
+  /** Sets the status if a registration cannot, and removes an operator's override. */
+  setStatus(instance: EurekaInstance, signal: AbortSignal): Promise<Outcome<void>>;
+  /** Returns what the server reports about itself. Missing facts are `undefined`. */
+  state(): Promise<ServerState>;
+}
+
+export interface ServerState {
+  /** The other servers of its cluster, as far as it names them. */
+  readonly peers: readonly string[] | undefined;
+  /** `in-force`: it evicts no instance, not even a dead one. */
+  readonly selfPreservation: 'in-force' | 'not-in-force' | 'off' | undefined;
+  /** With fewer renewals in a minute, it preserves itself. */
+  readonly fewestRenewals: number | undefined;
+}
+
+const about = { method: 'GET', use: 'about' } as const;
+/** No server has a region of this name, so the answer contains only the server's own region. */
+const noOtherRegion = '?regions=syncer-none';
+
+/** `preferIpAddress` is explained in options.ts. */
+export function createApi(http: HttpClient, preferIpAddress = false): EurekaApi {
+  const placed = (instance: EurekaInstance): EurekaInstance =>
+    preferIpAddress && instance.ipAddr !== '' && instance.metadata[contentKeys.model] === undefined
+      ? { ...instance, hostName: instance.ipAddr }
+      : instance;
+  const listingIn = (body: unknown): Listing => {
+    const { hash, entries } = decodeListing(body);
+    return { hash, entries: entries.map((each) => ({ ...each, instance: placed(each.instance) })) };
+  };
+  const read = async <T>(call: Call, decode: (body: unknown) => T): Promise<Outcome<T>> => {
+    const answer = await http.call(call);
+    if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+    return decoded(() => decode(answer.body), `GET ${call.path}`);
+  };
+  const found = async (call: Call): Promise<Outcome<boolean>> => {
+    const answer = await http.call(call);
+    if (answer.kind === 'ok') return { ok: true, value: true };
+    if (isNotFound(answer)) return { ok: true, value: false };
+    return { ok: false, trouble: answer };
+  };
+
+  return {
+    all: (onlyOwn = false) =>
+      read({ method: 'GET', path: `/apps${onlyOwn ? noOtherRegion : ''}`, use: 'read' }, listingIn),
+
+    async delta(onlyOwn = false) {
+      const path = `/apps/delta${onlyOwn ? noOtherRegion : ''}`;
+      const listing = await read({ method: 'GET', path, use: 'read' }, listingIn);
+      if (listing.ok || listing.trouble.kind !== 'refused') return listing;
+      const { status } = listing.trouble;
+      return status === 403 || status === 404 ? { ok: true, value: undefined } : listing;
+    },
+
+    async instance(app, id, how = {}) {
+      const call: Call = { method: 'GET', path: pathOf(app, id), use: 'read', ...how };
+      const answer = await read(call, (body) => placed(decodeSingle(body)));
+      return !answer.ok && isNotFound(answer.trouble) ? { ok: true, value: undefined } : answer;
+    },
+
+    async application(app, how = {}) {
+      const call: Call = { method: 'GET', path: pathOf(app), use: 'read', ...how };
+      const answer = await read(call, (body) => decodeApplication(body).map(placed));
+      return !answer.ok && isNotFound(answer.trouble) ? { ok: true, value: [] } : answer;
+    },
+
+    async register(instance, signal) {
+      const body = encodeRegistration(instance);
+      const path = pathOf(instance.app);
+      return read({ method: 'POST', path, body, use: 'write', signal }, () => undefined);
+    },
+
+    renew: (app, id, signal) =>
+      found({ method: 'PUT', path: pathOf(app, id), use: 'write', signal, expects: 'text' }),
+
+    cancel: (app, id, signal, address) =>
+      found({
+        ...{ method: 'DELETE', path: pathOf(app, id), use: 'write', signal, expects: 'text' },
+        ...(address === undefined ? {} : { address }),
+      }),
+
+    async setStatus({ app, id, status }, signal) {
+      const path = `${pathOf(app, id)}/status?value=${status}`;
+      // Set an override and end it at once. The status stays, and no override hides later changes.
+      for (const method of ['PUT', 'DELETE'] as const) {
+        const call: Call = { method, path, use: 'write', signal, expects: 'text' };
+        const answer = await read(call, () => undefined);
+        if (!answer.ok) return answer;
+      }
+      return { ok: true, value: undefined };
+    },
+
+    async state() {
+      // Asks only the server in use. The answers, and errors, show nothing about its content.
+      const { address } = http;
+      const root = address.basePath.replace(/\/eureka$/, '');
+      const status = await http.call({ ...about, address, path: '/status', expects: 'text' });
+      const page = await http.call({ ...about, address, path: `${root}/`, expects: 'page' });
+      return {
+        peers: status.kind === 'ok' ? peersIn(String(status.body)) : undefined,
+        selfPreservation: page.kind === 'ok' ? selfPreservationIn(String(page.body)) : undefined,
+        fewestRenewals: page.kind === 'ok' ? fewestRenewalsIn(String(page.body)) : undefined,
+      };
+    },
+  };
+}
+
+/**
+ * Returns true for an id that Eureka registers and lists, but refuses in later calls (eureka.md,
+ * "API").
+ */
+export function isUnreachableId(id: string): boolean {
+  return /[/\\]|^\.{0,2}$/.test(id);
+}
+
+/**
+ * Returns true if the server may have refused a call only because of the id. With Spring Security, it
+ * does so in all calls but a registration (`StrictHttpFirewall`).
+ */
+export function isAboutId(trouble: Trouble, id: string): boolean {
+  return trouble.kind === 'refused' && /[%;]/.test(id);
+}
+
+function isNotFound(trouble: Trouble): boolean {
+  return trouble.kind === 'refused' && trouble.status === 404;
+}
+
+function pathOf(app: string, id?: string): string {
+  const path = `/apps/${encodeURIComponent(app)}`;
+  return id === undefined ? path : `${path}/${encodeURIComponent(id)}`;
+}
+
+/** `/status` answers only in XML. */
+function peersIn(xml: string): readonly string[] | undefined {
+  const match = /<registered-replicas>([^<]*)<\/registered-replicas>/.exec(xml);
+  return match?.[1]?.split(',').flatMap((each) => (each.trim() === '' ? [] : [each.trim()]));
+}
+
+/** Only the dashboard shows it. */
+function selfPreservationIn(page: string): ServerState['selfPreservation'] {
+  if (/SELF PRESERVATION MODE IS TURNED OFF/i.test(page)) return 'off';
+  const expires = /Lease expiration enabled\s*<\/td>\s*<td>\s*(true|false)/i.exec(page)?.[1];
+  if (expires === undefined) return undefined;
+  return expires === 'true' ? 'not-in-force' : 'in-force';
+}
+
+/** Spring Cloud writes the number as its language does: `1,020`. */
+function fewestRenewalsIn(page: string): number | undefined {
+  const said = /Renews threshold(?:\s*<\/td>\s*<td>|:)\s*(\d[^<R]*)/i.exec(page)?.[1];
+  return said === undefined ? undefined : Number(said.replace(/\D/g, ''));
+}

@@ -1,0 +1,189 @@
+// Converts instances between Eureka and the common model (README.md, "What becomes of each field").
+
+import type { DataCenterInfo, Instance, InstanceStatus, StringMap } from '../../../model/service.ts';
+import { leaseSecondsOf } from '../../../model/service.ts';
+import { readInstanceStamp } from '../../../model/stamp.ts';
+import {
+  contentText,
+  dataCenterFrom,
+  dataCenterText,
+  defaultHealthCheck,
+  healthFrom,
+  healthOfLease,
+  healthText,
+  listIn,
+  outdated,
+} from '../../codec/instance-fields.ts';
+import { markForNacosSync } from '../../codec/nacos-sync.ts';
+import { sameEndpoints } from '../../codec/endpoints.ts';
+import { endpointsOf, nowhere, placeOf, samePlace, type Place } from './endpoints.ts';
+import { contentKeys, modelVersion } from '../../codec/metadata-keys.ts';
+import { metadataToProperties, propertiesToMetadata } from './metadata-keys.ts';
+import { nativeFieldsFrom, nativeProperties } from './native-fields.ts';
+import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
+import type { EurekaInstance, EurekaStatus } from './wire.ts';
+
+/** Returns the service that an instance belongs to. */
+export function identityIn({ app, metadata, vip }: EurekaInstance): Identity {
+  // The metadata of a copy contains the name of its service, unless that is the usual one. So `vip`
+  // only counts for natives.
+  return identityOf(app, metadata, metadata[contentKeys.model] === undefined ? vip : '');
+}
+
+export function decodeInstance(from: EurekaInstance): Instance {
+  const { metadata } = from;
+  const identity = identityIn(from);
+  const modelled = metadata[contentKeys.model] !== undefined;
+  const properties = metadataToProperties(metadata);
+  const instance: Instance = {
+    serviceId: serviceIdOf(identity),
+    instanceId: from.id,
+    endpoints: listIn(metadata[contentKeys.endpoints]) ?? endpointsOf(from),
+    hostName: metadata[contentKeys.hostName] ?? from.hostName,
+    status: statusFrom(from.status, modelled ? metadata[contentKeys.status] : undefined),
+    properties: modelled
+      ? properties
+      : { ...nativeProperties(from, identity.key.name), ...properties },
+    healthCheck:
+      healthFrom(metadata[contentKeys.health]) ??
+      healthOfLease(from.renewalSeconds, from.durationSeconds),
+    dataCenterInfo: modelled
+      ? dataCenterFrom(metadata[contentKeys.dataCenter])
+      : nativeDataCenter(from),
+    version: identity.key.version,
+  };
+  if (!isCopy(from) || standsAsWritten(from, instance, identity)) return instance;
+  return { ...instance, properties: { ...properties, ...outdated } };
+}
+
+/** Returns the address, the fields and the status that consumers see. */
+function standingOf(
+  instance: Instance,
+  identity: Identity,
+): Place & ReturnType<typeof nativeFieldsFrom> & Pick<EurekaInstance, 'status'> {
+  const place = placeOf(instance);
+  // Consumers call every instance that is UP, so one without an address must not be UP.
+  const isHidden = place === undefined && instance.status === 'UP';
+  return {
+    ...(place ?? nowhere),
+    ...nativeFieldsFrom(instance.properties, identity.key.name),
+    status: isHidden ? 'OUT_OF_SERVICE' : statusTo(instance.status),
+  };
+}
+
+/**
+ * Returns false if an earlier version wrote this copy, and this version would write another
+ * address, virtual address or status.
+ */
+function standsAsWritten(from: EurekaInstance, instance: Instance, identity: Identity): boolean {
+  const standing = standingOf(instance, identity);
+  return (
+    samePlace(from, standing) &&
+    from.status === standing.status &&
+    from.vip === standing.vip &&
+    from.secureVip === standing.secureVip
+  );
+}
+
+/**
+ * Returns the registration of `instance` in the application of `identity`. `serviceContent` is the
+ * content of its service, from service-content.ts. README.md, "Fence", explains `lastDirty`.
+ */
+export function encodeInstance(
+  instance: Instance,
+  identity: Identity,
+  serviceContent: string | undefined,
+  lastDirty: number,
+): EurekaInstance {
+  const { properties } = instance;
+  const standing = standingOf(instance, identity);
+  const kept = propertiesToMetadata(properties);
+  const optional = (key: string, value: string | undefined): StringMap =>
+    value === undefined ? {} : { [key]: value };
+  const sameList = sameEndpoints(endpointsOf(standing), instance.endpoints);
+  // False for a status that Eureka lacks. The metadata then contains it.
+  const isSaid = statusFrom(standing.status, undefined) === instance.status;
+  const metadata: StringMap = {
+    ...kept,
+    ...identityMetadata(identity, kept),
+    [contentKeys.model]: modelVersion,
+    ...(readInstanceStamp(properties) === undefined ? {} : markForNacosSync),
+    ...optional(contentKeys.endpoints, sameList ? undefined : JSON.stringify(instance.endpoints)),
+    ...optional(
+      contentKeys.hostName,
+      instance.hostName === standing.hostName ? undefined : instance.hostName,
+    ),
+    ...optional(contentKeys.status, isSaid ? undefined : instance.status),
+    [contentKeys.health]: healthText(instance.healthCheck ?? defaultHealthCheck),
+    ...optional(
+      contentKeys.dataCenter,
+      instance.dataCenterInfo && dataCenterText(instance.dataCenterInfo),
+    ),
+    ...optional(contentKeys.service, serviceContent),
+  };
+  const leaseSeconds = Math.max(1, leaseSecondsOf(instance));
+  return {
+    ...standing,
+    app: identity.app,
+    id: instance.instanceId,
+    overridden: 'UNKNOWN',
+    dataCenter: { name: 'MyOwn', metadata: {} },
+    renewalSeconds: Math.max(1, Math.min(30, leaseSeconds)),
+    durationSeconds: leaseSeconds,
+    metadata,
+    lastDirty,
+  };
+}
+
+/**
+ * Returns `instance` as the registry will return it, except for service and version, which the
+ * registry decides.
+ */
+export function normaliseInstance(instance: Instance): Instance {
+  return { ...instance, healthCheck: instance.healthCheck ?? defaultHealthCheck };
+}
+
+/** Returns true if both have the same content, whatever the order of their properties. */
+export function sameInstance(left: Instance, right: Instance): boolean {
+  return contentText(left) === contentText(right);
+}
+
+export function isCopy({ metadata }: EurekaInstance): boolean {
+  return readInstanceStamp(metadata) !== undefined;
+}
+
+/**
+ * `said` is the status in the metadata, for those that Eureka lacks. It is ignored if somebody has
+ * changed Eureka's own status since.
+ */
+function statusFrom(status: EurekaStatus, said: string | undefined): InstanceStatus {
+  switch (status) {
+    case 'OUT_OF_SERVICE':
+      return said === 'TESTING' || said === 'UP' ? said : 'OUTOFSERVICE';
+    case 'UNKNOWN':
+      return 'DOWN';
+    case 'UP':
+    case 'DOWN':
+    case 'STARTING':
+      return status;
+  }
+}
+
+function statusTo(status: InstanceStatus): EurekaStatus {
+  switch (status) {
+    case 'OUTOFSERVICE':
+    case 'TESTING':
+      return 'OUT_OF_SERVICE';
+    case 'UP':
+    case 'DOWN':
+    case 'STARTING':
+      return status;
+  }
+}
+
+/** At Amazon, the name of a zone contains that of its region: `us-east-1c`. */
+function nativeDataCenter({ dataCenter }: EurekaInstance): DataCenterInfo | undefined {
+  const zone = dataCenter.metadata['availability-zone'];
+  if (dataCenter.name !== 'Amazon' || zone === undefined || zone === '') return undefined;
+  return { name: 'Amazon', region: zone.replace(/(?<=\d)[a-z]$/, ''), availableZone: zone };
+}

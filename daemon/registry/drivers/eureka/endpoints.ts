@@ -1,0 +1,105 @@
+// Converts addresses. Eureka has one host with a plain and a secure port, the common model a list
+// of endpoints with schemes. Consumers of Eureka (Spring Cloud's `EurekaServiceInstance`) call
+// `hostName`, at the secure port if that is enabled.
+
+import type { Instance } from '../../../model/service.ts';
+import { bracketed } from '../../../support/address.ts';
+import { dialsOf, endpointAt, sameEndpoints, type Dial } from '../../codec/endpoints.ts';
+import type { EurekaInstance, EurekaPort } from './wire.ts';
+
+export type Place = Pick<EurekaInstance, 'ipAddr' | 'hostName' | 'port' | 'securePort'>;
+
+/** This property contains a native's address and ports, if its endpoints do not contain them. */
+const placeKey = 'eureka-address';
+/** Spring Cloud writes these numbers for ports that an application does not use. */
+const unused = { plain: 80, secure: 443 } as const;
+
+/** For an instance without an address to call. Eureka requires one. */
+export const nowhere: Place = {
+  ipAddr: '0.0.0.0',
+  hostName: '0.0.0.0',
+  port: { number: 0, enabled: false },
+  securePort: { number: 0, enabled: false },
+};
+
+/**
+ * Returns the endpoints of an address. If both ports have the same number, it is a single port,
+ * which Eureka's own consumers call with TLS.
+ */
+export function endpointsOf({ port, securePort, ...names }: Place): readonly string[] {
+  const host = hostOf(names);
+  const isOne = securePort.enabled && securePort.number === port.number;
+  return [
+    ...(port.enabled && !isOne ? [endpointAt({ host, port: port.number, secure: false })] : []),
+    ...(securePort.enabled ? [endpointAt({ host, port: securePort.number, secure: true })] : []),
+  ];
+}
+
+/**
+ * Returns a property with the whole address if the endpoints do not contain all of it, so that a
+ * copy gets the same address.
+ */
+export function placeProperty(place: Place): Readonly<Record<string, string>> {
+  const { ipAddr, port, securePort } = place;
+  const implied = placeAt(dialsOf(endpointsOf(place)));
+  if (implied !== undefined && samePlace(implied, place)) return {};
+  return { [placeKey]: [ipAddr, portText(port), portText(securePort)].join(' ') };
+}
+
+/**
+ * Returns the address that Eureka's consumers call, or `undefined` if there is none. An instance
+ * from another Eureka keeps its address, unless a rule has changed its endpoints.
+ */
+export function placeOf(
+  instance: Pick<Instance, 'endpoints' | 'hostName' | 'properties'>,
+): Place | undefined {
+  const { endpoints, hostName, properties } = instance;
+  const match = /^(\S+) (-?\d{1,5}) (-?\d{1,5})$/.exec(properties[placeKey] ?? '');
+  const [, ipAddr = '', port = '', securePort = ''] = match ?? [];
+  const said = { ipAddr, hostName, port: portIn(port), securePort: portIn(securePort) };
+  const isSaid = match !== null && hostName !== '' && sameEndpoints(endpointsOf(said), endpoints);
+  return isSaid ? said : placeAt(dialsOf(endpoints));
+}
+
+/** Returns true if consumers call the same ports of the same host. */
+export function samePlace(left: Place, right: Place): boolean {
+  const text = ({ ipAddr, hostName, port, securePort }: Place): string =>
+    [ipAddr, hostName, ...[port, securePort].map((each) => (each.enabled ? each.number : ''))].join(
+      ' ',
+    );
+  return text(left) === text(right);
+}
+
+/** Returns the first address, with the other port of the same host. */
+function placeAt(dials: readonly Dial[]): Place | undefined {
+  const [first] = dials;
+  if (first === undefined) return undefined;
+  const { host } = first;
+  const portOf = (secure: boolean): EurekaPort => {
+    const found = dials.find((dial) => dial.host === host && dial.secure === secure);
+    const number = found?.port ?? (secure ? unused.secure : unused.plain);
+    return { number, enabled: found !== undefined };
+  };
+  const shown = bracketed(host);
+  return { ipAddr: host, hostName: shown, port: portOf(false), securePort: portOf(true) };
+}
+
+/**
+ * Returns the host that other networks can call. A name without a domain only works in its own
+ * network, and a loopback address only on its own machine, so `ipAddr` replaces them.
+ */
+function hostOf({ hostName, ipAddr }: Pick<Place, 'hostName' | 'ipAddr'>): string {
+  const isAddress = hostName.includes(':') || /^\d+(\.\d+){3}$/.test(hostName);
+  const isKnown = isAddress || /^[^\s/?#@]+\.[^\s/?#@.]+\.?$/.test(hostName);
+  const isOwn = /^(127\.|\[?::1\]?$)|\.?localdomain$/.test(hostName);
+  return ipAddr === '' || (isKnown && !isOwn) ? hostName : ipAddr;
+}
+
+/** A disabled port has a minus sign. */
+function portText({ number, enabled }: EurekaPort): string {
+  return `${enabled ? '' : '-'}${number}`;
+}
+
+function portIn(text: string): EurekaPort {
+  return { number: Math.abs(Number(text)), enabled: !text.startsWith('-') };
+}

@@ -1,0 +1,63 @@
+// Eureka's fields that the common model lacks. They become properties with the prefix `eureka-`, so
+// that a copy in another Eureka has the same values.
+
+import type { StringMap } from '../../../model/service.ts';
+import { readInstanceStamp } from '../../../model/stamp.ts';
+import { placeProperty } from './endpoints.ts';
+import { parseServiceId } from './service-id.ts';
+import type { EurekaInstance } from './wire.ts';
+
+type NativeField =
+  | 'vip'
+  | 'secureVip'
+  | 'homePageUrl'
+  | 'statusPageUrl'
+  | 'healthCheckUrl'
+  | 'countryId'
+  | 'appGroup'
+  | 'asg';
+
+const nativeFields: readonly (readonly [property: string, field: NativeField])[] = [
+  ['eureka-vip', 'vip'],
+  ['eureka-secure-vip', 'secureVip'],
+  ['eureka-home-page', 'homePageUrl'],
+  ['eureka-status-page', 'statusPageUrl'],
+  ['eureka-health-check', 'healthCheckUrl'],
+  ['eureka-country', 'countryId'],
+  ['eureka-app-group', 'appGroup'],
+  ['eureka-asg', 'asg'],
+];
+
+/** Returns the properties for the fields of a native instance. Usual values are left out. */
+export function nativeProperties(instance: EurekaInstance, serviceName: string): StringMap {
+  const usual: Partial<Record<NativeField, string>> = {
+    countryId: '1',
+    vip: serviceName,
+    secureVip: serviceName,
+  };
+  const entries = nativeFields.filter(([, field]) => !['', usual[field]].includes(instance[field]));
+  return {
+    ...placeProperty(instance),
+    ...Object.fromEntries(entries.map(([property, field]) => [property, instance[field]])),
+  };
+}
+
+/**
+ * Returns the fields for a copy from its properties. If the virtual addresses are missing, or a
+ * rule has renamed the service, they are the name of the service.
+ */
+export function nativeFieldsFrom(
+  properties: StringMap,
+  serviceName: string,
+): Pick<EurekaInstance, NativeField> {
+  const said = Object.fromEntries(
+    nativeFields.map(([property, field]) => [field, properties[property] ?? '']),
+  ) as unknown as Record<NativeField, string>;
+  const origin = parseServiceId(readInstanceStamp(properties)?.originService ?? '');
+  const isRenamed = origin !== undefined && origin.key.name !== serviceName;
+  return {
+    ...said,
+    vip: isRenamed || said.vip === '' ? serviceName : said.vip,
+    secureVip: isRenamed || said.secureVip === '' ? serviceName : said.secureVip,
+  };
+}

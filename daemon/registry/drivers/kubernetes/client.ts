@@ -1,0 +1,278 @@
+// Calls to the API server: ordinary requests, and watches, which are read line by line.
+
+import type { IncomingHttpHeaders } from 'node:http';
+import { Agent, ProxyAgent, type Dispatcher } from 'undici';
+import { redact } from '../../../../proto/redact.ts';
+import { sleep, systemClock } from '../../../support/clock.ts';
+import { classifyError } from '../../http/call-failure.ts';
+import { credentialsOf } from '../../http/credentials.ts';
+import { exchange, type ExchangeRequest } from '../../http/exchange.ts';
+import { badAnswer, type Outcome, type Trouble } from '../../result.ts';
+import type { KubeContext } from './kubeconfig.ts';
+import type { Login, Logins } from './login.ts';
+
+/**
+ * Parallel calls. With a higher value, writes are faster, but take more of the server's capacity
+ * from its other users.
+ */
+const callsAtOnce = 24;
+/** Identifies the writer in the history of an object's fields. */
+const agent = { 'user-agent': 'servicecenter-syncer' };
+/**
+ * A watch receives something every minute. If it receives nothing for this time, its connection is
+ * dead.
+ */
+const silenceMs = 90_000;
+
+/**
+ * An overloaded server refuses calls, and says after how many seconds they may be repeated. A longer
+ * pause than this is reported instead. The number of repetitions is that of client-go.
+ */
+const longestPause = 10;
+const mostPauses = 10;
+
+export interface Client {
+  /**
+   * Waits if too many other calls are in progress. The time limit applies only to the call itself.
+   */
+  call(
+    method: ExchangeRequest['method'],
+    path: string,
+    body?: object,
+    signal?: AbortSignal,
+  ): Promise<Outcome<unknown>>;
+  /** A GET that does not wait for other calls, to check whether the server answers. */
+  ask(path: string): Promise<Outcome<unknown>>;
+  /**
+   * Passes each line of a watch to `event` as JSON, until the watch ends. Returns `undefined` if it
+   * ended normally.
+   */
+  watch(
+    path: string,
+    event: (value: unknown) => void,
+    signal: AbortSignal,
+  ): Promise<Trouble | undefined>;
+  close(): Promise<void>;
+}
+
+/** Returns the client of a cluster. It connects at the first call. */
+export function createClient(
+  { server, proxy }: Pick<KubeContext, 'server' | 'proxy'>,
+  logins: Logins,
+  timeoutMs: number,
+): Client {
+  const { origin, pathname } = new URL(server);
+  const prefix = pathname.replace(/\/$/, '');
+  let open:
+    { readonly tls: string; readonly calls: Dispatcher; readonly watches: Dispatcher } | undefined;
+
+  /** Opens new connections if the certificate has changed. Calls in progress can still finish. */
+  const connected = (login: Login) => {
+    const tls = JSON.stringify(login.tls);
+    if (open?.tls === tls) return open;
+    void open?.calls.close();
+    void open?.watches.close();
+    open = {
+      tls,
+      calls: dispatcherOf(login, proxy, timeoutMs, callsAtOnce),
+      watches: dispatcherOf(login, proxy, timeoutMs, undefined),
+    };
+    return open;
+  };
+  const loggedIn = async (): Promise<Outcome<Login>> => {
+    try {
+      return { ok: true, value: await logins.now() };
+    } catch (error) {
+      const message = error instanceof Error ? error.message : String(error);
+      return { ok: false, trouble: { kind: 'refused', status: 401, code: 'Login', message } };
+    }
+  };
+  /** Returns whether to repeat a refused call, after the pause that the server has asked for. */
+  const isWorthAnother = async (
+    status: number,
+    headers: IncomingHttpHeaders,
+    tries: number,
+    signal: AbortSignal | undefined,
+  ): Promise<boolean> => {
+    // The token may have been renewed after we read it.
+    if (status === 401) logins.refused();
+    if (status === 401) return tries === 1;
+    const seconds = status === 429 ? Number(headers['retry-after']) : NaN;
+    if (!(seconds <= longestPause) || tries > mostPauses) return false;
+    await sleep(systemClock, 1_000 * seconds, signal);
+    return true;
+  };
+  const failed = (error: unknown): Trouble => ({ kind: 'failed', failure: classifyError(error) });
+  const exchanged = async (
+    use: 'calls' | 'watches',
+    method: ExchangeRequest['method'],
+    path: string,
+    body: object | undefined,
+    signal: AbortSignal | undefined,
+  ): Promise<Outcome<unknown>> => {
+    for (let tries = 1; ; tries += 1) {
+      const login = await loggedIn();
+      signal?.throwIfAborted();
+      if (!login.ok) return login;
+      const request = {
+        method,
+        path: prefix + path,
+        headers: {
+          ...agent,
+          ...login.value.headers,
+          accept: 'application/json',
+          ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+        },
+        body: body === undefined ? undefined : JSON.stringify(body),
+      };
+      let answer;
+      try {
+        const dispatcher = connected(login.value)[use];
+        answer = await exchange(withOrigin(dispatcher, origin), request, timeoutMs, signal);
+      } catch (error) {
+        signal?.throwIfAborted();
+        return { ok: false, trouble: failed(error) };
+      }
+      if (await isWorthAnother(answer.status, answer.headers, tries, signal)) continue;
+      const text = answer.body.toString('utf8');
+      if (answer.status >= 300) return { ok: false, trouble: refusalIn(answer.status, text) };
+      const value = parsed(text);
+      return value === undefined
+        ? { ok: false, trouble: badAnswer(`${path} gave no JSON: ${text.slice(0, 100)}`) }
+        : { ok: true, value };
+    }
+  };
+  const watched = async (
+    path: string,
+    event: (value: unknown) => void,
+    signal: AbortSignal,
+    tries: number,
+  ): Promise<Trouble | 'again' | undefined> => {
+    const login = await loggedIn();
+    if (!login.ok) return login.trouble;
+    const silence = new AbortController();
+    const quiet = (): NodeJS.Timeout =>
+      setTimeout(() => {
+        silence.abort(new DOMException(`a watch was silent for ${silenceMs} ms`, 'TimeoutError'));
+      }, silenceMs).unref();
+    let timer = quiet();
+    let isBegun = false;
+    try {
+      const { statusCode, headers, body } = await connected(login.value).watches.request({
+        origin,
+        method: 'GET',
+        path: prefix + path,
+        headers: { ...agent, ...login.value.headers, accept: 'application/json' },
+        headersTimeout: timeoutMs,
+        bodyTimeout: 0,
+        signal: AbortSignal.any([signal, silence.signal]),
+      });
+      if (statusCode !== 200) {
+        const text = redact(await body.text(), credentialsOf(login.value));
+        const isPassing = await isWorthAnother(statusCode, headers, tries, signal);
+        return isPassing ? 'again' : refusalIn(statusCode, text);
+      }
+      isBegun = true;
+      let rest = '';
+      body.setEncoding('utf8');
+      for await (const chunk of body) {
+        clearTimeout(timer);
+        timer = quiet();
+        const lines = (rest + String(chunk)).split('\n');
+        rest = lines.pop() ?? '';
+        for (const line of lines) {
+          const value = parsed(line);
+          if (value === undefined) return badAnswer(`a watch gave no JSON: ${line.slice(0, 100)}`);
+          event(value);
+        }
+      }
+      return undefined;
+    } catch (error) {
+      // Load balancers cut watches in which nothing happens, often after less than a minute. The
+      // next call shows whether the server works.
+      return isBegun || signal.aborted || silence.signal.aborted ? undefined : failed(error);
+    } finally {
+      clearTimeout(timer);
+    }
+  };
+  const waiting: (() => void)[] = [];
+  let underWay = 0;
+
+  return {
+    async call(method, path, body, signal) {
+      if (underWay < callsAtOnce) underWay += 1;
+      // A call that ends passes its place to the next one.
+      else await new Promise<void>((resolve) => void waiting.push(resolve));
+      try {
+        signal?.throwIfAborted();
+        return await exchanged('calls', method, path, body, signal);
+      } finally {
+        const next = waiting.shift();
+        if (next === undefined) underWay -= 1;
+        else next();
+      }
+    },
+    ask: (path) => exchanged('watches', 'GET', path, undefined, undefined),
+
+    async watch(path, event, signal) {
+      let ended: Trouble | 'again' | undefined = 'again';
+      for (let tries = 1; ended === 'again'; tries += 1) {
+        ended = await watched(path, event, signal, tries);
+      }
+      return ended;
+    },
+
+    async close() {
+      await Promise.all([open?.calls.destroy(), open?.watches.destroy()]);
+    },
+  };
+}
+
+function dispatcherOf(
+  { tls }: Login,
+  proxy: string | undefined,
+  timeoutMs: number,
+  connections: number | undefined,
+): Dispatcher {
+  // Half of a call's time, to distinguish an unreachable server from a slow one.
+  const connect = { ...defined(tls), timeout: timeoutMs / 2 };
+  const limits = connections === undefined ? {} : { connections };
+  return proxy === undefined
+    ? new Agent({ connect, ...limits })
+    : new ProxyAgent({ uri: proxy, requestTls: connect, ...limits });
+}
+
+/** An agent can call several servers, but `exchange` expects only one. */
+function withOrigin(dispatcher: Dispatcher, origin: string): Pick<Dispatcher, 'dispatch'> {
+  return {
+    dispatch: (options: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler) =>
+      // By default, undici would close the connection after each DELETE with a body.
+      dispatcher.dispatch({ ...options, origin, reset: false }, handler),
+  };
+}
+
+/** Undici treats a key with the value `undefined` as given. */
+function defined<Given extends object>(given: Given): Partial<Given> {
+  return Object.fromEntries(
+    Object.entries(given).filter(([, value]) => value !== undefined),
+  ) as Partial<Given>;
+}
+
+/** Returns the refusal in a `Status` object. A proxy may answer with another text. */
+export function refusalIn(status: number, text: string): Trouble {
+  const said = parsed(text) as { reason?: unknown; message?: unknown } | undefined;
+  return {
+    kind: 'refused',
+    status,
+    code: typeof said?.reason === 'string' ? said.reason : '',
+    message: typeof said?.message === 'string' ? said.message : text.slice(0, 300),
+  };
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,209 @@
+// Converts slices and Services to the common model and back. An instance that describes itself
+// completely, as copies do, has its own slice. An annotation of that slice contains the whole
+// instance.
+
+import { instanceShape } from '../../codec/instance-shape.ts';
+import { hash } from 'node:crypto';
+import type { Instance, Service } from '../../../model/service.ts';
+import { readInstanceStamp } from '../../../model/stamp.ts';
+import { serviceFrom } from '../../codec/service-content.ts';
+import {
+  importLabel,
+  manager,
+  owner,
+  prefix,
+  serviceLabel,
+  siteLabel,
+  sliceManager,
+  sourceLabel,
+  type ServiceObject,
+  type SliceObject,
+} from './wire.ts';
+import { isCallable, type NamedPort } from './ports.ts';
+import {
+  asServiceName,
+  identityAnnotations,
+  identityOf,
+  isOfCluster,
+  serviceIdOf,
+  type Identity,
+} from './service-id.ts';
+
+/** Without the service, which follows from the place of the slice. */
+const shape = instanceShape.omit({ serviceId: true, version: true });
+
+/** An instance that is described completely, and its service. */
+export interface Told {
+  readonly identity: Identity;
+  readonly instance: Instance;
+  /** The content of its service that it carries (`service-content.ts`). */
+  readonly content: string | undefined;
+  /** The site of the original. `undefined` if an application registered the instance itself. */
+  readonly from: string | undefined;
+}
+
+const decoded = new WeakMap<SliceObject, { readonly told: Told | undefined }>();
+
+/**
+ * Returns the instance that a slice describes completely, or `undefined` if it is an ordinary
+ * slice.
+ */
+export function toldBy(slice: SliceObject): Told | undefined {
+  let known = decoded.get(slice);
+  if (known === undefined) {
+    known = { told: readTold(slice) };
+    decoded.set(slice, known);
+  }
+  return known.told;
+}
+
+function readTold({ metadata }: SliceObject): Told | undefined {
+  const { annotations, labels, namespace } = metadata;
+  const text = annotations.instance;
+  const name = labels[serviceLabel];
+  if (text === undefined || name === undefined) return undefined;
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch {
+    // Somebody edited the annotation, so only the endpoints of the slice count.
+    return undefined;
+  }
+  const read = shape.safeParse(json);
+  if (!read.success) return undefined;
+  const identity = identityOf({ namespace, name }, annotations);
+  const { healthCheck, dataCenterInfo, ...rest } = read.data;
+  const serviceId = serviceIdOf(identity);
+  const { version } = identity.key;
+  return {
+    identity,
+    instance: { serviceId, ...rest, healthCheck, dataCenterInfo, version },
+    content: annotations.content,
+    from: readInstanceStamp(rest.properties)?.originCluster,
+  };
+}
+
+/** Returns the name of the slice for an instance. */
+export function sliceNameOf({ place, key }: Identity, instanceId: string): string {
+  const whole = JSON.stringify([serviceIdOf({ place, key }), instanceId]);
+  return `${place.name}-${hash('sha256', whole, 'hex').slice(0, 16)}`;
+}
+
+/** The endpoint of a copy in its Service. */
+interface Stand {
+  /** An IP address. `undefined` if pods cannot call the copy. */
+  readonly address: string | undefined;
+  readonly ports: readonly NamedPort[];
+  /** Whether the copy is called only while no other instance of the Service is ready. */
+  readonly reserve: boolean;
+}
+
+/**
+ * Returns the slice of an instance. `site` is the site whose syncer writes it, or `undefined` if an
+ * application registers itself.
+ */
+export function encodeSlice(
+  identity: Identity,
+  instance: Instance,
+  content: string | undefined,
+  { address, ports, reserve }: Stand,
+  site: string | undefined,
+) {
+  const { serviceId: _, version: __, ...told } = instance;
+  const up = instance.status === 'UP';
+  const callable = address !== undefined && isCallable(address) ? [address] : [];
+  return {
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: {
+      name: sliceNameOf(identity, instance.instanceId),
+      namespace: identity.place.namespace,
+      labels: {
+        [serviceLabel]: identity.place.name,
+        ...(site === undefined
+          ? {}
+          : {
+              [sliceManager]: owner,
+              [manager]: owner,
+              [siteLabel]: site,
+              [importLabel]: identity.place.name,
+              [sourceLabel]: asServiceName(
+                readInstanceStamp(instance.properties)?.originCluster ?? site,
+              ),
+            }),
+      },
+      annotations: prefixed({
+        ...identityAnnotations(identity),
+        instance: JSON.stringify(told),
+        ...(content === undefined ? {} : { content }),
+      }),
+    },
+    addressType: address?.includes(':') === true ? 'IPv6' : 'IPv4',
+    // If no instance is ready, Kubernetes sends requests to those that are terminating but still
+    // serving.
+    endpoints: callable.map((one) => ({
+      addresses: [one],
+      conditions: { ready: up && !reserve, serving: up, terminating: up && reserve },
+    })),
+    ports: ports.map(({ name, port }) => ({ name, port, protocol: 'TCP' })),
+  };
+}
+export type SliceBody = ReturnType<typeof encodeSlice>;
+
+/**
+ * Returns whether the existing slice has the same content, so that a write would change nothing.
+ */
+export function saysTheSame(there: SliceObject, wanted: SliceBody): boolean {
+  const { annotations } = wanted.metadata;
+  const own = prefixed(there.metadata.annotations);
+  const read = {
+    endpoints: there.endpoints.map(({ addresses, conditions }) => ({ addresses, conditions })),
+    ports: there.ports.map(({ name, port, protocol }) => ({ name, port, protocol })),
+  };
+  return (
+    sorted(own) === sorted(annotations) &&
+    JSON.stringify(read.endpoints) === JSON.stringify(wanted.endpoints) &&
+    JSON.stringify(read.ports) === JSON.stringify(wanted.ports)
+  );
+}
+
+/** Returns annotations with our prefix. */
+export function prefixed(own: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  return Object.fromEntries(Object.entries(own).map(([key, value]) => [prefix + key, value]));
+}
+
+function sorted(map: Readonly<Record<string, string>>): string {
+  return JSON.stringify(Object.entries(map).sort(([left], [right]) => (left < right ? -1 : 1)));
+}
+
+/**
+ * Returns whether only the syncer needs a Service. If somebody has given it a selector, it is
+ * theirs.
+ */
+export function isOurs({ metadata, spec }: ServiceObject): boolean {
+  return metadata.labels[manager] === owner && Object.keys(spec.selector).length === 0;
+}
+
+/**
+ * Returns whether a copy may have its slice under this Service. An `ExternalName` Service is only an
+ * alias for an outside name, and has no instances.
+ */
+export function takesCopies(service: ServiceObject): boolean {
+  return (
+    service.spec.type !== 'ExternalName' && (isOurs(service) || !isOfCluster(service.metadata))
+  );
+}
+
+/**
+ * Returns the service that the Service of an application represents. If it has no annotation
+ * `content`, its labels become properties.
+ */
+export function nativeService(object: ServiceObject): Service {
+  const identity = identityOf(object.metadata, object.metadata.annotations);
+  const { content } = object.metadata.annotations;
+  const service = serviceFrom(identity.key, serviceIdOf(identity), content, undefined);
+  if (content !== undefined) return service;
+  // Keys with a slash belong to tools, and other registries refuse them.
+  const labels = Object.entries(object.metadata.labels).filter(([key]) => !key.includes('/'));
+  return { ...service, properties: Object.fromEntries(labels) };
+}

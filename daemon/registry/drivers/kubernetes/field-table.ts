@@ -1,0 +1,37 @@
+// How Kubernetes stores each field of the common model.
+
+import { fieldTableOf, serviceRowsOf, type FieldRows } from '../../codec/field-rows.ts';
+
+const told = 'the annotation `servicecenter-syncer/instance` of its slice';
+
+export const instanceRows: FieldRows['instanceRows'] = [
+  {
+    field: 'serviceId',
+    survival: 'registry',
+    where:
+      'namespace and name of the Service, and the annotations `app`, `service`, `version`, `environment`, `domain`, `project`, those that differ from the defaults',
+  },
+  { field: 'instanceId', survival: 'exact', where: told },
+  {
+    field: 'endpoints',
+    survival: 'exact',
+    where: `address and ports of its slice; the whole list in ${told}`,
+  },
+  { field: 'hostName', survival: 'exact', where: told },
+  { field: 'status', survival: 'exact', where: `UP: ready; all else: not ready, and ${told}` },
+  { field: 'properties', survival: 'exact', where: told },
+  { field: 'healthCheck', survival: 'exact', where: told },
+  { field: 'dataCenterInfo', survival: 'exact', where: `${told}; of a pod its \`zone\`` },
+  { field: 'version', survival: 'registry', where: 'of the service' },
+];
+
+export const serviceRows = serviceRowsOf(
+  { survival: 'bounded', where: 'the annotation `servicecenter-syncer/content` of each copy' },
+  undefined,
+  'place and identity',
+);
+
+/** Returns the table as Markdown. */
+export function fieldTable(): string {
+  return fieldTableOf('Kubernetes', { instanceRows, serviceRows });
+}

@@ -1,0 +1,117 @@
+// Finds the cluster and the login of the syncer there: from a kubeconfig, an address, or the
+// service account of the pod.
+
+import { existsSync, readFileSync } from 'node:fs';
+import { bracketed } from '../../../support/address.ts';
+import type { RegistryAccess } from '../../access.ts';
+import { WrongSetting } from '../../invalid-setting.ts';
+import { environmentProxy } from './environment-proxy.ts';
+import {
+  contextOf,
+  readKubeconfig,
+  usualKubeconfigs,
+  type KubeContext,
+  type Material,
+} from './kubeconfig.ts';
+
+/**
+ * The address of the API server for every pod. If no other address is configured, the kubeconfig or
+ * the pod determines the real one.
+ */
+export const usualAddress = 'https://kubernetes.default.svc';
+/** The folder with the service account of a pod. */
+const account = '/var/run/secrets/kubernetes.io/serviceaccount';
+const podSource = 'the service account of this pod';
+
+/**
+ * Returns how to connect to the cluster: with the given file, the given address, the service
+ * account of the pod, or the files of kubectl, in this order. If `KUBECONFIG` is set, the files of
+ * kubectl have precedence over the service account.
+ */
+export function findContext(
+  file: string | undefined,
+  context: string | undefined,
+  registry: RegistryAccess,
+): KubeContext {
+  const found = foundContext(file, context, registry);
+  // A pod needs no proxy to reach the API server of its own cluster.
+  if (found.source === podSource) return found;
+  const { proxy = '', server } = found;
+  return { ...found, proxy: proxy === '' ? environmentProxy(server, process.env) : proxy };
+}
+
+function foundContext(
+  file: string | undefined,
+  context: string | undefined,
+  registry: RegistryAccess,
+): KubeContext {
+  try {
+    if (file !== undefined) return readKubeconfig([file], context);
+    const files = usualKubeconfigs().filter((each) => existsSync(each));
+    const [address = usualAddress] = registry.addresses;
+    if (address !== usualAddress) {
+      const given = atAddress(address, registry);
+      const isOpen = given.token === undefined && given.cert === undefined;
+      return (isOpen ? contextOf(given.server, files, context) : undefined) ?? given;
+    }
+    const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443' } = process.env;
+    const isPod = host !== undefined && existsSync(`${account}/token`);
+    if (process.env.KUBECONFIG === undefined && isPod) return ownPod(host, port);
+    if (files.length > 0) return readKubeconfig(files, context);
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new WrongSetting('kubeconfig', reason, { is: 'usable', reason });
+  }
+  throw new Error(
+    `kubeconfig: there is no way into a cluster: this is no pod with a service account, and ` +
+      `${usualKubeconfigs().join(', ')} is not there; name the file of your cluster`,
+  );
+}
+
+/**
+ * Returns the context for an address, with the values of `registry.credentials` and `registry.tls`.
+ */
+function atAddress(address: string, { credentials, tls = {} }: RegistryAccess): KubeContext {
+  if (!URL.canParse(address) || !/^https?:/.test(address)) {
+    throw new Error(`'${address}' is no address; write it as https://host:6443`);
+  }
+  const { token, tokenFile } = (credentials ?? {}) as { token?: string; tokenFile?: string };
+  const textOf = (text: string | undefined): Material | undefined =>
+    text === undefined ? undefined : { text };
+  return {
+    ...nothing,
+    source: 'registry.credentials',
+    server: address.replace(/\/+$/, ''),
+    ca: textOf(tls.ca),
+    cert: textOf(tls.cert),
+    key: textOf(tls.key),
+    insecure: tls.insecure === true,
+    token: tokenFile === undefined ? textOf(token) : { file: tokenFile },
+  };
+}
+
+const nothing: Omit<KubeContext, 'source' | 'server'> = {
+  namespace: undefined,
+  ca: undefined,
+  insecure: false,
+  serverName: undefined,
+  proxy: undefined,
+  cert: undefined,
+  key: undefined,
+  token: undefined,
+  basic: undefined,
+  impersonate: undefined,
+  exec: undefined,
+};
+
+function ownPod(host: string, port: string): KubeContext {
+  const address = bracketed(host);
+  return {
+    ...nothing,
+    source: podSource,
+    server: `https://${address}:${port}`,
+    namespace: readFileSync(`${account}/namespace`, 'utf8').trim(),
+    ca: { file: `${account}/ca.crt` },
+    token: { file: `${account}/token` },
+  };
+}

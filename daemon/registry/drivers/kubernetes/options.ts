@@ -1,0 +1,125 @@
+// The options of the Kubernetes driver.
+
+import { ownersWaitMs, requestTimeoutMs } from '../../default-options.ts';
+import { readSettings, type KindDescription } from '../../settings.ts';
+import { usualAddress } from './find-context.ts';
+import { settingsFrom, type Settings } from './settings.ts';
+import { addressWays } from './outside-address.ts';
+
+export const kubernetes = {
+  kind: 'kubernetes',
+  title: { en: 'Kubernetes' },
+  // The address for every pod. If no other address is given, the kubeconfig determines the real
+  // one.
+  address: { usual: usualAddress, path: true },
+  login: ['token', 'token-file'],
+  options: {
+    kubeconfig: {
+      type: 'text',
+      about: {
+        en: 'Kubeconfig file. Without one: the service account of the pod, else what kubectl uses',
+        'zh-CN': 'kubeconfig 文件；未给出时使用 Pod 的服务账号，否则使用 kubectl 所用的配置',
+      },
+    },
+    context: {
+      type: 'text',
+      about: {
+        en: 'Context of the kubeconfig; its current one unless given',
+        'zh-CN': 'kubeconfig 中的上下文；未给出时使用当前上下文',
+      },
+    },
+    namespace: {
+      type: 'text',
+      about: {
+        en: 'Namespace for services from other sites; {app} stands for their application. That of the syncer unless given',
+        'zh-CN': '其他站点的服务所在的命名空间；{app} 代表其应用名。未给出时为同步器自己的命名空间',
+      },
+    },
+    namespaces: {
+      type: 'list',
+      default: [],
+      about: {
+        en: 'Namespaces whose Services other sites may see. The default is all',
+        'zh-CN': '其 Service 对其他站点可见的命名空间；未给出时为全部',
+      },
+    },
+    labels: {
+      type: 'list',
+      default: [],
+      about: {
+        en: 'Labels (name=value) that a Service must have to be seen by other sites',
+        'zh-CN': 'Service 对其他站点可见所必须具有的标签（name=value）',
+      },
+    },
+    export: {
+      type: 'text',
+      words: ['all', 'annotated', 'service-export'],
+      default: 'all',
+      about: {
+        en: 'Which Services other sites see: all, those with the annotation servicecenter-syncer/export: "true", or those with a ServiceExport of the Multi-Cluster Services API',
+        'zh-CN':
+          '其他站点可见哪些 Service：全部、带有注解 servicecenter-syncer/export: "true" 的，或具有 ServiceExport（多集群服务 API）的',
+      },
+    },
+    address: {
+      type: 'text',
+      words: addressWays,
+      default: 'auto',
+      about: {
+        en: 'Where other sites call a Service. auto: at its load balancer, or else at its node port. pod: only if they have a route to the pod network',
+        'zh-CN':
+          '其他站点调用 Service 的地址。auto：负载均衡器，否则为节点端口；pod：仅当其他站点有到 Pod 网络的路由',
+      },
+    },
+    nodeAddress: {
+      type: 'text',
+      words: ['external', 'internal'],
+      default: 'external',
+      about: {
+        en: 'Which address of a node other sites call. If it has no external one, they call the internal one',
+        'zh-CN': '其他站点调用节点的哪个地址；没有外部地址的节点使用内部地址',
+      },
+    },
+    reserve: {
+      type: 'boolean',
+      default: true,
+      about: {
+        en: 'If this cluster has the same service, other sites are called only while none of its instances is ready',
+        'zh-CN': '与本集群的实例并存时，仅当本集群没有就绪实例时才调用其他站点的实例',
+      },
+    },
+    headless: {
+      type: 'boolean',
+      default: false,
+      about: {
+        en: 'Services from other sites have no cluster IP: DNS returns each instance, and callers must know the ports',
+        'zh-CN': '来自其他站点的 Service 不分配集群 IP：DNS 给出每个实例，端口由调用方自行处理',
+      },
+    },
+    endpoints: {
+      type: 'boolean',
+      default: true,
+      about: {
+        en: 'Also write Endpoints objects, which Spring Cloud Kubernetes needs',
+        'zh-CN': '同时写入 Endpoints 对象（Spring Cloud Kubernetes 需要）',
+      },
+    },
+    everyMs: {
+      type: 'number',
+      default: 2_000,
+      minimum: 20,
+      about: {
+        en: 'Time between two checks that the API server answers, milliseconds; changes are seen at once',
+        'zh-CN': '两次检查 API Server 是否应答的间隔（毫秒）；变更会立即看到',
+      },
+    },
+    requestTimeoutMs,
+    ownersWaitMs,
+  },
+} as const satisfies KindDescription;
+
+/** Returns the settings. Throws an error that says what is wrong and how to correct it. */
+export function kubernetesSettings(given: unknown): Settings {
+  const settings = readSettings(kubernetes, given);
+  return settingsFrom(settings, settings);
+}

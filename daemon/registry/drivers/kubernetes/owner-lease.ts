@@ -1,0 +1,74 @@
+// Maintains a `Lease` object. It shows that the syncer is alive, and which of several processes
+// maintains the copies.
+
+import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
+import type { Clock } from '../../../support/clock.ts';
+import type { Outcome } from '../../result.ts';
+import type { Client } from './client.ts';
+import { owner } from './wire.ts';
+import type { Settings } from './settings.ts';
+import { isMissing } from './managed-services.ts';
+
+/** How often the `Lease` is renewed while copies are written or renewed. */
+const everyMs = 10_000;
+/** After this time, readers may assume that the process is dead. */
+const lastsSeconds = 60;
+
+export interface SignOfLife {
+  /** Call this when this process writes or renews copies. */
+  active(): void;
+  /** Returns whether no other process has done so since. */
+  isKept(signal: AbortSignal): Promise<Outcome<boolean>>;
+}
+
+interface LeaseObject {
+  readonly metadata?: object;
+  readonly spec?: { readonly holderIdentity?: string };
+}
+
+export function createSignOfLife(
+  client: Client,
+  { latinSite, home }: Pick<Settings, 'latinSite' | 'home'>,
+  clock: Clock,
+  failed: (outcome: Outcome<unknown>) => void,
+): SignOfLife {
+  const holderIdentity = `${hostname()}-${randomUUID().slice(0, 8)}`;
+  const folder = `/apis/coordination.k8s.io/v1/namespaces/${home}/leases`;
+  const name = `${owner}-${latinSite}`;
+  const path = `${folder}/${name}`;
+  let saidMs = -Infinity;
+
+  const say = async (): Promise<void> => {
+    const found = await client.call('GET', path);
+    const spec = {
+      holderIdentity,
+      leaseDurationSeconds: lastsSeconds,
+      renewTime: new Date(clock.nowMs()).toISOString().replace('Z', '000Z'),
+    };
+    const { metadata = { name, namespace: home } } = (found.ok ? found.value : {}) as LeaseObject;
+    const said = isMissing(found)
+      ? await client.call('POST', folder, { metadata, spec })
+      : found.ok
+        ? await client.call('PUT', path, { metadata, spec })
+        : found;
+    // Another process wrote it meanwhile. The one that continues to write copies will renew it
+    // again.
+    const isOvertaken = !said.ok && said.trouble.kind === 'refused' && said.trouble.status === 409;
+    if (!said.ok && !isOvertaken) failed(said);
+  };
+  return {
+    active() {
+      const nowMs = clock.monotonicMs();
+      if (nowMs - saidMs < everyMs) return;
+      saidMs = nowMs;
+      void say();
+    },
+    async isKept(signal) {
+      const found = await client.call('GET', path, undefined, signal);
+      if (!found.ok) return found;
+      const { spec } = found.value as LeaseObject;
+      return { ok: true, value: spec?.holderIdentity === holderIdentity };
+    },
+  };
+}

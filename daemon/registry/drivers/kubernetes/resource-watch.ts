@@ -1,0 +1,259 @@
+// Reads all objects of one kind: lists them page by page, then watches them from that version on.
+
+import { setImmediate as turn } from 'node:timers/promises';
+import * as z from 'zod';
+import { backoff } from '../../../support/backoff.ts';
+import { sleep, type Clock } from '../../../support/clock.ts';
+import type { Random } from '../../../support/random.ts';
+import { badAnswer, type Outcome, type Trouble } from '../../result.ts';
+import { refusalIn, type Client } from './client.ts';
+import { placeText } from './wire.ts';
+
+/**
+ * Objects per page of a list. With a higher value, there are fewer calls, but each one occupies the
+ * server longer.
+ */
+const pageSize = 500;
+/**
+ * The server ends a watch after this time, in seconds. Another server of a cluster can then
+ * continue it.
+ */
+const watchSeconds = 1_800;
+/** If a watch ends sooner than this, the next one starts only after a pause. */
+const shortWatchMs = 1_000;
+
+interface Named {
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace: string;
+    readonly uid: string;
+    readonly resourceVersion: string;
+  };
+}
+
+export interface ResourceWatchParts<T extends Named> {
+  readonly client: Client;
+  readonly clock: Clock;
+  readonly random: Random;
+  /**
+   * `/api/v1/services`, or the same with a namespace. A function if the cluster has to be asked for
+   * the path.
+   */
+  readonly path: string | (() => Promise<Outcome<string>>);
+  readonly shape: z.ZodType<T>;
+  /** Called when an object was added or changed, or with `undefined` when it was removed. */
+  changed(key: string, object: T | undefined): void;
+  /** Called when `whole` or `trouble` may have changed. */
+  turned(): void;
+}
+
+export interface ResourceWatch<T extends Named> {
+  start(): void;
+  stop(): Promise<void>;
+  /** Whether everything was read at least once. */
+  readonly whole: boolean;
+  /** How often everything was read. Until the next time, the server reports every change. */
+  readonly lists: number;
+  /** Why the objects may be outdated. `undefined` if they are current. */
+  readonly trouble: Trouble | undefined;
+  /** Adds the result of our own write, before the watch reports it. */
+  wrote(object: T): void;
+  /** Drops an object that we removed, before the watch reports it. */
+  removed(object: T): void;
+  get(key: string): T | undefined;
+}
+
+const listShape = z.object({
+  metadata: z.object({ resourceVersion: z.string(), continue: z.string().optional() }),
+  items: z.array(z.unknown()).nullable(),
+});
+const eventShape = z.object({ type: z.string(), object: z.unknown() });
+const bookmarkShape = z.object({ metadata: z.object({ resourceVersion: z.string() }) });
+
+/** Returns the watch. It reads nothing before `start`. */
+export function createResourceWatch<T extends Named>(
+  parts: ResourceWatchParts<T>,
+): ResourceWatch<T> {
+  const { client, clock, shape } = parts;
+  let path = typeof parts.path === 'string' ? parts.path : '';
+  const objects = new Map<string, T>();
+  /** Objects that we removed. The watch may still report their earlier states. */
+  const removed = new Set<string>();
+  /** Objects that we wrote or removed while a list is read. The list may be older. */
+  const meanwhile = new Set<string>();
+  const stopping = new AbortController();
+  const waits = backoff({ initialMs: 200, maxMs: 5_000, factor: 1.6 }, parts.random);
+  /** The version from which the watch continues. `undefined` if everything has to be listed. */
+  let version: string | undefined;
+  let lists = 0;
+  let trouble: Trouble | undefined;
+  let running: Promise<void> | undefined;
+
+  const put = (object: T): void => {
+    const key = placeText(object.metadata);
+    const there = objects.get(key);
+    if (removed.has(object.metadata.uid)) return;
+    if (there !== undefined && isOlder(object, there)) return;
+    objects.set(key, object);
+    parts.changed(key, object);
+  };
+  const drop = (key: string): void => {
+    if (objects.delete(key)) parts.changed(key, undefined);
+  };
+  const become = (next: Trouble | undefined): void => {
+    trouble = next;
+    parts.turned();
+  };
+
+  /** Lists all objects. Returns why that failed, if it did. An incomplete list is ignored. */
+  const list = async (): Promise<Trouble | undefined> => {
+    if (typeof parts.path !== 'string') {
+      const found = await parts.path();
+      if (!found.ok) return found.trouble;
+      path = found.value;
+    }
+    const found = new Map<string, T>();
+    let next = '';
+    meanwhile.clear();
+    do {
+      const query = `?limit=${pageSize}${next === '' ? '' : `&continue=${encodeURIComponent(next)}`}`;
+      const answer = await client.call('GET', path + query, undefined, stopping.signal);
+      if (!answer.ok) {
+        // All pages show the same moment, which is too long ago by now. So start again with the
+        // first page.
+        const isOld = answer.trouble.kind === 'refused' && answer.trouble.status === 410;
+        if (!isOld || next === '') return answer.trouble;
+        next = '';
+        found.clear();
+        continue;
+      }
+      const page = listShape.safeParse(answer.value);
+      if (!page.success) return badAnswer(`${path} gave no list`);
+      for (const item of page.data.items ?? []) {
+        const object = shape.safeParse(item);
+        if (!object.success) return badAnswer(`${path}: ${object.error.issues[0]?.message}`);
+        found.set(placeText(object.data.metadata), object.data);
+      }
+      next = page.data.metadata.continue ?? '';
+      version = page.data.metadata.resourceVersion;
+      // Let other work run, because a list may be long.
+      await turn();
+    } while (next !== '');
+    for (const uid of removed) if (!meanwhile.has(uid)) removed.delete(uid);
+    for (const [key, { metadata }] of objects) {
+      const isNewer =
+        meanwhile.has(metadata.uid) && Number(metadata.resourceVersion) > Number(version);
+      if (!found.has(key) && !isNewer) drop(key);
+    }
+    for (const [key, object] of found) {
+      if (meanwhile.has(object.metadata.uid)) {
+        put(object);
+        continue;
+      }
+      // This may be another registry, or an older state of this one, so the list counts.
+      if (objects.get(key)?.metadata.resourceVersion === object.metadata.resourceVersion) continue;
+      objects.set(key, object);
+      parts.changed(key, object);
+    }
+    lists += 1;
+    return undefined;
+  };
+
+  const follow = async (from: string): Promise<Trouble | undefined> => {
+    let refusal: Trouble | undefined;
+    const query = `?watch=1&allowWatchBookmarks=true&timeoutSeconds=${watchSeconds}&resourceVersion=${from}`;
+    const ended = await client.watch(
+      path + query,
+      (value) => {
+        const event = eventShape.safeParse(value);
+        if (!event.success) {
+          refusal = badAnswer(`a watch of ${path} gave no event`);
+          return;
+        }
+        const { type, object } = event.data;
+        if (type === 'ERROR') {
+          const { code } = (object ?? {}) as { readonly code?: number };
+          refusal = refusalIn(code ?? 500, JSON.stringify(object));
+          return;
+        }
+        const mark = bookmarkShape.safeParse(object);
+        if (mark.success) version = mark.data.metadata.resourceVersion;
+        if (type === 'BOOKMARK') return;
+        const read = shape.safeParse(object);
+        if (!read.success) {
+          refusal = badAnswer(`a watch of ${path}: ${read.error.issues[0]?.message}`);
+          return;
+        }
+        const { metadata } = read.data;
+        if (type !== 'DELETED') put(read.data);
+        else {
+          removed.delete(metadata.uid);
+          // Another object with this name may exist by now.
+          const key = placeText(metadata);
+          if (objects.get(key)?.metadata.uid === metadata.uid) drop(key);
+        }
+      },
+      stopping.signal,
+    );
+    return refusal ?? ended;
+  };
+
+  const isStopping = (): boolean => stopping.signal.aborted;
+  const run = async (): Promise<void> => {
+    while (!isStopping()) {
+      const beganMs = clock.monotonicMs();
+      const from = trouble === undefined ? version : undefined;
+      const found = from === undefined ? await list() : await follow(from);
+      if (isStopping()) return;
+      const isOld = found?.kind === 'refused' && found.status === 410;
+      // After a gap or a refusal, this may be another registry, so everything is listed again.
+      if (found !== undefined) version = undefined;
+      if (!isOld && (found !== undefined || trouble !== undefined || from === undefined))
+        become(found);
+      const isCalm = clock.monotonicMs() - beganMs >= shortWatchMs;
+      if (found === undefined && (from === undefined || isCalm)) waits.reset();
+      else if (!isOld || !isCalm) await sleep(clock, waits.nextMs(), stopping.signal);
+    }
+  };
+
+  return {
+    start() {
+      running ??= run().catch((error: unknown) => {
+        if (!stopping.signal.aborted)
+          become(badAnswer(`the watch of ${path} broke: ${String(error)}`));
+      });
+    },
+    async stop() {
+      stopping.abort(new Error('the driver stops'));
+      await running;
+    },
+    get whole() {
+      return lists > 0;
+    },
+    get lists() {
+      return lists;
+    },
+    get trouble() {
+      return trouble;
+    },
+    wrote(object) {
+      meanwhile.add(object.metadata.uid);
+      put(object);
+    },
+    removed(object) {
+      meanwhile.add(object.metadata.uid);
+      removed.add(object.metadata.uid);
+      const key = placeText(object.metadata);
+      if (objects.get(key)?.metadata.uid === object.metadata.uid) drop(key);
+    },
+    get: (key) => objects.get(key),
+  };
+}
+
+/**
+ * Versions increase with each write to the cluster's store. After a restore they may be lower,
+ * which `list` handles.
+ */
+function isOlder(left: Named, right: Named): boolean {
+  return Number(left.metadata.resourceVersion) < Number(right.metadata.resourceVersion);
+}

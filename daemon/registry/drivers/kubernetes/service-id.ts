@@ -1,0 +1,91 @@
+// Ids of services. Kubernetes identifies a Service by namespace and name. Several services of the
+// common model may share one: the versions of a service. An id contains the place and the key, so
+// that it can be decoded without any memory: `shop:orders`, or `shop:orders:::1.2.3`.
+
+import { domainToASCII } from 'node:url';
+import {
+  serviceKeyText,
+  withoutVersion,
+  type ServiceKey,
+  type StringMap,
+} from '../../../model/service.ts';
+import { createServiceIds, usualKey } from '../../codec/service-ids.ts';
+
+const ownNamespaces = new Set(['kube-system', 'kube-public', 'kube-node-lease']);
+
+/** The place of a Service. */
+export interface Place {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface Identity {
+  readonly place: Place;
+  readonly key: ServiceKey;
+}
+
+const ids = createServiceIds<Pick<Identity, 'place'>>({
+  /** Annotations with the parts of the key. */
+  keys: {
+    app: 'app',
+    name: 'service',
+    version: 'version',
+    environment: 'environment',
+    domain: 'domain',
+    project: 'project',
+  },
+  // By default, the app of an application is its namespace, because that groups what belongs
+  // together.
+  usualKeyAt: ({ place: { namespace, name } }) => ({ ...usualKey, app: namespace, name }),
+  textsOf: ({ place: { namespace, name } }) => [namespace, name],
+  placeIn: ([namespace = '', name = '']) =>
+    namespace === '' || name === '' ? undefined : { place: { namespace, name } },
+});
+export const { serviceIdOf, parseServiceId } = ids;
+
+/** Returns the service of an object with this place and these annotations. */
+export function identityOf({ namespace, name }: Place, annotations: StringMap): Identity {
+  return ids.identityOf({ place: { namespace, name } }, annotations);
+}
+
+/** Returns the annotations that identify a service at its place. */
+export function identityAnnotations(identity: Identity): StringMap {
+  return ids.identityMetadata(identity, {});
+}
+
+/**
+ * Returns whether a Service belongs to the cluster itself, such as that of the API server. It is no
+ * application.
+ */
+export function isOfCluster({ namespace, name }: Place): boolean {
+  return ownNamespaces.has(namespace) || (namespace === 'default' && name === 'kubernetes');
+}
+
+/** Returns what all versions of a service have in common. They share one Service. */
+export function familyOf(key: ServiceKey): string {
+  return withoutVersion(serviceKeyText(key));
+}
+
+/** Longest name of a Service, in characters. */
+const longestName = 63;
+
+/**
+ * Converts a name to that of a Service. A name with other letters gets its form in DNS: `订单` becomes
+ * `xn--4kr132k`, which curl and browsers look up for `http://订单`.
+ */
+export function asServiceName(name: string): string {
+  const words = name.normalize('NFKC').replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, '-');
+  const plain = words.replaceAll(/^-|-$/g, '');
+  const inDns = /[^ -~]/.test(plain) ? domainToASCII(plain) : '';
+  return inDns === '' ? asObjectName(name) : inDns.slice(0, longestName).replace(/-+$/, '');
+}
+
+/** Converts a text to lower-case letters, digits and hyphens, starting with a letter. */
+export function asObjectName(text: string): string {
+  const plain = text
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9]+/g, '-')
+    .replaceAll(/^-+|-+$/g, '');
+  const named = /^[a-z]/.test(plain) ? plain : `s-${plain}`;
+  return named.slice(0, longestName).replace(/-+$/, '');
+}

@@ -1,0 +1,85 @@
+// Supports the Multi-Cluster Services API, if it is installed. Each of our Services gets a
+// ServiceImport, so that pods find applications of other sites as
+// `orders.apps.svc.clusterset.local`, too.
+
+import type { Outcome } from '../../result.ts';
+import type { Client } from './client.ts';
+import { manager, owner, placeText, type ServiceObject } from './wire.ts';
+
+const group = '/apis/multicluster.x-k8s.io';
+/** If the cluster lacks the API, it is asked again after this time. */
+const againMs = 300_000;
+
+/** Returns the path of the API in the version that this cluster prefers. */
+export async function findMultiCluster(client: Client): Promise<Outcome<string>> {
+  const found = await client.call('GET', group);
+  if (!found.ok) return found;
+  const { preferredVersion } = found.value as {
+    readonly preferredVersion?: { readonly version?: string };
+  };
+  return { ok: true, value: `${group}/${preferredVersion?.version ?? 'v1alpha1'}` };
+}
+
+interface ServiceImports {
+  /**
+   * Creates or updates the ServiceImport of one of our Services. Kubernetes removes it with the
+   * Service.
+   */
+  tell(service: ServiceObject, signal: AbortSignal): Promise<void>;
+}
+
+interface Import {
+  readonly metadata: { readonly labels?: Readonly<Record<string, string>> };
+}
+
+export function createServiceImports(client: Client, nowMs: () => number): ServiceImports {
+  let api: string | undefined;
+  let absentUntilMs = -Infinity;
+  const told = new Map<string, string>();
+  return {
+    async tell({ metadata, spec }, signal) {
+      if (api === undefined) {
+        if (nowMs() < absentUntilMs) return;
+        const found = await findMultiCluster(client);
+        if (found.ok) api = found.value;
+        else absentUntilMs = nowMs() + againMs;
+      }
+      const { namespace, name, uid } = metadata;
+      const isHeadless = spec.clusterIP === 'None' || spec.clusterIP === undefined;
+      const wanted = {
+        type: isHeadless ? 'Headless' : 'ClusterSetIP',
+        ...(isHeadless ? {} : { ips: [spec.clusterIP] }),
+        ports: spec.ports.map((port) => ({
+          name: port.name,
+          port: port.port,
+          protocol: port.protocol,
+        })),
+      };
+      const text = JSON.stringify([uid, wanted]);
+      const key = placeText(metadata);
+      if (api === undefined || told.get(key) === text) return;
+      const folder = `${api}/namespaces/${namespace}/serviceimports`;
+      const found = await client.call('GET', `${folder}/${name}`);
+      const there = found.ok ? (found.value as Import) : undefined;
+      // It belongs to another tool.
+      if (there !== undefined && there.metadata.labels?.[manager] !== owner) return;
+      const body = {
+        apiVersion: api.slice('/apis/'.length),
+        kind: 'ServiceImport',
+        metadata: {
+          ...there?.metadata,
+          name,
+          namespace,
+          labels: { [manager]: owner },
+          ownerReferences: [{ apiVersion: 'v1', kind: 'Service', name, uid }],
+        },
+        spec: wanted,
+      };
+      const written =
+        there === undefined
+          ? await client.call('POST', folder, body, signal)
+          : await client.call('PUT', `${folder}/${name}`, body, signal);
+      if (written.ok) told.set(key, text);
+    },
+  };
+}

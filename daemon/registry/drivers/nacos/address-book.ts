@@ -1,0 +1,365 @@
+// Knows who has which address in a service. Nacos identifies an HTTP registration only by its
+// address: a second one replaces the first, whoever wrote it, and a removal removes whatever is
+// there (README.md, "Whose is an address"). So a copy is written only to an address that is free or
+// its own. Otherwise it is put aside, at an address that nobody calls.
+
+import { sleep, type Clock } from '../../../support/clock.ts';
+import type { BackgroundWrites } from '../../writer/background-writes.ts';
+import type { KeyedLock } from '../../../support/keyed-lock.ts';
+import type { Outcome, Trouble } from '../../result.ts';
+import {
+  conflict,
+  done,
+  failedAs,
+  failedBy,
+  tooLarge,
+  type Failed,
+} from '../../http/write-failure.ts';
+import type { WriteResult } from '../../driver.ts';
+import type { NacosApi } from './api.ts';
+import {
+  comeForward,
+  idOf,
+  isCopy,
+  keyOf,
+  sameRegistration,
+  stampIn,
+  standsAside,
+} from './codec.ts';
+import { isAside, sameAddress } from './endpoints.ts';
+import type { Mirror } from './mirror.ts';
+import type { RecentWrites } from './recent-writes.ts';
+import { createServiceLists } from './service-lists.ts';
+import type { NacosInstance, ServicePlace } from './wire.ts';
+import type { Held } from './writes.ts';
+
+/** A copy to be written. */
+interface Settlement {
+  /** The copy at its own address. */
+  readonly wanted: NacosInstance;
+  /**
+   * The same copy at an address that nobody calls. Without it, nothing is written if the address of
+   * the copy is taken.
+   */
+  readonly aside?: NacosInstance;
+  /** The copy as it is registered now. */
+  readonly there: NacosInstance | undefined;
+}
+
+export interface AddressBook {
+  /** Returns the instances of the service: the server's list, updated with our recent writes. */
+  list(place: ServicePlace, signal: AbortSignal): Promise<Outcome<readonly NacosInstance[]>>;
+  /** Returns only the server's list, as soon as it contains our writes of the copies `ids`. */
+  shown(
+    place: ServicePlace,
+    ids: ReadonlySet<string>,
+    signal: AbortSignal,
+  ): Promise<Outcome<readonly NacosInstance[]>>;
+  /**
+   * Registers a copy at its own address, or aside if that is taken, and removes it from its
+   * previous address.
+   */
+  settle(settlement: Settlement, signal: AbortSignal): Promise<WriteResult<void>>;
+  /**
+   * Removes a copy. If another copy stands aside for its address, that one takes the address
+   * without a gap.
+   */
+  leave(
+    copy: NacosInstance,
+    list: readonly NacosInstance[],
+    signal: AbortSignal,
+  ): Promise<WriteResult<void>>;
+  /** Removes a copy that a server still lists after its removal, unless we have written to its address since. */
+  removeAgain(copy: NacosInstance): Promise<WriteResult<void>>;
+  /** Moves a copy that stands aside to its own address, if that is free now. */
+  advance(place: ServicePlace, id: string, signal: AbortSignal): Promise<WriteResult<void>>;
+}
+
+/** If a list does not contain a write yet, it is read again after this time. */
+const lookAgainMs = 50;
+/**
+ * After this time, all servers of a cluster should know of a removal. With a higher value, copies
+ * that a server still has are found later.
+ */
+const heardMs = 5_000;
+/** For this long, a server that has just started may not know instances that the others list. */
+const learningMs = 3_000;
+/** The most entries of `strangerSince`. Some are never looked up again. */
+const mostStrangers = 10_000;
+
+export interface AddressBookParts {
+  readonly api: NacosApi;
+  readonly mirror: Pick<Mirror, 'hasNativeAt'>;
+  readonly recent: RecentWrites;
+  readonly lock: KeyedLock;
+  readonly background: BackgroundWrites;
+  readonly clock: Clock;
+  /** Called when all servers should know that this copy was removed. */
+  readonly heard: (copy: NacosInstance) => void;
+}
+
+export function createAddressBook(parts: AddressBookParts): AddressBook {
+  const { api, mirror, recent, lock, clock } = parts;
+  const serviceList = createServiceLists(api);
+  /** A write that the fence refuses is no failure: the leader will find the same reason for it. */
+  const inBackground = async (
+    write: (signal: AbortSignal) => Promise<WriteResult<void>>,
+    asking?: AbortSignal,
+  ): Promise<WriteResult<void>> => {
+    const result = await parts.background.run(({ signal }) => write(signal), asking);
+    return result === 'fenced' ? done : result;
+  };
+  /** When we first noticed that a copy is listed although its own server does not know it. */
+  const strangerSince = new Map<string, number>();
+  /** Runs `work` with the locks of these copies. They are taken in order, because two copies may swap addresses. */
+  const alone = <T>(copies: readonly NacosInstance[], work: () => Promise<T>): Promise<T> => {
+    const keys = [...new Set(copies.map(addressLockOf))].sort();
+    return keys.reduce((inner, key) => () => lock.run(key, inner), work)();
+  };
+  /** Returns a copy as it is now. While it waited for the lock, it may have inherited its address. */
+  const present = (copy: NacosInstance): NacosInstance =>
+    isAside(copy) ? (recent.byId(copy, idOf(copy)) ?? copy) : copy;
+
+  const list: AddressBook['list'] = async (place, signal) => {
+    const listed = await serviceList(place, signal);
+    return listed.ok ? { ok: true, value: recent.over(place, listed.value) } : listed;
+  };
+
+  const register = async (
+    instance: NacosInstance,
+    signal: AbortSignal,
+  ): Promise<WriteResult<void>> => {
+    const written = await api.register(instance, signal);
+    if (!written.ok) return registrationFailed(written.trouble, `register ${idOf(instance)}`);
+    recent.registered(instance);
+    return done;
+  };
+
+  const deregister = async (
+    instance: NacosInstance,
+    signal: AbortSignal,
+  ): Promise<WriteResult<void>> => {
+    const removed = await api.deregister(instance, signal);
+    if (!removed.ok) return failedBy(removed.trouble, `remove ${idOf(instance)}`);
+    recent.removed(instance);
+    clock.after(heardMs, () => {
+      // Skip copies that were written again meanwhile.
+      if (recent.byId(instance, idOf(instance)) === undefined) parts.heard(instance);
+    });
+    return done;
+  };
+
+  const vacate: AddressBook['leave'] = (copy, all, signal) => {
+    const heir = recent.over(copy, all).find((each) => isHeir(each, copy));
+    return withdraw(copy, heir, signal);
+  };
+
+  /**
+   * Renews what is registered at the address of a copy, and returns whose it is. 3.2 and later do
+   * not say that, so the list tells, once it is newer than our last write there.
+   */
+  const renew = async (
+    copy: NacosInstance,
+    signal: AbortSignal,
+  ): Promise<Outcome<Held | undefined>> => {
+    const held = await api.renew(copy, signal);
+    if (!held.ok || held.value === undefined || held.value.intervalMs !== undefined) return held;
+    for (;;) {
+      const listed = await serviceList(copy, signal);
+      if (!listed.ok) return listed;
+      const isOurs = listed.value.some(
+        (each) => sameAddress(each, copy) && idOf(each) === idOf(copy),
+      );
+      if (isOurs) return { ok: true, value: { intervalMs: copy.intervalMs } };
+      if (!recent.isAt(copy)) return { ok: true, value: { intervalMs: 0 } };
+      await sleep(clock, lookAgainMs, signal);
+    }
+  };
+
+  /** Removes a copy, unless something else is registered at its address by now. */
+  const withdraw = async (
+    copy: NacosInstance,
+    heir: NacosInstance | undefined,
+    signal: AbortSignal,
+  ): Promise<WriteResult<void>> => {
+    let held = await renew(copy, signal);
+    const isElsewhere = held.ok && !isMarked(held.value, copy.intervalMs);
+    if (isElsewhere && (await api.isEdited(copy, signal))) await api.uncover(copy, signal);
+    if (held.ok && held.value === undefined) {
+      // The copy is listed, but its own server does not know it. That server has just started, and
+      // may still learn of it from the others.
+      if (!isStranger(copy)) return unsettled(copy);
+      // It did not. The others only believe this server, so it must know the copy before it can
+      // remove it.
+      held = await api.claim(copy, signal);
+    }
+    if (!held.ok) return failedBy(held.trouble, `look for ${idOf(copy)}`);
+    strangerSince.delete(keyOf(copy));
+    // An application has the address now, so the copy no longer exists.
+    if (!isMarked(held.value, copy.intervalMs)) return done;
+    if (heir === undefined) return deregister(copy, signal);
+    const taken = await register(comeForward(heir), signal);
+    return taken.ok ? deregister(heir, signal) : taken;
+  };
+
+  /** Returns whether the copy's own server has not known it for some time. */
+  const isStranger = (copy: NacosInstance): boolean => {
+    const nowMs = clock.monotonicMs();
+    const sinceMs = strangerSince.get(keyOf(copy)) ?? nowMs;
+    if (strangerSince.size >= mostStrangers) strangerSince.clear();
+    strangerSince.set(keyOf(copy), sinceMs);
+    return nowMs - sinceMs >= learningMs;
+  };
+
+  /**
+   * Moves a copy to its own address. Returns false if somebody else has that address, or if the
+   * copy has none.
+   */
+  const occupy = async (
+    wanted: NacosInstance,
+    there: NacosInstance | undefined,
+    signal: AbortSignal,
+  ): Promise<WriteResult<boolean>> => {
+    const isThere = there !== undefined && sameAddress(there, wanted);
+    if (isAside(wanted) && !isThere) return { ok: true, value: false };
+    if (mirror.hasNativeAt(wanted, wanted)) return giveWay(wanted, signal);
+    if (isThere && recent.isCovered(there)) await api.uncover(there, signal);
+    const claims = !isThere && wanted.enabled;
+    const held = await (claims
+      ? api.claim(wanted, signal)
+      : renew(isThere ? there : wanted, signal));
+    if (!held.ok) return registrationFailed(held.trouble, `register ${idOf(wanted)}`);
+    if (held.value !== undefined) {
+      const isOurs = isThere
+        ? isMarked(held.value, there.intervalMs)
+        : held.value.intervalMs === wanted.intervalMs;
+      if (!isOurs) return { ok: true, value: false };
+      // A claim that meets our earlier registration changes nothing, neither its content nor a list that lacks it.
+      const isNew = claims && !recent.isOurs(wanted);
+      if (isNew) recent.registered(wanted);
+      // If the content is equal, only the lease had to be renewed. Our memory of a write does not show that,
+      // because a starting server may have replaced it with older content.
+      const isEqual = isThere && sameRegistration(there, wanted) && !recent.isAt(there);
+      if (isNew || isEqual) return { ok: true, value: true };
+    }
+    const registered = await register(wanted, signal);
+    return registered.ok ? { ok: true, value: true } : registered;
+  };
+
+  /**
+   * Removes a copy if an application has the same address. A registration over gRPC does not
+   * replace the copy, so consumers would see both.
+   */
+  const giveWay = async (
+    wanted: NacosInstance,
+    signal: AbortSignal,
+  ): Promise<WriteResult<boolean>> => {
+    const all = await list(wanted, signal);
+    if (!all.ok) return failedBy(all.trouble, `read ${wanted.name}`);
+    const copy = all.value.find(
+      (each) => sameAddress(each, wanted) && isCopy(each) && idOf(each) === idOf(wanted),
+    );
+    const left = copy === undefined ? done : await withdraw(copy, undefined, signal);
+    return left.ok ? { ok: true, value: false } : left;
+  };
+
+  const settle: AddressBook['settle'] = async ({ wanted, aside, there }, signal) => {
+    const occupied = await occupy(wanted, there, signal);
+    if (!occupied.ok) return occupied;
+    const written = occupied.value ? wanted : aside;
+    if (written === undefined) return done;
+    const registered = occupied.value ? done : await register(written, signal);
+    if (!registered.ok || there === undefined || sameAddress(there, written)) return registered;
+    const all = await list(there, signal);
+    if (!all.ok) return failedBy(all.trouble, `read ${there.name}`);
+    // `occupy` may have removed it already, because an application has the same address.
+    const stands = all.value.some((each) => sameAddress(each, there) && idOf(each) === idOf(there));
+    return stands ? vacate(there, all.value, signal) : done;
+  };
+
+  return {
+    list,
+    settle(settlement, signal) {
+      const { wanted, there } = settlement;
+      return alone([wanted, there ?? wanted], () =>
+        settle({ ...settlement, there: there && present(there) }, signal),
+      );
+    },
+    leave: (copy, all, signal) => alone([copy], () => vacate(present(copy), all, signal)),
+    removeAgain: (copy) =>
+      alone([copy], async () =>
+        recent.isAt(copy) || recent.isOurs(copy)
+          ? done
+          : inBackground((signal) => withdraw(copy, undefined, signal)),
+      ),
+
+    async shown(place, ids, signal) {
+      for (;;) {
+        const listed = await serviceList(place, signal);
+        if (!listed.ok || recent.shownBy(place, ids, listed.value)) return listed;
+        await sleep(clock, lookAgainMs, signal);
+      }
+    },
+
+    async advance(place, id, asking) {
+      const all = await list(place, asking);
+      if (!all.ok) return failedBy(all.trouble, `read ${place.name}`);
+      const there = all.value.find((each) => idOf(each) === id);
+      if (there === undefined || !standsAside(there)) return done;
+      const move = async (signal: AbortSignal): Promise<WriteResult<void>> => {
+        // It may have been written or removed while it waited for the lock.
+        if (!recent.over(place, [there]).includes(there)) return done;
+        const stands = await occupy(comeForward(there), undefined, signal);
+        if (!stands.ok) return stands;
+        return stands.value ? deregister(there, signal) : done;
+      };
+      // This happens during renewals, which need no permit.
+      return alone([there], () => inBackground(move, asking));
+    },
+  };
+}
+
+/**
+ * Returns the key of the lock for a copy's own address. A copy that stands aside needs it too,
+ * because whoever leaves that address moves the copy there.
+ */
+function addressLockOf(copy: NacosInstance): string {
+  const { ip, port } = standsAside(copy) ? comeForward(copy) : copy;
+  return JSON.stringify([copy.project, copy.group, copy.name, ip, port]);
+}
+
+/** The caller tries again. By then, the copy is no longer listed, or its server knows it. */
+function unsettled(copy: NacosInstance): Failed {
+  return failedAs(
+    'server-error',
+    `${idOf(copy)} is listed, and the server that is responsible for it does not know it yet`,
+  );
+}
+
+/**
+ * Returns whether the registration has this mark. Returns true if the server does not return marks.
+ */
+export function isMarked(held: Held | undefined, intervalMs: number): boolean {
+  return held !== undefined && (held.intervalMs ?? intervalMs) === intervalMs;
+}
+
+/**
+ * Returns whether `each` is a copy of the same origin that stands aside because `copy` has its
+ * address.
+ */
+function isHeir(each: NacosInstance, copy: NacosInstance): boolean {
+  if (isAside(copy) || !standsAside(each) || idOf(each) === idOf(copy)) return false;
+  const sameOrigin = stampIn(each)?.originCluster === stampIn(copy)?.originCluster;
+  return sameOrigin && sameAddress(comeForward(each), copy);
+}
+
+/** Copies must be able to expire, so a service with persistent instances refuses them. */
+function registrationFailed(trouble: Trouble, what: string): Failed {
+  if (trouble.kind === 'refused') {
+    const { message } = trouble;
+    if (message.includes("can't register ephemeral instance"))
+      return conflict(`${what}: ${message}`);
+    if (message.includes("'Metadata' is illegal")) return tooLarge(`${what}: ${message}`);
+  }
+  return failedBy(trouble, what);
+}

@@ -1,0 +1,313 @@
+// Converts instances between Nacos and the common model (README.md, "What becomes of each field").
+
+import type { HealthCheck, Instance, InstanceStatus } from '../../../model/service.ts';
+import { leaseSecondsOf, type StringMap } from '../../../model/service.ts';
+import { readInstanceStamp, stampKeys } from '../../../model/stamp.ts';
+import { hostPort } from '../../../support/address.ts';
+import {
+  dataCenterFrom,
+  dataCenterText,
+  defaultHealthCheck,
+  healthFrom,
+  healthOfLease,
+  healthText,
+  listIn,
+  statuses,
+} from '../../codec/instance-fields.ts';
+import { interfaceIn } from '../../codec/dubbo.ts';
+import { sameEndpoints } from '../../codec/endpoints.ts';
+import { markForNacosSync } from '../../codec/nacos-sync.ts';
+import { contentTextOf, type ServiceContent } from '../../codec/service-content.ts';
+import { hash52 } from '../../../support/hash.ts';
+import { asideOf, dialOf, endpointsOf, isAside } from './endpoints.ts';
+import {
+  contentKeys,
+  leaseKeys,
+  lengthOf,
+  metadataToProperties,
+  nativeProperties,
+  propertiesToMetadata,
+  secureKey,
+} from './metadata-keys.ts';
+import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
+import { placeText, type NacosInstance, type ServicePlace } from './wire.ts';
+
+/** Limit of a server for all keys and values together (nacos.md, "Metadata"). */
+export const metadataLimit = 1_024;
+/**
+ * Reserved for the keys that identify the service, so that the lost properties depend only on the
+ * instance.
+ */
+const identityRoom = 96;
+/**
+ * Copies of Dubbo providers need more, because their service has another name there, and no group.
+ */
+function identityRoomOf(properties: StringMap): number {
+  const name = interfaceIn(properties);
+  if (name === undefined) return identityRoom;
+  const { application = '', group = '', version = '' } = properties;
+  return identityRoom + [name, application, group, version].join('').length;
+}
+/** Property that lists the omitted properties. */
+const lostKey = 'syncer-lost';
+const longestLost = 100;
+const usualCluster = 'DEFAULT';
+/**
+ * Cluster of copies that consumers must not see. What an operator saves for a copy belongs to its
+ * cluster, and would make it visible again.
+ */
+const hiddenCluster = 'hidden';
+
+/** Properties for Nacos settings that the common model lacks. */
+const nativeKeys = { weight: 'nacos-weight', cluster: 'nacos-cluster' } as const;
+
+/** Returns the instance in the common model. */
+export function decodeInstance(from: NacosInstance): Instance {
+  const { metadata } = from;
+  const identity = identityOf(from, metadata);
+  const base = { serviceId: serviceIdOf(identity), version: identity.key.version };
+  const modelled = metadata[contentKeys.id];
+  if (modelled === undefined) {
+    return {
+      ...base,
+      instanceId: idOf(from),
+      endpoints: endpointsOf(from, metadata),
+      hostName: from.ip,
+      status: nativeStatus(from),
+      properties: { ...fieldProperties(from), ...nativeProperties(metadata) },
+      healthCheck: nativeHealth(from),
+      dataCenterInfo: undefined,
+    };
+  }
+  return {
+    ...base,
+    instanceId: modelled,
+    endpoints: listIn(metadata[contentKeys.endpoints]) ?? endpointsOf(from, metadata),
+    hostName: metadata[contentKeys.hostName] ?? from.ip,
+    status: modelledStatus(from),
+    properties: metadataToProperties(metadata),
+    healthCheck: healthFrom(metadata[contentKeys.health]) ?? nativeHealth(from),
+    dataCenterInfo: dataCenterFrom(metadata[contentKeys.dataCenter]),
+  };
+}
+
+/**
+ * Returns the id of an instance in its service: the one that it was written with, or its address.
+ */
+export function idOf({ ip, port, cluster, metadata }: NacosInstance): string {
+  const said = metadata[contentKeys.id];
+  return said ?? `${hostPort(ip, port)}${cluster === usualCluster ? '' : `@${cluster}`}`;
+}
+
+/** Returns a text that identifies an instance in the whole registry. */
+export function keyOf(instance: NacosInstance): string {
+  return keyAt(instance, idOf(instance));
+}
+
+/** Returns `keyOf` the instance with this id in a service. */
+export function keyAt(place: ServicePlace, id: string): string {
+  return `${placeText(place)}\n${id}`;
+}
+
+/**
+ * Returns the registration of `instance` in the service `identity`, with as much of the service's
+ * `content` as fits. With `aside`, it gets an address that nobody calls, because its own is taken.
+ */
+export function encodeInstance(
+  instance: Instance,
+  identity: Identity,
+  content: ServiceContent | undefined,
+  aside = false,
+): NacosInstance {
+  const { instanceId, endpoints, status } = instance;
+  const dial = aside ? undefined : dialOf(endpoints);
+  const { ip, port } = dial ?? asideOf(instanceId);
+  const properties = propertiesToMetadata(instance.properties);
+  const secure: StringMap = dial?.secure === true ? { [secureKey]: 'true' } : {};
+  const said = endpointsOf({ ip, port }, { ...properties, ...secure });
+  const enabled = status === 'UP' && dial !== undefined;
+  const metadata: StringMap = {
+    ...properties,
+    ...secure,
+    ...identityMetadata(identity, properties),
+    ...ownMetadata(instance, {
+      endpoints: !sameEndpoints(said, endpoints),
+      hostName: instance.hostName !== ip,
+      status: !enabled,
+    }),
+  };
+  const weight = Number(instance.properties[nativeKeys.weight] ?? 1);
+  return {
+    ...identity.place,
+    ip,
+    port,
+    cluster: enabled ? clusterOf(instance) : hiddenCluster,
+    weight: weight >= 0 && weight <= 10_000 ? weight : 1,
+    healthy: true,
+    enabled,
+    ephemeral: true,
+    metadata: withContent(metadata, content),
+    intervalMs: markOf(instanceId, leaseMsOf(instance)),
+    leaseMs: leaseMsOf(instance),
+  };
+}
+
+/** Returns the metadata with as much of its service's content as fits. */
+export function withContent(metadata: StringMap, content: ServiceContent | undefined): StringMap {
+  const { [contentKeys.service]: _old, ...rest } = metadata;
+  if (content === undefined) return rest;
+  const room = metadataLimit - lengthOf(rest) - contentKeys.service.length;
+  const whole = { ...rest, [contentKeys.service]: contentTextOf(content, room) };
+  return lengthOf(whole) <= metadataLimit ? whole : rest;
+}
+
+/**
+ * Returns `instance` as the registry will return it. If the properties do not fit, the largest ones
+ * are left out and listed in `syncer-lost`. The registry sets service and version.
+ */
+export function normaliseInstance(instance: Instance): Instance {
+  const filled = { ...instance, healthCheck: instance.healthCheck ?? defaultHealthCheck };
+  const own = ownMetadata(filled, { endpoints: true, hostName: true, status: true });
+  const room =
+    metadataLimit -
+    identityRoomOf(filled.properties) -
+    secureKey.length -
+    'true'.length -
+    lengthOf(own);
+  const sizeOf = (properties: StringMap): number => lengthOf(propertiesToMetadata(properties));
+  let properties = filled.properties;
+  const lost: string[] = [];
+  if (sizeOf(properties) <= room) return filled;
+  const stamps = new Set<string>(Object.values(stampKeys));
+  const bySize = Object.entries(properties)
+    .filter(([key]) => !stamps.has(key) && key !== lostKey)
+    .sort(([left, a], [right, b]) => right.length + b.length - left.length - a.length);
+  for (const [key] of bySize) {
+    lost.push(key);
+    const gone = new Set(lost);
+    const rest = Object.entries(filled.properties).filter(([each]) => !gone.has(each));
+    const names = lost.sort().join(',').slice(0, longestLost);
+    properties = { ...Object.fromEntries(rest), [lostKey]: names };
+    if (sizeOf(properties) <= room) break;
+  }
+  return { ...filled, properties };
+}
+
+/** Returns whether both registrations have the same content. */
+export function sameRegistration(left: NacosInstance, right: NacosInstance): boolean {
+  return registrationText(left) === registrationText(right);
+}
+
+function registrationText(instance: NacosInstance): string {
+  const { ip, port, cluster, weight, enabled, ephemeral, metadata } = instance;
+  return JSON.stringify([ip, port, cluster, weight, enabled, ephemeral, sorted(metadata)]);
+}
+
+/** Returns whether the instance is a copy from another registry. */
+export function isCopy(instance: NacosInstance): boolean {
+  return stampIn(instance) !== undefined;
+}
+
+export function stampIn({ metadata }: NacosInstance): ReturnType<typeof readInstanceStamp> {
+  return readInstanceStamp(metadataToProperties(metadata));
+}
+
+/**
+ * Returns the cluster of the original, or `DEFAULT`, because some calls return only that one if a
+ * consumer names none.
+ */
+function clusterOf({ properties }: Pick<Instance, 'properties'>): string {
+  const said = properties[nativeKeys.cluster] ?? '';
+  return /^[\da-zA-Z-]{1,64}$/.test(said) ? said : usualCluster;
+}
+
+/**
+ * Returns a heartbeat interval that identifies the instance. It is the only field that the answer
+ * to a write contains, and it never comes from a cache.
+ */
+export function markOf(instanceId: string, leaseMs: number): number {
+  // Between half of the lease and the whole lease. Applications have much shorter intervals.
+  const half = Math.floor(leaseMs / 2);
+  return half + (hash52(instanceId) % (leaseMs - half));
+}
+
+function leaseMsOf(instance: Instance): number {
+  return Math.max(1, leaseSecondsOf(instance)) * 1_000;
+}
+
+/**
+ * Returns the metadata under our own keys. The flags in `written` are false if Nacos' own fields
+ * already contain the value.
+ */
+function ownMetadata(
+  instance: Instance,
+  written: { readonly endpoints: boolean; readonly hostName: boolean; readonly status: boolean },
+): StringMap {
+  const { instanceId, endpoints, hostName, status, dataCenterInfo } = instance;
+  const leaseMs = leaseMsOf(instance);
+  return {
+    [contentKeys.id]: instanceId,
+    ...(written.endpoints ? { [contentKeys.endpoints]: JSON.stringify(endpoints) } : {}),
+    ...(written.hostName ? { [contentKeys.hostName]: hostName } : {}),
+    ...(written.status ? { [contentKeys.status]: status } : {}),
+    [contentKeys.health]: healthText(instance.healthCheck ?? defaultHealthCheck),
+    ...(dataCenterInfo === undefined
+      ? {}
+      : { [contentKeys.dataCenter]: dataCenterText(dataCenterInfo) }),
+    [leaseKeys.interval]: String(markOf(instanceId, leaseMs)),
+    [leaseKeys.unhealthy]: String(leaseMs),
+    [leaseKeys.gone]: String(leaseMs),
+    ...(readInstanceStamp(instance.properties) === undefined ? {} : markForNacosSync),
+  };
+}
+
+/**
+ * Returns whether consumers see the instance. Nacos' own clients ignore instances without weight.
+ */
+export function isServing({ enabled, weight }: Pick<NacosInstance, 'enabled' | 'weight'>): boolean {
+  return enabled && weight > 0;
+}
+
+function nativeStatus(from: NacosInstance): InstanceStatus {
+  if (!isServing(from)) return 'OUTOFSERVICE';
+  return from.healthy ? 'UP' : 'DOWN';
+}
+
+/** A copy keeps its status if an operator hides it from consumers (README.md, "Status"). */
+function modelledStatus({ healthy, metadata }: NacosInstance): InstanceStatus {
+  const said = metadata[contentKeys.status];
+  if (said !== undefined && statuses.has(said)) return said as InstanceStatus;
+  return healthy ? 'UP' : 'DOWN';
+}
+
+function fieldProperties({ weight, cluster }: NacosInstance): StringMap {
+  return {
+    ...(weight === 1 ? {} : { [nativeKeys.weight]: String(weight) }),
+    ...(cluster === usualCluster ? {} : { [nativeKeys.cluster]: cluster }),
+  };
+}
+
+function nativeHealth({ intervalMs, leaseMs }: NacosInstance): HealthCheck {
+  const seconds = (ms: number): number => Math.max(1, Math.round(ms / 1_000));
+  return healthOfLease(seconds(intervalMs), seconds(leaseMs));
+}
+
+export function sorted(map: StringMap): readonly (readonly [string, string])[] {
+  return Object.entries(map).sort(([left], [right]) => (left < right ? -1 : 1));
+}
+
+/** Returns whether a copy stands aside because its address was taken. */
+export function standsAside(instance: NacosInstance): boolean {
+  const endpoints = listIn(instance.metadata[contentKeys.endpoints]);
+  return isAside(instance) && endpoints !== undefined && dialOf(endpoints) !== undefined;
+}
+
+/** Returns the registration that a copy that stands aside would have at its own address. */
+export function comeForward(aside: NacosInstance): NacosInstance {
+  const identity = identityOf(aside, aside.metadata);
+  const instance = encodeInstance(decodeInstance(aside), identity, undefined);
+  const text = aside.metadata[contentKeys.service];
+  if (text === undefined) return instance;
+  const metadata = { ...instance.metadata, [contentKeys.service]: text };
+  return lengthOf(metadata) <= metadataLimit ? { ...instance, metadata } : instance;
+}

@@ -1,0 +1,159 @@
+// The read calls of Nacos 3.x and 2.x, each with a decoder for its answer (nacos.md). The writes
+// are in writes.ts.
+
+import { objectOf } from '../../http/json.ts';
+import type { Call } from './client.ts';
+import {
+  decodeCounts,
+  decodeData,
+  decodeInstances,
+  decodeNamespaces,
+  type NacosInstance,
+  type Namespace,
+  type Page,
+  type ServiceCount,
+} from './wire.ts';
+
+/**
+ * A call, and the decoder of its answer. `decode` throws an `AnswerError` if the answer is invalid.
+ */
+export interface Question<T> {
+  readonly call: Call;
+  decode(body: unknown): T;
+}
+
+/** Which page of the services in a namespace to read. */
+export interface PageQuery {
+  readonly project: string;
+  readonly namespace: string;
+  /** Starts at 1. */
+  readonly number: number;
+  readonly size: number;
+  /** Patterns for the name and the group. If they are empty, all services match. */
+  readonly name: string;
+  readonly group: string;
+}
+
+/** What a server reports about itself. */
+export interface ServerState {
+  /** `undefined` if the server does not report it. */
+  readonly version: string | undefined;
+  /** Whether there are other servers, which learn of each write a moment later. */
+  readonly isOfCluster: boolean;
+}
+
+export interface Dialect {
+  instances(query: PageQuery): Question<Page<NacosInstance>>;
+  counts(query: PageQuery): Question<Page<ServiceCount>>;
+  namespaces(): Question<readonly Namespace[]>;
+  state(): Question<ServerState>;
+  /**
+   * Removes this metadata from what an operator has edited at the address. Their weight, and whether
+   * the instance is enabled, stay.
+   */
+  uncover(edited: NacosInstance, namespace: string): Question<void>;
+}
+
+/** Nacos 3.x. */
+export const dialect3: Dialect = {
+  instances: (query) => ({
+    call: read('/v3/admin/ns/service/list', { ...pageForm(query), withInstances: 'true' }),
+    decode: (body) => decodeInstances(decodeData(body), query.project),
+  }),
+  counts: (query) => ({
+    call: read('/v3/admin/ns/service/list', { ...pageForm(query), withInstances: 'false' }),
+    decode: (body) => decodeCounts(decodeData(body), query.project),
+  }),
+  namespaces: () => ({
+    call: read('/v3/admin/core/namespace/list', {}),
+    decode: (body) => decodeNamespaces(decodeData(body)),
+  }),
+  state: () => ({
+    call: read('/v3/admin/core/state', {}),
+    decode: (body) => stateIn(decodeData(body)),
+  }),
+  uncover: (edited, namespace) => ({
+    call: {
+      ...{ method: 'DELETE', path: '/v3/admin/ns/instance/metadata/batch', use: 'write' },
+      form: new URLSearchParams({ ...editedForm(edited, namespace), groupName: edited.group }),
+    },
+    decode: (body) => void decodeData(body),
+  }),
+};
+
+/** If asked for more services than exist, a 2.x server returns all of them in one answer. */
+const everything = { pageNo: '1', pageSize: '1000000' } as const;
+
+/** Nacos 2.2 to 2.5. */
+export const dialect2: Dialect = {
+  instances: (query) => ({
+    call: read('/v1/ns/catalog/services', {
+      ...pageForm(query),
+      ...everything,
+      withInstances: 'true',
+    }),
+    decode(body) {
+      const total = Array.isArray(body) ? body.length : 0;
+      const page = { totalCount: total, pagesAvailable: 1, pageItems: body };
+      return decodeInstances(page, query.project);
+    },
+  }),
+  counts: (query) => ({
+    call: read('/v1/ns/catalog/services', {
+      ...pageForm(query),
+      ...everything,
+      withInstances: 'false',
+    }),
+    decode(body) {
+      const { count, serviceList } = objectOf(body, 'answer');
+      const page = { totalCount: count, pagesAvailable: 1, pageItems: serviceList };
+      return decodeCounts(page, query.project);
+    },
+  }),
+  namespaces: () => ({
+    call: read('/v1/console/namespaces', {}),
+    decode: (body) => decodeNamespaces(objectOf(body, 'answer').data),
+  }),
+  state: () => ({ call: read('/v1/console/server/state', {}), decode: stateIn }),
+  uncover: (edited, namespace) => ({
+    call: {
+      ...{ method: 'DELETE', path: '/v1/ns/instance/metadata/batch', use: 'write' },
+      form: new URLSearchParams({
+        ...editedForm(edited, namespace),
+        serviceName: `${edited.group}@@${edited.name}`,
+      }),
+    },
+    decode: () => undefined,
+  }),
+};
+
+function editedForm(edited: NacosInstance, namespace: string): Record<string, string> {
+  const { name, ip, port, cluster, metadata } = edited;
+  return {
+    ...{ namespaceId: namespace, serviceName: name, consistencyType: 'ephemeral' },
+    instances: JSON.stringify([{ ip, port, clusterName: cluster, ephemeral: true }]),
+    metadata: JSON.stringify(Object.fromEntries(Object.keys(metadata).map((key) => [key, '']))),
+  };
+}
+
+function read(path: string, form: Readonly<Record<string, string>>): Call {
+  return { method: 'GET', path, form: new URLSearchParams(form), use: 'read' };
+}
+
+function pageForm({ namespace, number, size, name, group }: PageQuery): Record<string, string> {
+  return {
+    namespaceId: namespace,
+    pageNo: String(number),
+    pageSize: String(size),
+    ...(name === '' ? {} : { serviceNameParam: name, groupNameParam: group }),
+  };
+}
+
+function stateIn(state: unknown): ServerState {
+  const said = objectOf(state, 'state');
+  return {
+    version: typeof said.version === 'string' ? said.version : undefined,
+    // 2.x uses the second name.
+    isOfCluster: said.startup_mode === 'cluster' || said.standalone_mode === 'cluster',
+  };
+}

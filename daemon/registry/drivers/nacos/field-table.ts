@@ -1,0 +1,48 @@
+// How Nacos stores each field of the common model. README.md contains this as a table, and the
+// property tests check the codec against it.
+
+import { fieldTableOf, serviceRowsOf, type FieldRows } from '../../codec/field-rows.ts';
+
+export const instanceRows: FieldRows['instanceRows'] = [
+  {
+    field: 'serviceId',
+    survival: 'registry',
+    where:
+      'namespace (project), group (app), service name and `sy-v`, `sy-e`, `sy-a`, `sy-d`, `sy-p`, `sy-n`, those that differ from the defaults',
+  },
+  { field: 'instanceId', survival: 'exact', where: '`sy`' },
+  {
+    field: 'endpoints',
+    survival: 'exact',
+    where: '`ip`, `port` and `secure`; the whole list in `sy-ep` where these say less',
+  },
+  { field: 'hostName', survival: 'exact', where: '`sy-h` where it is not the address' },
+  { field: 'status', survival: 'exact', where: '`enabled`; all but UP is disabled and `sy-s`' },
+  {
+    field: 'properties',
+    survival: 'bounded',
+    where:
+      'metadata; the stamp is packed in `sy-from`; a key that the driver uses itself stands behind `sy-k:`',
+  },
+  {
+    field: 'healthCheck',
+    survival: 'filled',
+    where:
+      '`preserved.heart.beat.timeout` and `preserved.ip.delete.timeout` are the lease; the rest in `sy-l`; none is 30 s × 4',
+  },
+  { field: 'dataCenterInfo', survival: 'exact', where: '`sy-dc`' },
+  { field: 'version', survival: 'registry', where: 'of the service' },
+];
+
+export const serviceRows = serviceRowsOf({ survival: 'room', where: '`sy-svc` of each copy' });
+
+const words = {
+  exact: 'comes back as it was; what does not fit is refused',
+  bounded: 'comes back while all fit; the largest are lost first, and named in `syncer-lost`',
+  room: 'comes back while all of them fit into what the instance leaves; lost beyond',
+};
+
+/** Returns the table as Markdown. */
+export function fieldTable(): string {
+  return fieldTableOf('Nacos', { instanceRows, serviceRows }, words);
+}

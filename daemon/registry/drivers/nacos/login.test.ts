@@ -1,0 +1,60 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { Answer } from './client.ts';
+import { createTokenKeeper } from './login.ts';
+
+const address = { origin: 'http://a', basePath: '/nacos', shown: 'http://a/nacos' };
+const refused: Answer = { kind: 'refused', status: 403, code: '', message: 'unknown user' };
+const token = (accessToken: string): Answer => ({
+  kind: 'ok',
+  body: { accessToken, tokenTtl: 100 },
+});
+
+describe('a login token', () => {
+  beforeEach(() => vi.useFakeTimers({ toFake: ['performance'] }));
+  afterEach(() => vi.useRealTimers());
+
+  const keeper = (...answers: Answer[]) => {
+    let logins = 0;
+    const last = answers.at(-1) ?? refused;
+    const kept = createTokenKeeper({ name: 'nacos', password: 'p' }, async () => {
+      logins += 1;
+      return answers.shift() ?? last;
+    });
+    return { kept, logins: () => logins };
+  };
+
+  it('is requested again after a refusal, with growing pauses', async () => {
+    const { kept, logins } = keeper(refused);
+    const atSeconds: number[] = [];
+    for (let second = 0; second < 200; second += 1) {
+      const before = logins();
+      expect((await kept.get(address)).kind).toBe('trouble');
+      if (logins() > before) atSeconds.push(second);
+      vi.advanceTimersByTime(1_000);
+    }
+    expect(atSeconds).toEqual([0, 2, 6, 14, 30, 62, 122, 182]);
+  });
+
+  it('is used until it expires if its renewal is refused', async () => {
+    const { kept } = keeper(token('first'), refused);
+    expect(await kept.get(address)).toEqual({ kind: 'token', value: 'first' });
+    vi.advanceTimersByTime(90_000);
+    expect(await kept.get(address)).toEqual({ kind: 'token', value: 'first' });
+    vi.advanceTimersByTime(20_000);
+    expect((await kept.get(address)).kind).toBe('trouble');
+  });
+
+  it('is renewed once if a server refuses it, because another token does not add rights', async () => {
+    const { kept, logins } = keeper(token('first'), token('second'));
+    await kept.get(address);
+    expect(kept.forget(address, 'first')).toBe(true);
+    // Another call was still using the old token.
+    expect(kept.forget(address, 'first')).toBe(true);
+    expect(await kept.get(address)).toEqual({ kind: 'token', value: 'second' });
+    expect(kept.forget(address, 'first')).toBe(true);
+    expect(kept.forget(address, 'second')).toBe(false);
+    expect(logins()).toBe(2);
+    vi.advanceTimersByTime(10_000);
+    expect(kept.forget(address, 'second')).toBe(true);
+  });
+});

@@ -1,0 +1,125 @@
+// The metadata keys for everything that Nacos has no field for, and how to distinguish them from
+// those of an application. They are short, because all keys and values of an instance may have only
+// 1,024 characters together (nacos.md, "Metadata").
+
+import type { StringMap } from '../../../model/service.ts';
+import { stampKeys } from '../../../model/stamp.ts';
+import { nacosSyncKeys } from '../../codec/nacos-sync.ts';
+import { identityKeys } from './service-id.ts';
+
+export const contentKeys = {
+  /**
+   * The id. It marks an instance that was written from the common model. All its other keys are
+   * properties.
+   */
+  id: 'sy',
+  /** The packed stamp of a copy. */
+  from: 'sy-from',
+  endpoints: 'sy-ep',
+  hostName: 'sy-h',
+  status: 'sy-s',
+  health: 'sy-l',
+  dataCenter: 'sy-dc',
+  service: 'sy-svc',
+} as const;
+
+/** Spring Cloud Alibaba reads this key to know whether to use TLS. */
+export const secureKey = 'secure';
+
+/**
+ * Times in milliseconds: the heartbeat interval, when the server considers a silent instance
+ * unhealthy, and when it removes it.
+ */
+export const leaseKeys = {
+  interval: 'preserved.heart.beat.interval',
+  unhealthy: 'preserved.heart.beat.timeout',
+  gone: 'preserved.ip.delete.timeout',
+} as const;
+
+/** Prefix for a property whose key is one of ours. */
+const keptPrefix = 'sy-k:';
+
+const leases = new Set<string>(Object.values(leaseKeys));
+const ours = new Set<string>([
+  ...Object.values(contentKeys),
+  ...Object.values(identityKeys),
+  ...leases,
+  secureKey,
+]);
+/** Keys that a property cannot have in metadata that we write. */
+const taken = new Set<string>([...ours, ...nacosSyncKeys]);
+const packed = [
+  stampKeys.originCluster,
+  stampKeys.originService,
+  stampKeys.originInstance,
+  stampKeys.epoch,
+] as const;
+
+/**
+ * Returns properties as metadata. Those with our keys get a prefix, and a complete stamp is packed.
+ */
+export function propertiesToMetadata(properties: StringMap): StringMap {
+  const entries = Object.entries(properties);
+  const stamp = packed.map((key) => properties[key]);
+  if (stamp.some((part) => part === undefined)) return Object.fromEntries(entries.map(setAside));
+  const health = properties[stampKeys.originHealth];
+  const parts = health === undefined ? stamp : [...stamp, health];
+  const rest = entries.filter(([key]) => !isStampKey(key));
+  return Object.fromEntries([
+    ...rest.map(setAside),
+    [contentKeys.from, parts.map((part) => escaped(part ?? '')).join('|')],
+  ]);
+}
+
+/** Returns the properties in the metadata of an instance that was written from the common model. */
+export function metadataToProperties(metadata: StringMap): StringMap {
+  const own = Object.entries(metadata).flatMap(([key, value]): [string, string][] => {
+    if (taken.has(key)) return [];
+    return [[key.startsWith(keptPrefix) ? key.slice(keptPrefix.length) : key, value]];
+  });
+  return { ...Object.fromEntries(own), ...unpacked(metadata[contentKeys.from]) };
+}
+
+/** Returns the properties in the metadata of a native application. */
+export function nativeProperties(metadata: StringMap): StringMap {
+  const own = Object.entries(metadata).filter(
+    ([key]) => !leases.has(key) && (key === secureKey || !ours.has(key)),
+  );
+  return Object.fromEntries(own);
+}
+
+/**
+ * Returns the size of metadata: the number of characters, which a server counts, and more for
+ * characters beyond ASCII. Servers forward a write in the headers of a request, which are limited
+ * to 8 KB, and a Chinese character takes nine bytes there.
+ */
+export function lengthOf(metadata: StringMap): number {
+  const texts = Object.entries(metadata).flat();
+  const length = texts.reduce((sum, text) => sum + text.length, 0);
+  const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
+  return length + Math.ceil((bytes - length) / 5);
+}
+
+function setAside([key, value]: [string, string]): [string, string] {
+  return taken.has(key) || key.startsWith(keptPrefix) ? [keptPrefix + key, value] : [key, value];
+}
+
+function isStampKey(key: string): boolean {
+  return key === stampKeys.originHealth || (packed as readonly string[]).includes(key);
+}
+
+function unpacked(text: string | undefined): StringMap {
+  const parts = text?.split('|') ?? [];
+  if (parts.length !== packed.length && parts.length !== packed.length + 1) return {};
+  const keys = [...packed, stampKeys.originHealth];
+  return Object.fromEntries(parts.map((part, index) => [keys[index] ?? '', unescaped(part)]));
+}
+
+/** `|` is the separator, so it is replaced by `%p`. A percent sign is doubled. */
+function escaped(part: string): string {
+  return part.replaceAll('%', '%%').replaceAll('|', '%p');
+}
+
+function unescaped(part: string): string {
+  return part.replace(/%([%p])/g, (_all, mark) => (mark === 'p' ? '|' : '%'));
+}

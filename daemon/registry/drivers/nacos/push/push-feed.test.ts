@@ -1,0 +1,219 @@
+// Tests the push feed with servers that work correctly, and with others. Their messages are only
+// hints, and the feed always tries again.
+
+import { Buffer } from 'node:buffer';
+import { afterEach, describe, expect, it } from 'vitest';
+import { systemClock } from '../../../../support/clock.ts';
+import { silentLogger } from '../../../../support/logger.ts';
+import { seededRandom } from '../../../../support/random.ts';
+import { nacosSettings } from '../options.ts';
+import type { ServicePlace } from '../wire.ts';
+import { good, pushOf, startFakeNacos, type FakeNacos } from './fake-nacos.fixture.ts';
+import type { Message } from './envelope.ts';
+import { createPushFeed, type PushFeed } from './push-feed.ts';
+
+const limit = { timeout: 20_000 };
+const orders: ServicePlace = { project: 'default', group: 'DEFAULT_GROUP', name: 'orders' };
+const ending: (() => unknown)[] = [];
+
+afterEach(async () => {
+  for (const end of ending.splice(0).reverse()) await end();
+});
+
+async function server(...given: Parameters<typeof startFakeNacos>): Promise<FakeNacos> {
+  const fake = await startFakeNacos(...given);
+  ending.push(() => fake.close());
+  return fake;
+}
+
+/**
+ * Returns the server that pushes, then the other one. On a busy machine, the first server may have
+ * answered too late.
+ */
+function servingFirst(
+  feed: PushFeed,
+  [one, other]: readonly [FakeNacos, FakeNacos],
+): readonly [FakeNacos, FakeNacos] {
+  return feed.state.includes(String(one.port - 1)) ? [one, other] : [other, one];
+}
+
+interface Watched {
+  readonly feed: PushFeed;
+  readonly told: string[];
+}
+
+function feedAt(ports: readonly number[], more: object = {}, token?: string): Watched {
+  const settings = nacosSettings({
+    // The gRPC port is the HTTP port plus an offset. These servers have no HTTP port.
+    addresses: ports.map((port) => `http://127.0.0.1:${port - 1}/nacos`),
+    pushPortOffset: 1,
+    requestTimeoutMs: 500,
+    ...more,
+  });
+  const told: string[] = [];
+  const [first] = settings.addresses;
+  const feed = createPushFeed({
+    settings,
+    clock: systemClock,
+    random: seededRandom(1),
+    logger: silentLogger,
+    address: () => first!,
+    token: () => Promise.resolve(token),
+    events: {
+      changed: ({ project, name }) => told.push(`${project}/${name}`),
+      covering: () => told.push('covering'),
+      lost: () => told.push('lost'),
+    },
+  });
+  ending.push(() => feed.stop());
+  feed.want([orders]);
+  feed.start();
+  return { feed, told };
+}
+
+const typesOf = (messages: readonly Message[]): readonly string[] =>
+  messages.map(({ type }) => type);
+
+describe('a registry that pushes', () => {
+  it('gets a subscription for each service, with the login token, and a confirmation of each push', async () => {
+    const nacos = await server();
+    const { feed, told } = feedAt([nacos.port], {}, 'secret');
+    await expect.poll(() => feed.covers, limit).toBe(true);
+    const subscriptions = nacos.asked.filter(({ type }) => type === 'SubscribeServiceRequest');
+    expect(subscriptions.map(({ body }) => body)).toEqual([
+      {
+        namespace: 'public',
+        groupName: 'DEFAULT_GROUP',
+        serviceName: 'orders',
+        clusters: '',
+        subscribe: true,
+      },
+    ]);
+    nacos.say(pushOf('orders'));
+    nacos.say(pushOf('never-asked-for'));
+    nacos.say({ type: 'ClientDetectionRequest', body: { requestId: '8' } });
+    await expect.poll(() => nacos.heard.length, limit).toBe(4);
+    expect(typesOf(nacos.heard)).toEqual([
+      'ConnectionSetupRequest',
+      'NotifySubscriberResponse',
+      'NotifySubscriberResponse',
+      'ClientDetectionResponse',
+    ]);
+    expect(nacos.heard.at(-1)?.body).toMatchObject({ requestId: '8', success: true });
+    expect(told).toEqual(['covering', 'default/orders']);
+  });
+
+  it('gets a cancellation if a service is no longer wanted, because a subscription keeps its name alive', async () => {
+    const nacos = await server();
+    const { feed } = feedAt([nacos.port]);
+    await expect.poll(() => feed.covers, limit).toBe(true);
+    feed.want([]);
+    await expect
+      .poll(() => nacos.asked.at(-1)?.body, limit)
+      .toMatchObject({ serviceName: 'orders', subscribe: false });
+  });
+
+  it('does not cover the services if there are more than allowed subscriptions', async () => {
+    const nacos = await server();
+    const { feed, told } = feedAt([nacos.port], { pushSubscriptions: 1 });
+    feed.want([orders, { ...orders, name: 'billing' }]);
+    await expect.poll(() => told, limit).toEqual(['covering']);
+    expect(feed.covers).toBe(false);
+    const names = nacos.asked.map(({ body }) => body.serviceName);
+    expect(names).toContain('orders');
+    expect(names).not.toContain('billing');
+  });
+
+  it('can redirect the feed, which subscribes to everything again at the next server', async () => {
+    const servers = [await server(), await server()] as const;
+    const { feed, told } = feedAt(servers.map(({ port }) => port));
+    await expect.poll(() => feed.covers, limit).toBe(true);
+    const [first, second] = servingFirst(feed, servers);
+    first.say({
+      type: 'ConnectResetRequest',
+      body: { requestId: '9', serverIp: '127.0.0.1', serverPort: String(second.port - 1) },
+    });
+    await expect.poll(() => told, limit).toEqual(['covering', 'lost', 'covering']);
+    expect(typesOf(second.asked)).toContain('SubscribeServiceRequest');
+    expect(feed.state).toContain(String(second.port - 1));
+  });
+
+  it('is used again after an outage, during which the other one was used', async () => {
+    const servers = [await server(), await server()] as const;
+    const { feed, told } = feedAt(servers.map(({ port }) => port));
+    await expect.poll(() => feed.covers, limit).toBe(true);
+    const [first, second] = servingFirst(feed, servers);
+    first.close();
+    await expect.poll(() => told, limit).toEqual(['covering', 'lost', 'covering']);
+    await server(good, first.port);
+    second.close();
+    await expect.poll(() => told.length, limit).toBe(5);
+    expect(feed.covers).toBe(true);
+  });
+});
+
+describe('a registry that does not push correctly', () => {
+  it.each<[string, (request: Message) => Message | Buffer | undefined]>([
+    ['never answers', () => undefined],
+    ['answers garbage', () => Buffer.from('<html>')],
+    ['answers what is no object', () => ({ type: 'X', body: [] as never })],
+    ['refuses', () => ({ type: 'ErrorResponse', body: { resultCode: 500, errorCode: 403 } })],
+    [
+      'never knows the connection',
+      (request) =>
+        request.type === 'ServerCheckRequest'
+          ? good(request)
+          : { type: 'ErrorResponse', body: { resultCode: 500, errorCode: 301 } },
+    ],
+  ])('covers nothing if it %s, and is asked again later', async (_what, answer) => {
+    const nacos = await server(answer);
+    const { feed, told } = feedAt([nacos.port]);
+    const checks = (): number =>
+      nacos.asked.filter(({ type }) => type === 'ServerCheckRequest').length;
+    await expect.poll(checks, limit).toBeGreaterThan(1);
+    expect(feed.covers).toBe(false);
+    expect(feed.state).toContain(`127.0.0.1:${nacos.port - 1}`);
+    expect(told).toEqual([]);
+  });
+
+  it('does not prevent the feed from stopping if it never answers', async () => {
+    const nacos = await server(() => undefined);
+    const { feed } = feedAt([nacos.port], { requestTimeoutMs: 60_000 });
+    await expect.poll(() => nacos.asked.length, limit).toBe(1);
+    const sinceMs = performance.now();
+    await feed.stop();
+    expect(performance.now() - sinceMs).toBeLessThan(10_000);
+  });
+
+  it('covers nothing if it refuses a subscription', async () => {
+    const nacos = await server((request) =>
+      request.type === 'SubscribeServiceRequest'
+        ? { type: 'ErrorResponse', body: { resultCode: 403, message: 'no right' } }
+        : good(request),
+    );
+    const { feed, told } = feedAt([nacos.port]);
+    await expect.poll(() => feed.state, limit).toContain('no right');
+    expect(feed.covers).toBe(false);
+    expect(told).not.toContain('covering');
+  });
+
+  it.each([
+    ['garbage', Buffer.from('<html>')],
+    ['a push without a service', { type: 'NotifySubscriberRequest', body: {} }],
+  ])('is disconnected for a while if it sends %s', async (_what, message) => {
+    const nacos = await server();
+    const { feed, told } = feedAt([nacos.port]);
+    await expect.poll(() => feed.covers, limit).toBe(true);
+    nacos.say(message);
+    await expect.poll(() => told, limit).toEqual(['covering', 'lost', 'covering']);
+  });
+
+  it('can send unknown messages, which are ignored', async () => {
+    const nacos = await server();
+    const { feed, told } = feedAt([nacos.port]);
+    await expect.poll(() => feed.covers, limit).toBe(true);
+    nacos.say({ type: 'OfALaterVersionRequest', body: { requestId: '1' } });
+    nacos.say(pushOf('orders'));
+    await expect.poll(() => told, limit).toEqual(['covering', 'default/orders']);
+  });
+});

@@ -1,0 +1,234 @@
+// Keeps a connection to one server of the cluster, with a subscription to each service in the view.
+// A push is only a hint. HTTP calls show whether an instance exists (README.md, "Push").
+
+import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
+import { backoff } from '../../../../support/backoff.ts';
+import { sleep, type Clock } from '../../../../support/clock.ts';
+import type { Logger } from '../../../../support/logger.ts';
+import type { Random } from '../../../../support/random.ts';
+import { renewed } from '../../../../support/renewed-certificates.ts';
+import { trustSystemAuthorities } from '../../../../support/system-ca.ts';
+import { eachLimited } from '../../../each-limited.ts';
+import type { NacosAddress, NacosSettings } from '../options.ts';
+import { placeText, type ServicePlace } from '../wire.ts';
+import { openLink, type Link } from './link.ts';
+
+/**
+ * Parallel subscription requests. With a higher value, many services are covered sooner after a
+ * start.
+ */
+const parallel = 8;
+/** After a connection that lasted this long, the next one is opened without a long wait. */
+const goodAfterMs = 30_000;
+
+export interface PushEvents {
+  /** Something changed in this service. */
+  changed(place: ServicePlace): void;
+  /** All services are subscribed to on a new connection. Earlier changes were not reported. */
+  covering(): void;
+  /** The services are no longer covered. */
+  lost(): void;
+}
+
+export interface PushFeed {
+  /** Whether all wanted services are subscribed to, so that every change is reported. */
+  readonly covers: boolean;
+  /** For people: the server in use, or why there is none. */
+  readonly state: string;
+  start(): void;
+  /** Subscribes to these services. If there are too many, the first ones are preferred. */
+  want(places: readonly ServicePlace[]): void;
+  stop(): Promise<void>;
+}
+
+export interface PushFeedParts {
+  readonly settings: Pick<
+    NacosSettings,
+    'addresses' | 'namespace' | 'tls' | 'requestTimeoutMs' | 'pushPortOffset' | 'pushSubscriptions'
+  >;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly events: PushEvents;
+  /** Returns the server that HTTP calls use, because its lists contain what it pushes. */
+  address(): NacosAddress;
+  /** Returns the login token, or `undefined` if none is required. */
+  token(address: NacosAddress): Promise<string | undefined>;
+}
+
+/** Returns the feed. It connects after `start`. */
+export function createPushFeed(parts: PushFeedParts): PushFeed {
+  const { settings, clock, logger, events } = parts;
+  const waits = backoff({ initialMs: 1_000, maxMs: 60_000, factor: 2 }, parts.random);
+  const stopping = new AbortController();
+  const stopped = (): boolean => stopping.signal.aborted;
+  let wanted = new Map<string, ServicePlace>();
+  let beyond = 0;
+  const subscribed = new Map<string, ServicePlace>();
+  let link: Link | undefined;
+  /** Whether the first subscriptions on this connection are complete. */
+  let settled = false;
+  let running: Promise<void> | undefined;
+  /** The address of the connected server, for people. */
+  let served = '';
+  let state = 'not connected yet';
+
+  /** Logs why there is no push, once for each reason. */
+  const without = (reason: string): void => {
+    if (state !== reason) {
+      const found = `changes are found by polling alone`;
+      logger.warn(
+        { reason },
+        `no push from the registry (gRPC, port + ${settings.pushPortOffset}): ${found}`,
+      );
+    }
+    state = reason;
+  };
+
+  const subscribe = async (on: Link, place: ServicePlace, wants: boolean): Promise<void> => {
+    const { project, group, name } = place;
+    const namespace = project === 'default' ? settings.namespace : project;
+    await on.ask('SubscribeServiceRequest', {
+      namespace,
+      groupName: group,
+      serviceName: name,
+      clusters: '',
+      subscribe: wants,
+    });
+  };
+
+  let pumping = false;
+  /** Subscribes and unsubscribes until the subscriptions match `wanted`. */
+  const pump = async (): Promise<void> => {
+    const on = link;
+    if (pumping || on === undefined) return;
+    pumping = true;
+    try {
+      for (;;) {
+        const missing = [...wanted].filter(([key]) => !subscribed.has(key));
+        const needless = [...subscribed].filter(([key]) => !wanted.has(key));
+        if (missing.length + needless.length === 0) break;
+        // Noted before the request, so that an early push is recognised.
+        for (const [key, place] of missing) subscribed.set(key, place);
+        for (const [key] of needless) subscribed.delete(key);
+        await eachLimited(missing, parallel, ([, place]) => subscribe(on, place, true));
+        await eachLimited(needless, parallel, ([, place]) => subscribe(on, place, false));
+        if (link !== on) return;
+      }
+      if (settled) return;
+      settled = true;
+      state = `from ${served}`;
+      logger.info({ address: served }, 'the registry pushes its changes');
+      events.covering();
+    } catch (error) {
+      on.close(messageOf(error));
+    } finally {
+      pumping = false;
+      // Another connection was opened meanwhile.
+      if (link !== undefined && link !== on) void pump();
+    }
+  };
+
+  const connect = async (address: NacosAddress): Promise<Link> => {
+    const { hostname, port, protocol } = new URL(address.origin);
+    const httpPort = Number(port === '' ? (protocol === 'https:' ? 443 : 80) : port);
+    return openLink({
+      target: `${hostname}:${httpPort + settings.pushPortOffset}`,
+      credentials: credentialsFor(address, settings.tls),
+      timeoutMs: settings.requestTimeoutMs,
+      clock,
+      signal: stopping.signal,
+      async headers() {
+        const token = await parts.token(address);
+        return token === undefined ? {} : { accessToken: token };
+      },
+      changed({ group, name }) {
+        // A push does not contain its namespace.
+        for (const place of subscribed.values()) {
+          if (place.name === name && place.group === group) events.changed(place);
+        }
+      },
+    });
+  };
+
+  /** Tries the server in use first, then the others. */
+  const anyLink = async (first: NacosAddress): Promise<[Link, NacosAddress] | undefined> => {
+    const others = settings.addresses.filter((address) => address !== first);
+    const reasons: string[] = [];
+    for (const address of [first, ...others]) {
+      if (stopped()) return undefined;
+      try {
+        return [await connect(address), address];
+      } catch (error) {
+        reasons.push(`${address.shown}: ${messageOf(error)}`);
+      }
+    }
+    without(reasons.join('; '));
+    return undefined;
+  };
+
+  const run = async (): Promise<void> => {
+    let next: string | undefined;
+    while (!stopped()) {
+      const named = settings.addresses.find(({ origin }) => new URL(origin).host === next);
+      const found = await anyLink(named ?? parts.address());
+      next = undefined;
+      if (found !== undefined) {
+        const [opened, address] = found;
+        const sinceMs = clock.monotonicMs();
+        link = opened;
+        served = address.shown;
+        subscribed.clear();
+        void pump();
+        const end = await opened.ended;
+        link = undefined;
+        const told = settled;
+        settled = false;
+        next = end.next;
+        if (stopped()) return;
+        without(`${served}: ${end.detail}`);
+        if (told) events.lost();
+        if (clock.monotonicMs() - sinceMs >= goodAfterMs) waits.reset();
+      }
+      await sleep(clock, waits.nextMs(), stopping.signal).catch(() => undefined);
+    }
+  };
+
+  return {
+    get covers() {
+      return settled && beyond === 0;
+    },
+    get state() {
+      return state;
+    },
+    start() {
+      if (settings.pushSubscriptions > 0) running ??= run();
+    },
+    want(places) {
+      const most = places.slice(0, settings.pushSubscriptions);
+      beyond = places.length - most.length;
+      wanted = new Map(most.map((place) => [placeText(place), place]));
+      void pump();
+    },
+    async stop() {
+      stopping.abort();
+      await running;
+    },
+  };
+}
+
+/** Uses TLS if HTTP does, because a proxy that ends TLS for one usually does so for the other. */
+function credentialsFor({ origin }: NacosAddress, tls: NacosSettings['tls']): ChannelCredentials {
+  if (!origin.startsWith('https:')) return credentials.createInsecure();
+  const { ca, cert, key, insecure } = renewed(tls ?? {});
+  if (ca === undefined) trustSystemAuthorities();
+  const bytes = (pem: string | undefined): Buffer | null =>
+    pem === undefined ? null : Buffer.from(pem);
+  return credentials.createSsl(bytes(ca), bytes(key), bytes(cert), {
+    ...(insecure === true ? { rejectUnauthorized: false } : {}),
+  });
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,87 @@
+// Ids of services. Nacos identifies a service by namespace, group and name, without a version. Ids
+// look like `orders`, or `orders:shop::1.2.3:production` (registry/codec/service-ids.ts).
+
+import type { ServiceKey, StringMap } from '../../../model/service.ts';
+import { dubboServiceKey } from '../../codec/dubbo.ts';
+import { createServiceIds, usualKey } from '../../codec/service-ids.ts';
+import type { ServicePlace } from './wire.ts';
+
+/** A service, as its id describes it. */
+export interface Identity {
+  readonly place: ServicePlace;
+  readonly key: ServiceKey;
+}
+
+/** Metadata keys that identify the service of an instance. Applications can set them too. */
+export const identityKeys = {
+  version: 'sy-v',
+  environment: 'sy-e',
+  app: 'sy-a',
+  domain: 'sy-d',
+  project: 'sy-p',
+  // This key must be the last, so that ids without it remain valid.
+  name: 'sy-n',
+} as const;
+
+const defaultGroup = 'DEFAULT_GROUP';
+const defaultProject = 'default';
+/** What Nacos accepts as a group (nacos.md, "Checks"). */
+const groupPattern = /^[\w.:-]{1,128}$/;
+
+const ids = createServiceIds<Pick<Identity, 'place'>>({
+  keys: identityKeys,
+  // A group corresponds to an app.
+  usualKeyAt: ({ place: { project, group, name } }) => ({
+    ...{ ...usualKey, project, name },
+    app: group === defaultGroup ? usualKey.app : group,
+  }),
+  textsOf: ({ place: { project, group, name } }) => [
+    name,
+    group === defaultGroup ? '' : group,
+    project === defaultProject ? '' : project,
+  ],
+  placeIn([name = '', group = '', project = '']) {
+    if (name === '') return undefined;
+    return { place: { project: project || defaultProject, group: group || defaultGroup, name } };
+  },
+});
+export const { identityMetadata, serviceIdOf, parseServiceId } = ids;
+
+/** Returns the service of an instance with this place and metadata. */
+export function identityOf({ project, group, name }: ServicePlace, metadata: StringMap): Identity {
+  return ids.identityOf({ place: { project, group, name } }, metadata);
+}
+
+/**
+ * Returns where to create a service. `projects` are those with a namespace. A Dubbo service is
+ * created where its consumers look for it.
+ */
+export function identityFor(
+  service: ServiceKey & { readonly properties?: StringMap },
+  projects: readonly string[],
+): Identity {
+  const { domain, project, environment, app, name, version, properties } = service;
+  const ofDubbo = properties?.[dubboServiceKey];
+  const isGroup = groupPattern.test(app) && app !== 'default' && app !== defaultGroup;
+  return {
+    place: {
+      project: projects.includes(project) ? project : (projects[0] ?? defaultProject),
+      ...(ofDubbo === undefined
+        ? { group: isGroup ? app : defaultGroup, name }
+        : { group: defaultGroup, name: `providers:${ofDubbo}` }),
+    },
+    key: { domain, project, environment, app, name, version },
+  };
+}
+
+/**
+ * Returns why Nacos refuses this name of a service, or `undefined` if it does not (nacos.md,
+ * "Checks").
+ */
+export function nameProblem(name: string): string | undefined {
+  if (name === '') return 'it is empty';
+  if (name.length > 512) return `it has ${name.length} characters, at most 512 are taken`;
+  if (/[\s\u4e00-\u9fa5]/.test(name)) return 'white space and Chinese characters are refused';
+  if (name.startsWith('@') || name.includes('@@')) return "a leading '@' and '@@' separate groups";
+  return undefined;
+}

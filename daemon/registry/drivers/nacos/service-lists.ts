@@ -1,0 +1,33 @@
+// Shares the list of a service among concurrent callers. Every removal and every read-back needs it, and it is the
+// most expensive call: the more dead copies wait for their removal, the longer it is.
+
+import { createSharedRead } from '../../../support/single-flight.ts';
+import type { NacosApi } from './api.ts';
+import type { ServicePlace } from './wire.ts';
+
+type Listing = ReturnType<NacosApi['service']>;
+
+/** Returns a function whose results were read after its call. */
+export function createServiceLists(
+  api: Pick<NacosApi, 'service'>,
+): (place: ServicePlace, signal: AbortSignal) => Listing {
+  const shared = new Map<string, { readonly read: () => Listing; callers: number }>();
+  return async ({ project, group, name }, signal) => {
+    signal.throwIfAborted();
+    const key = JSON.stringify([project, group, name]);
+    const read = (): Listing => api.service({ project, group, name });
+    const list = shared.get(key) ?? { read: createSharedRead(read), callers: 0 };
+    shared.set(key, list);
+    list.callers += 1;
+    const aborted = Promise.withResolvers<never>();
+    const abort = (): void => aborted.reject(signal.reason);
+    signal.addEventListener('abort', abort);
+    try {
+      return await Promise.race([list.read(), aborted.promise]);
+    } finally {
+      signal.removeEventListener('abort', abort);
+      list.callers -= 1;
+      if (list.callers === 0) shared.delete(key);
+    }
+  };
+}

@@ -1,0 +1,221 @@
+// Reads a cluster as one registry. The server in use does not know every application: one that registers over HTTP
+// with `/v2` or `/v3` may be listed only by the server that it has called, for as long as it runs (README.md, "Clusters").
+
+import type { Clock, Timer } from '../../../support/clock.ts';
+import type { Outcome } from '../../result.ts';
+import type { NacosApi } from './api.ts';
+import { isCopy, keyOf } from './codec.ts';
+import type { NacosAddress } from './options.ts';
+import { placeText, type NacosInstance, type ServiceCount, type ServicePlace } from './wire.ts';
+
+/** The servers of a cluster agree one or two seconds after a write. A difference that is older is likely to last. */
+export const usualLagMs = 5_000;
+/** How often a service is read until then. With a higher value, removals are noticed later. */
+const againMs = 250;
+/**
+ * Another server may take this long, and three times as long as the one in use. A higher value lets a server that hangs
+ * delay changes, once.
+ */
+const patienceMs = 1_000;
+
+/** An application that another server lists, and the one in use does not, or only as unhealthy. */
+interface Elsewhere {
+  readonly instance: NacosInstance;
+  readonly sinceMs: number;
+  /** Set once its server has failed to answer. Until then, the application has time to register again. */
+  keptUntilMs?: number;
+}
+
+interface Other {
+  /** By `keyOf`. */
+  readonly lists: Map<string, Elsewhere>;
+  /** `away`: nobody waits for it. `asked`: the same, while a call finds out whether it is back. */
+  state: 'answers' | 'away' | 'asked';
+}
+
+export interface WholeClusterParts {
+  readonly api: Pick<NacosApi, 'all' | 'counts' | 'service'>;
+  readonly clock: Clock;
+  /** Returns the servers of the cluster that are not in use. */
+  others(): Promise<readonly NacosAddress[]>;
+  /** Called if a service has to be read again. */
+  changed(place: ServicePlace): void;
+  /** Called with a copy that another server lists, and the one in use does not. It is in no result. */
+  stray(copy: NacosInstance): void;
+}
+
+/** Like `NacosApi`, for all servers together. Only the server in use has to answer. */
+export class WholeCluster {
+  readonly #parts: WholeClusterParts;
+  readonly #others = new Map<NacosAddress, Other>();
+  /** By `keyOf`: applications that only the server in use lists. If it fails, they stay like those of any other. */
+  readonly #onlyHere = new Map<string, NacosInstance>();
+  /** By `placeText`. */
+  readonly #timers = new Map<string, Timer>();
+
+  constructor(parts: WholeClusterParts) {
+    this.#parts = parts;
+  }
+
+  /** Number of applications that have been listed only by other servers for some time. */
+  get elsewhere(): number {
+    const beforeMs = this.#parts.clock.monotonicMs() - usualLagMs;
+    const all = [...this.#others.values()].flatMap(({ lists }) => [...lists]);
+    return new Set(all.filter(([, { sinceMs }]) => sinceMs <= beforeMs).map(([key]) => key)).size;
+  }
+
+  all(project: string): Promise<Outcome<readonly NacosInstance[]>> {
+    return this.#instances(
+      (how) => this.#parts.api.all(project, how),
+      (instance) => instance.project === project,
+    );
+  }
+
+  service(place: ServicePlace): Promise<Outcome<readonly NacosInstance[]>> {
+    return this.#instances(
+      (how) => this.#parts.api.service(place, how),
+      (instance) => placeText(instance) === placeText(place),
+    );
+  }
+
+  /** The text of a count changes with the count of any server, and if one of them goes or comes. */
+  async counts(project: string): Promise<Outcome<readonly ServiceCount[]>> {
+    const { own, others } = await this.#ask((how) => this.#parts.api.counts(project, how));
+    if (!own.ok) return own;
+    const counts = new Map<string, ServiceCount>();
+    for (const [server, list] of [own.value, ...others.map(({ list }) => list)].entries()) {
+      for (const { place, text } of list ?? []) {
+        const key = placeText(place);
+        counts.set(key, { place, text: `${counts.get(key)?.text ?? ''} ${server}:${text}` });
+      }
+    }
+    return { ok: true, value: [...counts.values()] };
+  }
+
+  stop(): void {
+    for (const timer of this.#timers.values()) timer.cancel();
+  }
+
+  /** `covers` returns whether an instance is part of what `read` returns. */
+  async #instances(
+    read: Read<NacosInstance>,
+    covers: (instance: NacosInstance) => boolean,
+  ): Promise<Outcome<readonly NacosInstance[]>> {
+    const { own, others } = await this.#ask(read);
+    if (!own.ok || others.length === 0) return own;
+    const nowMs = this.#parts.clock.monotonicMs();
+    const here = new Map(own.value.map((instance) => [keyOf(instance), instance]));
+    const isElsewhere = (instance: NacosInstance): boolean => {
+      const twin = here.get(keyOf(instance));
+      return twin === undefined || (instance.healthy && !twin.healthy);
+    };
+    this.#noteOnlyHere(here, others, covers);
+    const value = [...own.value];
+    for (const { lists, list = [] } of others) {
+      const listed = new Set<string>();
+      for (const instance of list.filter(isElsewhere)) {
+        const key = keyOf(instance);
+        if (!isCopy(instance)) {
+          listed.add(key);
+          lists.set(key, { instance, sinceMs: lists.get(key)?.sinceMs ?? nowMs });
+        } else if (!here.has(key)) this.#parts.stray(instance);
+      }
+      for (const [key, { instance, sinceMs, keptUntilMs = nowMs }] of lists) {
+        if (!covers(instance)) continue;
+        const isKept = nowMs < keptUntilMs && isElsewhere(instance);
+        if (!isKept && !listed.has(key)) {
+          lists.delete(key);
+          continue;
+        }
+        value.push(instance);
+        // Nobody tells us when another server catches up, or a lease ends.
+        if (isKept || nowMs - sinceMs < usualLagMs) this.#readAgain(instance);
+      }
+    }
+    return { ok: true, value };
+  }
+
+  #noteOnlyHere(
+    here: ReadonlyMap<string, NacosInstance>,
+    others: readonly { readonly list: readonly NacosInstance[] | undefined }[],
+    covers: (instance: NacosInstance) => boolean,
+  ): void {
+    for (const [key, instance] of this.#onlyHere) {
+      if (covers(instance) && !here.has(key)) this.#onlyHere.delete(key);
+    }
+    if (others.some(({ list }) => list === undefined)) return;
+    const shared = new Set(others.flatMap(({ list = [] }) => list.map(keyOf)));
+    for (const [key, instance] of here) {
+      if (shared.has(key) || isCopy(instance)) this.#onlyHere.delete(key);
+      else this.#onlyHere.set(key, instance);
+    }
+  }
+
+  /** Returns a server that is not in use. Except at the start, a new one is the one that was in use until now. */
+  #otherAt(address: NacosAddress): Other {
+    const known = this.#others.get(address);
+    if (known !== undefined) return known;
+    const sinceMs = this.#parts.clock.monotonicMs();
+    const other: Other = { lists: new Map(), state: 'answers' };
+    for (const [key, instance] of this.#onlyHere) {
+      other.lists.set(key, { instance, sinceMs, keptUntilMs: sinceMs + instance.leaseMs });
+    }
+    this.#onlyHere.clear();
+    this.#others.set(address, other);
+    return other;
+  }
+
+  /** Asks the server in use, and then the others. The `list` of one that does not answer is `undefined`. */
+  async #ask<T>(read: Read<T>) {
+    const { clock } = this.#parts;
+    const beganMs = clock.monotonicMs();
+    const own = await read();
+    if (!own.ok) return { own, others: [] };
+    const limitMs = patienceMs + 3 * (clock.monotonicMs() - beganMs);
+    const addresses = await this.#parts.others();
+    for (const address of this.#others.keys()) {
+      if (!addresses.includes(address)) this.#others.delete(address);
+    }
+    const others = addresses.map(async (address) => {
+      const other = this.#otherAt(address);
+      const list = await this.#askOther(other, () => read({ address }), limitMs);
+      return { lists: other.lists, list };
+    });
+    return { own, others: await Promise.all(others) };
+  }
+
+  async #askOther<T>(
+    other: Other,
+    read: Read<T>,
+    limitMs: number,
+  ): Promise<readonly T[] | undefined> {
+    const { clock } = this.#parts;
+    if (other.state === 'away') {
+      other.state = 'asked';
+      void read().then(({ ok }) => (other.state = ok ? 'answers' : 'away'));
+    }
+    if (other.state !== 'answers') return undefined;
+    const late = Promise.withResolvers<undefined>();
+    const timer = clock.after(limitMs, () => late.resolve(undefined));
+    const answer = await Promise.race([read(), late.promise]).finally(() => timer.cancel());
+    if (answer?.ok === true) return answer.value;
+    other.state = 'away';
+    for (const each of other.lists.values()) {
+      each.keptUntilMs ??= clock.monotonicMs() + each.instance.leaseMs;
+    }
+    return undefined;
+  }
+
+  #readAgain({ project, group, name }: ServicePlace): void {
+    const place = { project, group, name };
+    const key = placeText(place);
+    if (this.#timers.has(key)) return;
+    const timer = this.#parts.clock.after(againMs, () => {
+      this.#timers.delete(key);
+      this.#parts.changed(place);
+    });
+    this.#timers.set(key, timer);
+  }
+}
+
+type Read<T> = (how?: { readonly address: NacosAddress }) => Promise<Outcome<readonly T[]>>;

@@ -1,0 +1,186 @@
+// Reads Nacos' JSON (nacos.md). Throws an `AnswerError` that names the place if an answer has the
+// wrong shape.
+
+import type { StringMap } from '../../../model/service.ts';
+import { AnswerError, emptyMap, listOf, objectOf, positive, type Json } from '../../http/json.ts';
+import { leaseKeys } from './metadata-keys.ts';
+
+/** The place of a service: a namespace (by its project), a group and a name. */
+export interface ServicePlace {
+  readonly project: string;
+  readonly group: string;
+  readonly name: string;
+}
+
+/**
+ * Returns the place of a service as one text. No name or group contains a line break (nacos.md,
+ * "Checks").
+ */
+export function placeText({ project, group, name }: ServicePlace): string {
+  return [project, group, name].join('\n');
+}
+
+/**
+ * The address of an instance in its service. A client can have only one instance at an address
+ * (README.md).
+ */
+export interface Address {
+  readonly ip: string;
+  readonly port: number;
+}
+
+/** An instance as a Nacos server lists it. */
+export interface NacosInstance extends ServicePlace, Address {
+  readonly cluster: string;
+  readonly weight: number;
+  readonly healthy: boolean;
+  /** False if consumers do not see it. */
+  readonly enabled: boolean;
+  readonly ephemeral: boolean;
+  readonly metadata: StringMap;
+  /** How often its owner intends to renew it. */
+  readonly intervalMs: number;
+  /** The server removes it this long after the last renewal. */
+  readonly leaseMs: number;
+}
+
+/** One page of the services in a namespace. */
+export interface Page<T> {
+  /** Number of services in the whole namespace. */
+  readonly total: number;
+  readonly pages: number;
+  /** `group@@name` of each service on this page, including those without instances. */
+  readonly services: readonly string[];
+  readonly items: readonly T[];
+}
+
+/** The number of instances of a service. */
+export interface ServiceCount {
+  readonly place: ServicePlace;
+  /** All instances and the healthy ones, as `3/2`. */
+  readonly text: string;
+}
+
+/** A namespace, with its name for people and its id for calls. */
+export interface Namespace {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** The defaults of a server if a registration contains no times (nacos.md, "Lease"). */
+const usualIntervalMs = 5_000;
+const usualLeaseMs = 30_000;
+
+/** Returns `data` of a successful answer of the v3 API. */
+export function decodeData(body: unknown): unknown {
+  const { code, message, data } = objectOf(body, 'answer');
+  if (code === 0) return data;
+  const said = typeof data === 'string' ? data : String(message);
+  throw new AnswerError(`code ${String(code)}: ${said.slice(0, 200)}`);
+}
+
+/**
+ * Nacos 3 keeps the addresses of its MCP servers here, as persistent instances. A copy would prevent
+ * another Nacos from creating an MCP server of that name.
+ */
+const mcpGroup = 'mcp-endpoints';
+
+/** Returns a page of services with their instances, without those that belong to Nacos itself. */
+export function decodeInstances(data: unknown, project: string): Page<NacosInstance> {
+  return decodePage(data, (service) => {
+    const place = {
+      project,
+      group: text(service, 'groupName'),
+      name: text(service, 'serviceName'),
+    };
+    const items = Object.entries(objectOf(service.clusterMap, 'clusterMap')).flatMap(
+      ([cluster, of]) =>
+        listOf(objectOf(of, 'cluster').hosts, 'hosts').map((host) =>
+          decodeHost(host, cluster, place),
+        ),
+    );
+    const isOwn = ({ ephemeral }: NacosInstance): boolean => place.group === mcpGroup && !ephemeral;
+    return { place, items: items.filter((each) => !isOwn(each)) };
+  });
+}
+
+/** Returns a page of services with the numbers of their instances. */
+export function decodeCounts(data: unknown, project: string): Page<ServiceCount> {
+  return decodePage(data, (service) => {
+    const place = { project, group: text(service, 'groupName'), name: text(service, 'name') };
+    const said = `${count(service, 'ipCount')}/${count(service, 'healthyInstanceCount')}`;
+    return { place, items: [{ place, text: said }] };
+  });
+}
+
+function decodePage<T>(
+  data: unknown,
+  decode: (service: Json) => { readonly place: ServicePlace; readonly items: readonly T[] },
+): Page<T> {
+  const page = objectOf(data, 'page');
+  const services: string[] = [];
+  const items: T[] = [];
+  for (const item of listOf(page.pageItems, 'pageItems')) {
+    const { place, items: own } = decode(objectOf(item, 'service'));
+    services.push(`${place.group}@@${place.name}`);
+    for (const each of own) items.push(each);
+  }
+  return {
+    total: count(page, 'totalCount'),
+    pages: count(page, 'pagesAvailable'),
+    services,
+    items,
+  };
+}
+
+/** Returns the namespaces that were created. Applications may use others. */
+export function decodeNamespaces(data: unknown): readonly Namespace[] {
+  return listOf(data, 'namespaces').map((each) => {
+    const said = objectOf(each, 'namespace');
+    return { id: text(said, 'namespace'), name: text(said, 'namespaceShowName') };
+  });
+}
+
+/** Decodes an instance. 2.x returns its times only in the metadata. */
+function decodeHost(value: unknown, cluster: string, place: ServicePlace): NacosInstance {
+  const host = objectOf(value, 'host');
+  // Over gRPC, a server accepts an instance without an address.
+  const ip = text({ ip: '', ...host }, 'ip');
+  const port = count(host, 'port');
+  const metadata = mapOf(host.metadata);
+  const said = (key: string): number | undefined => positive(Number(metadata[key]));
+  return {
+    ...place,
+    ip,
+    port,
+    cluster: typeof host.clusterName === 'string' ? host.clusterName : cluster,
+    weight: typeof host.weight === 'number' ? host.weight : 1,
+    healthy: (host.healthy ?? host.valid) !== false,
+    enabled: host.enabled !== false,
+    ephemeral: host.ephemeral !== false,
+    metadata,
+    intervalMs:
+      positive(host.instanceHeartBeatInterval) ?? said(leaseKeys.interval) ?? usualIntervalMs,
+    leaseMs: positive(host.ipDeleteTimeout) ?? said(leaseKeys.gone) ?? usualLeaseMs,
+  };
+}
+
+function text(json: Json, key: string): string {
+  const value = json[key];
+  if (typeof value !== 'string') throw new AnswerError(`${key} is no text`);
+  return value;
+}
+
+function count(json: Json, key: string): number {
+  const value = json[key];
+  if (!Number.isSafeInteger(value)) throw new AnswerError(`${key} is no whole number`);
+  return value as number;
+}
+
+function mapOf(value: unknown): StringMap {
+  if (value === undefined || value === null) return emptyMap;
+  const entries = Object.entries(objectOf(value, 'metadata'));
+  return Object.fromEntries(
+    entries.map(([key, each]) => [key, typeof each === 'string' ? each : JSON.stringify(each)]),
+  );
+}

@@ -1,0 +1,165 @@
+// Writes, renews and removes copies. Each address has one responsible server. Only that one keeps
+// its lease and informs the others, so every call has to reach it (README.md, "Clusters").
+
+import { AnswerError, objectOf } from '../../http/json.ts';
+import type { Question } from './dialect.ts';
+import type { Call } from './client.ts';
+import { decodeData, type Address, type NacosInstance, type ServicePlace } from './wire.ts';
+
+/** The registration at an address in a service. */
+export interface Held {
+  /**
+   * Its heartbeat interval, which identifies a copy (`markOf`). `undefined` if the server does not
+   * return it.
+   */
+  readonly intervalMs: number | undefined;
+}
+
+export interface Writes {
+  /** Whether the server forwards each call to the responsible one. */
+  readonly forwarded: boolean;
+  /** Registers an instance, and replaces any other at its address. */
+  register(instance: NacosInstance, namespace: string): Question<void>;
+  /** Registers an instance if its address is free. `undefined` if the server has no such call. */
+  claim(instance: NacosInstance, namespace: string): Question<Held | undefined> | undefined;
+  /** Renews the registration at the address. The answer is `undefined` if there is none. */
+  renew(target: ServicePlace & Address, namespace: string): Question<Held | undefined>;
+  /**
+   * Asks whether an operator has edited this copy. Then whoever has its address now is listed with
+   * its metadata. `undefined` if the server has no such call.
+   */
+  isEdited(copy: NacosInstance, namespace: string): Question<boolean> | undefined;
+  /** Removes the registration at the address, whoever wrote it over HTTP. */
+  deregister(target: ServicePlace & Address, namespace: string): Question<void>;
+}
+
+const beatGood = 10_200;
+const beatUnknown = 20_404;
+/**
+ * An operator's edit belongs to an address in one cluster, and a heartbeat may name any cluster.
+ * This one has no instances, so the answer shows the registration itself.
+ */
+const unedited = 'syncer';
+
+/**
+ * For versions up to 3.1. These calls are enabled by default, because applications with an SDK 1.x
+ * use them too.
+ */
+export const writes1: Writes = {
+  forwarded: true,
+  register: (instance, namespace) => ({
+    call: write('POST', '/v1/ns/instance', encodeRegistration(instance, namespace)),
+    decode: saysOk,
+  }),
+  claim: (instance, namespace) => {
+    const { group, name, ip, port, cluster, weight, metadata } = instance;
+    const beat = { serviceName: `${group}@@${name}`, ip, port, cluster, weight, metadata };
+    return beatOf(instance, namespace, { beat: JSON.stringify(beat) });
+  },
+  renew: (target, namespace) => beatOf(target, namespace, { clusterName: unedited }),
+  isEdited: (copy, namespace) => ({
+    call: beatCall(copy, namespace, { clusterName: copy.cluster }),
+    // The answer contains the edited interval even if nothing is registered over HTTP.
+    decode: (body) => Number(objectOf(body, 'answer').clientBeatInterval) === copy.intervalMs,
+  }),
+  deregister: (target, namespace) => ({
+    call: write('DELETE', '/v1/ns/instance', targetForm(target, namespace)),
+    decode: saysOk,
+  }),
+};
+
+function beatOf(
+  target: ServicePlace & Address,
+  namespace: string,
+  more: Readonly<Record<string, string>>,
+): Question<Held | undefined> {
+  return {
+    call: beatCall(target, namespace, more),
+    decode(body) {
+      const { code, clientBeatInterval } = objectOf(body, 'answer');
+      if (code === beatUnknown) return undefined;
+      if (code !== beatGood) throw new AnswerError(`code ${String(code)} to a renewal`);
+      return { intervalMs: Number(clientBeatInterval) };
+    },
+  };
+}
+
+function beatCall(
+  target: ServicePlace & Address,
+  namespace: string,
+  more: Readonly<Record<string, string>>,
+): Call {
+  return write('PUT', '/v1/ns/instance/beat', { ...targetForm(target, namespace), ...more });
+}
+
+const instanceUnknown = 21_003;
+
+/** For 3.2 and later, which have no `/v1`. The first of these versions do not forward writes. */
+export const writes3: Writes = {
+  forwarded: false,
+  register: (instance, namespace) => ({
+    call: write('POST', '/v3/client/ns/instance', encodeRegistration(instance, namespace)),
+    decode: isGood,
+  }),
+  claim: () => undefined,
+  isEdited: () => undefined,
+  renew: (target, namespace) => ({
+    call: write('POST', '/v3/client/ns/instance', {
+      ...targetForm(target, namespace),
+      heartBeat: 'true',
+    }),
+    decode(body) {
+      if (objectOf(body, 'answer').code === instanceUnknown) return undefined;
+      isGood(body);
+      return { intervalMs: undefined };
+    },
+  }),
+  deregister: (target, namespace) => ({
+    call: write('DELETE', '/v3/client/ns/instance', targetForm(target, namespace)),
+    decode: isGood,
+  }),
+};
+
+function write(method: Call['method'], path: string, form: Readonly<Record<string, string>>): Call {
+  return { method, path, form: new URLSearchParams(form), use: 'write' };
+}
+
+function isGood(body: unknown): void {
+  decodeData(body);
+}
+
+function saysOk(body: unknown): void {
+  if (body === 'ok') return;
+  throw new AnswerError(
+    `${(JSON.stringify(body) as string | undefined) ?? 'nothing'} instead of ok`,
+  );
+}
+
+export function encodeRegistration(
+  instance: NacosInstance,
+  namespace: string,
+): Readonly<Record<string, string>> {
+  return {
+    ...targetForm(instance, namespace),
+    clusterName: instance.cluster,
+    weight: String(instance.weight),
+    enabled: String(instance.enabled),
+    healthy: 'true',
+    metadata: JSON.stringify(instance.metadata),
+  };
+}
+
+/** Returns the fields that identify an instance. `/v1` also reads the group from the name. */
+function targetForm(
+  { group, name, ip, port }: ServicePlace & Address,
+  namespace: string,
+): Readonly<Record<string, string>> {
+  return {
+    namespaceId: namespace,
+    groupName: group,
+    serviceName: name,
+    ip,
+    port: String(port),
+    ephemeral: 'true',
+  };
+}

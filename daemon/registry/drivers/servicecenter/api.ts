@@ -1,0 +1,283 @@
+// The calls of ServiceCenter's v4 API that the driver uses (servicecenter.md §3 to §8). They
+// contain no decisions.
+
+import type { Instance, Schema, StringMap } from '../../../model/service.ts';
+import { AnswerError, decoded, listIn, objectOf } from '../../http/json.ts';
+import type { Outcome, Trouble } from '../../result.ts';
+import { createSharedRead } from '../../../support/single-flight.ts';
+import { findBodies, type AskedName } from './find-bodies.ts';
+import { isUnscoped, type Answer, type Call, type HttpClient } from './client.ts';
+import type { Tenant } from './options.ts';
+import { isAddressable } from './service-id.ts';
+import {
+  decodeInstance,
+  decodeInstances,
+  decodeSchemas,
+  decodeService,
+  decodeServices,
+  decodeTags,
+  type ListedService,
+} from './wire.ts';
+
+/** The result of a batch find for one name. */
+type FoundItem =
+  | { readonly kind: 'same' }
+  | { readonly kind: 'updated'; readonly rev: string; readonly instances: readonly unknown[] }
+  | { readonly kind: 'unknown-name' }
+  | { readonly kind: 'trouble'; readonly detail: string };
+
+/** Error codes that decisions depend on (servicecenter.md §2). */
+export const codes = {
+  invalid: '400001',
+  serviceConflict: '400010',
+  serviceGone: '400012',
+  hasInstances: '400013',
+  schemaFixed: '400015',
+  schemaMissing: '400016',
+  instanceGone: '400017',
+  hasConsumers: '400023',
+  versionGone: '400026',
+  quota: '400100',
+} as const;
+
+export interface ServiceCenterApi {
+  version(address?: string): Promise<Outcome<unknown>>;
+  /** Bypasses the cache, because properties and schema ids may be damaged there (§10). */
+  listServices(tenant: Tenant, address?: string): Promise<Outcome<readonly ListedService[]>>;
+  /**
+   * The same for repeated lists. With `isKnown`, returns `undefined` if the list is the same as the
+   * last one.
+   */
+  listAgain(
+    tenant: Tenant,
+    isKnown: boolean,
+  ): Promise<Outcome<readonly ListedService[] | undefined>>;
+  service(
+    tenant: Tenant,
+    serviceId: string,
+    noCache: boolean,
+    signal?: AbortSignal,
+  ): Promise<Outcome<ListedService | undefined>>;
+  /**
+   * Returns the items in the order of `names`. With `rev: '0'`, the server returns everything and
+   * bypasses its cache (§7).
+   */
+  batchFind(
+    tenant: Tenant,
+    names: readonly AskedName[],
+    noCache: boolean,
+  ): Promise<Outcome<readonly FoundItem[]>>;
+  /**
+   * Returns the instances of one service, bypassing the cache, or `undefined` if the service does
+   * not exist.
+   */
+  instances(
+    tenant: Tenant,
+    serviceId: string,
+    signal?: AbortSignal,
+  ): Promise<Outcome<Instance[] | undefined>>;
+  /** Returns the instance with exactly this id, bypassing the cache. */
+  instance(
+    tenant: Tenant,
+    serviceId: string,
+    instanceId: string,
+    signal?: AbortSignal,
+    use?: Call['use'],
+  ): Promise<Outcome<Instance | undefined>>;
+  tags(tenant: Tenant, serviceId: string, signal?: AbortSignal): Promise<Outcome<StringMap>>;
+  schemas(
+    tenant: Tenant,
+    serviceId: string,
+    ids: readonly string[],
+    signal?: AbortSignal,
+  ): Promise<Outcome<Schema[]>>;
+  /** Returns the registry's own totals of this tenant. This call is harmless (§10). */
+  statistics(
+    tenant: Tenant,
+    address?: string,
+  ): Promise<Outcome<{ readonly services: number; readonly instances: number }>>;
+  /** Returns the `cache` part of the dump, with all domains and projects. */
+  dump(): Promise<Outcome<Readonly<Record<string, unknown>>>>;
+  /** Sends any call below `/v4/{project}`. `path` begins with `/`. */
+  raw(
+    tenant: Tenant,
+    method: Call['method'],
+    path: string,
+    body?: string,
+    signal?: AbortSignal,
+  ): Promise<Answer>;
+}
+
+export function createApi(http: HttpClient): ServiceCenterApi {
+  /** By tenant. A reading of all services is for everybody who needs it at the same time. */
+  const lists = new Map<string, () => Promise<Outcome<readonly ListedService[]>>>();
+  const listNow = ({ domain, project }: Tenant): Promise<Outcome<readonly ListedService[]>> => {
+    const key = JSON.stringify([domain, project]);
+    const read = lists.get(key) ?? createSharedRead(() => api.listServices({ domain, project }));
+    lists.set(key, read);
+    return read();
+  };
+
+  /** Sends a call below `/v4/{project}`. */
+  const send = async (tenant: Tenant, call: Omit<Call, 'domain'>): Promise<Answer> => {
+    const path = `/v4/${encodeURIComponent(tenant.project)}${call.path}`;
+    const [, id] = /^\/registry\/microservices\/([^/?]+)/.exec(call.path) ?? [];
+    // Such a call would reach another route, or another service.
+    if (id !== undefined && !isAddressable(decodeURIComponent(id))) {
+      const message = `the id '${decodeURIComponent(id)}' cannot be used in a URL`;
+      return { kind: 'refused', status: 400, code: codes.invalid, message };
+    }
+    const answer = await http.call({ domain: tenant.domain, ...call, path });
+    if (!isUnscoped(answer) || id === undefined) return answer;
+    // The server says the same if it could not look, so the list decides.
+    const list = await listNow(tenant);
+    if (!list.ok) return list.trouble;
+    return list.value.some(({ serviceId }) => serviceId === decodeURIComponent(id))
+      ? { ...answer, status: 500 }
+      : { ...answer, status: 400, code: codes.serviceGone };
+  };
+
+  const get = (
+    tenant: Tenant,
+    path: string,
+    more: Pick<Call, 'large' | 'repeats' | 'signal' | 'address'> = {},
+  ): Promise<Answer> => send(tenant, { method: 'GET', path, use: 'read', ...more });
+  const serviceAt = (serviceId: string): string =>
+    `/registry/microservices/${encodeURIComponent(serviceId)}`;
+  const listPath = '/registry/microservices?noCache=1';
+  const bodyOf = findBodies();
+  const home: Tenant = { domain: 'default', project: 'default' };
+  const instances: ServiceCenterApi['instances'] = async (tenant, serviceId, signal) => {
+    const answer = await get(tenant, `${serviceAt(serviceId)}/instances?noCache=1`, {
+      large: true,
+      signal,
+    });
+    if (isRefusal(answer, codes.serviceGone)) return { ok: true, value: undefined };
+    return outcome(answer, (body) => decodeInstances(objectOf(body ?? {}, 'instances').instances));
+  };
+
+  const api: ServiceCenterApi = {
+    version: async (address) =>
+      outcome(await get(home, '/registry/version', { address }), (body) =>
+        objectOf(body, 'version'),
+      ),
+    async listServices(tenant, address) {
+      const answer = await get(tenant, listPath, { large: true, address });
+      return outcome(answer, (body) => decodeServices(body, tenant));
+    },
+    async listAgain(tenant, isKnown) {
+      const repeats = isKnown ? 'again' : 'anew';
+      const answer = await get(tenant, listPath, { large: true, repeats });
+      if (answer.kind === 'ok' && answer.isSame === true) return { ok: true, value: undefined };
+      return outcome(answer, (body) => decodeServices(body, tenant));
+    },
+    async service(tenant, serviceId, noCache, signal) {
+      const path = `${serviceAt(serviceId)}${noCache ? '?noCache=1' : ''}`;
+      const answer = await get(tenant, path, { signal });
+      if (isRefusal(answer, codes.serviceGone)) return { ok: true, value: undefined };
+      return outcome(answer, (body) =>
+        decodeService(objectOf(body, 'service answer').service, tenant),
+      );
+    },
+    async batchFind(tenant, names, noCache) {
+      const answer = await send(tenant, {
+        method: 'POST',
+        path: `/registry/instances/action?type=query${noCache ? '&noCache=1' : ''}`,
+        body: bodyOf(names),
+        use: 'read',
+        large: true,
+      });
+      return outcome(answer, (body) => decodeFound(body, names.length));
+    },
+    instances,
+    async instance(tenant, serviceId, instanceId, signal, use = 'read') {
+      const path = `${serviceAt(serviceId)}/instances/${encodeURIComponent(instanceId)}?noCache=1`;
+      const answer = await send(tenant, { method: 'GET', path, use, signal });
+      if (isRefusal(answer, codes.instanceGone) || isRefusal(answer, codes.serviceGone)) {
+        return { ok: true, value: undefined };
+      }
+      const one = outcome(answer, (body) =>
+        decodeInstance(objectOf(body, 'instance answer').instance),
+      );
+      if (!one.ok || one.value.instanceId === instanceId) return one;
+      // The server returned another instance, whose id begins with this one (§5). So search the
+      // list.
+      const all = await instances(tenant, serviceId, signal);
+      if (!all.ok) return all;
+      return { ok: true, value: all.value?.find((found) => found.instanceId === instanceId) };
+    },
+    tags: async (tenant, serviceId, signal) =>
+      outcome(await get(tenant, `${serviceAt(serviceId)}/tags?noCache=1`, { signal }), decodeTags),
+    schemas: async (tenant, serviceId, ids, signal) =>
+      outcome(
+        await get(tenant, `${serviceAt(serviceId)}/schemas?withSchema=1&noCache=1`, {
+          large: true,
+          signal,
+        }),
+        (body) => decodeSchemas(body, ids),
+      ),
+    statistics: async (tenant, address) =>
+      outcome(
+        await get(tenant, '/govern/microservices?options=statistics', { address }),
+        decodeStatistics,
+      ),
+    dump: async () =>
+      outcome(await get(home, '/admin/dump', { large: true }), (body) =>
+        objectOf(objectOf(body, 'dump').cache, 'dump.cache'),
+      ),
+    raw: (tenant, method, path, body, signal) =>
+      send(tenant, { method, path, use: 'write', body, signal }),
+  };
+  return api;
+}
+
+/** Returns whether the registry refused the call with this code. */
+export function isRefusal(answer: Answer | Trouble, code: string): boolean {
+  return answer.kind === 'refused' && answer.code === code;
+}
+
+/** Decodes a successful answer. If its shape is wrong, the trouble is `bad-answer`. */
+export function outcome<T>(answer: Answer, decode: (body: unknown) => T): Outcome<T> {
+  if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+  return decoded(() => decode(answer.body));
+}
+
+function decodeFound(body: unknown, count: number): readonly FoundItem[] {
+  const services = objectOf(objectOf(body, 'batch find').services, 'batch find services');
+  const items = new Array<FoundItem | undefined>(count);
+  const place = (index: unknown, item: FoundItem): void => {
+    if (typeof index !== 'number' || !Number.isInteger(index) || index < 0 || index >= count) {
+      throw new AnswerError(`batch find names item ${String(index)} of ${count}`);
+    }
+    items[index] = item;
+  };
+  for (const index of listIn(services.notModified, 'notModified')) place(index, { kind: 'same' });
+  for (const entry of listIn(services.updated, 'updated')) {
+    const { index, rev, instances } = objectOf(entry, 'updated');
+    if (typeof rev !== 'string' || rev === '') throw new AnswerError('batch find without rev');
+    place(index, { kind: 'updated', rev, instances: listIn(instances, 'instances') });
+  }
+  for (const entry of listIn(services.failed, 'failed')) {
+    const { indexes, error } = objectOf(entry, 'failed');
+    const { errorCode, errorMessage } = objectOf(error, 'failed.error');
+    const gone = errorCode === codes.serviceGone || errorCode === codes.versionGone;
+    const item: FoundItem = gone
+      ? { kind: 'unknown-name' }
+      : { kind: 'trouble', detail: `${String(errorCode)} ${String(errorMessage)}` };
+    for (const index of listIn(indexes, 'indexes')) place(index, item);
+  }
+  return Array.from(
+    items,
+    (item) => item ?? { kind: 'trouble', detail: 'left out of a batch find' },
+  );
+}
+
+function decodeStatistics(body: unknown): { services: number; instances: number } {
+  const statistics = objectOf(objectOf(body, 'statistics answer').statistics, 'statistics');
+  const count = (part: string): number => {
+    const value = objectOf(statistics[part] ?? {}, part).count ?? 0;
+    if (typeof value !== 'number') throw new AnswerError(`statistics.${part}.count is no number`);
+    return value;
+  };
+  return { services: count('services'), instances: count('instances') };
+}

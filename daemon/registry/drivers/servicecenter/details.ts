@@ -1,0 +1,123 @@
+// Reads tags and schema texts. No list contains them, so they are read for each service: if it is
+// new or its list entry has changed, if the dump shows other tags or summaries, and by a slow sweep
+// over all services.
+
+import type { Service, StringMap } from '../../../model/service.ts';
+import { listIn, objectOf } from '../../http/json.ts';
+import type { Outcome } from '../../result.ts';
+import type { ServiceCenterApi } from './api.ts';
+import type { Tenant } from './options.ts';
+import type { TenantView } from './tenant-view.ts';
+import type { ListedService } from './wire.ts';
+
+export type Details = Pick<Service, 'tags' | 'schemas'>;
+
+/** Reads tags and schemas of one service. */
+export async function readDetails(
+  api: ServiceCenterApi,
+  tenant: Tenant,
+  service: Pick<ListedService, 'serviceId' | 'schemaIds'>,
+  signal?: AbortSignal,
+): Promise<Outcome<Details>> {
+  const tags = await api.tags(tenant, service.serviceId, signal);
+  if (!tags.ok) return tags;
+  if (service.schemaIds.length === 0) return { ok: true, value: { tags: tags.value, schemas: [] } };
+  const schemas = await api.schemas(tenant, service.serviceId, service.schemaIds, signal);
+  if (!schemas.ok) return schemas;
+  return { ok: true, value: { tags: tags.value, schemas: schemas.value } };
+}
+
+/** The content of a dump for one tenant (servicecenter.md §8). */
+export interface DumpedTenant {
+  readonly tags: ReadonlyMap<string, StringMap>;
+  /** By service, the keys and revisions of its summaries as one text. */
+  readonly summaries: ReadonlyMap<string, string>;
+  /** `serviceId/instanceId` of every instance. */
+  readonly instances: ReadonlySet<string>;
+}
+
+/**
+ * Returns the part of a dump that belongs to `tenant`. Throws an `AnswerError` if its shape is
+ * wrong.
+ */
+export function readDump(cache: Readonly<Record<string, unknown>>, tenant: Tenant): DumpedTenant {
+  const tags = new Map<string, StringMap>();
+  const summaries = new Map<string, string>();
+  const instances = new Set<string>();
+  for (const { parts, value } of elements(cache.serviceTags, 'tags', tenant, 1)) {
+    // The dump omits the value of an empty map.
+    tags.set(parts[0] ?? '', objectOf(value ?? {}, 'dumped tags') as StringMap);
+  }
+  const revs = new Map<string, string[]>();
+  for (const { parts, rev } of elements(cache.summaries, 'schema-sum', tenant, 2)) {
+    const list = revs.get(parts[0] ?? '') ?? [];
+    list.push(`${parts[1] ?? ''}@${rev}`);
+    revs.set(parts[0] ?? '', list);
+  }
+  for (const [serviceId, list] of revs) summaries.set(serviceId, list.sort().join(' '));
+  for (const { parts } of elements(cache.instances, 'files', tenant, 2)) {
+    instances.add(parts.join('/'));
+  }
+  return { tags, summaries, instances };
+}
+
+/**
+ * Returns whether a 2.x that stores its data in a MongoDB made this dump. It contains only services and instances, with
+ * ids of the database instead of their own.
+ */
+export function isOfMongo(cache: Readonly<Record<string, unknown>>): boolean {
+  return cache.services !== undefined && cache.serviceIndexes === undefined;
+}
+
+/** Returns `domain/project` of all tenants in which an application has created a service. */
+export function tenantsIn(cache: Readonly<Record<string, unknown>>): ReadonlySet<string> {
+  const tenants = new Set<string>();
+  for (const element of listIn(cache.services, 'dump list')) {
+    const { key, value } = objectOf(element, 'dump element');
+    const [, tenant] = /\/ms\/files\/(.+)\/[^/]+$/.exec(String(key)) ?? [];
+    const { serviceName } = (value ?? {}) as { readonly serviceName?: unknown };
+    // Every ServiceCenter registers itself.
+    if (tenant !== undefined && serviceName !== 'SERVICECENTER') tenants.add(tenant);
+  }
+  return tenants;
+}
+
+/** Keys are `/cse-sr/{inst|ms}/{kind}/{domain}/{project}/...`. A domain may contain `/`. */
+function* elements(
+  list: unknown,
+  kind: string,
+  tenant: Tenant,
+  depth: number,
+): Generator<{ parts: readonly string[]; rev: string; value: unknown }> {
+  const head = `/${kind}/${tenant.domain}/${tenant.project}/`;
+  for (const element of listIn(list, 'dump list')) {
+    const { key, rev, value } = objectOf(element, 'dump element');
+    if (typeof key !== 'string') continue;
+    const start = key.indexOf(head);
+    if (start < 0) continue;
+    const parts = key.slice(start + head.length).split('/');
+    if (parts.length === depth) yield { parts, rev: String(rev), value };
+  }
+}
+
+/** Returns the services whose tags or summaries differ from the dump. */
+export function differingDetails(
+  view: TenantView,
+  dumped: DumpedTenant,
+  before: ReadonlyMap<string, string> | undefined,
+): readonly string[] {
+  const differing: string[] = [];
+  for (const [serviceId, { service }] of view.services) {
+    const summaries = dumped.summaries.get(serviceId) ?? '';
+    const moved = before !== undefined && (before.get(serviceId) ?? '') !== summaries;
+    if (moved || !sameTags(service.tags, dumped.tags.get(serviceId) ?? {})) {
+      differing.push(serviceId);
+    }
+  }
+  return differing;
+}
+
+function sameTags(left: StringMap, right: StringMap): boolean {
+  const keys = Object.keys(left);
+  return keys.length === Object.keys(right).length && keys.every((key) => left[key] === right[key]);
+}

@@ -1,0 +1,112 @@
+// Options for the etcd in which a ServiceCenter stores its data. With it, changes are noticed
+// sooner, but nothing depends on it: if it is unavailable, the driver logs that and continues
+// without it.
+
+import type { EtcdAccess } from '../../../support/etcd/client.ts';
+import { readRenewable } from '../../../support/renewed-certificates.ts';
+import type { DriverOption } from '../../plugin/definition.ts';
+import { WrongSetting } from '../../invalid-setting.ts';
+
+export const etcdOptions = {
+  etcd: {
+    type: 'list',
+    about: {
+      en: 'Addresses of the etcd that the ServiceCenter keeps its data in; changes are seen there at once',
+      'zh-CN': 'ServiceCenter 存放数据的 etcd 地址；由此可立即发现变更',
+    },
+  },
+  etcdUser: {
+    type: 'text',
+    about: {
+      en: 'User of that etcd; reading below /cse-sr/inst/files/ and /cse-sr/ms/files/ is enough',
+      'zh-CN': '该 etcd 的用户；只需 /cse-sr/inst/files/ 和 /cse-sr/ms/files/ 下的读权限',
+    },
+  },
+  etcdPassword: {
+    type: 'text',
+    secret: true,
+    about: { en: 'Password of that user', 'zh-CN': '该用户的密码' },
+  },
+  etcdCa: {
+    type: 'text',
+    about: {
+      en: 'PEM file of the authorities that the certificate of that etcd is checked against',
+      'zh-CN': '用于校验该 etcd 证书的 CA 文件（PEM）',
+    },
+  },
+  etcdCert: {
+    type: 'text',
+    about: {
+      en: 'PEM file of our certificate for that etcd',
+      'zh-CN': '访问该 etcd 的证书文件（PEM）',
+    },
+  },
+  etcdKey: {
+    type: 'text',
+    about: { en: 'PEM file of the key of that certificate', 'zh-CN': '该证书的私钥文件（PEM）' },
+  },
+} as const satisfies Readonly<Record<string, DriverOption>>;
+
+export type EtcdSettings = Partial<
+  Readonly<Record<Exclude<keyof typeof etcdOptions, 'etcd'>, string>>
+> & { readonly etcd?: readonly string[] };
+
+/**
+ * Returns how to connect to the etcd, or `undefined` if none is configured. Throws an error with
+ * the key, the value and how to correct it.
+ */
+export function etcdAccessOf(settings: EtcdSettings): EtcdAccess | undefined {
+  const { etcd = [], etcdUser: user, etcdPassword: password } = settings;
+  const endpoints = etcd.flatMap((text) => text.split(',')).map((text) => text.trim());
+  if (endpoints.length === 0) return undefined;
+  if ((user === undefined) !== (password === undefined)) {
+    const [missing, of] =
+      user === undefined ? ['etcdUser', 'etcdPassword'] : ['etcdPassword', 'etcdUser'];
+    throw new WrongSetting(missing, 'missing; a user has a name and a password', {
+      is: 'partner',
+      of,
+    });
+  }
+  if ((settings.etcdCert === undefined) !== (settings.etcdKey === undefined)) {
+    const [missing, of] =
+      settings.etcdCert === undefined ? ['etcdCert', 'etcdKey'] : ['etcdKey', 'etcdCert'];
+    throw new WrongSetting(missing, 'missing; a certificate and its key go together', {
+      is: 'partner',
+      of,
+    });
+  }
+  return {
+    endpoints: endpoints.map(endpointOf),
+    ...(user === undefined || password === undefined ? {} : { user, password }),
+    tls: {
+      ca: pemOf('etcdCa', settings.etcdCa),
+      cert: pemOf('etcdCert', settings.etcdCert),
+      key: pemOf('etcdKey', settings.etcdKey),
+    },
+  };
+}
+
+function endpointOf(text: string): string {
+  const address = text.includes('://') ? text : `http://${text}`;
+  const url = URL.canParse(address) ? new URL(address) : undefined;
+  if (url === undefined || !/^https?:$/.test(url.protocol) || !/^\/?$/.test(url.pathname)) {
+    throw new WrongSetting('etcd', `'${text}' is no address; write it as http://host:2379`, {
+      is: 'etcd-address',
+    });
+  }
+  return url.port === '' ? `${url.protocol}//${url.hostname}:2379` : url.origin;
+}
+
+function pemOf(name: string, file: string | undefined): string | undefined {
+  if (file === undefined) return undefined;
+  try {
+    return readRenewable(file);
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new WrongSetting(name, `${file} cannot be read: ${reason}`, {
+      is: 'readable',
+      file,
+      reason,
+    });
+  }
+}

@@ -1,0 +1,164 @@
+// Watches the etcd in which a ServiceCenter stores its data (servicecenter.md §17), to notice
+// changes at once. A change is only a hint, because the registry itself shows what is new or gone.
+// So an etcd that is unavailable, was restored or belongs to another registry only costs time.
+
+import { createHash } from 'node:crypto';
+import { backoff } from '../../../support/backoff.ts';
+import type { Clock, Timer } from '../../../support/clock.ts';
+import type { EtcdAccess, EtcdClient } from '../../../support/etcd/client.ts';
+import type { EtcdChange, EtcdWatch } from '../../../support/etcd/kv.ts';
+import type { Logger } from '../../../support/logger.ts';
+import type { Random } from '../../../support/random.ts';
+import { stampKeys } from '../../../model/stamp.ts';
+import type { Tenant } from './options.ts';
+
+const root = '/cse-sr';
+/** After a watch has ended, the next one is opened, with growing pauses. */
+const retry = { initialMs: 1_000, maxMs: 30_000, factor: 2 };
+/** Only copies contain this text. */
+const mark = Buffer.from(`"${stampKeys.originCluster}"`);
+
+/**
+ * How the etcd relates to the registry. `away`: it cannot be watched. `proven`: it contains the
+ * revisions that the registry reports. `open`: this is not known yet. `other`: it lacks what the
+ * registry has.
+ */
+export type EtcdStanding = 'away' | 'open' | 'proven' | 'other';
+
+export interface EtcdWatcherParts {
+  readonly access: EtcdAccess;
+  readonly tenants: readonly Tenant[];
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** Something changed in this service. */
+  changed(tenant: Tenant, serviceId: string): void;
+  /** Called when the watch starts. Earlier changes are not reported. */
+  started(): void;
+  /** Returns a client. If this is missing, the usual one is used. */
+  readonly connect?: ((access: EtcdAccess) => WatchedEtcd) | undefined;
+}
+
+export type WatchedEtcd = Pick<EtcdClient, 'watch' | 'read' | 'close'>;
+
+export interface EtcdWatcher {
+  start(): void;
+  stop(): void;
+  /**
+   * Compares the etcd with a service that has instances. `revision` is from a find in the registry.
+   */
+  compare(tenant: Tenant, serviceId: string, revision: string): Promise<void>;
+  readonly standing: EtcdStanding;
+}
+
+/** Returns the watcher. It sends no calls before `start`. */
+export function createEtcdWatcher(parts: EtcdWatcherParts): EtcdWatcher {
+  const { access, tenants, clock, logger } = parts;
+  const address = access.endpoints.join(', ');
+  const waits = backoff(retry, parts.random);
+  let client: WatchedEtcd | undefined;
+  let watches: EtcdWatch[] = [];
+  let timer: Timer | undefined;
+  let standing: EtcdStanding = 'away';
+  let stopped = false;
+  let told = '';
+  /**
+   * How many comparisons in a row showed that the etcd lacks what the registry has. After a single
+   * one, the last instance may have been removed meanwhile.
+   */
+  let lacking = 0;
+
+  /** Logs a state, unless it was the last one that was logged. */
+  const say = (state: string, detail: object, text: string): void => {
+    if (told === state) return;
+    told = state;
+    logger[state === 'watched' ? 'info' : 'warn']({ etcd: address, ...detail }, text);
+  };
+
+  const take = (tenant: Tenant, at: number, changes: readonly EtcdChange[]): void => {
+    if (standing === 'other') return;
+    const services = new Set<string>();
+    for (const change of changes) {
+      // Nobody waits for a copy, because it is ours or another syncer's.
+      const isCopy = change.type === 'put' && Buffer.from(change.value).includes(mark);
+      if (!isCopy) services.add(change.key.slice(at).split('/', 1)[0] ?? '');
+    }
+    for (const serviceId of services) if (serviceId !== '') parts.changed(tenant, serviceId);
+  };
+
+  const ended = (reason: string): void => {
+    for (const watch of watches) watch.stop();
+    watches = [];
+    standing = 'away';
+    if (stopped) return;
+    say(
+      'away',
+      { reason },
+      'the etcd of the registry cannot be watched: changes are seen by rounds',
+    );
+    timer?.cancel();
+    timer = clock.after(waits.nextMs(), () => void open());
+  };
+
+  const open = async (): Promise<void> => {
+    // Import it only if it is needed, because it is large.
+    const connect =
+      parts.connect ?? (await import('../../../support/etcd/client.ts')).createEtcdClient;
+    if (stopped) return;
+    client ??= connect(access);
+    const etcd = client;
+    let missing = tenants.length * 2;
+    const started = (): void => {
+      missing -= 1;
+      if (missing > 0) return;
+      waits.reset();
+      standing = 'open';
+      say('watched', {}, 'watching the etcd of the registry');
+      parts.started();
+    };
+    watches = tenants.flatMap((tenant) =>
+      ['inst', 'ms'].map((kind) => {
+        const prefix = `${root}/${kind}/files/${tenant.domain}/${tenant.project}/`;
+        return etcd.watch(prefix, 0, {
+          started,
+          changed: (changes) => take(tenant, prefix.length, changes),
+          ended: ({ reason }) => ended(reason),
+        });
+      }),
+    );
+  };
+
+  return {
+    start: () => void open(),
+    stop() {
+      stopped = true;
+      timer?.cancel();
+      ended('');
+      client?.close();
+    },
+    async compare({ domain, project }, serviceId, revision) {
+      if (client === undefined || standing === 'away') return;
+      const compared = watches;
+      const prefix = `${root}/inst/files/${domain}/${project}/${serviceId}/`;
+      try {
+        const { entries } = await client.read(prefix, 'keys');
+        const newest = Math.max(...entries.map(({ changedRevision }) => changedRevision));
+        // The registry calculates the revision in the same way (§7).
+        const own = createHash('sha1').update(`${newest}.${entries.length},`).digest('hex');
+        if (watches !== compared) return;
+        lacking = entries.length === 0 ? lacking + 1 : 0;
+        if (own === revision) standing = 'proven';
+        else standing = lacking > 1 ? 'other' : 'open';
+        if (standing !== 'other') return;
+        const text =
+          'this etcd lacks what the registry has: it is another one’s, and is not followed';
+        say('other', { serviceId }, text);
+      } catch (error) {
+        if (watches === compared) ended(error instanceof Error ? error.message : String(error));
+      }
+    },
+    get standing() {
+      return standing;
+    },
+  };
+}

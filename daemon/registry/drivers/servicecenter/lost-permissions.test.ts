@@ -1,0 +1,119 @@
+// A 2.x lists only the services that the labels of a role include. All others look deleted.
+
+import { expect, it } from 'vitest';
+import { silentLogger } from '../../../support/logger.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
+import type { RegistryCondition, RegistryMemory } from '../../driver.ts';
+import { createApi } from './api.ts';
+import type { Answer } from './client.ts';
+import { serviceCenterSettings } from './options.ts';
+import { createReader } from './source.ts';
+
+const ok = (body: unknown): Answer => ({ kind: 'ok', status: 200, body, summary: '' });
+const refused = (status: number, code: string): Answer => ({
+  ...{ kind: 'refused', status, code },
+  message: '',
+});
+
+/** Runs a syncer at a registry with the services `a` and `b`, which have one instance each. */
+function start(memory?: RegistryMemory, domains = ['default']) {
+  const clock = new VirtualClock();
+  const services = new Set(['a', 'b']);
+  const hidden = new Set<string>();
+  const asked: string[] = [];
+  const content = { rev: '1' };
+  const changed: string[] = [];
+  const api = createApi({
+    address: '',
+    close: async () => undefined,
+    async call({ path, body, domain }) {
+      reader.answered();
+      if (path.endsWith('/version')) return ok({ version: '2.2.0' });
+      if (path.endsWith('/microservices?noCache=1')) {
+        const listed = [...services].filter((id) => domain !== 'default' || !hidden.has(id));
+        return ok({ services: listed.map((id) => ({ serviceId: id, serviceName: id })) });
+      }
+      const [, id] = /\/microservices\/([^/?]+)/.exec(path) ?? [];
+      if (id !== undefined) {
+        if (!path.includes('/tags')) asked.push(id);
+        if (!services.has(id)) return refused(400, '400012');
+        if (domain === 'default' && hidden.has(id)) return refused(403, '403205');
+        return ok({ service: { serviceId: id, serviceName: id } });
+      }
+      if (!path.endsWith('?type=query') || body === '{}') return refused(403, '403205');
+      const { services: names } = JSON.parse(String(body)) as {
+        services: { service: { serviceName: string } }[];
+      };
+      const updated = names.map(({ service: { serviceName: serviceId } }, index) => ({
+        ...{ index, rev: content.rev },
+        instances: [{ serviceId, instanceId: '1', properties: content }],
+      }));
+      return ok({ services: { updated } });
+    },
+  });
+  const reader = createReader(
+    api,
+    serviceCenterSettings({
+      addresses: ['http://127.0.0.1:1'],
+      credentials: { token: 'narrow' },
+      tenants: domains.map((domain) => ({ domain, projects: ['default'] })),
+    }),
+    { clock, random: { next: () => 0.5 }, logger: silentLogger },
+    () => 'http://127.0.0.1:1',
+  );
+  let condition: RegistryCondition | undefined;
+  const removed: string[] = [];
+  reader.start(
+    {
+      condition: (now) => void (condition = now),
+      changed({ instances, removedInstances, removedServices }) {
+        changed.push(...instances.map(({ serviceId }) => serviceId));
+        removed.push(...[...removedInstances, ...removedServices].map((ref) => ref.serviceId));
+      },
+    },
+    memory,
+  );
+  const stateAfter = async (ms: number): Promise<unknown> => {
+    await clock.advanceAsync(ms);
+    return condition?.state === 'unknown' ? condition.reason : condition?.state;
+  };
+  return { services, hidden, asked, removed, changed, content, stateAfter };
+}
+
+const memory = { known: 4, exported: ['a/1', 'b/1'] };
+
+it('concludes nothing from services that its account may no longer read', async () => {
+  const site = start();
+  expect(await site.stateAfter(10_000)).toBe('answering');
+  site.hidden.add('b');
+  expect(await site.stateAfter(300_000)).toBe('refused-rights');
+  expect(site.removed).toEqual([]);
+});
+
+it('still follows everything else, also in other tenants', async () => {
+  const site = start(undefined, ['default', 'shop']);
+  await site.stateAfter(10_000);
+  site.hidden.add('b');
+  await site.stateAfter(60_000);
+  site.changed.length = 0;
+  site.content.rev = '2';
+  expect(await site.stateAfter(1_000)).toBe('refused-rights');
+  expect(site.changed.toSorted()).toEqual(['a', 'a', 'b', 'b']);
+  site.hidden.delete('b');
+  expect(await site.stateAfter(60_000)).toBe('answering');
+});
+
+it('concludes nothing if the account lost the right while no syncer was running', async () => {
+  const site = start(memory);
+  site.hidden.add('b');
+  expect(await site.stateAfter(10_000)).toBe('refused-rights');
+  site.hidden.delete('b');
+  expect(await site.stateAfter(10_000)).toBe('answering');
+});
+
+it('asks once about a service that was deleted while no syncer was running', async () => {
+  const site = start(memory);
+  site.services.delete('b');
+  expect(await site.stateAfter(10_000)).toBe('answering');
+  expect(site.asked).toEqual(['b']);
+});

@@ -1,0 +1,37 @@
+// The only write of a service's properties. ServiceCenter bases it on its cache. If a console has
+// damaged that (servicecenter.md §10), the write would delete the service's schema ids permanently.
+
+import type { StringMap } from '../../../model/service.ts';
+import type { WriteResult } from '../../driver.ts';
+import type { ServiceCenterApi } from './api.ts';
+import type { ListedService } from './wire.ts';
+import { done, failedAs, tooLarge } from '../../http/write-failure.ts';
+import { failedBy } from './write-failure.ts';
+
+/** Limit of the server for a body (§14), in bytes. */
+const limit = 3 * 1024;
+
+/** Replaces the properties of `there` (read past the cache), unless its schemas would be lost. */
+export async function putServiceProperties(
+  api: ServiceCenterApi,
+  there: ListedService,
+  properties: StringMap,
+  signal: AbortSignal,
+): Promise<WriteResult<void>> {
+  const what = `change properties of service ${there.name}`;
+  const body = JSON.stringify({ properties });
+  const bytes = Buffer.byteLength(body);
+  if (bytes > limit) return tooLarge(`${what}: ${bytes} bytes, the registry takes ${limit}`);
+  const cached = await api.service(there, there.serviceId, false, signal);
+  if (!cached.ok) return failedBy(cached.trouble, what);
+  if (cached.value !== undefined && cached.value.schemaIds.length < there.schemaIds.length) {
+    return failedAs(
+      'server-error',
+      `${what}: a console has emptied the registry's cache of it, and this write would make it ` +
+        'lose its schemas; restart the ServiceCenter',
+    );
+  }
+  const path = `/registry/microservices/${encodeURIComponent(there.serviceId)}/properties`;
+  const answer = await api.raw(there, 'PUT', path, body, signal);
+  return answer.kind === 'ok' ? done : failedBy(answer, what);
+}

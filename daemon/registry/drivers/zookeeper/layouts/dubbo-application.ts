@@ -1,0 +1,75 @@
+// Dubbo 3 at application level. `/services/<application>/<id>` contains the address of an instance,
+// and `/dubbo/metadata/<application>/<revision>` its interfaces. The complete metadata of a copy is
+// there (`storage-type: remote`), because consumers would otherwise ask the provider for it, which
+// other sites may not reach.
+
+import * as z from 'zod';
+import { markForNacosSync } from '../../../codec/nacos-sync.ts';
+import type { DubboUrl } from './dubbo-url.ts';
+import { writeCurator, type CuratorInstance } from './curator.ts';
+import { hash } from 'node:crypto';
+
+export const dubboClass = 'org.apache.dubbo.registry.zookeeper.ZookeeperInstance';
+
+/** The address of an application's own instance. */
+export interface DubboApplication {
+  readonly host: string;
+  readonly ports: ReadonlySet<number>;
+}
+
+const endpointsOf = z.array(z.object({ port: z.number() })).catch([]);
+
+export function readDubboApplication(from: CuratorInstance): DubboApplication {
+  const metadata = z.record(z.string(), z.unknown()).catch({}).parse(from.payload?.metadata);
+  const ports = new Set(typeof from.port === 'number' ? [from.port] : []);
+  try {
+    const { 'dubbo.endpoints': text = '[]' } = metadata;
+    for (const { port } of endpointsOf.parse(JSON.parse(z.string().parse(text)))) ports.add(port);
+  } catch {
+    // Without readable endpoints, only the port of the instance itself is known.
+  }
+  return { host: from.address ?? '', ports };
+}
+
+export interface ApplicationCopy {
+  readonly data: string;
+  readonly revision: string;
+  readonly metadata: string;
+}
+
+/** Returns a copy of the provider as an instance of `app`. Equal providers share their metadata. */
+export function writeDubboApplication(url: DubboUrl, app: string, id: string): ApplicationCopy {
+  const { protocol, host, port, path, parameters } = url;
+  const { interface: name = '', version = '', group = '' } = parameters;
+  const params = Object.fromEntries(
+    Object.entries(parameters).filter(
+      ([key]) => !key.startsWith('syncer-') && !(key in markForNacosSync),
+    ),
+  );
+  const key = `${group === '' ? '' : `${group}/`}${name}${version === '' ? '' : `:${version}`}:${protocol}`;
+  // Without a port, because that would override the port of the instance.
+  const service = {
+    name,
+    ...(group === '' ? {} : { group }),
+    ...(version === '' ? {} : { version }),
+    ...{ protocol, path, params },
+  };
+  const services = { [key]: service };
+  const revision = `syncer-${hash('sha1', JSON.stringify([app, services]), 'hex').slice(0, 16)}`;
+  return {
+    revision,
+    metadata: JSON.stringify({ app, revision, services }),
+    data: writeCurator({
+      ...{ name: app, id, address: host, port, sslPort: null, uriSpec: null },
+      payload: {
+        '@class': dubboClass,
+        ...{ id, name: app },
+        metadata: {
+          'dubbo.endpoints': JSON.stringify([{ port, protocol }]),
+          'dubbo.metadata.revision': revision,
+          'dubbo.metadata.storage-type': 'remote',
+        },
+      },
+    }),
+  };
+}

@@ -1,0 +1,131 @@
+// Dubbo's providers at interface level: `/dubbo/<interface>/providers/<URL>`. The name of the node
+// contains everything. The parameters of the URL become properties, with the names that Dubbo
+// itself uses in the metadata of other registries. So a provider is the same after a detour through
+// another kind of registry.
+
+import type { Instance, StringMap } from '../../../../model/service.ts';
+import { stampKeys, withoutStamp } from '../../../../model/stamp.ts';
+import { bracketed } from '../../../../support/address.ts';
+import { endpointPartsOf } from '../../../codec/endpoints.ts';
+import { dubboServiceKey, interfaceIn } from '../../../codec/dubbo.ts';
+import { markForNacosSync } from '../../../codec/nacos-sync.ts';
+import { nodeName } from '../records.ts';
+import { usualKey, versionFrom } from '../../../codec/service-ids.ts';
+import { nativeFrom, type Native } from './native.ts';
+
+/** A provider, as its URL describes it. */
+export interface DubboUrl {
+  readonly protocol: string;
+  readonly host: string;
+  readonly port: number;
+  readonly path: string;
+  readonly parameters: StringMap;
+}
+
+/** The parameter with the id of a copy. */
+const copyKey = 'syncer-copy';
+/** Returns `undefined` if the name is not the URL of a provider. */
+export function parseUrl(name: string): DubboUrl | undefined {
+  let url: string;
+  try {
+    url = decodeURIComponent(name.replaceAll('+', ' '));
+  } catch {
+    return undefined;
+  }
+  // Dubbo writes IPv6 addresses without brackets.
+  const match =
+    /^([a-z][a-z0-9+.-]*):\/\/(?:[^@/?]*@)?([^/?]+):(\d{1,5})\/([^?]*)(?:\?(.*))?$/i.exec(url);
+  const [, protocol = '', host = '', port = '', path = '', query = ''] = match ?? [];
+  if (match === null || Number(port) < 1 || Number(port) > 65_535) return undefined;
+  const pairs = query.split('&').flatMap((pair) => {
+    const at = pair.indexOf('=');
+    return at > 0 ? [[pair.slice(0, at), pair.slice(at + 1)] as const] : [];
+  });
+  return {
+    ...{ protocol, host: host.replace(/^\[|\]$/g, ''), port: Number(port), path },
+    parameters: Object.fromEntries(pairs),
+  };
+}
+
+/** Returns the id of a copy, encoded by `nodeName`, or `undefined` for a native. */
+export function copyIn(url: DubboUrl | undefined): string | undefined {
+  return url?.parameters[copyKey];
+}
+
+/** Returns `undefined` if the URL has another category than `providers`. */
+export function readProvider(url: DubboUrl, interfaceName: string): Native | undefined {
+  const { protocol, host, port, path, parameters } = url;
+  const { enabled, disabled, ...rest } = parameters;
+  const { application, version = '', group = '', category = 'providers' } = parameters;
+  if (category !== 'providers') return undefined;
+  const where = bracketed(host);
+  const known = versionFrom(version);
+  // For Dubbo, each group and each version is a service of its own, and a Nacos keeps them apart.
+  const parts = [interfaceName, group, known === version ? '' : version];
+  return nativeFrom({
+    key: {
+      ...usualKey,
+      app: application ?? usualKey.app,
+      name: parts.filter(Boolean).join('-'),
+      version: known,
+    },
+    sinceMs: Number(parameters.timestamp) || 0,
+    service: {
+      properties: { [dubboServiceKey]: `${interfaceName}:${version}:${group}` },
+    },
+    instance: {
+      // This id is the same after a restart of the provider.
+      instanceId: [`${where}:${port}`, protocol, group, version].join(':').replace(/:+$/, ''),
+      endpoints: [`${protocol}://${where}:${port}`],
+      hostName: host,
+      status: enabled === 'false' || disabled === 'true' ? 'OUTOFSERVICE' : 'UP',
+      properties: {
+        ...rest,
+        interface: interfaceName,
+        side: 'provider',
+        ...{ category, protocol, path },
+      },
+      healthCheck: undefined,
+      dataCenterInfo: undefined,
+    },
+  });
+}
+
+/**
+ * Returns the URL of a copy, or `undefined` if it is not a Dubbo provider. `nowMs` is the present
+ * time. A start time after it, from the clock of another site, is omitted, because consumers of 2.7
+ * would hardly call such a provider.
+ */
+export function urlOf(copy: Instance, nowMs: number): DubboUrl | undefined {
+  const properties = withoutStamp(copy.properties);
+  const interfaceName = interfaceIn(properties);
+  const { path, timestamp = '', protocol: _said, category: _all, ...rest } = properties;
+  const place = endpointPartsOf(copy.endpoints[0] ?? '');
+  if (place === undefined || interfaceName === undefined) return undefined;
+  const { scheme: protocol, host, port } = place;
+  const own = Object.entries(rest).filter(
+    // Properties that cannot be in a URL are not from a provider.
+    ([key, value]) => /^[^&=?#\s]+$/.test(key) && /^[^&?#]*$/.test(value),
+  );
+  return {
+    ...{ protocol, host, port },
+    path: path ?? interfaceName,
+    parameters: {
+      ...Object.fromEntries(own),
+      ...(Number(timestamp) > 0 && Number(timestamp) <= nowMs ? { timestamp } : {}),
+      ...(copy.status === 'UP' ? {} : { enabled: 'false' }),
+      ...markForNacosSync,
+      [stampKeys.originCluster]: copy.properties[stampKeys.originCluster] ?? '',
+      [copyKey]: nodeName(copy.instanceId),
+    },
+  };
+}
+
+/** Returns the URL as the name of a node. */
+export function urlText({ protocol, host, port, path, parameters }: DubboUrl): string {
+  const where = bracketed(host);
+  const query = Object.keys(parameters)
+    .sort()
+    .map((key) => `${key}=${parameters[key] ?? ''}`);
+  return encodeURIComponent(`${protocol}://${where}:${port}/${path}?${query.join('&')}`);
+}

@@ -1,0 +1,119 @@
+// java-chassis 3: `/servicecomb/registry/<environment>/<application>/<service>/<id>`.
+
+import * as z from 'zod';
+import type { Instance, InstanceStatus, Service, ServiceKey } from '../../../../model/service.ts';
+import { fitVersion } from '../../../codec/fit-version.ts';
+import { usualKey, versionFrom } from '../../../codec/service-ids.ts';
+import { writeCurator, type CuratorInstance } from './curator.ts';
+import { nativeFrom, type Native } from './native.ts';
+
+export const chassisClass = 'org.apache.servicecomb.registry.zookeeper.ZookeeperInstance';
+
+/** java-chassis stores this for an application without an environment. */
+const noEnvironment = 'production';
+/** In bytes. Longer contracts are omitted, because a Java client cannot read a node above 1 MB. */
+const longestSchemas = 512 * 1_024;
+
+const text = z.string().nullish();
+const texts = z.record(z.string(), z.coerce.string()).nullish();
+const payloadOf = z.object({
+  environment: text,
+  application: text,
+  serviceName: text,
+  version: text,
+  alias: text,
+  description: text,
+  dataCenterInfo: z.object({ name: text, region: text, availableZone: text }).nullish(),
+  endpoints: z.array(z.string()).nullish(),
+  schemas: texts,
+  properties: texts,
+  status: text,
+});
+
+/** Returns `undefined` if the payload has another format. */
+export function readChassis(from: CuratorInstance): Native | undefined {
+  const read = payloadOf.safeParse(from.payload);
+  if (!read.success) return undefined;
+  const { environment, application, serviceName, version, status, endpoints, ...said } = read.data;
+  const place = said.dataCenterInfo;
+  const schemas = Object.entries(said.schemas ?? {}).sort(([one], [other]) =>
+    one < other ? -1 : 1,
+  );
+  return nativeFrom({
+    key: {
+      ...usualKey,
+      environment: environment === noEnvironment ? '' : (environment ?? ''),
+      app: application ?? usualKey.app,
+      name: serviceName ?? from.name,
+      version: versionFrom(version ?? undefined),
+    },
+    sinceMs: from.registrationTimeUTC ?? 0,
+    service: {
+      alias: said.alias ?? '',
+      description: said.description ?? '',
+      schemas: schemas.map(([id, contract]) => ({ id, summary: '', text: contract })),
+    },
+    instance: {
+      instanceId: from.id,
+      endpoints: endpoints ?? [],
+      hostName: from.address ?? '',
+      status: statusFrom(status),
+      properties: said.properties ?? {},
+      healthCheck: undefined,
+      dataCenterInfo:
+        place == null
+          ? undefined
+          : {
+              name: place.name ?? '',
+              region: place.region ?? '',
+              availableZone: place.availableZone ?? '',
+            },
+    },
+  });
+}
+
+/** Returns the folders of a service. */
+export function chassisFolder({ environment, app, name }: ServiceKey): readonly string[] {
+  return [environment || noEnvironment, app, name];
+}
+
+/** Returns the node's data. */
+export function writeChassis(copy: Instance, service: Service, id: string): string {
+  const { name, app, version, alias, description } = service;
+  const contracts = service.schemas.flatMap(({ id: schema, text: contract }) =>
+    contract === undefined ? [] : [[schema, contract] as const],
+  );
+  const length = contracts.reduce((sum, [, contract]) => sum + Buffer.byteLength(contract), 0);
+  return writeCurator({
+    ...{ name, id, address: copy.hostName || '0.0.0.0', port: null, sslPort: null, uriSpec: null },
+    payload: {
+      '@class': chassisClass,
+      ...{ serviceId: null, instanceId: id, environment: service.environment || noEnvironment },
+      ...{ application: app, serviceName: name, alias: alias || null },
+      // Consumers compare the versions of all instances, and fail for those of applications, too, if
+      // one is no version for them.
+      version: fitVersion(version),
+      description: description || null,
+      dataCenterInfo: copy.dataCenterInfo ?? null,
+      endpoints: copy.endpoints,
+      schemas: length > longestSchemas ? {} : Object.fromEntries(contracts),
+      properties: copy.properties,
+      // java-chassis has no OUTOFSERVICE, and could not read the node.
+      status: copy.status === 'OUTOFSERVICE' ? 'DOWN' : copy.status,
+    },
+  });
+}
+
+function statusFrom(status: string | null | undefined): InstanceStatus {
+  switch (status) {
+    case 'UP':
+    case 'STARTING':
+    case 'TESTING':
+      return status;
+    case null:
+    case undefined:
+      return 'UP';
+    default:
+      return 'DOWN';
+  }
+}

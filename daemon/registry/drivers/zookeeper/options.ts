@@ -1,0 +1,150 @@
+// The options of the driver for ZooKeeper.
+
+import type { ConnectionOptions } from 'node:tls';
+import { renewed } from '../../../support/renewed-certificates.ts';
+import { trustSystemAuthorities } from '../../../support/system-ca.ts';
+import { ownersWaitMs, requestTimeoutMs } from '../../default-options.ts';
+import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
+import { parseConnectString, serverText } from './client/connect-string.ts';
+import type { Roots } from './content.ts';
+import { layoutNames, type LayoutName } from './projection.ts';
+import { WrongSetting } from '../../invalid-setting.ts';
+
+export const zookeeper = {
+  kind: 'zookeeper',
+  title: { en: 'ZooKeeper' },
+  address: { usual: 'http://127.0.0.1:2181', path: true },
+  login: ['account'],
+  options: {
+    layouts: {
+      type: 'list',
+      default: [],
+      about: {
+        en: `For which applications copies are written (${layoutNames.join(', ')}); none named: for those that are found there`,
+        'zh-CN': `为哪些应用写入同步实例（${layoutNames.join('、')}）；未指定时按该处实际存在的应用`,
+      },
+    },
+    dubboRoot: {
+      type: 'text',
+      default: '/dubbo',
+      about: { en: 'Folder of Dubbo (its `group`)', 'zh-CN': 'Dubbo 的目录（其 `group`）' },
+    },
+    servicesRoot: {
+      type: 'text',
+      default: '/services',
+      about: {
+        en: 'Folder of Spring Cloud, and of Dubbo 3 at application level',
+        'zh-CN': 'Spring Cloud 以及 Dubbo 3 应用级注册的目录',
+      },
+    },
+    chassisRoot: {
+      type: 'text',
+      default: '/servicecomb/registry',
+      about: { en: 'Folder of java-chassis 3', 'zh-CN': 'java-chassis 3 的目录' },
+    },
+    ownRoot: {
+      type: 'text',
+      default: '/servicecenter-syncer',
+      about: {
+        en: 'Folder of the syncer’s own notes; the same for all syncers of this ZooKeeper',
+        'zh-CN': '同步器自身记录的目录；同一 ZooKeeper 的所有同步器相同',
+      },
+    },
+    requestTimeoutMs,
+    ownersWaitMs,
+  },
+} as const satisfies KindDescription;
+
+export type ZooKeeperSettings = Omit<SettingsOf<typeof zookeeper>, 'layouts'> & {
+  /** `host:port,host:port/folder`. */
+  readonly servers: string;
+  /** `undefined` for plain TCP. */
+  readonly secure: (() => ConnectionOptions) | undefined;
+  readonly roots: Roots;
+  readonly layouts: readonly LayoutName[];
+};
+
+/** Throws an error that names the key, the value and the remedy. */
+export function zookeeperSettings(given: unknown): ZooKeeperSettings {
+  const settings = readSettings(zookeeper, given);
+  const { addresses, tls = {}, layouts } = settings;
+  const schemes = new Set(addresses.map((address) => address.startsWith('https://')));
+  if (schemes.size > 1) {
+    throw new WrongSetting(
+      'addresses',
+      'some are http and some https; ZooKeeper speaks TLS at all, or at none',
+      { is: 'one-scheme' },
+    );
+  }
+  return {
+    ...settings,
+    servers: serversOf(addresses),
+    secure: schemes.has(true)
+      ? () => {
+          const { insecure, ...texts } = renewed(tls);
+          if (texts.ca === undefined) trustSystemAuthorities();
+          return { ...texts, rejectUnauthorized: insecure !== true };
+        }
+      : undefined,
+    roots: rootsOf(settings),
+    layouts: layouts.map(layoutOf),
+  };
+}
+
+/** Combines the addresses into one ensemble. Any of them can name its folder. */
+function serversOf(addresses: readonly string[]): string {
+  const ensembles = addresses.map((address) => {
+    if (/^\w+:\/\/[^/]*@/.test(address)) {
+      throw new WrongSetting(
+        'addresses',
+        'one names a user; give it as registry.credentials.account and .password',
+        { is: 'base-url' },
+      );
+    }
+    return parseConnectString(address.replace(/^https?:\/\//, ''));
+  });
+  const folders = new Set(ensembles.flatMap(({ chroot }) => (chroot === '' ? [] : [chroot])));
+  if (folders.size > 1) {
+    const named = [...folders].join(', ');
+    throw new WrongSetting('addresses', `they name different folders, ${named}; name one`, {
+      is: 'one-folder',
+      folders: named,
+    });
+  }
+  return (
+    ensembles.flatMap(({ servers }) => servers.map(serverText)).join(',') + [...folders].join('')
+  );
+}
+
+function rootsOf(settings: SettingsOf<typeof zookeeper>): Roots {
+  const names = ['ownRoot', 'dubboRoot', 'servicesRoot', 'chassisRoot'] as const;
+  for (const name of names) {
+    const root = settings[name];
+    if (!/^(\/(?!\.{1,2}(\/|$))[^/\s]+)+$/.test(root)) {
+      throw new WrongSetting(name, `'${root}' is no folder of a ZooKeeper; write it as /services`, {
+        is: 'node-folder',
+      });
+    }
+    const other = names.find(
+      (each) => each !== name && `${root}/`.startsWith(`${settings[each]}/`),
+    );
+    if (other !== undefined) {
+      throw new WrongSetting(name, `'${root}' lies in ${other}; give each a folder of its own`, {
+        is: 'own-folder',
+        other,
+      });
+    }
+  }
+  const { ownRoot, dubboRoot, servicesRoot, chassisRoot } = settings;
+  return { own: ownRoot, dubbo: dubboRoot, services: servicesRoot, chassis: chassisRoot };
+}
+
+function layoutOf(name: string): LayoutName {
+  const known = layoutNames.find((each) => each === name);
+  if (known !== undefined) return known;
+  const words = layoutNames.join(', ');
+  throw new WrongSetting('layouts', `there is no '${name}'; there are ${words}`, {
+    is: 'one-of',
+    words,
+  });
+}

@@ -1,0 +1,189 @@
+// Determines the nodes that consumers read of a copy, in the layouts of the applications at this
+// site. Each layout has its own class of payload, and a reader that finds another class ignores the
+// whole service. So a copy is only in a folder while all nodes there have its class.
+
+import type { Instance, Service } from '../../../model/service.ts';
+import { isDubboApplication } from '../../codec/dubbo.ts';
+import type { Content, Payload, Roots } from './content.ts';
+import { writeDubboApplication } from './layouts/dubbo-application.ts';
+import { urlOf, urlText, type DubboUrl } from './layouts/dubbo-url.ts';
+import { chassisFolder, writeChassis } from './layouts/java-chassis.ts';
+import { writeSpring } from './layouts/spring-cloud.ts';
+import { copyName } from './records.ts';
+import { isNodeName } from './service-id.ts';
+import { join, parentOf, type Tree } from './tree.ts';
+import type { View } from './view.ts';
+
+/** The names for `registry.options.layouts`. */
+export const layoutNames = ['spring-cloud', 'java-chassis', 'dubbo'] as const;
+export type LayoutName = (typeof layoutNames)[number];
+const payloadOf = {
+  'spring-cloud': 'spring',
+  'java-chassis': 'chassis',
+  dubbo: 'dubbo',
+} as const satisfies Readonly<Record<LayoutName, Payload>>;
+
+/** A node that a copy needs. */
+export interface Projected {
+  readonly path: string;
+  readonly data: string;
+  /**
+   * Several copies share this node. It is written before them, and stays while one of them needs
+   * it.
+   */
+  readonly shared?: boolean;
+}
+
+export interface Projector {
+  /** Returns the layouts in which copies are written now. */
+  layouts(): readonly LayoutName[];
+  /**
+   * Returns a text for everything else that the nodes depend on. If it is the same, the nodes are,
+   * too.
+   */
+  circumstances(copy: Instance, service: Service): string;
+  nodesOf(copy: Instance, service: Service): readonly Projected[];
+  /**
+   * Returns the nodes that an existing copy may have. That of a Dubbo provider has another name if it
+   * was written before its start time.
+   */
+  nodesSince(copy: Instance, service: Service): readonly Projected[];
+}
+
+export interface ProjectorParts {
+  readonly tree: Tree<Content>;
+  readonly view: View;
+  readonly roots: Roots;
+  /** If empty, copies are written in the layouts that applications here use. */
+  readonly wanted: readonly LayoutName[];
+  readonly nowMs: () => number;
+}
+
+export function createProjector({ tree, view, roots, wanted, nowMs }: ProjectorParts): Projector {
+  /**
+   * Returns the layouts that applications here use, or that already have copies, because consumers
+   * remain when the last application of a layout stops for a moment. Without an application of
+   * Spring Cloud or java-chassis, these are all layouts.
+   */
+  const layouts = (): readonly LayoutName[] => {
+    if (wanted.length > 0) return wanted;
+    const { native, ours } = view.counts;
+    const isUsed = (payload: Payload): boolean => native.has(payload) || ours.has(payload);
+    if (!native.has('spring') && !native.has('chassis')) return layoutNames;
+    return layoutNames.filter((name) => name === 'dubbo' || isUsed(payloadOf[name]));
+  };
+
+  /** Dubbo encodes the name, which contains `$` if the interface is inside a class. */
+  const providersOf = (interfaceName: string): string =>
+    `${roots.dubbo}/${encodeURIComponent(interfaceName)}/providers`;
+
+  /**
+   * Returns whether a copy can be in the folder of this name for Spring Cloud. A name with slashes
+   * needs folders above it, which must not be between the instances of another service. If one comes
+   * later, an empty folder has to disappear, which servers before 3.6 do not do.
+   */
+  const isOpen = (name: string): boolean => {
+    const folder = join(roots.services, name);
+    for (let above = parentOf(folder); above !== roots.services; above = parentOf(above)) {
+      if (tree.isOld || !view.holdsOnly(above, 'other')) return false;
+    }
+    return view.holdsOnly(folder, 'spring');
+  };
+
+  /** Results by interface, which are valid until an application changes. */
+  let found = { at: -1, applications: new Map<string, string | undefined>() };
+  const applicationFor = ({ parameters }: DubboUrl): string | undefined => {
+    const name = parameters.interface ?? '';
+    if (found.at !== view.nativeChanges)
+      found = { at: view.nativeChanges, applications: new Map() };
+    const { applications } = found;
+    if (!applications.has(name)) applications.set(name, findApplication(name));
+    return applications.get(name);
+  };
+  /**
+   * Returns the application whose instances a copy of a provider joins, or `undefined` if there is
+   * none. If a Dubbo 3 consumer finds one provider at application level, it calls no others. So a
+   * copy is only written there while all natives of the interface are there.
+   */
+  const findApplication = (name: string): string | undefined => {
+    const natives = [...tree.children(providersOf(name))].flatMap(({ value }) =>
+      value.is === 'native' && value.url !== undefined ? [value.url] : [],
+    );
+    const standsAt = (app: string, { host, port }: DubboUrl): boolean =>
+      [...tree.children(join(roots.services, app))].some(
+        ({ value }) =>
+          value.is === 'dubbo-application' &&
+          value.application.host === host &&
+          value.application.ports.has(port),
+      );
+    if (!natives.every((url) => standsAt(url.parameters.application ?? '', url))) return undefined;
+    const mapping = tree.get(`${roots.dubbo}/mapping/${name}`)?.value;
+    const mapped = mapping?.is === 'text' ? mapping.text.split(',').map((app) => app.trim()) : [];
+    const own = new Set(natives.map((url) => url.parameters.application ?? ''));
+    // Without natives at interface level, there may be some that are only at application level.
+    return mapped
+      .filter((app) => isNodeName(app) && (own.size === 0 || own.has(app)))
+      .sort()
+      .find((app) => {
+        const folder = join(roots.services, app);
+        const hasNative = [...tree.children(folder)].some(
+          ({ value }) => value.is === 'dubbo-application',
+        );
+        return hasNative && view.holdsOnly(folder, 'dubbo-application');
+      });
+  };
+
+  const dubboNodes = (url: DubboUrl, id: string): readonly Projected[] => {
+    const providers = providersOf(url.parameters.interface ?? '');
+    const provider = { path: join(providers, urlText(url)), data: '' };
+    const app = applicationFor(url);
+    if (app === undefined) return [provider];
+    const { data, metadata, revision } = writeDubboApplication(url, app, id);
+    const metadataPath = `${roots.dubbo}/metadata/${app}/${revision}`;
+    return [
+      { path: metadataPath, data: metadata, shared: true },
+      provider,
+      { path: `${roots.services}/${app}/${id}`, data },
+    ];
+  };
+
+  const nodesAt = (copy: Instance, service: Service, atMs: number): readonly Projected[] => {
+    const id = copyName(copy.instanceId);
+    const url = urlOf(copy, atMs);
+    const used = layouts();
+    if (url !== undefined) return used.includes('dubbo') ? dubboNodes(url, id) : [];
+    const projected: Projected[] = [];
+    // This is the name of a Dubbo application. With another class of payload under it, readers of
+    // `/services` would ignore the whole service.
+    if (isDubboApplication(copy.properties)) return projected;
+    if (used.includes('spring-cloud')) {
+      const data = writeSpring(copy, service.name, id);
+      if (data !== undefined && isOpen(service.name)) {
+        projected.push({ path: `${roots.services}/${service.name}/${id}`, data });
+      }
+    }
+    // java-chassis has no names with slashes.
+    if (used.includes('java-chassis') && !service.name.includes('/')) {
+      const folder = [roots.chassis, ...chassisFolder(service)].join('/');
+      projected.push({ path: join(folder, id), data: writeChassis(copy, service, id) });
+    }
+    return projected;
+  };
+
+  return {
+    layouts,
+    circumstances(copy, service) {
+      const url = urlOf(copy, nowMs());
+      if (url !== undefined)
+        return `dubbo ${layouts().includes('dubbo')} ${applicationFor(url) ?? ''}`;
+      return `${layouts().join()} ${isOpen(service.name)}`;
+    },
+    nodesOf: (copy, service) => nodesAt(copy, service, nowMs()),
+    nodesSince(copy, service) {
+      const now = nodesAt(copy, service, nowMs());
+      if (urlOf(copy, 0) === undefined) return now;
+      const nodes = [...nodesAt(copy, service, 0), ...now];
+      return [...new Map(nodes.map((node) => [node.path, node])).values()];
+    },
+  };
+}

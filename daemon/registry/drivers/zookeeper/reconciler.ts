@@ -1,0 +1,210 @@
+// Keeps the nodes that consumers read consistent with the syncer's notes when applications change.
+// Copies move to the layouts that are used here, and leave a folder that another kind of
+// application uses.
+
+import type { Instance } from '../../../model/service.ts';
+import { readInstanceStamp } from '../../../model/stamp.ts';
+import type { Clock } from '../../../support/clock.ts';
+import type { Logger } from '../../../support/logger.ts';
+import type { BackgroundWrites } from '../../writer/background-writes.ts';
+import { Cost } from '../../informer/cost.ts';
+import { eachLimited } from '../../each-limited.ts';
+import { ZooKeeperError, type Write } from './client/protocol.ts';
+import type { Node } from './content.ts';
+import { sharedNote, writeOf, writeShared } from './sink.ts';
+import { isOutdated, isRefused } from './failures.ts';
+import type { Parts } from './context.ts';
+import type { Projected } from './projection.ts';
+import { nodeName } from './records.ts';
+import { dataOf, servicePath } from './service-writer.ts';
+
+/** The checks may use a tenth of the time. */
+const restFactor = 10;
+/**
+ * One of our nodes without a note may belong to a copy that is just being written or rewritten, so
+ * it is only removed after this time.
+ */
+const strayMs = 60_000;
+/**
+ * Limits of one call: the number of writes, and their size in bytes. A server closes the connection
+ * of a client that sends more than 1 MB (`jute.maxbuffer`).
+ */
+const perCall = { writes: 64, bytes: 512 * 1_024 };
+const foldersAtOnce = 16;
+
+export interface CaretakerParts extends Parts {
+  readonly background: BackgroundWrites;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export interface Caretaker {
+  /** Checks the copies after everything was read. Rejects if the connection breaks. */
+  look(): Promise<void>;
+}
+
+export function createCaretaker(parts: CaretakerParts): Caretaker {
+  const { tree, view, roots, store, projector, keeper, clock, logger } = parts;
+  const known = new WeakMap<
+    Node,
+    { readonly by: string; readonly service: object; readonly nodes: readonly Projected[] }
+  >();
+  /** When each unnecessary node of ours was first seen. */
+  let strays = new Map<string, number>();
+  /** Dubbo's empty folders that were made to stay. */
+  const keptFolders = new Set<string>();
+  let lookedAt = -1;
+  const cost = new Cost();
+  let restUntilMs = 0;
+
+  const nodesOf = (node: Node): readonly Projected[] => {
+    if (node.value.is !== 'copy') return [];
+    const { copy } = node.value;
+    const service = view.service(copy.serviceId);
+    if (service === undefined) return [];
+    const by = projector.circumstances(copy, service);
+    const before = known.get(node);
+    if (before?.by === by && before.service === service) return before.nodes;
+    const nodes = projector.nodesOf(copy, service);
+    known.set(node, { by, service, nodes });
+    return nodes;
+  };
+
+  /**
+   * Returns how many writes succeeded. If others change the same nodes at the same time, the next
+   * round checks them again. A quota, or a folder of another user, may refuse a write.
+   */
+  const attempt = async (writes: readonly Write[], signal: AbortSignal): Promise<number> => {
+    signal.throwIfAborted();
+    try {
+      await store.write(writes);
+      return writes.length;
+    } catch (error) {
+      if (isOutdated(error)) lookedAt = -1;
+      else if (!(error instanceof ZooKeeperError)) throw error;
+    }
+    // One of them makes the whole call fail, so they are tried one by one.
+    let count = 0;
+    if (writes.length > 1) for (const write of writes) count += await attempt([write], signal);
+    return count;
+  };
+
+  const keepFolders = async (signal: AbortSignal): Promise<void> => {
+    const empty = [...tree.children(roots.dubbo)].flatMap(({ path }) => {
+      const folder = tree.get(`${path}/providers`);
+      return folder?.children.size === 0 && !keptFolders.has(folder.path) ? [folder.path] : [];
+    });
+    await eachLimited(empty, foldersAtOnce, async (path) => {
+      signal.throwIfAborted();
+      keptFolders.add(path);
+      await store.keepFolder(path).catch((error: unknown) => {
+        if (isRefused(error)) return;
+        keptFolders.delete(path);
+        // A provider has come, and may leave again.
+        if (!isOutdated(error)) throw error;
+      });
+    });
+  };
+
+  /**
+   * Returns the note that the service of a copy still needs. While applications are in the service,
+   * nobody reads it. Without it, the copies would disappear with the last application.
+   */
+  const noteFor = ({ serviceId, properties }: Instance): Write | undefined => {
+    const path = servicePath(roots, serviceId);
+    const service = view.service(serviceId);
+    const origin = readInstanceStamp(properties)?.originCluster;
+    const isThere = tree.get(path) !== undefined;
+    const data = service && origin !== undefined && !isThere ? dataOf(service, origin) : undefined;
+    return data === undefined || 'ok' in data ? undefined : { kind: 'create', path, data };
+  };
+
+  const align = async (signal: AbortSignal): Promise<void> => {
+    const wanted = new Map<string, Projected>();
+    const notes = new Set<string>();
+    const copies = new Set<string>();
+    const serviceNotes = new Map<string, Write>();
+    for (const node of view.copies()) {
+      if (node.value.is === 'copy') {
+        copies.add(nodeName(node.value.copy.instanceId));
+        const { serviceId } = node.value.copy;
+        const note = serviceNotes.has(serviceId) ? undefined : noteFor(node.value.copy);
+        if (note !== undefined) serviceNotes.set(serviceId, note);
+      }
+      for (const each of nodesOf(node)) {
+        if (each.shared === true) notes.add(sharedNote(roots.own, each.path));
+        wanted.set(each.path, each);
+      }
+    }
+    const nowMs = clock.monotonicMs();
+    const next = new Map<string, number>();
+    const surplus: Write[] = [];
+    for (const node of view.projections()) {
+      if (node.value.is !== 'projection' || wanted.has(node.path)) continue;
+      const sinceMs = strays.get(node.path) ?? nowMs;
+      next.set(node.path, sinceMs);
+      // A node of an existing copy is in the way of consumers. One without a copy is only left
+      // over.
+      const isLeftOver = !copies.has(node.value.of);
+      if (!isLeftOver || nowMs - sinceMs > strayMs)
+        surplus.push({ kind: 'delete', path: node.path });
+    }
+    strays = next;
+    for (const { path, name } of tree.children(`${roots.own}/metadata`)) {
+      if (!notes.has(path)) {
+        surplus.push({ kind: 'delete', path }, { kind: 'delete', path: decodeURIComponent(name) });
+      }
+    }
+    // Remove what could mislead consumers before writing anything.
+    let count = 0;
+    for (const writes of callsOf(surplus)) count += await attempt(writes, signal);
+    const missing = [...wanted.values()].flatMap((each) =>
+      each.shared === true ? [] : writeOf(tree, each),
+    );
+    missing.push(...serviceNotes.values());
+    signal.throwIfAborted();
+    await writeShared(store, tree, roots, [...wanted.values()]);
+    for (const writes of callsOf(missing)) count += await attempt(writes, signal);
+    if (count > 0) logger.info({ count }, 'copies were brought in line with the applications here');
+  };
+
+  return {
+    async look() {
+      if (!keeper.isKeeper || clock.monotonicMs() < restUntilMs) return;
+      const isSame = lookedAt === tree.changes && strays.size === 0;
+      if (isSame) return;
+      const startedMs = clock.monotonicMs();
+      lookedAt = tree.changes;
+      try {
+        const result = await parts.background.run(async ({ signal }) => {
+          await align(signal);
+          await keepFolders(signal);
+        });
+        if (result === 'fenced') lookedAt = -1;
+      } catch (error) {
+        // A refused write shows nothing about the readings. The next change leads to another attempt.
+        if (!(error instanceof ZooKeeperError)) throw error;
+        logger.warn({ err: error }, 'some copies could not be adapted to the applications here');
+      }
+      cost.note(clock.monotonicMs() - startedMs);
+      restUntilMs = startedMs + restFactor * cost.ms;
+    },
+  };
+}
+
+/** Splits the writes into calls that a server accepts. */
+function* callsOf(writes: readonly Write[]): Generator<readonly Write[]> {
+  let call: Write[] = [];
+  let bytes = 0;
+  for (const write of writes) {
+    const size = Buffer.byteLength(write.path) + ('data' in write ? write.data.length : 0);
+    if (call.length === perCall.writes || (call.length > 0 && bytes + size > perCall.bytes)) {
+      yield call;
+      call = [];
+      bytes = 0;
+    }
+    call.push(write);
+    bytes += size;
+  }
+  if (call.length > 0) yield call;
+}

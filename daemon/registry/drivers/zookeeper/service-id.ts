@@ -1,0 +1,33 @@
+// The id of a service contains its name, and the parts of its key that differ from the defaults,
+// such as `orders:1.2.0:shop` (registry/codec/service-ids.ts). This keeps ids short, because other
+// registries store them as the origin of a copy.
+
+import type { ServiceKey } from '../../../model/service.ts';
+import { identityKeys } from '../../codec/metadata-keys.ts';
+import { createServiceIds, usualKey } from '../../codec/service-ids.ts';
+
+const { version, app, environment, domain, project } = identityKeys;
+const ids = createServiceIds<{ readonly name: string }>({
+  keys: { version, app, environment, domain, project },
+  usualKeyAt: ({ name }) => ({ ...usualKey, name }),
+  textsOf: ({ name }) => [name],
+  placeIn: ([name = '']) => ({ name }),
+});
+
+export function serviceIdOf(key: ServiceKey): string {
+  return ids.serviceIdOf({ name: key.name, key });
+}
+
+/** Returns the name of the service with this id. */
+export function nameIn(serviceId: string): string {
+  return ids.parseServiceId(serviceId)?.name ?? '';
+}
+
+// Control characters, and those that ZooKeeper itself refuses (PathUtils.java).
+// eslint-disable-next-line no-control-regex
+const refusedInNames = /[/\u0000-\u001f\u007f-\u009f\ud800-\uf8ff\ufff0-\uffff]/;
+
+/** Returns true if the text can be the name of a node without encoding. */
+export function isNodeName(text: string): boolean {
+  return text !== '' && text !== '.' && text !== '..' && !refusedInNames.test(text);
+}

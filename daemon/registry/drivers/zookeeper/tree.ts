@@ -1,0 +1,326 @@
+// The content of ZooKeeper, as far as the driver needs it. Watches keep it up to date: one for a
+// whole tree if the server supports that, and otherwise one for each node. After a lost connection,
+// everything is read again.
+
+import { eachLimited } from '../../each-limited.ts';
+import { createSharedRead } from '../../../support/single-flight.ts';
+import type { ZooKeeperClient } from './client/client.ts';
+import {
+  errors,
+  ZooKeeperError,
+  type NodeEvent,
+  type Write,
+  type Written,
+} from './client/protocol.ts';
+
+/**
+ * Calls to run at the same time for each folder. A higher value reads faster, but makes other
+ * clients wait.
+ */
+const parallel = 64;
+/**
+ * How often `refresh` reads what has changed meanwhile. With a higher value, it ends later while others
+ * change something all the time, as during an import.
+ */
+const mostPasses = 3;
+/** Folders that `lookAgain` lists. A higher value costs more, and finds unreported changes sooner. */
+const listedAgain = 500;
+
+/** A node as it was last read. */
+export interface TreeNode<T> {
+  readonly path: string;
+  readonly name: string;
+  /** The version of its data. */
+  readonly version: number;
+  /** Differs from that of a later node with the same path. */
+  readonly created: bigint;
+  readonly value: T;
+  readonly children: Map<string, TreeNode<T>>;
+}
+
+/**
+ * The part of a node that matters: the nodes in it, its data, both, or only its existence.
+ */
+export type Interest = 'folder' | 'data' | 'data-and-folder' | 'name';
+
+export interface TreeParts<T> {
+  readonly client: Pick<ZooKeeperClient, 'children' | 'get' | 'exists' | 'sync' | 'watchTree'>;
+  /** The highest nodes that matter. They need not exist. */
+  readonly roots: readonly string[];
+  /** Returns `undefined` if neither the node nor anything below it matters. */
+  readonly interestIn: (path: string) => Interest | undefined;
+  /** Whether a node may belong to somebody who does not let us read it. The rest is read anyway. */
+  readonly mayRefuse: (path: string) => boolean;
+  /** Called once for each version of a node. `data` is empty if only the name matters. */
+  readonly read: (path: string, data: Buffer) => T;
+  /** Called if there is something to read. */
+  woken(): void;
+  /** Called if a node was added or removed. Both are called for a changed node. */
+  came(node: TreeNode<T>): void;
+  went(node: TreeNode<T>): void;
+}
+
+export class Tree<T> {
+  readonly #parts: TreeParts<T>;
+  readonly #nodes = new Map<string, TreeNode<T>>();
+  #changed = new Set<string>();
+  /**
+   * Nodes that we may not read, and whether we could before. Their last known content stays, because
+   * it may still be there.
+   */
+  readonly refused = new Map<string, boolean>();
+  /** Folders in which only names matter. The one that was listed last is at the end. */
+  readonly #nameFolders = new Set<string>();
+  /** True after a new connection, when there are no watches yet. */
+  #isUnwatched = true;
+  /**
+   * Whether the server is older than 3.6, and has no watches of whole trees. It closes the connection
+   * of a client that asks for one, so the driver asks only once.
+   */
+  isOld = false;
+  #isWhole = false;
+  /** Grows with every change. */
+  changes = 0;
+  /**
+   * Reads all changes that the ensemble had when this was called. Rejects if the connection breaks.
+   */
+  readonly refresh: () => Promise<void>;
+
+  constructor(parts: TreeParts<T>) {
+    this.#parts = parts;
+    this.refresh = createSharedRead(() => this.#refresh());
+  }
+
+  get(path: string): TreeNode<T> | undefined {
+    return this.#nodes.get(path);
+  }
+  children(path: string): Iterable<TreeNode<T>> {
+    return this.#nodes.get(path)?.children.values() ?? [];
+  }
+  /** Whether everything was read, and watches report changes. */
+  get isWhole(): boolean {
+    return this.#isWhole;
+  }
+  /** How changes are reported, for people. */
+  get watching(): string {
+    return this.isOld ? 'a watch for each node' : 'a watch for each tree';
+  }
+
+  /** Call this after each new connection, because no watch reported the changes before it. */
+  reconnected(): void {
+    this.#isUnwatched = true;
+    this.#isWhole = false;
+    this.#parts.woken();
+  }
+  told({ type, path }: NodeEvent): void {
+    const interest = this.#parts.interestIn(path);
+    if (interest === undefined || (interest === 'folder' && type === 'changed')) return;
+    this.#changed.add(path);
+    this.#parts.woken();
+  }
+  /**
+   * Reads in the next call what no watch reports: changes of rights, and since 3.8.4 changes of
+   * nodes that we may not read, although we may read their names.
+   */
+  lookAgain(): void {
+    for (const path of this.refused.keys()) this.#changed.add(path);
+    let count = this.isOld ? 0 : listedAgain;
+    for (const path of this.#nameFolders) {
+      if (count === 0) break;
+      count -= 1;
+      this.#changed.add(path);
+    }
+  }
+  /**
+   * Applies our own writes, so that they need not be read. A `set` without a version is read
+   * anyway.
+   */
+  wrote(writes: readonly Write[], { change }: Written): void {
+    if (this.isOld || this.#isUnwatched) return;
+    for (const write of writes) {
+      const { path } = write;
+      if (write.kind === 'check' || this.#parts.interestIn(path) === undefined) continue;
+      if (write.kind === 'set' && write.version === undefined) continue;
+      // The event of this write arrived before its answer, and no later one has arrived yet.
+      this.#changed.delete(path);
+      if (!('data' in write)) {
+        this.#forget(path);
+        continue;
+      }
+      const value = this.#parts.read(path, Buffer.from(write.data));
+      const known = this.#nodes.get(path);
+      const isSet = write.kind === 'set' && known !== undefined;
+      this.#keep(
+        isSet
+          ? nodeAt(path, value, (write.version ?? 0) + 1, known.created)
+          : nodeAt(path, value, 0, change),
+      );
+    }
+  }
+
+  async #refresh(): Promise<void> {
+    const { client, roots, mayRefuse } = this.#parts;
+    // The answer arrives after the events of all earlier changes.
+    await client.sync();
+    const isNew = this.#isUnwatched;
+    if (isNew && !(await this.#isThere('/'))) {
+      // Anything written there would create a folder that nobody reads.
+      throw new ZooKeeperError(errors.noNode, 'look for the folder that registry.addresses names');
+    }
+    if (isNew && !this.isOld) await this.#watchTrees();
+    this.#isUnwatched = false;
+    try {
+      if (isNew) {
+        this.#changed.clear();
+        for (const root of roots) await this.#look(root, true);
+      }
+      // The rest is for the next call, because `told` has asked for one.
+      for (let pass = 0; pass < mostPasses && this.#changed.size > 0; pass += 1) {
+        const changed = this.#changed;
+        this.#changed = new Set();
+        await eachLimited([...changed], parallel, (path) => this.#look(path, false));
+      }
+      const ofOthers = roots.filter((root) => mayRefuse(root) && this.#nodes.has(root));
+      if (ofOthers.length > 0 && ofOthers.every((root) => this.refused.has(root))) {
+        throw new ZooKeeperError(errors.noRights, `list ${ofOthers.join(', ')}`);
+      }
+      this.#isWhole = true;
+    } catch (error) {
+      // Only a part was read, so the next call reads everything.
+      this.#isUnwatched = true;
+      this.#isWhole = false;
+      throw error;
+    }
+  }
+
+  async #watchTrees(): Promise<void> {
+    try {
+      for (const root of this.#parts.roots) await this.#parts.client.watchTree(root);
+    } catch (error) {
+      if (!(error instanceof ZooKeeperError) || error.code !== errors.unimplemented) throw error;
+      this.isOld = true;
+    }
+  }
+
+  /** Reads a node, and everything in it. `again` includes nodes that were read before. */
+  async #look(path: string, again: boolean): Promise<void> {
+    const { client, interestIn, read } = this.#parts;
+    const watch = this.isOld;
+    try {
+      switch (interestIn(path)) {
+        case 'folder':
+          await this.#list(path, await client.children(path, watch), again);
+          break;
+        case 'data':
+        case 'data-and-folder': {
+          const { data, stat } = await client.get(path, watch);
+          const known = this.#nodes.get(path);
+          if (known?.created === stat.created && known.version === stat.version) this.#keep(known);
+          else this.#keep(nodeAt(path, read(path, data), stat.version, stat.created));
+          // An ephemeral node never has others in it. Elsewhere, a watch of the list may be necessary.
+          const isFolder = stat.children > 0 || (watch && stat.owner === 0n);
+          if (isFolder && interestIn(path) === 'data-and-folder') {
+            await this.#list(path, await client.children(path, watch), again);
+          }
+          break;
+        }
+        case 'name':
+          if (await this.#isThere(path)) this.#keepName(path);
+          else this.#forget(path);
+          break;
+        case undefined:
+      }
+      this.refused.delete(path);
+    } catch (error) {
+      if (!(error instanceof ZooKeeperError)) throw error;
+      if (error.code === errors.noRights && this.#parts.mayRefuse(path)) {
+        await this.#refuse(path, again);
+        return;
+      }
+      if (error.code !== errors.noNode) throw error;
+      this.#forget(path);
+      // No other watch reports that a root was created.
+      const isRoot = this.#parts.roots.includes(path);
+      if (watch && isRoot && (await this.#isThere(path, true))) this.#changed.add(path);
+    }
+  }
+
+  /** Keeps what is known of a node that we may not read. Its children may have left all the same. */
+  async #refuse(path: string, again: boolean): Promise<void> {
+    if (!this.refused.has(path)) this.refused.set(path, this.#nodes.has(path));
+    this.#keepName(path);
+    const children = [...this.children(path)];
+    await eachLimited(children, parallel, (child) => this.#look(child.path, again));
+  }
+
+  /** Since 3.8.4, servers refuse to say this of a node that we may not read, but only if it exists. */
+  async #isThere(path: string, watch = false): Promise<boolean> {
+    try {
+      return (await this.#parts.client.exists(path, watch)) !== undefined;
+    } catch (error) {
+      if (error instanceof ZooKeeperError && error.code === errors.noRights) return true;
+      throw error;
+    }
+  }
+
+  async #list(path: string, names: readonly string[], again: boolean): Promise<void> {
+    this.#keepName(path);
+    this.#nameFolders.delete(path);
+    if (this.#parts.interestIn(join(path, 'any')) === 'name') this.#nameFolders.add(path);
+    const children = this.#nodes.get(path)?.children;
+    const there = new Set(names);
+    for (const name of [...(children?.keys() ?? [])]) {
+      if (!there.has(name)) this.#forget(join(path, name));
+    }
+    await eachLimited(names, parallel, async (name) => {
+      if (!again && children?.has(name) === true) return;
+      const child = join(path, name);
+      if (this.#parts.interestIn(child) === 'name') this.#keepName(child);
+      else await this.#look(child, again);
+    });
+  }
+
+  #keepName(path: string): void {
+    this.#keep(
+      this.#nodes.get(path) ?? nodeAt(path, this.#parts.read(path, Buffer.alloc(0)), 0, 0n),
+    );
+  }
+
+  #keep(node: TreeNode<T>): void {
+    const siblings = this.#nodes.get(parentOf(node.path))?.children;
+    siblings?.set(node.name, node);
+    const before = this.#nodes.get(node.path);
+    if (before === node) return;
+    this.changes += 1;
+    if (before !== undefined) this.#parts.went(before);
+    this.#nodes.set(node.path, node);
+    this.#parts.came(node);
+  }
+
+  #forget(path: string): void {
+    const node = this.#nodes.get(path);
+    if (node === undefined) return;
+    this.changes += 1;
+    for (const child of [...node.children.values()]) this.#forget(child.path);
+    this.#nodes.delete(path);
+    this.refused.delete(path);
+    this.#nameFolders.delete(path);
+    this.#nodes.get(parentOf(path))?.children.delete(node.name);
+    this.#parts.went(node);
+  }
+}
+
+function nodeAt<T>(path: string, value: T, version: number, created: bigint): TreeNode<T> {
+  const name = path.slice(path.lastIndexOf('/') + 1);
+  return { path, name, version, created, value, children: new Map() };
+}
+
+/** Returns the path of a node in a folder. */
+export function join(folder: string, name: string): string {
+  return folder === '/' ? `/${name}` : `${folder}/${name}`;
+}
+
+/** Returns the folder that a node is in. */
+export function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('/')) || '/';
+}

@@ -1,0 +1,32 @@
+// Addresses of registries as the configuration has them.
+
+import { WrongSetting } from '../invalid-setting.ts';
+
+/** One server whose API may stand below a path. */
+export interface ServerAddress {
+  readonly origin: string;
+  /** Without a final slash. */
+  readonly basePath: string;
+  /** Origin and path, without user and password; for people. */
+  readonly shown: string;
+}
+
+/** Returns an address; throws an error that says how one is written. */
+export function urlOf(address: string, example: string): URL {
+  const url = URL.canParse(address) ? new URL(address) : undefined;
+  if (url !== undefined && /^https?:$/.test(url.protocol)) return url;
+  const shown = address.replace(/\/\/[^/@]*@/, '//');
+  throw new WrongSetting('addresses', `'${shown}' is no address; write it as ${example}`, {
+    is: 'base-url',
+  });
+}
+
+/** Returns the server that an address names; `usualPath` where it has none. */
+export function serverAt({ origin, pathname, search, hash }: URL, usualPath = ''): ServerAddress {
+  const basePath = pathname.replace(/\/+$/, '') || usualPath;
+  const shown = `${origin}${basePath}`;
+  if (search + hash === '') return { origin, basePath, shown };
+  throw new WrongSetting('addresses', `'${shown}' has a query or a fragment; take it away`, {
+    is: 'base-url',
+  });
+}

@@ -1,0 +1,106 @@
+// Several addresses of one registry: one is in use, and the others are asked in turn when it cannot be
+// reached or is silent. The one that answers is in use from then on.
+
+import { signOf, watchHost, type HostWatch } from './host-probe.ts';
+import { isAway, type Trouble } from '../result.ts';
+
+export interface FailoverEvents {
+  /** A connection was refused or cut, or another address answers now. */
+  interrupted(detail: string): void;
+  /** A read was answered. */
+  answered(): void;
+}
+
+export interface Failover<A> {
+  /** The address in use. */
+  readonly address: A;
+  /**
+   * Returns the first useful answer, or the last failure. Rejects if `send` does. `silence` is aborted if the host
+   * turns out to be silent: pass it to `exchange`, which then stops. With `only`, no other address is tried, but the
+   * call ends early if that host is silent and another one answers.
+   */
+  ask<R extends { readonly kind: 'ok' } | Trouble>(
+    use: 'read' | 'write' | 'watch',
+    send: (address: A, silence?: AbortSignal) => Promise<R>,
+    only?: A,
+  ): Promise<R | Trouble>;
+}
+
+/** Returns the failover over `addresses`, of which `first` is in use; `shown` names one for people. */
+export function createFailover<A extends string | { readonly origin: string }>(
+  first: A,
+  addresses: readonly A[],
+  shown: (address: A) => string,
+  events: FailoverEvents,
+): Failover<A> {
+  let current = first;
+  const move = (from: A, to: A): void => {
+    if (current !== from || from === to) return;
+    current = to;
+    events.interrupted(`from ${shown(from)} to ${shown(to)}`);
+  };
+  const originOf = (address: A): string => (typeof address === 'string' ? address : address.origin);
+  const watches = new Map<A, HostWatch>();
+  for (const address of addresses.length > 1 ? addresses : []) {
+    const others = addresses.filter((each) => originOf(each) !== originOf(address));
+    const instead = async (): Promise<A | undefined> => {
+      const signs = await Promise.all(others.map((each) => signOf(originOf(each))));
+      return others[signs.indexOf('answers')];
+    };
+    watches.set(
+      address,
+      watchHost(originOf(address), instead, (next) => move(address, next)),
+    );
+  }
+
+  return {
+    get address() {
+      return current;
+    },
+    async ask(use, send, only) {
+      if (only !== undefined) {
+        const watch = watches.get(only);
+        return watch?.silence ?? watch?.attend((silence) => send(only, silence)) ?? send(only);
+      }
+      const left = new Set(addresses);
+      let address = current;
+      for (;;) {
+        left.delete(address);
+        const asked = address;
+        const watch = watches.get(asked);
+        const answer = await (watch?.attend((silence) => send(asked, silence)) ?? send(asked));
+        const next: A | undefined = left.has(current) ? current : [...left][0];
+        if (next === undefined || !mayAskAnother(use, answer)) {
+          if (answer.kind === 'failed') {
+            if (answer.failure.interrupts) events.interrupted(answer.failure.detail);
+          } else if (answer.kind === 'refused' && isAway(answer)) {
+            // A proxy keeps our connections when the server behind it ends, so this is the only sign of that.
+            events.interrupted('a proxy has no server behind it');
+          } else if (!isOut(answer)) {
+            if (!left.has(current)) move(current, asked);
+            if (use === 'read' && (answer.kind === 'ok' || answer.status < 500)) events.answered();
+          }
+          return answer;
+        }
+        address = next;
+      }
+    },
+  };
+}
+
+/** A write that was perhaps done is not sent again elsewhere; its caller decides by a fresh read. */
+function mayAskAnother(
+  use: 'read' | 'write' | 'watch',
+  answer: { readonly kind: 'ok' } | Trouble,
+): boolean {
+  if (answer.kind !== 'failed') return isOut(answer, use === 'write' ? [503] : undefined);
+  return answer.failure.code === 'unreachable' && (use !== 'write' || !answer.failure.sent);
+}
+
+/** A proxy without the server behind it, or a server that is only starting. */
+function isOut(
+  answer: { readonly kind: 'ok' } | Trouble,
+  statuses: readonly number[] = [502, 503, 504],
+): boolean {
+  return answer.kind === 'refused' && statuses.includes(answer.status);
+}

@@ -1,0 +1,83 @@
+// Answers that are JSON: read, or refused as a whole with the place that is wrong.
+
+import type { StringMap } from '../../model/service.ts';
+import { badAnswer, type Outcome } from '../result.ts';
+
+/** Thrown for a JSON answer with wrong content. `message` names the place. */
+export class AnswerError extends Error {
+  override readonly name = 'AnswerError';
+}
+
+export type Json = Readonly<Record<string, unknown>>;
+
+/** Returns the result of `decode`, or a bad answer if it throws an `AnswerError`. `call` is named in the message. */
+export function decoded<T>(decode: () => T, call = ''): Outcome<T> {
+  try {
+    return { ok: true, value: decode() };
+  } catch (error) {
+    if (!(error instanceof AnswerError)) throw error;
+    return { ok: false, trouble: badAnswer(`${call === '' ? '' : `${call}: `}${error.message}`) };
+  }
+}
+
+/** Returns a number above 0; `undefined` for anything else. */
+export function positive(value: unknown): number | undefined {
+  return typeof value === 'number' && Number.isFinite(value) && value > 0 ? value : undefined;
+}
+
+export function objectOf(value: unknown, what: string): Json {
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Json;
+  throw new AnswerError(`${what} is no object but ${shown(value)}`);
+}
+
+export function listOf(value: unknown, what: string): readonly unknown[] {
+  if (Array.isArray(value)) return value as readonly unknown[];
+  throw new AnswerError(`${what} is no list but ${shown(value)}`);
+}
+
+// Servers leave out what is empty.
+
+const emptyList: readonly never[] = Object.freeze([]);
+export const emptyMap: StringMap = Object.freeze({});
+
+function isMissing(value: unknown): value is undefined | null {
+  return value === undefined || value === null;
+}
+
+export function listIn(value: unknown, what: string): readonly unknown[] {
+  return isMissing(value) ? emptyList : listOf(value, what);
+}
+
+export function textsIn(value: unknown, what: string): readonly string[] {
+  const list = listIn(value, what);
+  const other = list.findIndex((each) => typeof each !== 'string');
+  if (other < 0) return list as readonly string[];
+  throw new AnswerError(`${what} has ${shown(list[other])}, which is no text`);
+}
+
+export function textMapIn(value: unknown, what: string): StringMap {
+  if (isMissing(value)) return emptyMap;
+  const json = objectOf(value, what);
+  for (const key in json) {
+    if (typeof json[key] !== 'string') {
+      throw new AnswerError(`${what}.${key} is no text but ${shown(json[key])}`);
+    }
+  }
+  return json as StringMap;
+}
+
+export function textAt(json: Json, key: string): string {
+  const value = json[key] ?? '';
+  if (typeof value === 'string') return value;
+  throw new AnswerError(`${key} is no text but ${shown(value)}`);
+}
+
+export function numberAt(json: Json, key: string, least = -Infinity): number {
+  const value = json[key] ?? 0;
+  if (typeof value === 'number' && Number.isSafeInteger(value) && value >= least) return value;
+  throw new AnswerError(`${key} is no whole number but ${shown(value)}`);
+}
+
+function shown(value: unknown): string {
+  return ((JSON.stringify(value) as string | undefined) ?? 'nothing').slice(0, 60);
+}

@@ -1,0 +1,100 @@
+// Connections to the addresses of one registry: kept alive, bounded, and apart for each use, so that reads
+// never wait behind a queue of writes.
+
+import { buildConnector, Pool } from 'undici';
+import { certificateTrouble, renewed, type TlsTexts } from '../../support/renewed-certificates.ts';
+import { trustSystemAuthorities } from '../../support/system-ca.ts';
+import { classifyError, isCut, type CallFailure } from './call-failure.ts';
+import { maxAnswerBytes } from './exchange.ts';
+
+/** A server that ends closes all its connections within this time. An older cut was that of an idle connection. */
+const togetherMs = 3_000;
+
+export interface HttpPoolsOptions<Use extends string> {
+  /** Connections to one address. Raising one does more at a time, and leaves the registry's others less. */
+  readonly connections: Readonly<Record<Use, number>>;
+  /** The limit of a whole call. A connection gets half of it, so that its absence is told from a slow answer. */
+  readonly connectTimeoutMs: number;
+  readonly tls: (TlsTexts & { readonly insecure?: boolean | undefined }) | undefined;
+  /** Cut connections of this use are ignored, because they show nothing about the registry. */
+  readonly aside?: Use | undefined;
+  /**
+   * No connection is left after the other side cut one: a process that ended and came back between two calls shows
+   * itself only so.
+   */
+  cut(origin: string, detail: string): void;
+}
+
+export interface HttpPools<Use extends string> {
+  to(origin: string, use: Use): Pool;
+  /** Why a call got no answer: our own certificate, where that is why. */
+  failure(error: unknown): CallFailure;
+  close(): Promise<void>;
+}
+
+/** Returns the pools; each connects when it is first used. */
+export function createHttpPools<Use extends string>(
+  options: HttpPoolsOptions<Use>,
+): HttpPools<Use> {
+  const pools = new Map<string, Pool>();
+  /** Why and when a connection to an address was last cut. */
+  const cuts = new Map<string, { readonly detail: string; readonly atMs: number }>();
+  return {
+    to(origin, use) {
+      const key = `${use} ${origin}`;
+      let pool = pools.get(key);
+      if (pool === undefined) {
+        const tls = options.tls ?? {};
+        if (origin.startsWith('https:') && tls.ca === undefined) trustSystemAuthorities();
+        pool = new Pool(origin, {
+          connections: options.connections[use],
+          keepAliveTimeout: 15_000,
+          keepAliveMaxTimeout: 50_000,
+          maxResponseSize: maxAnswerBytes,
+          connect: connectorOf(tls, options.connectTimeoutMs / 2),
+        });
+        pool.on('disconnect', (_origin, _targets, error) => {
+          const atMs = performance.now();
+          if (use !== options.aside && isCut(error))
+            cuts.set(origin, { detail: error.message, atMs });
+          const cut = cuts.get(origin);
+          // A server that ends closes all connections. A load balancer closes single ones that were idle.
+          const isAny = [...pools].some(
+            ([each, { stats }]) => each.endsWith(` ${origin}`) && stats.connected > 0,
+          );
+          if (cut === undefined || atMs - cut.atMs > togetherMs || isAny) return;
+          cuts.delete(origin);
+          options.cut(origin, cut.detail);
+        });
+        pools.set(key, pool);
+      }
+      return pool;
+    },
+    failure(error) {
+      const failure = classifyError(error);
+      // If nobody listens, the certificate is not the cause.
+      const isOfTls = failure.code === 'unreachable' && (failure.sent || !failure.interrupts);
+      const trouble = isOfTls ? certificateTrouble(options.tls ?? {}, Date.now()) : undefined;
+      return trouble === undefined ? failure : { ...failure, detail: trouble };
+    },
+    async close() {
+      await Promise.all([...pools.values()].map((pool) => pool.destroy()));
+    },
+  };
+}
+
+/** Connects with the certificates as their files hold them at that moment. */
+function connectorOf(tls: TlsTexts & { insecure?: boolean | undefined }, timeout: number) {
+  let taken = '';
+  let connector: buildConnector.connector | undefined;
+  return (...[wanted, done]: Parameters<buildConnector.connector>): void => {
+    const { insecure, ...pem } = renewed(tls);
+    const now = JSON.stringify(pem);
+    // Kept as long as they are the same: it remembers sessions.
+    if (connector === undefined || now !== taken) {
+      connector = buildConnector({ timeout, ...pem, rejectUnauthorized: insecure !== true });
+      taken = now;
+    }
+    connector(wanted, done);
+  };
+}

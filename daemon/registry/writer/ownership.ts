@@ -1,0 +1,83 @@
+// Whether a copy may be written over what is there, and whether what is there may be removed: nothing
+// native is ever touched, nothing of another origin, nothing that a newer writer has written.
+
+import type { Instance } from '../../model/service.ts';
+import { readInstanceStamp, type InstanceStamp } from '../../model/stamp.ts';
+import { failedAs, notOurs, type Failed } from '../http/write-failure.ts';
+
+type Found = Pick<Instance, 'instanceId' | 'properties'> | undefined;
+
+/** The existing instance. It has no stamp if an application registered it. */
+export interface Standing {
+  readonly instanceId: string;
+  readonly stamp: InstanceStamp | undefined;
+}
+
+/** Returns why `copy` must not replace `found`; `undefined`: it may. Throws for a copy without a stamp. */
+export function refusalToReplace(found: Found, copy: Instance): Failed | undefined {
+  const stamp = stampOf(copy);
+  const there = found && standingOf(found);
+  return there && (refusalOfOwner(there, stamp) ?? refusalOfEpoch(there, stamp));
+}
+
+/** Returns why `found` must not be removed as a copy from `originCluster`; `undefined`: it may. */
+export function refusalToRemove(found: Found, originCluster: string): Failed | undefined {
+  return found && refusalOfOwner(standingOf(found), { originCluster });
+}
+
+/** Returns the stamp of a copy; one without is a broken call. */
+export function stampOf(copy: Instance): InstanceStamp {
+  const stamp = readInstanceStamp(copy.properties);
+  if (stamp === undefined) throw new TypeError(`copy ${copy.instanceId} carries no stamp`);
+  return stamp;
+}
+
+/** How a refusal names a copy that is another's, and what a newer writer has written. */
+export interface RefusalWords {
+  readonly foreign: (theirs: InstanceStamp) => string;
+  readonly newer: (theirs: number, ours: number) => string;
+}
+const usualWords: RefusalWords = {
+  foreign: ({ originCluster, originInstance }) =>
+    `is the copy of ${originCluster}/${originInstance}`,
+  newer: (theirs, ours) => `was written in epoch ${theirs}, ours is ${ours}`,
+};
+
+/**
+ * Returns why the existing instance is not ours, if it is not. Without `originInstance`, every copy from the cluster is
+ * ours.
+ */
+export function refusalOfOwner(
+  { instanceId, stamp }: Standing,
+  ours: Pick<InstanceStamp, 'originCluster'> & Partial<InstanceStamp>,
+  { foreign } = usualWords,
+): Failed | undefined {
+  if (stamp === undefined) return notOurs(`${instanceId} was registered by an application`);
+  const { originCluster, originInstance } = stamp;
+  const isOurs =
+    originCluster === ours.originCluster &&
+    originInstance === (ours.originInstance ?? originInstance);
+  return isOurs ? undefined : notOurs(`${instanceId} ${foreign(stamp)}`);
+}
+
+/** Whether a later leader, or a later run of this syncer, has written the copy since `epoch`. */
+export function isWrittenAfter(
+  stamp: InstanceStamp | undefined,
+  epoch: number,
+): stamp is InstanceStamp {
+  return stamp !== undefined && stamp.epoch > epoch;
+}
+
+/** Why a copy of ours is not to be replaced by this writer any more. */
+export function refusalOfEpoch(
+  { instanceId, stamp }: Standing,
+  ours: Pick<InstanceStamp, 'epoch'>,
+  { newer } = usualWords,
+): Failed | undefined {
+  if (!isWrittenAfter(stamp, ours.epoch)) return undefined;
+  return failedAs('fenced', `${instanceId} ${newer(stamp.epoch, ours.epoch)}`);
+}
+
+function standingOf({ instanceId, properties }: NonNullable<Found>): Standing {
+  return { instanceId, stamp: readInstanceStamp(properties) };
+}

@@ -1,0 +1,36 @@
+// Orders that apply until further notice: paused links and closed sites. Every replica of a cluster
+// must know them, because each may become the next leader.
+
+import type { StateStore } from './ports.ts';
+
+export const orderKeys = {
+  paused: 'paused/',
+  pausedAll: 'paused-all',
+  retired: 'retired/',
+  withdrawn: 'withdrawn',
+  waitEnded: 'wait-ended',
+} as const;
+
+export function isOrder(key: string): boolean {
+  return Object.values(orderKeys).some((one) =>
+    one.endsWith('/') ? key.startsWith(one) : key === one,
+  );
+}
+
+/** `value` is `undefined` if the order has ended. */
+export type OrderListener = (key: string, value: string | undefined) => void;
+
+/** The orders of one syncer, or of all replicas of a cluster (etcd/overrides.ts). */
+export interface OrderStore extends Pick<StateStore, 'putState' | 'deleteState'> {
+  /** Calls `listener` with the orders of other replicas. */
+  onChange(listener: OrderListener): () => void;
+}
+
+/** Returns the orders of a single syncer, in its own store. */
+export function ownOrders(store: Pick<StateStore, 'putState' | 'deleteState'>): OrderStore {
+  return {
+    putState: (key, value) => store.putState(key, value),
+    deleteState: (key) => store.deleteState(key),
+    onChange: () => () => undefined,
+  };
+}

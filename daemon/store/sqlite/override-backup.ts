@@ -1,0 +1,44 @@
+// A second copy of the orders, beside the state file. Everything else in that file can be rebuilt from the registry and
+// the other sites, but nobody else knows what a person has paused or closed.
+
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Database } from '../../support/sqlite.ts';
+import { StoredFile } from '../../support/stored-file.ts';
+import type { Operation } from './operations.ts';
+import { isOrder } from '../overrides.ts';
+import { readState } from './rows.ts';
+
+export class OrderCopy {
+  /** The orders of the last run, as writes; `undefined` if there is no readable copy. */
+  readonly found: readonly Operation[] | undefined;
+  readonly #file: StoredFile;
+
+  constructor(stateFile: string) {
+    const file = path.join(path.dirname(stateFile), 'orders.json');
+    this.#file = new StoredFile(file);
+    this.found = read(file);
+  }
+
+  /** Copies the orders of the database. If the disk refuses, `retry` tries again. */
+  update(database: Database): void {
+    const orders = [...readState(database)].filter(([key]) => isOrder(key));
+    this.#file.save(`${JSON.stringify(Object.fromEntries(orders))}\n`);
+  }
+
+  retry(): void {
+    this.#file.retry();
+  }
+}
+
+function read(file: string): readonly Operation[] | undefined {
+  try {
+    const orders = JSON.parse(readFileSync(file, 'utf8')) as Record<string, unknown>;
+    return Object.entries(orders).map(([key, value]) => {
+      if (!isOrder(key) || typeof value !== 'string') throw new Error(`${key} is no order`);
+      return { type: 'put-state', key, value };
+    });
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,145 @@
+import { describe, expect, it } from 'vitest';
+import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
+import { seededRandom } from '../../support/random.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { LeaseKeeper } from './lease-keeper.ts';
+
+const ref = (index: number): InstanceRef => ({
+  domain: 'default',
+  project: 'default',
+  serviceId: 'service',
+  instanceId: `copy-${index}`,
+});
+
+function setUp(count: number, leaseSeconds: number, longestLeaseSeconds = Infinity) {
+  const clock = new VirtualClock();
+  const keptMs = Math.min(leaseSeconds, longestLeaseSeconds) * 1000;
+  const endsMs = new Map<string, number>();
+  const perSecond = new Map<number, number>();
+  const gone = new Set<string>();
+  const left = new Set<string>();
+  const missing: InstanceRef[] = [];
+  let answering = true;
+  const renew: RegistryDriver['renew'] = async (refs) => {
+    if (!answering) {
+      return { ok: false, failure: { code: 'unreachable', retry: true, detail: 'down' } };
+    }
+    const second = Math.floor(clock.monotonicMs() / 1000);
+    perSecond.set(second, (perSecond.get(second) ?? 0) + refs.length);
+    const lost = refs.filter(({ instanceId }) => gone.has(instanceId));
+    for (const { instanceId } of refs) {
+      endsMs.set(instanceId, clock.monotonicMs() + keptMs);
+    }
+    return { ok: true, value: { missing: lost } };
+  };
+  const keeper = new LeaseKeeper({
+    driver: { renew, renewBatchSize: 100, longestLeaseSeconds },
+    clock,
+    random: seededRandom(1),
+    isLeft: ({ instanceId }) => left.has(instanceId),
+    missing: (refs) => missing.push(...refs),
+  });
+  for (let index = 0; index < count; index++) {
+    keeper.keep(ref(index), leaseSeconds, false);
+    endsMs.set(`copy-${index}`, clock.monotonicMs() + keptMs);
+  }
+  keeper.setRunning(true);
+  return {
+    clock,
+    keeper,
+    endsMs,
+    perSecond,
+    gone,
+    left,
+    missing,
+    setAnswering: (value: boolean) => (answering = value),
+  };
+}
+
+const expired = (endsMs: ReadonlyMap<string, number>, nowMs: number): number =>
+  [...endsMs.values()].filter((endMs) => endMs <= nowMs).length;
+
+describe('LeaseKeeper', () => {
+  it('lets no lease expire, and spreads renewals over a third of the lease', async () => {
+    const { clock, keeper, endsMs, perSecond } = setUp(3000, 60);
+    for (let second = 0; second < 600; second += 5) {
+      await clock.advanceAsync(5000);
+      expect(expired(endsMs, clock.monotonicMs())).toBe(0);
+    }
+    // 3,000 leases over 20 s are 150 a second; no second may carry many times that.
+    const late = [...perSecond].filter(([second]) => second > 60).map(([, renewals]) => renewals);
+    expect(Math.max(...late)).toBeLessThan(900);
+    expect(keeper.figures()).toMatchObject({ kept: 3000, inTimeShare: 1 });
+    keeper.stop();
+  });
+
+  it('follows the registry’s own limit if that is shorter than the lease', async () => {
+    const { clock, keeper, endsMs } = setUp(100, 600, 180);
+    for (let second = 0; second < 900; second += 5) {
+      await clock.advanceAsync(5000);
+      expect(expired(endsMs, clock.monotonicMs())).toBe(0);
+    }
+    expect(keeper.endsAtMonotonicMs(ref(0))).toBeLessThanOrEqual(clock.monotonicMs() + 180_000);
+    keeper.stop();
+  });
+
+  it('survives a registry that does not answer for half a lease', async () => {
+    const { clock, keeper, endsMs, setAnswering } = setUp(500, 60);
+    await clock.advanceAsync(30_000);
+    setAnswering(false);
+    await clock.advanceAsync(30_000);
+    setAnswering(true);
+    await clock.advanceAsync(5000);
+    expect(expired(endsMs, clock.monotonicMs())).toBe(0);
+    keeper.stop();
+  });
+
+  it('renews all leases soon after the machine was asleep', async () => {
+    const { clock, keeper, perSecond } = setUp(500, 600);
+    await clock.advanceAsync(60_000);
+    perSecond.clear();
+    // Meanwhile, the monotonic clock stands still.
+    clock.jumpWallClock(300_000);
+    await clock.advanceAsync(5_000);
+    expect([...perSecond.values()].reduce((sum, renewed) => sum + renewed, 0)).toBe(500);
+    keeper.stop();
+  });
+
+  it('reports once which copies the registry no longer knows, and forgets them', async () => {
+    const { clock, keeper, gone, missing } = setUp(50, 60);
+    gone.add('copy-7');
+    await clock.advanceAsync(60_000);
+    expect(missing.map(({ instanceId }) => instanceId)).toEqual(['copy-7']);
+    expect(keeper.figures().kept).toBe(49);
+    // Somebody removed it, so no renewal was late.
+    expect(keeper.figures().inTimeShare).toBe(1);
+    keeper.stop();
+  });
+
+  it('reports no renewals when no lease is left', async () => {
+    const { clock, keeper, gone } = setUp(2, 60);
+    await clock.advanceAsync(30_000);
+    for (const index of [0, 1]) gone.add(`copy-${index}`);
+    await clock.advanceAsync(60_000);
+    expect(keeper.figures()).toMatchObject({ kept: 0, inTimeShare: undefined });
+  });
+
+  it('renews nothing while it does not run', async () => {
+    const { clock, keeper, perSecond } = setUp(10, 60);
+    keeper.setRunning(false);
+    perSecond.clear();
+    await clock.advanceAsync(120_000);
+    expect(perSecond.size).toBe(0);
+  });
+
+  it('does not renew copies that are not ours, until they are', async () => {
+    const { clock, left, endsMs } = setUp(10, 600);
+    left.add('copy-3');
+    await clock.advanceAsync(580_000);
+    expect(endsMs.get('copy-3')).toBe(600_000);
+    left.delete('copy-3');
+    await clock.advanceAsync(12_000);
+    expect(endsMs.get('copy-3')).toBeGreaterThan(1_100_000);
+    expect(expired(endsMs, clock.monotonicMs())).toBe(0);
+  });
+});

@@ -1,0 +1,287 @@
+// Renews the leases of copies, each after a third of its time. Renewals are sent in batches and spread evenly.
+
+import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import { deadline } from '../../support/deadline.ts';
+import { randomInt, type Random } from '../../support/random.ts';
+import { ByInstance } from '../../model/instance-map.ts';
+
+/** The part of a lease after which it is renewed. A higher value saves writes, but leaves less time for retries. */
+const renewalShare = 1 / 3;
+
+/** The part of a lease after which a renewal counts as late. */
+const lateShare = 2 / 3;
+
+/** Renewals are due in slots of this length, so that they fill batches. */
+const slotMs = 1000;
+
+/** How many batches may be in flight. */
+const maxBatches = 2;
+
+/** Delay before a failed batch is sent again. */
+const retryMs = 2000;
+
+const batchTimeoutMs = 20_000;
+
+/**
+ * After a start we do not know how old the leases are. So every copy is renewed within this time, or within a sixth of
+ * its lease if that is shorter.
+ */
+const startSpreadMs = 30_000;
+
+/** How often we check whether a copy that was not ours to renew is ours now. */
+const leftMs = 10_000;
+
+/** If the registry may have lost its data, all copies are renewed within this time. */
+const doubtSpreadMs = 2_000;
+
+/** The machine was asleep if the wall clock gains this much at once: leases went on, and the monotonic clock did not. */
+const asleepMs = 5_000;
+
+interface Lease {
+  readonly ref: InstanceRef;
+  leaseMs: number;
+  /** When this process last renewed it; `undefined` if never. */
+  renewedMs: number | undefined;
+  slot: number;
+}
+
+export interface LeaseKeeperOptions {
+  readonly driver: Pick<RegistryDriver, 'renew' | 'renewBatchSize' | 'longestLeaseSeconds'>;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Whether a copy is not ours to renew now (sync/plan/orphaned-copies.ts). */
+  isLeft(ref: InstanceRef): boolean;
+  /** Called with copies that the registry has lost, and that have to be registered again. */
+  missing(refs: readonly InstanceRef[]): void;
+}
+
+export interface LeaseFigures {
+  readonly kept: number;
+  readonly inTimeShare: number | undefined;
+  readonly renewed: number | undefined;
+  readonly lastRoundMs: number | undefined;
+}
+
+export class LeaseKeeper {
+  readonly #options: LeaseKeeperOptions;
+  readonly #leases = new ByInstance<Lease>();
+  /** Leases by the slot in which they are due. */
+  readonly #slots = new Map<number, Set<Lease>>();
+  readonly #abort = new AbortController();
+  #running = false;
+  #timer: Timer | undefined;
+  #firstSlot = 0;
+  /** How far the wall clock is ahead of the monotonic one. */
+  #aheadMs = Infinity;
+  #batches = 0;
+  #waiting: Lease[] = [];
+  readonly #inTime = { renewed: 0, total: 0 };
+  #last: { readonly renewed: number; readonly total: number } | undefined;
+  #roundStartMs: number | undefined;
+  #lastRoundMs: number | undefined;
+
+  constructor(options: LeaseKeeperOptions) {
+    this.#options = options;
+  }
+
+  /** Starts or stops renewing. Only the leader renews, and it does so even while writing is paused. */
+  setRunning(running: boolean): void {
+    if (running === this.#running) return;
+    this.#running = running;
+    this.#timer?.cancel();
+    if (!running) return;
+    const nowMs = this.#now();
+    this.#firstSlot = Math.floor(nowMs / slotMs);
+    // The previous leader may have stopped some time ago, so renew everything soon.
+    for (const lease of this.#leases.values()) this.#scheduleFirst(lease);
+    this.#tick();
+  }
+
+  /** Renews all leases soon, to find out what the registry has lost, after it was away or if it looks empty. */
+  renewSoon(): void {
+    if (!this.#running) return;
+    for (const lease of this.#leases.values()) {
+      const spreadMs = Math.min(doubtSpreadMs, lease.leaseMs / 6);
+      this.#schedule(lease, this.#now() + randomInt(this.#options.random, spreadMs));
+    }
+  }
+
+  /**
+   * Starts or continues renewing a copy. `written` is true if we have just registered it, so that its lease is fresh.
+   */
+  keep(ref: InstanceRef, leaseSeconds: number, written: boolean): void {
+    const leaseMs =
+      1000 * Math.min(leaseSeconds, this.#options.driver.longestLeaseSeconds ?? Infinity);
+    let lease = this.#leases.get(ref);
+    if (lease === undefined) {
+      lease = { ref, leaseMs, renewedMs: undefined, slot: -1 };
+      this.#leases.set(ref, lease);
+      if (!written) this.#scheduleFirst(lease);
+    } else if (lease.leaseMs !== leaseMs) {
+      const shorter = leaseMs < lease.leaseMs;
+      lease.leaseMs = leaseMs;
+      if (shorter && !written) this.#scheduleFirst(lease);
+    }
+    if (written) this.#renewed(lease, this.#now());
+  }
+
+  forget(ref: InstanceRef): void {
+    const lease = this.#leases.get(ref);
+    if (lease === undefined) return;
+    this.#unschedule(lease);
+    this.#leases.delete(ref);
+  }
+
+  /** Returns when the lease ends without a renewal, in monotonic milliseconds; `undefined` if that is unknown. */
+  endsAtMonotonicMs(ref: InstanceRef): number | undefined {
+    const lease = this.#leases.get(ref);
+    return lease?.renewedMs === undefined ? undefined : lease.renewedMs + lease.leaseMs;
+  }
+
+  /** Returns how many leases may end within `durationMs` if nobody renews them. */
+  endingWithin(durationMs: number): number {
+    const untilMs = this.#now() + durationMs;
+    let count = 0;
+    for (const lease of this.#leases.values()) if (endOf(lease) < untilMs) count++;
+    return count;
+  }
+
+  figures(): LeaseFigures {
+    // Without any lease, none is late.
+    const last = this.#leases.size === 0 ? undefined : this.#last;
+    return {
+      kept: this.#leases.size,
+      inTimeShare: last === undefined ? undefined : last.renewed / last.total,
+      renewed: last?.total,
+      lastRoundMs: this.#lastRoundMs,
+    };
+  }
+
+  stop(): void {
+    this.setRunning(false);
+    this.#abort.abort(new Error('the syncer stops'));
+  }
+
+  #now(): number {
+    return this.#options.clock.monotonicMs();
+  }
+
+  #scheduleFirst(lease: Lease): void {
+    const spreadMs = Math.min(startSpreadMs, lease.leaseMs / 6);
+    this.#schedule(lease, this.#now() + randomInt(this.#options.random, spreadMs));
+  }
+
+  #renewed(lease: Lease, atMs: number): void {
+    lease.renewedMs = atMs;
+    const dueMs = lease.leaseMs * renewalShare * (0.9 + 0.2 * this.#options.random.next());
+    this.#schedule(lease, atMs + dueMs);
+  }
+
+  #schedule(lease: Lease, dueMs: number): void {
+    this.#unschedule(lease);
+    lease.slot = Math.max(this.#firstSlot, Math.floor(dueMs / slotMs));
+    const slot = this.#slots.get(lease.slot);
+    if (slot === undefined) this.#slots.set(lease.slot, new Set([lease]));
+    else slot.add(lease);
+  }
+
+  #unschedule(lease: Lease): void {
+    const slot = this.#slots.get(lease.slot);
+    if (slot === undefined) return;
+    slot.delete(lease);
+    if (slot.size === 0) this.#slots.delete(lease.slot);
+  }
+
+  #tick(): void {
+    if (!this.#running) return;
+    const aheadMs = this.#options.clock.nowMs() - this.#now();
+    if (aheadMs - this.#aheadMs >= asleepMs) this.renewSoon();
+    this.#aheadMs = aheadMs;
+    const nowSlot = Math.floor(this.#now() / slotMs);
+    for (; this.#firstSlot <= nowSlot; this.#firstSlot++) {
+      const due = this.#slots.get(this.#firstSlot);
+      if (due === undefined) continue;
+      this.#slots.delete(this.#firstSlot);
+      for (const lease of due) this.#waiting.push(lease);
+    }
+    if (this.#waiting.length > 0 && this.#batches === 0) this.#roundStartMs ??= this.#now();
+    // The lease that ends first is renewed first.
+    this.#waiting.sort((left, right) => endOf(left) - endOf(right));
+    this.#pump();
+    this.#timer = this.#options.clock.after(slotMs, () => this.#tick());
+  }
+
+  #pump(): void {
+    while (this.#running && this.#batches < maxBatches && this.#waiting.length > 0) {
+      const batch = this.#waiting.splice(0, this.#options.driver.renewBatchSize);
+      const ours = batch.filter((lease) => {
+        if (this.#leases.get(lease.ref) !== lease) return false;
+        const isLeft = this.#options.isLeft(lease.ref);
+        if (isLeft) this.#schedule(lease, this.#now() + leftMs);
+        return !isLeft;
+      });
+      if (ours.length > 0) void this.#renew(ours);
+    }
+    if (this.#batches === 0 && this.#waiting.length === 0 && this.#roundStartMs !== undefined) {
+      this.#lastRoundMs = Math.round(this.#now() - this.#roundStartMs);
+      this.#roundStartMs = undefined;
+      if (this.#inTime.total > 0) this.#last = { ...this.#inTime };
+      this.#inTime.renewed = 0;
+      this.#inTime.total = 0;
+    }
+  }
+
+  async #renew(batch: readonly Lease[]): Promise<void> {
+    this.#batches++;
+    const sentMs = this.#now();
+    const { signal, release } = deadline(batchTimeoutMs, this.#abort.signal, this.#options.clock);
+    try {
+      const refs = batch.map(({ ref }) => ref);
+      const result = await this.#options.driver.renew(refs, signal);
+      if (!result.ok) this.#again(batch);
+      else this.#done(batch, result.value.missing, sentMs);
+    } catch {
+      // The registry did not answer in time, or we are stopping.
+      this.#again(batch);
+    } finally {
+      release();
+      this.#batches--;
+      this.#pump();
+    }
+  }
+
+  #done(batch: readonly Lease[], missing: readonly InstanceRef[], sentMs: number): void {
+    const gone = new Set(missing.map(leaseId));
+    for (const lease of batch) {
+      if (this.#leases.get(lease.ref) !== lease) continue;
+      const isGone = gone.has(leaseId(lease.ref));
+      const inTime =
+        lease.renewedMs === undefined || sentMs - lease.renewedMs <= lease.leaseMs * lateShare;
+      // If a copy is gone although its renewal was in time, somebody removed it: that is no late renewal.
+      if (!inTime || !isGone) this.#inTime.total++;
+      if (isGone) {
+        this.#leases.delete(lease.ref);
+      } else {
+        if (inTime) this.#inTime.renewed++;
+        this.#renewed(lease, sentMs);
+      }
+    }
+    if (missing.length > 0) this.#options.missing(missing);
+  }
+
+  #again(batch: readonly Lease[]): void {
+    const dueMs = this.#now() + retryMs;
+    for (const lease of batch) {
+      if (this.#leases.get(lease.ref) === lease) this.#schedule(lease, dueMs);
+    }
+  }
+}
+
+function endOf(lease: Lease): number {
+  return lease.renewedMs === undefined ? 0 : lease.renewedMs + lease.leaseMs;
+}
+
+function leaseId(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): string {
+  return `${ref.serviceId}/${ref.instanceId}`;
+}

@@ -1,0 +1,46 @@
+// Brings the stored mapping of origin ids to local ids in line with the stamps. The registry is the source of truth,
+// so a lost store can be rebuilt from it.
+
+import { leaseSecondsOf } from '../../model/service.ts';
+import type { Mapping, MappingStore } from '../../store/ports.ts';
+import type { LocalView } from '../local/local-view.ts';
+
+/** Adds the mappings that the store lacks, and deletes those of copies that are gone. */
+export function rebuildMappings(
+  store: MappingStore,
+  kept: readonly Mapping[],
+  view: LocalView,
+): void {
+  const known = new Map(kept.map((mapping) => [mappingId(mapping), mapping]));
+  for (const { service, copies } of view.services()) {
+    for (const { stamp, instance, hash } of copies.values()) {
+      const mapping: Mapping = {
+        cluster: stamp.originCluster,
+        domain: service.domain,
+        project: service.project,
+        originServiceId: stamp.originService,
+        originInstanceId: stamp.originInstance,
+        serviceId: service.serviceId,
+        instanceId: instance.instanceId,
+        hash,
+        leaseSeconds: leaseSecondsOf(instance),
+      };
+      const id = mappingId(mapping);
+      const before = known.get(id);
+      known.delete(id);
+      const same =
+        before?.serviceId === mapping.serviceId &&
+        before.instanceId === mapping.instanceId &&
+        before.hash === hash &&
+        before.leaseSeconds === mapping.leaseSeconds;
+      if (!same) store.putMapping(mapping);
+    }
+  }
+  for (const mapping of known.values()) store.deleteMapping(mapping);
+}
+
+function mappingId(
+  mapping: Pick<Mapping, 'cluster' | 'originServiceId' | 'originInstanceId'>,
+): string {
+  return [mapping.cluster, mapping.originServiceId, mapping.originInstanceId].join('\n');
+}

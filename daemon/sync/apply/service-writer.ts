@@ -1,0 +1,189 @@
+// Writes the services that copies live in, as jobs for the write queue, or at once for a copy that waits for them.
+
+import { because, type Reason } from '../../model/reason.ts';
+import type { Service } from '../../model/service.ts';
+import { stampService } from '../../model/stamp.ts';
+import type { RegistryDriver, ServiceRef, WriteResult } from '../../registry/driver.ts';
+import type { DecisionLog } from '../history/decision-log.ts';
+import type { Contribution } from '../plan/desired.ts';
+import type { Known } from '../plan/state.ts';
+import type { LocalService } from '../local/local-view.ts';
+import type { Plans } from '../plan/dirty-set.ts';
+import { priorities } from './write-lanes.ts';
+import type { WriteJob } from './write-queue.ts';
+
+export interface ServiceWriterOptions {
+  readonly driver: RegistryDriver;
+  readonly known: Known;
+  readonly plans: Plans;
+  readonly decisions: DecisionLog;
+}
+
+/** What all writes to a service have in common. */
+function serviceJob(keyText: string, { name }: Service) {
+  return { key: keyText, service: name, instance: '', work: 'service' } as const;
+}
+
+/** What a service is made from. */
+type Maker = Pick<Contribution, 'keyText' | 'service'> & {
+  readonly peer: Pick<Contribution['peer'], 'cluster'>;
+};
+
+export class ServiceWriter {
+  readonly #options: ServiceWriterOptions;
+  /** Calls that find or create a service, by its key. All its instances wait for the same one. */
+  readonly #ensuring = new Map<string, Promise<WriteResult<string>>>();
+  /** Calls that update the content of a service. */
+  readonly #updating = new Map<Contribution, Promise<WriteResult<unknown> | undefined>>();
+
+  constructor(options: ServiceWriterOptions) {
+    this.#options = options;
+  }
+
+  /** Creates a missing service. A job of its own lets services be created concurrently, ahead of their copies. */
+  make(contribution: Contribution, isOfSnapshot: boolean): WriteJob {
+    const { keyText, peer, service, source } = contribution;
+    return {
+      ...serviceJob(keyText, service),
+      priority: isOfSnapshot ? priorities.prepare : priorities.make,
+      cluster: peer.cluster,
+      aim: 'make service',
+      run: async (signal) => {
+        const { view, desired } = this.#options.known;
+        if (view.byKey(keyText) !== undefined) return undefined;
+        if (desired.contributionOf(source) !== contribution) return undefined;
+        return this.ensure(contribution, signal);
+      },
+    };
+  }
+
+  update(contribution: Contribution): WriteJob {
+    const { keyText, peer, service } = contribution;
+    return {
+      ...serviceJob(keyText, service),
+      // Consumers read the schemas only once, with the first instance.
+      priority: priorities.make,
+      cluster: peer.cluster,
+      aim: 'update service',
+      run: (signal) => this.updateNow(contribution, signal),
+    };
+  }
+
+  release(local: LocalService): WriteJob {
+    const { keyText } = local;
+    const cluster = local.madeBy ?? '';
+    return {
+      ...serviceJob(keyText, local.service),
+      priority: priorities.update,
+      cluster,
+      aim: 'release service',
+      run: async (signal) => {
+        const now = this.#options.known.view.byKey(keyText);
+        if (now?.madeBy === undefined || now.natives.size === 0) return undefined;
+        const result = await this.#options.driver.releaseService(refOf(now.service), signal);
+        if (result.ok) this.#say('released', cluster, now.service, because('application-in-it'));
+        return result;
+      },
+    };
+  }
+
+  remove(local: LocalService): WriteJob {
+    const { keyText } = local;
+    const cluster = local.madeBy ?? '';
+    return {
+      ...serviceJob(keyText, local.service),
+      priority: priorities.service,
+      cluster,
+      aim: 'remove service',
+      run: async (signal) => {
+        const now = this.#options.known.view.byKey(keyText);
+        if (now?.madeBy === undefined || now.natives.size + now.copies.size > 0) return undefined;
+        if (!this.#options.known.mayRemove()) return undefined;
+        const result = await this.#options.driver.removeService(refOf(now.service), signal);
+        if (!result.ok) return result;
+        this.#options.known.view.removeService(now.service.serviceId);
+        this.#say('service-removed', cluster, now.service, because('service-empty'));
+        this.#options.plans.touchLater(keyText);
+        return result;
+      },
+    };
+  }
+
+  /** Returns the local id of a service, with a single call that finds or creates it for all instances. */
+  ensure(contribution: Maker, signal: AbortSignal): Promise<WriteResult<string>> {
+    const { keyText } = contribution;
+    // This comes first, because a reading may show the service before its schemas are written.
+    const begun = this.#ensuring.get(keyText);
+    if (begun !== undefined) return begun;
+    const local = this.#options.known.view.byKey(keyText);
+    if (local !== undefined) return Promise.resolve({ ok: true, value: local.service.serviceId });
+    const ensuring = this.#create(contribution, signal).finally(() =>
+      this.#ensuring.delete(keyText),
+    );
+    this.#ensuring.set(keyText, ensuring);
+    return ensuring;
+  }
+
+  /** Updates a service, with a single call for its own job and for the instances that wait for it. */
+  updateNow(
+    contribution: Contribution,
+    signal: AbortSignal,
+  ): Promise<WriteResult<unknown> | undefined> {
+    let updating = this.#updating.get(contribution);
+    if (updating === undefined) {
+      updating = this.#writeService(contribution, signal).finally(() =>
+        this.#updating.delete(contribution),
+      );
+      this.#updating.set(contribution, updating);
+    }
+    return updating;
+  }
+
+  async #writeService(
+    { keyText, peer, service }: Contribution,
+    signal: AbortSignal,
+  ): Promise<WriteResult<unknown> | undefined> {
+    const { known, driver, plans } = this.#options;
+    const local = known.view.byKey(keyText);
+    if (local?.madeBy === undefined || local.natives.size > 0) return undefined;
+    const result = await driver.updateService(service, peer.cluster, signal);
+    if (!result.ok) return result;
+    const { serviceId } = local.service;
+    known.view.putService({ ...stamped(service, peer.cluster), serviceId });
+    this.#say('service-updated', peer.cluster, service, because('differs'));
+    plans.touchLater(keyText);
+    return result;
+  }
+
+  async #create(contribution: Maker, signal: AbortSignal): Promise<WriteResult<string>> {
+    const { service, peer } = contribution;
+    const result = await this.#options.driver.ensureService(service, peer.cluster, signal);
+    if (!result.ok) return result;
+    const { serviceId, created, ours } = result.value;
+    const content = ours ? stamped(service, peer.cluster) : service;
+    // If it already existed, its instances follow with the next reading.
+    this.#options.known.view.putService({ ...content, serviceId });
+    if (created) {
+      this.#say(
+        'service-created',
+        peer.cluster,
+        service,
+        because('first-instance', { cluster: peer.cluster }),
+      );
+    }
+    return { ok: true, value: serviceId };
+  }
+
+  #say(action: string, cluster: string, service: Service, reason: Reason): void {
+    this.#options.decisions.add({ action, cluster, service: service.name, instance: '', reason });
+  }
+}
+
+function stamped(service: Service, cluster: string): Service {
+  return { ...service, properties: stampService(service.properties, cluster) };
+}
+
+/** Returns the ids of a service in the local registry. */
+export function refOf(service: Service): ServiceRef {
+  return { domain: service.domain, project: service.project, serviceId: service.serviceId };
+}

@@ -1,0 +1,98 @@
+// Copies that somebody else removes or changes again and again while we keep writing them. Neither side can end such a
+// fight, and each sees only its own half, so the status reports it.
+
+import type { InstanceRef } from '../../registry/driver.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { LocalCopy } from '../local/local-view.ts';
+
+/** How many losses make a fight, each within `memoryMs` of the last. A higher value reports it later. */
+const timesOfContest = 3;
+/** Rarer losses have other causes: a person tries something out, or a registry loses its data. */
+const memoryMs = 600_000;
+/** How many copies are watched. If a registry has lost everything, that is no fight. */
+const watchedAtMost = 10_000;
+
+export interface ContestFigures {
+  readonly copies: number;
+  /** How often the most contested copy was written again. */
+  readonly times: number;
+  /** The service of that copy. */
+  readonly service: string;
+  /** When its first loss was noticed, milliseconds since 1970. */
+  readonly sinceMs: number;
+}
+
+interface Watched {
+  readonly ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>;
+  /** `copyHash` of the copy before somebody changed it; `undefined` while it is as we wrote it. */
+  lostHash: number | undefined;
+  times: number;
+  sinceMs: number;
+  lastMs: number;
+}
+
+export class Contests {
+  readonly #clock: Clock;
+  readonly #serviceName: (serviceId: string) => string | undefined;
+  /** In the order of their last loss. */
+  readonly #watched = new Map<string, Watched>();
+
+  constructor(clock: Clock, serviceName: (serviceId: string) => string | undefined) {
+    this.#clock = clock;
+    this.#serviceName = serviceName;
+  }
+
+  /** Call it when a copy has vanished from the registry or changed there; takes the copy as it was. */
+  lost({ instance, hash }: LocalCopy): void {
+    const key = keyOf(instance);
+    const nowMs = this.#clock.nowMs();
+    const before = this.#watched.get(key);
+    this.#watched.delete(key);
+    this.#forget(nowMs);
+    if (this.#watched.size >= watchedAtMost) return;
+    const { serviceId, instanceId } = instance;
+    const ref = { serviceId, instanceId };
+    const begun = { ref, times: 0, sinceMs: nowMs };
+    const isOver = before === undefined || before.lastMs <= nowMs - memoryMs;
+    this.#watched.set(key, { ...(isOver ? begun : before), lostHash: hash, lastMs: nowMs });
+  }
+
+  /** Call it after writing a copy. If we restored the previous content, somebody else had changed it. */
+  written(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>, hash: number): void {
+    const watched = this.#watched.get(keyOf(ref));
+    if (watched === undefined) return;
+    if (watched.lostHash === hash) watched.times += 1;
+    watched.lostHash = undefined;
+  }
+
+  /** Call it after removing a copy ourselves. */
+  removed(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): void {
+    this.#watched.delete(keyOf(ref));
+  }
+
+  /** Returns the contested copies in figures; `undefined` if there are none. */
+  figures(): ContestFigures | undefined {
+    this.#forget(this.#clock.nowMs());
+    const contested = [...this.#watched.values()].filter(({ times }) => times >= timesOfContest);
+    const [first] = contested;
+    if (first === undefined) return undefined;
+    const worst = contested.reduce((left, right) => (right.times > left.times ? right : left));
+    return {
+      copies: contested.length,
+      times: worst.times,
+      service: this.#serviceName(worst.ref.serviceId) ?? '',
+      sinceMs: worst.sinceMs,
+    };
+  }
+
+  #forget(nowMs: number): void {
+    for (const [key, { lastMs }] of this.#watched) {
+      if (lastMs > nowMs - memoryMs) break;
+      this.#watched.delete(key);
+    }
+  }
+}
+
+function keyOf({ serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>): string {
+  return `${serviceId}/${instanceId}`;
+}

@@ -1,0 +1,401 @@
+// Sends writes to the registry: in the order of write-lanes.ts, with as much concurrency as the
+// registry can use (concurrency-limiter.ts). Only the last job of a key counts, and each key has its own pace (rate-limiter.ts).
+
+import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
+import { backoff, type Backoff } from '../../support/backoff.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import { sharedDeadlines } from '../../support/deadline.ts';
+import type { Random } from '../../support/random.ts';
+import { DeadlineQueue } from '../../support/deadline-queue.ts';
+import { RateMeter } from '../../support/rate-meter.ts';
+import { RecentMean } from '../../support/recent-mean.ts';
+import { WriteBudget } from './concurrency-limiter.ts';
+import { priorities, WriteLanes } from './write-lanes.ts';
+import { nothingSpent, spend, writableAtMs, type Spent } from './rate-limiter.ts';
+
+/** Kinds of work for the registry. Each has a budget of its own, because their latencies differ. */
+export type WriteWork = 'service' | 'put' | 'remove';
+
+/** Something to be written. The content is only worked out when the job runs, so it is up to date. */
+export interface WriteJob {
+  /** Identifies what is written. Only one write per key runs at a time. */
+  readonly key: string;
+  readonly priority: number;
+  readonly cluster: string;
+  /** Names of what is written, for people. `instance` is empty for the service itself. */
+  readonly service: string;
+  readonly instance: string;
+  /** Identifies the content. Writing the same repeatedly slows down, unless it had vanished (`add`, `fill`). */
+  readonly aim: string;
+  readonly work: WriteWork;
+  /** Does the write; returns `undefined` if it is no longer necessary. */
+  run(signal: AbortSignal): Promise<WriteResult<unknown> | undefined>;
+}
+
+export interface WriteQueueOptions {
+  readonly clock: Clock;
+  readonly random: Random;
+  /** How many waiting writes the driver combines in one call; 1 if missing. */
+  readonly writesPerCall?: number | undefined;
+  /** Called after a failed write; `failure.retry` says whether it will be tried again. */
+  readonly failed: (job: WriteJob, failure: WriteFailure) => void;
+  /** Called whenever a write has finished. */
+  readonly progressed: () => void;
+}
+
+/** The remaining time is estimated from the writes of about this long. A lower value makes it jump with every stall. */
+const estimatedFromMs = 3_000;
+/** After a failed write, the remaining time is not estimated for this long. */
+const doubtfulMs = 3_000;
+
+const retryOptions = { initialMs: 500, maxMs: 30_000, factor: 2 };
+
+const writeTimeoutMs = 30_000;
+
+/** How often idle keys with a full bucket are forgotten. */
+const forgetMs = 5_000;
+
+interface KeyState {
+  job: WriteJob | undefined;
+  running: WriteJob | undefined;
+  /** Whether the running job is still wanted, and so repeated if it fails. */
+  repeats: boolean;
+  /** Whether the key is in a lane. */
+  listed: boolean;
+  /** Since when its write has been due, including failed attempts; `Infinity` if none is. */
+  sinceMs: number;
+  /** When it is due, if it is in `#later`. */
+  laterMs: number | undefined;
+  notBeforeMs: number;
+  spent: Spent;
+  backoff: Backoff | undefined;
+}
+
+export class WriteQueue {
+  readonly #options: WriteQueueOptions;
+  readonly #budgets: Readonly<Record<WriteWork, WriteBudget>>;
+  readonly #rate: RateMeter;
+  readonly #keys = new Map<string, KeyState>();
+  /** Keys whose last job has ended or was cancelled. They may have another one by now. */
+  readonly #ended = new Set<string>();
+  /** Keys whose job repeats the running one. It is dropped if that succeeds, so it does not count as waiting. */
+  readonly #duplicates = new Set<string>();
+  /** Keys that may run now. */
+  readonly #lanes = new WriteLanes((key) => this.#state(key).sinceMs);
+  /** Keys that may only run later. */
+  readonly #later = new DeadlineQueue<string>();
+  readonly #abort = new AbortController();
+  readonly #deadlines: ReturnType<typeof sharedDeadlines>;
+  #waiting = 0;
+  #inFlight = 0;
+  /** How much time each write adds at the present concurrency. */
+  readonly #eachMs = new RecentMean(estimatedFromMs);
+  #failedAtMs = Number.NEGATIVE_INFINITY;
+  #open = false;
+  #timer: Timer | undefined;
+  #timerDueMs = Number.POSITIVE_INFINITY;
+  #forgetTimer: Timer | undefined;
+  #idle: (() => void)[] = [];
+
+  constructor(options: WriteQueueOptions) {
+    this.#options = options;
+    this.#rate = new RateMeter(options.clock);
+    this.#deadlines = sharedDeadlines(writeTimeoutMs, this.#abort.signal, options.clock);
+    this.#budgets = {
+      service: new WriteBudget(options.writesPerCall),
+      put: new WriteBudget(options.writesPerCall),
+      remove: new WriteBudget(options.writesPerCall),
+    };
+  }
+
+  get waiting(): number {
+    return this.#waiting - this.#duplicates.size;
+  }
+  get inFlight(): number {
+    return this.#inFlight;
+  }
+  get writesPerSecond(): number {
+    return this.#rate.perSecond();
+  }
+  /** Estimated time until the queue is empty; `undefined` if it is empty, or the time is not known. */
+  get etaMs(): number | undefined {
+    const open = this.waiting + this.#inFlight;
+    const nowMs = this.#options.clock.monotonicMs();
+    const isDoubtful = nowMs < this.#failedAtMs + doubtfulMs;
+    const eachMs = this.#eachMs.valueAt(nowMs);
+    if (open === 0 || isDoubtful || eachMs === undefined) return undefined;
+    return Math.round(open * eachMs);
+  }
+
+  /** Returns how many writes are due for a cluster, or for all, and how long the oldest has been waiting. */
+  due(cluster?: string): { readonly count: number; readonly ageMs: number } {
+    const nowMs = this.#options.clock.monotonicMs();
+    let [count, sinceMs] = [0, nowMs];
+    for (const state of this.#open ? this.#keys.values() : []) {
+      const job = state.job ?? state.running;
+      if (state.sinceMs === Infinity || job?.cluster !== (cluster ?? job?.cluster)) continue;
+      count += 1;
+      sinceMs = Math.min(sinceMs, state.sinceMs);
+    }
+    return { count, ageMs: nowMs - sinceMs };
+  }
+
+  /** Allows writes, or holds them back in a follower, or while the registry has not been read. */
+  setOpen(open: boolean): void {
+    this.#open = open;
+    this.#pump();
+  }
+
+  /** Queues a job. It replaces an earlier one with the same key that has not started. */
+  put(job: WriteJob): void {
+    const state = this.#state(job.key);
+    if (state.job === undefined) this.#waiting++;
+    if (state.job?.priority !== job.priority) this.#unlist(job.key, state);
+    if (state.job?.aim !== job.aim) state.backoff = undefined;
+    state.job = job;
+    // A plan asks for a write again until the view shows it. The aim of a service does not include its content.
+    if (job.work !== 'service' && state.running?.aim === job.aim) this.#duplicates.add(job.key);
+    else this.#duplicates.delete(job.key);
+    this.#list(job.key, state);
+    this.#pump();
+  }
+
+  /** Removes a job that has not started. One that is running is not repeated if it fails. */
+  cancel(key: string): void {
+    const state = this.#keys.get(key);
+    if (state === undefined) return;
+    state.repeats = false;
+    if (state.job === undefined) return;
+    this.#unlist(key, state);
+    state.job = undefined;
+    this.#duplicates.delete(key);
+    this.#waiting--;
+    if (state.running === undefined) state.sinceMs = Infinity;
+    if (state.running === undefined) this.#forgetLater(key);
+    this.#settleIdle();
+  }
+
+  /** Cancels all jobs that match. */
+  cancelWhere(matches: (job: WriteJob) => boolean): void {
+    for (const [key, { running, job = running }] of this.#keys) {
+      if (job !== undefined && matches(job)) this.cancel(key);
+    }
+  }
+
+  /** Whether a job with this key is waiting or running. */
+  isPending(key: string): boolean {
+    const state = this.#keys.get(key);
+    return (state?.job ?? state?.running) !== undefined;
+  }
+
+  /** Retries failed writes now, because the cause has gone. */
+  retryNow(): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    for (const [key, state] of this.#keys) {
+      if (state.backoff === undefined || state.job === undefined) continue;
+      state.backoff = undefined;
+      state.notBeforeMs = nowMs;
+      if (state.running === undefined && !state.listed) this.#list(key, state);
+    }
+    this.#pump();
+  }
+
+  /** Waits until the queue is empty, or for `limitMs`. Then aborts the rest. */
+  async drain(limitMs: number): Promise<void> {
+    if (this.#waiting + this.#inFlight > 0 && this.#open && limitMs > 0) {
+      await new Promise<void>((resolve) => {
+        const timer = this.#options.clock.after(limitMs, resolve);
+        this.#idle.push(() => {
+          timer.cancel();
+          resolve();
+        });
+      });
+    }
+    this.#open = false;
+    this.#timer?.cancel();
+    this.#forgetTimer?.cancel();
+    this.#abort.abort(new Error('the syncer stops'));
+    this.cancelWhere(() => true);
+  }
+
+  #state(key: string): KeyState {
+    let state = this.#keys.get(key);
+    if (state === undefined) {
+      state = {
+        job: undefined,
+        running: undefined,
+        repeats: false,
+        listed: false,
+        sinceMs: Infinity,
+        laterMs: undefined,
+        notBeforeMs: 0,
+        spent: nothingSpent,
+        backoff: undefined,
+      };
+      this.#keys.set(key, state);
+    }
+    return state;
+  }
+
+  /** Puts a key into its lane, or into `#later` if its time has not come yet. */
+  #list(key: string, state: KeyState): void {
+    const { job } = state;
+    if (job === undefined || state.running !== undefined) return;
+    const paceMs = writableAtMs(state.spent, job.aim, job.work === 'remove');
+    const dueMs = Math.max(state.notBeforeMs, paceMs);
+    const nowMs = this.#options.clock.monotonicMs();
+    if (dueMs <= nowMs) {
+      this.#lanes.add(job.priority, key);
+      state.sinceMs = Math.min(state.sinceMs, nowMs);
+      state.listed = true;
+    } else {
+      this.#unlist(key, state);
+      if (state.laterMs !== undefined && state.laterMs <= dueMs) return;
+      state.laterMs = dueMs;
+      this.#later.put(dueMs, key);
+    }
+  }
+
+  #unlist(key: string, state: KeyState): void {
+    if (!state.listed) return;
+    if (state.job !== undefined) this.#lanes.delete(state.job.priority, key);
+    state.listed = false;
+  }
+
+  #pump(): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    for (let due = this.#later.takeDue(nowMs); due; due = this.#later.takeDue(nowMs)) {
+      const state = this.#keys.get(due.item);
+      if (state === undefined) continue;
+      state.laterMs = undefined;
+      if (!state.listed) this.#list(due.item, state);
+    }
+    if (this.#open) this.#begin(nowMs);
+    this.#arm();
+  }
+
+  /** Starts jobs in order. If the next one has to wait for its budget, all others wait behind it. */
+  #begin(nowMs: number): void {
+    for (let key = this.#lanes.next(nowMs); key !== undefined; key = this.#lanes.next(nowMs)) {
+      const state = this.#state(key);
+      const { job } = state;
+      if (job === undefined || this.#inFlight >= this.#budgets[job.work].limit) return;
+      this.#lanes.take(job.priority, key);
+      void this.#run(key, state, job);
+    }
+  }
+
+  async #run(key: string, state: KeyState, job: WriteJob): Promise<void> {
+    const { clock } = this.#options;
+    const startMs = clock.monotonicMs();
+    state.job = undefined;
+    state.listed = false;
+    state.running = job;
+    state.repeats = true;
+    this.#waiting--;
+    this.#inFlight++;
+    const result = await this.#perform(job);
+    const underWay = this.#inFlight;
+    const budget = this.#budgets[job.work];
+    const full = underWay >= budget.limit;
+    this.#inFlight--;
+    state.running = undefined;
+    const hasDuplicate = this.#duplicates.delete(key);
+    const endMs = clock.monotonicMs();
+    const latencyMs = endMs - startMs;
+    // Without a result there was no request to the registry, and so no write.
+    if (result === undefined || result.ok) state.backoff = undefined;
+    if (result !== undefined) {
+      const isBack = job.priority === priorities.add || job.priority === priorities.fill;
+      state.spent = spend(state.spent, job.aim, !isBack, endMs);
+      if (result.ok) {
+        budget.succeeded(latencyMs, full, endMs);
+        this.#rate.count();
+        // Single writes, and the first ones of a queue, are sent a few at a time. They would make the rest look slow.
+        if (full && !budget.isLearning) this.#eachMs.add(latencyMs / underWay, endMs);
+        if (hasDuplicate) this.cancel(key);
+      } else {
+        // With few writes in flight, their number cannot be the cause.
+        if (full && isOfLoad(result.failure)) budget.failed(latencyMs, endMs);
+        this.#afterFailure(state, job, result.failure);
+      }
+    }
+    if (!this.isPending(key) || state.backoff === undefined) state.sinceMs = Infinity;
+    if (!this.isPending(key)) this.#forgetLater(key);
+    this.#list(key, state);
+    this.#options.progressed();
+    this.#settleIdle();
+    this.#pump();
+  }
+
+  async #perform(job: WriteJob): Promise<WriteResult<unknown> | undefined> {
+    const { signal, release } = this.#deadlines();
+    try {
+      return await job.run(signal);
+    } catch (error) {
+      const detail = error instanceof Error ? error.message : String(error);
+      return { ok: false, failure: { code: 'timeout', retry: true, detail } };
+    } finally {
+      release();
+    }
+  }
+
+  #afterFailure(state: KeyState, job: WriteJob, failure: WriteFailure): void {
+    const { clock, random, failed } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (failure.retry) {
+      this.#failedAtMs = nowMs;
+      state.backoff ??= backoff(retryOptions, random);
+      state.notBeforeMs = nowMs + state.backoff.nextMs();
+      // A newer job replaces the failed one, but keeps its back-off.
+      if (state.job === undefined && state.repeats && !this.#abort.signal.aborted) {
+        state.job = job;
+        this.#waiting++;
+      }
+    } else {
+      state.backoff = undefined;
+    }
+    failed(job, failure);
+  }
+
+  #settleIdle(): void {
+    if (this.#waiting + this.#inFlight > 0) return;
+    for (const done of this.#idle.splice(0)) done();
+  }
+
+  /** Forgets a key once it is idle and its bucket is full. */
+  #forgetLater(key: string): void {
+    if (this.#abort.signal.aborted) return;
+    this.#ended.add(key);
+    this.#forgetTimer ??= this.#options.clock.after(forgetMs, () => this.#forget());
+  }
+
+  #forget(): void {
+    this.#forgetTimer = undefined;
+    const nowMs = this.#options.clock.monotonicMs();
+    const idle = [...this.#ended].filter((key) => !this.isPending(key));
+    this.#ended.clear();
+    for (const key of idle) {
+      if (this.#state(key).spent.fullAtMs <= nowMs) this.#keys.delete(key);
+      else this.#forgetLater(key);
+    }
+  }
+
+  #arm(): void {
+    const dueMs = this.#later.nextMs;
+    if (dueMs === undefined || this.#abort.signal.aborted) return;
+    if (this.#timer !== undefined && this.#timerDueMs <= dueMs) return;
+    this.#timer?.cancel();
+    this.#timerDueMs = dueMs;
+    const delayMs = Math.max(0, dueMs - this.#options.clock.monotonicMs());
+    this.#timer = this.#options.clock.after(delayMs, () => {
+      this.#timer = undefined;
+      this.#pump();
+    });
+  }
+}
+
+/** Whether a registry may fail like this because it has too much to do. */
+function isOfLoad({ code, retry }: WriteFailure): boolean {
+  return retry && code !== 'service-gone' && code !== 'rights';
+}

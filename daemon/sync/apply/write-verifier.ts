@@ -1,0 +1,116 @@
+// Checks that the registry really has what it accepted from us, and no longer has what we removed: one server of a
+// registry cluster may accept a write that the others never see. Regular readings usually show it; if none has done
+// so for some time, the copy is read by itself.
+
+import type { Instance, Service } from '../../model/service.ts';
+import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+
+/** Readings of a busy registry may be seconds apart. A higher value finds lost writes later. */
+const patienceMs = 15_000;
+const roundMs = 5_000;
+/** How many copies are read in one round. */
+const askedAtOnce = 4;
+/** How many copies are watched. Losses during a large import are random, so watching a part is enough. */
+const watchedAtMost = 10_000;
+
+interface ShownOptions {
+  readonly driver: Pick<RegistryDriver, 'readInstance'>;
+  readonly clock: Clock;
+  /** Whether the view of the registry is complete and reliable. */
+  readonly answering: () => boolean;
+  /** Called with copies that the registry does not have. */
+  readonly missing: (refs: readonly InstanceRef[]) => void;
+  /**
+   * Called with a copy as the registry has it. That may be what it had before our write, which no reading reports. If we
+   * removed the copy, `leftFrom` is the service that it was in.
+   */
+  readonly found: (copy: Instance, leftFrom: Service | undefined) => void;
+  /** Whether no other write is under way. */
+  readonly isAlone: () => boolean;
+  /** Called with the time from a write until a reading showed it. */
+  readonly noticed: (lagMs: number) => void;
+}
+
+interface Awaited {
+  readonly ref: InstanceRef;
+  readonly atMs: number;
+  /** For a removed copy: the service that it was in. */
+  readonly leftFrom?: Service;
+  /** Its time until a reading shows it is typical, because nothing else was under way. */
+  readonly isTimed?: boolean;
+}
+
+export class Shown {
+  readonly #options: ShownOptions;
+  /** Oldest write first. */
+  readonly #awaited = new Map<string, Awaited>();
+  readonly #abort = new AbortController();
+  #timer: Timer | undefined;
+
+  constructor(options: ShownOptions) {
+    this.#options = options;
+  }
+
+  /** The registry accepted this copy. */
+  written(ref: InstanceRef): void {
+    const { clock, isAlone } = this.#options;
+    // If the copy was written before, the next reading may still show that.
+    const isTimed = isAlone() && !this.#awaited.has(keyOf(ref));
+    this.#await({ ref, atMs: clock.monotonicMs(), isTimed });
+  }
+
+  /** The registry accepted the removal of this copy. */
+  removed(ref: InstanceRef, leftFrom: Service): void {
+    this.#await({ ref, atMs: this.#options.clock.monotonicMs(), leftFrom });
+  }
+
+  /** A reading has shown the copy, or that it is gone. */
+  seen(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): void {
+    if (this.#awaited.size === 0) return;
+    const awaited = this.#awaited.get(keyOf(ref));
+    if (awaited === undefined) return;
+    this.#awaited.delete(keyOf(ref));
+    const { clock, noticed } = this.#options;
+    if (awaited.isTimed === true) noticed(clock.monotonicMs() - awaited.atMs);
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#abort.abort(new Error('the syncer stops'));
+  }
+
+  #await(one: Awaited): void {
+    this.#awaited.delete(keyOf(one.ref));
+    if (this.#awaited.size >= watchedAtMost || this.#abort.signal.aborted) return;
+    this.#awaited.set(keyOf(one.ref), one);
+    this.#timer ??= this.#options.clock.after(roundMs, () => void this.#round());
+  }
+
+  async #round(): Promise<void> {
+    const { driver, clock, answering, missing, found } = this.#options;
+    const { signal } = this.#abort;
+    const beforeMs = clock.monotonicMs() - patienceMs;
+    const due = [...this.#awaited.values()].slice(0, askedAtOnce);
+    try {
+      for (const { ref, atMs, leftFrom } of answering() ? due : []) {
+        if (atMs > beforeMs) break;
+        const answer = await driver.readInstance(ref, signal);
+        if (!answer.ok || this.#awaited.get(keyOf(ref))?.atMs !== atMs) continue;
+        this.#awaited.delete(keyOf(ref));
+        if (answer.value !== undefined) found(answer.value, leftFrom);
+        else if (leftFrom === undefined) missing([ref]);
+      }
+    } catch (error) {
+      // Only stopping may interrupt a request; anything else is a fault in the driver.
+      if (!signal.aborted) throw error;
+    }
+    this.#timer = undefined;
+    if (this.#awaited.size === 0 || signal.aborted) return;
+    this.#timer = clock.after(roundMs, () => void this.#round());
+  }
+}
+
+function keyOf({ serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>): string {
+  return `${serviceId}/${instanceId}`;
+}

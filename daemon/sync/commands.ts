@@ -1,0 +1,143 @@
+// Orders from people: new rules, pauses, decisions about held removals, closing a site. Orders that were given to
+// another replica arrive here as well.
+
+import type { Person } from '../model/person.ts';
+import { because } from '../model/reason.ts';
+import { sleep, type Clock } from '../support/clock.ts';
+import type { Canary } from './measure/canary.ts';
+import type { DecisionLog } from './history/decision-log.ts';
+import type { Orders } from './types.ts';
+import type { Exporter } from './export/exporter.ts';
+import type { HeldRemovals } from './removal/held-removals.ts';
+import type { Known } from './plan/state.ts';
+import type { LeaseKeeper } from './apply/lease-keeper.ts';
+import type { Plans } from './plan/dirty-set.ts';
+import type { WriteQueue } from './apply/write-queue.ts';
+import { isStopped } from './apply/writer.ts';
+
+/** How much longer leases last than an announced absence, in case the syncer returns late. */
+const outlastMarginMs = 600_000;
+/** If no lease has been extended for this long, the registry allows no more. */
+const outlastPatienceMs = 10_000;
+
+interface OrdersParts {
+  readonly known: Known;
+  readonly plans: Plans;
+  readonly held: HeldRemovals;
+  readonly queue: WriteQueue;
+  readonly leases: LeaseKeeper;
+  readonly exporter: Exporter;
+  readonly decisions: DecisionLog;
+  readonly canary: Canary;
+  readonly clock: Clock;
+  readonly changed: () => void;
+}
+
+/** Orders, and reactions to orders and decisions at other replicas. */
+export interface FollowedOrders extends Orders {
+  /** Another replica received an order, or without a `value`, one has ended there. */
+  readonly ordered: (key: string, value: string | undefined) => void;
+  /** Somebody has decided about held removals of these clusters, here or at another replica. */
+  readonly heldChanged: (clusters: ReadonlySet<string>) => void;
+  /** Ends pauses whose time is over. */
+  readonly endPauses: () => void;
+}
+
+export function createOrders(parts: OrdersParts): FollowedOrders {
+  const { known, plans, held, queue, leases, clock, changed } = parts;
+  const { peers } = known;
+
+  const stopPaused = (): void => queue.cancelWhere((job) => isStopped(job, peers));
+
+  const note = (
+    action: 'paused' | 'resumed' | 'retired' | 'withdrawn' | 'reopened',
+    cluster: string | undefined,
+    by: Person | undefined,
+    reason = cluster === undefined ? because('all-peers') : because('one-peer', { cluster }),
+  ): void => {
+    const person = by === undefined ? {} : { by };
+    const about = { cluster: cluster ?? '', service: '', instance: '' };
+    parts.decisions.add({ action, ...about, reason, ...person });
+    changed();
+  };
+
+  const heldChanged = (clusters: ReadonlySet<string>): void => {
+    plans.touchDoubtful();
+    for (const cluster of clusters) plans.touchPeer(cluster);
+    changed();
+  };
+
+  return {
+    heldChanged,
+
+    setRules(rules, limits) {
+      known.setRules(rules, limits);
+      parts.exporter.setRules(known.rules, clock.nowMs());
+      plans.touchAll();
+      changed();
+    },
+
+    pause(cluster, untilMs, by) {
+      peers.pauses.pause(cluster, untilMs);
+      stopPaused();
+      note('paused', cluster, by);
+    },
+    resume(cluster, by) {
+      peers.pauses.resume(cluster);
+      plans.touchAll();
+      note('resumed', cluster, by);
+    },
+    endPauses() {
+      const ended = peers.pauses.endDue();
+      if (ended.length > 0) plans.touchAll();
+      for (const cluster of ended) note('resumed', cluster, undefined, because('pause-over'));
+    },
+
+    async approve(selection, by) {
+      const approved = await held.approve(selection, by);
+      heldChanged(new Set(approved.map(({ cluster }) => cluster)));
+      return approved.length;
+    },
+    async keep(selection, untilMs, by) {
+      const kept = await held.keep(selection, untilMs, by);
+      heldChanged(new Set(kept.map(({ cluster }) => cluster)));
+      return kept.length;
+    },
+
+    close(cluster, by) {
+      peers.close(cluster);
+      parts.canary.look();
+      plans.touchAll();
+      note(cluster === undefined ? 'withdrawn' : 'retired', cluster, by);
+    },
+    reopen(cluster, by) {
+      peers.reopen(cluster);
+      plans.touchAll();
+      note('reopened', cluster, by);
+    },
+
+    async outlast(durationMs) {
+      if (!known.leads) return 0;
+      known.setLeastLease(Math.ceil((durationMs + outlastMarginMs) / 1000));
+      plans.touchAll();
+      leases.renewSoon();
+      let short = Number.POSITIVE_INFINITY;
+      let progressMs = clock.monotonicMs();
+      while (short > 0) {
+        const now = leases.endingWithin(durationMs);
+        if (now < short) progressMs = clock.monotonicMs();
+        if (clock.monotonicMs() - progressMs > outlastPatienceMs) break;
+        short = now;
+        await sleep(clock, 250);
+      }
+      return short;
+    },
+
+    ordered(key, value) {
+      peers.order(key, value);
+      stopPaused();
+      plans.touchAll();
+      changed();
+    },
+  };
+}

@@ -1,0 +1,67 @@
+// Answers questions of other clusters about what this cluster exports.
+
+import { decodeInstance, decodeService } from '../../model/record-codec.ts';
+import { splitRecordKey } from '../../model/records.ts';
+import type { Instance, Service } from '../../model/service.ts';
+import type { LookupHit } from '../types.ts';
+import { ExportLog } from './export-log.ts';
+import { originalOf } from '../peers/peer-records.ts';
+import type { PeerState } from '../peers/peer-state.ts';
+
+/**
+ * Yields the exported services with this name or id, or all of them for `*`, with their instances, or only the one that
+ * was asked for. Other instances are not decoded.
+ */
+export function* lookupExport(
+  log: ExportLog,
+  service: string,
+  instance: string | undefined,
+  asker: 'unknown' | 'own' = 'unknown',
+): Iterable<LookupHit> {
+  const found = new Map<string, { readonly service: Service; readonly instances: Instance[] }>();
+  for (const { kind, payload, offeredTo } of log.records()) {
+    // A service that is offered to some clusters only is not shown to just anybody.
+    if (kind !== 'service' || (offeredTo !== undefined && asker === 'unknown')) continue;
+    const candidate = decodeService(payload);
+    if (isNamed(candidate, service))
+      found.set(candidate.serviceId, { service: candidate, instances: [] });
+  }
+  if (found.size === 0) return;
+  for (const { kind, key, payload } of log.records()) {
+    const ids = kind === 'instance' ? splitRecordKey(key) : undefined;
+    if (ids === undefined || (instance !== undefined && ids.instanceId !== instance)) continue;
+    found.get(ids.serviceId)?.instances.push(decodeInstance(payload));
+  }
+  for (const hit of found.values()) {
+    if (instance === undefined || hit.instances.length > 0) yield hit;
+  }
+}
+
+/**
+ * Yields the same of what a cluster offers to this one, or of our whole export. Unlike an answer to the pool, that
+ * includes services that are offered to some clusters only.
+ */
+export function* lookupOffered(
+  source: ExportLog | PeerState | undefined,
+  service: string,
+  instance: string | undefined,
+): Iterable<LookupHit> {
+  if (source === undefined) return;
+  if (source instanceof ExportLog) {
+    yield* lookupExport(source, service, instance, 'own');
+    return;
+  }
+  if (!source.isCurrent) return;
+  for (const { record, unproven, instances: all } of source.services()) {
+    if (record === undefined || unproven || !isNamed(record.service, service)) continue;
+    const instances = [...all].flatMap(([id, one]) =>
+      one.unproven || (instance !== undefined && id !== instance) ? [] : originalOf(one),
+    );
+    if (instance === undefined || instances.length > 0)
+      yield { service: record.service, instances };
+  }
+}
+
+function isNamed({ name, serviceId }: Service, asked: string): boolean {
+  return asked === '*' || asked === name || asked === serviceId;
+}

@@ -1,0 +1,191 @@
+// Gives each other cluster its part of the export: everything, or only what rules offer to it (`to` in an export
+// rule). It learns nothing about the rest, not even names.
+
+import { randomUUID } from 'node:crypto';
+import type {
+  ExportHealth,
+  ExportRecord,
+  ExportSource,
+  LogEntry,
+  Position,
+  RemovalRecord,
+} from '../../model/records.ts';
+import type { ExportStateStore, StateStore } from '../../store/ports.ts';
+import { ExportLog } from './export-log.ts';
+import { isOfferedTo } from '../rules/rules.ts';
+
+/** How many entries are copied at a time. */
+const entriesAtOnce = 2_000;
+
+/** An export log that gives each cluster its part. */
+export class OfferingLog extends ExportLog {
+  readonly #offers = new Map<string, Offer>();
+
+  offerFor(cluster: string): ExportSource {
+    // A replica of our own cluster needs everything, so that it can offer the same parts.
+    if (cluster === this.cluster) return this;
+    let offer = this.#offers.get(cluster);
+    if (offer === undefined) this.#offers.set(cluster, (offer = new Offer(this, cluster)));
+    return offer;
+  }
+}
+
+/** The whole log while everything is offered to everybody; after that, a separate log that follows it. */
+class Offer implements ExportSource {
+  readonly #whole: ExportLog;
+  readonly #peer: string;
+  readonly #listeners = new Set<() => void>();
+  #part: ExportLog | undefined;
+  /** Up to where the part has followed. */
+  #at: Position = { epoch: '', revision: 0 };
+
+  constructor(whole: ExportLog, peer: string) {
+    this.#whole = whole;
+    this.#peer = peer;
+    whole.onChange(() => {
+      this.#follow();
+      for (const listener of [...this.#listeners]) listener();
+    });
+    this.#follow();
+  }
+
+  get cluster(): string {
+    return this.#whole.cluster;
+  }
+  get ready(): boolean {
+    return this.#whole.ready;
+  }
+  get epoch(): string {
+    return this.#log.epoch;
+  }
+  get revision(): number {
+    return this.#log.revision;
+  }
+  get size(): number {
+    return this.#log.size;
+  }
+  get health(): ExportHealth {
+    const { unmeasured = [], ...rest } = this.#whole.health;
+    // The peer must not learn about other sites.
+    const isAsked = unmeasured.includes(this.#peer);
+    const health = isAsked ? { ...rest, unmeasured: [this.#peer] } : rest;
+    if (this.#part === undefined) return health;
+    const held = instancesOf(this.#whole) - instancesOf(this.#part);
+    return { ...health, withheld: (health.withheld ?? 0) + held, limited: true };
+  }
+
+  since(position: Position, limit: number): readonly LogEntry[] | undefined {
+    return this.#log.since(position, limit);
+  }
+  removed(): readonly RemovalRecord[] {
+    return this.#log.removed();
+  }
+  records(): Iterable<ExportRecord> {
+    return this.#log.records();
+  }
+  digests(): readonly number[] {
+    return this.#log.digests();
+  }
+  bucket(index: number): Iterable<ExportRecord> {
+    return this.#log.bucket(index);
+  }
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  get #log(): ExportLog {
+    return this.#part ?? this.#whole;
+  }
+
+  #follow(): void {
+    const { epoch, revision } = this.#whole;
+    if (!this.#whole.isLimited) return;
+    if (this.#part === undefined) this.#begin();
+    const part = this.#log;
+    for (;;) {
+      const entries = this.#whole.since(this.#at, entriesAtOnce);
+      if (entries === undefined) {
+        this.#readAnew(part);
+        break;
+      }
+      for (const entry of entries) this.#take(part, entry);
+      if (entries.length < entriesAtOnce) break;
+      this.#at = { epoch, revision: entries.at(-1)?.revision ?? revision };
+    }
+    this.#at = { epoch, revision };
+    part.mirrorTo(revision);
+  }
+
+  #begin(): void {
+    const part = new ExportLog(this.cluster, nowhere);
+    part.adoptEpoch(randomUUID());
+    for (const record of byRevision(this.#whole.records())) {
+      const { kind, key, revision, originTimeMs } = record;
+      if (this.#isOffered(record)) this.#take(part, { type: 'upsert', ...record });
+      else if (this.#whole.wasForAll(key)) {
+        const removal = { kind, key, revision, proof: 'tombstone', originTimeMs } as const;
+        part.mirror({ type: 'removal', ...removal });
+      }
+    }
+    for (const removal of this.#whole.removed()) {
+      if (this.#isTold(removal)) part.mirror({ type: 'removal', ...removal });
+    }
+    this.#at = { epoch: this.#whole.epoch, revision: this.#whole.revision };
+    this.#part = part;
+  }
+
+  /** Compares everything, because the whole log no longer knows what has changed since. */
+  #readAnew(part: ExportLog): void {
+    const offered = byRevision(this.#whole.records()).filter((record) => this.#isOffered(record));
+    for (const record of offered) {
+      const isThere = part.record(record.key)?.revision === record.revision;
+      if (!isThere) this.#take(part, { type: 'upsert', ...record });
+    }
+    part.mirrorWhole(new Set(offered.map(({ key }) => key)), this.#whole.revision);
+  }
+
+  #take(part: ExportLog, entry: LogEntry): void {
+    const { kind, key, revision, originTimeMs } = entry;
+    if (entry.type === 'upsert' && this.#isOffered(entry)) {
+      part.mirror({ ...entry, offeredTo: undefined });
+    } else if (
+      part.record(key) !== undefined ||
+      (entry.type === 'removal' && this.#isTold(entry))
+    ) {
+      // This peer must not learn that others still get the record, so for this peer it is gone.
+      const proof = entry.type === 'removal' ? entry.proof : 'tombstone';
+      part.mirror({ type: 'removal', kind, key, revision, proof, originTimeMs });
+    }
+  }
+
+  /** Whether the peer may learn of this removal: it may have the record from an earlier process of ours. */
+  #isTold({ offeredTo }: RemovalRecord): boolean {
+    return offeredTo !== undefined && isOfferedTo(this.#peer, offeredTo);
+  }
+
+  #isOffered({ offeredTo }: ExportRecord): boolean {
+    return isOfferedTo(this.#peer, offeredTo);
+  }
+}
+
+function instancesOf(log: ExportLog): number {
+  return log.size - log.serviceCount;
+}
+
+function byRevision(records: Iterable<ExportRecord>): readonly ExportRecord[] {
+  return [...records].sort((left, right) => left.revision - right.revision);
+}
+
+const ignore = (): undefined => undefined;
+/** A store that keeps nothing: each process builds the parts again from the whole log. */
+export const nowhere: ExportStateStore & StateStore = {
+  loadExport: () => Promise.resolve(undefined),
+  loadState: () => Promise.resolve(new Map()),
+  startEpoch: ignore,
+  putExported: ignore,
+  putTombstone: ignore,
+  trimTombstones: ignore,
+  putState: ignore,
+  deleteState: ignore,
+};

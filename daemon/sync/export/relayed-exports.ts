@@ -1,0 +1,81 @@
+// The exports of other sites as we pass them on: the same records, with the epoch and the revisions of their origin, so
+// that a site can change between two relays without a snapshot.
+
+import { isDeepStrictEqual } from 'node:util';
+import type { ExportSource, ImportSink } from '../../model/records.ts';
+import type { Clock } from '../../support/clock.ts';
+import { ExportLog } from './export-log.ts';
+import { ExportMirror } from './follower-log.ts';
+import { nowhere } from './offers.ts';
+
+/** What we tell about an export that we no longer follow, so that nobody takes our copy of it for the present one. */
+const outdated = { state: 'unknown', reason: 'its relay has no memory for it' } as const;
+
+export class RelayedExports {
+  readonly #clock: Clock;
+  readonly #logs = new Map<string, ExportLog>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Returns the export of a site that we follow. */
+  readonly of = (cluster: string): ExportSource | undefined => this.#logs.get(cluster);
+
+  /** Returns a sink that keeps what it receives, and passes it to `sink`. */
+  keep(sink: ImportSink): ImportSink {
+    const log = new ExportLog(sink.cluster, nowhere);
+    const mirror = new ExportMirror(log, () => true, this.#clock);
+    this.#logs.set(sink.cluster, log);
+    let isRefused = false;
+    return {
+      cluster: sink.cluster,
+      get position() {
+        const { position } = sink;
+        return isDeepStrictEqual(position, mirror.position) ? position : undefined;
+      },
+      admit(records) {
+        isRefused = sink.admit?.(records) === false;
+        return !isRefused;
+      },
+      snapshotBegin(position) {
+        sink.snapshotBegin(position);
+        mirror.snapshotBegin(position);
+      },
+      upsert(records, receivedAtMs) {
+        sink.upsert(records, receivedAtMs);
+        mirror.upsert(records, receivedAtMs);
+      },
+      snapshotEnd(position, health) {
+        sink.snapshotEnd(position, health);
+        log.tell({ limited: health.limited });
+        mirror.snapshotEnd(position, health);
+      },
+      remove(removals, receivedAtMs) {
+        sink.remove(removals, receivedAtMs);
+        mirror.remove(removals, receivedAtMs);
+      },
+      advance(position) {
+        sink.advance(position);
+        mirror.advance(position);
+      },
+      heartbeat(beat) {
+        sink.heartbeat(beat);
+        const { links, limited } = beat.health;
+        const isNews = limited !== log.health.limited;
+        log.tell({ links, limited });
+        mirror.heartbeat(isRefused ? { ...beat, health: outdated } : beat);
+        if (isNews) log.notify();
+      },
+      link(state, reason) {
+        sink.link(state, reason);
+        mirror.link(state, reason);
+      },
+      away: (forMs) => sink.away?.(forMs),
+      digests: () => sink.digests(),
+      bucket: (index) => sink.bucket(index),
+      isAnswering: () => sink.isAnswering?.() !== false,
+      report: () => sink.report(),
+    };
+  }
+}

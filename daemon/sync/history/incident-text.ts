@@ -1,0 +1,69 @@
+// Puts an incident into words, the same for the page, the command line and notifications.
+
+import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { textArgument, textOf } from '../../../proto/health.ts';
+import { waitingOf, type Incident, type Tally } from './incidents.ts';
+
+/** Returns the parts of one sentence for `renderSentence`, the main fact first. */
+export function incidentText(incident: Incident): readonly Text[] {
+  const { removed, back, approved, kept } = incident.deeds;
+  const clauses = [headOf(incident)];
+  if (incident.kind === 'changes') return clauses;
+  if (approved !== undefined) {
+    clauses.push(textOf('incident.approved', { count: approved.count }));
+  }
+  if (kept !== undefined) clauses.push(textOf('incident.kept', { count: kept.count }));
+  if (removed !== undefined) clauses.push(textOf('incident.removed', spanOf(removed)));
+  if (back !== undefined) {
+    const all = back.count >= (removed?.count ?? 0) ? 'yes' : 'no';
+    clauses.push(
+      textOf('incident.back', { count: back.count, all, to: { atSecondMs: back.lastMs } }),
+    );
+  }
+  return clauses;
+}
+
+function headOf(incident: Incident): Text {
+  const { kind, cluster, fromMs, toMs, times, reason, deeds } = incident;
+  const span = {
+    from: { atSecondMs: fromMs },
+    to: { atSecondMs: toMs ?? fromMs },
+    /** `once`: within a second. */
+    span: toMs === undefined ? 'open' : toMs - fromMs < 1_000 ? 'once' : 'over',
+  };
+  const whose = { cluster, scope: cluster === '' ? 'all' : 'one' };
+  switch (kind) {
+    case 'silent':
+    case 'away':
+    case 'paused':
+    case 'closed':
+      return textOf(`incident.${kind}`, { ...span, ...whose, times });
+    case 'registry':
+      return textOf('incident.registry', {
+        ...span,
+        times,
+        cause: textArgument(reason, 'cause') ?? '',
+      });
+    case 'restart':
+      return textOf('incident.restart', { ...span, times, how: textArgument(reason, 'how') ?? '' });
+    case 'held': {
+      const count = deeds.held?.count ?? 0;
+      return textOf('incident.held', { ...span, cluster, count, waiting: waitingOf(incident) });
+    }
+    case 'failed':
+      return textOf('incident.failed', { ...span, ...whose, count: deeds.failed?.count ?? 0 });
+    case 'changes': {
+      const [added = 0, changed = 0, removed = 0] = [
+        deeds.added?.count,
+        deeds.changed?.count,
+        deeds.removed?.count,
+      ];
+      return textOf('incident.changes', { ...span, cluster, added, changed, removed });
+    }
+  }
+}
+
+function spanOf({ count, firstMs, lastMs }: Tally) {
+  const span = lastMs - firstMs < 1_000 ? 'once' : 'over';
+  return { count, span, from: { atSecondMs: firstMs }, to: { atSecondMs: lastMs } };
+}

@@ -1,0 +1,175 @@
+import { describe, expect, it } from 'vitest';
+import { renderSentence } from '../../../proto/health.ts';
+import { createTranslator } from '../../../proto/translate.ts';
+import { because } from '../../model/reason.ts';
+import type { AuditEntry } from '../../store/ports.ts';
+import { incidentText } from './incident-text.ts';
+import { Incidents } from './incidents.ts';
+
+/** Local time, so that the texts are the same in every time zone. */
+const startMs = new Date(2026, 4, 6, 4, 50, 0).getTime();
+
+/** `seconds action cluster ×count`, one a line; the instances are numbered. */
+function take(incidents: Incidents, story: string): void {
+  for (const line of story.trim().split('\n')) {
+    const [second = '', action = '', cluster = '', times = '×1'] = line.trim().split(/\s+/);
+    for (let at = 0; at < Number(times.slice(1)); at++) {
+      incidents.take({
+        ...{ timeMs: startMs + Number(second) * 1000, action, service: 'orders' },
+        cluster: cluster === '-' ? '' : cluster,
+        instance: `i-${at}`,
+        reason: reasons[action] ?? because('written', { revision: 1 }),
+      });
+    }
+  }
+}
+
+const reasons: Readonly<Record<string, AuditEntry['reason']>> = {
+  silent: because('silent-for', { time: { durationMs: 5_000 } }),
+  started: because('ran-again', { time: { durationMs: 40_000 }, how: 'ended' }),
+  'registry-away': because('registry-away', { cause: 'refused_rights', detail: '401' }),
+};
+
+function told(incidents: Incidents, locale: 'en' | 'zh-CN' = 'en'): readonly string[] {
+  const say = createTranslator(locale);
+  return incidents.all.map((each) => renderSentence(incidentText(each), say, startMs));
+}
+
+describe('incidents', () => {
+  it.each([
+    [
+      'a silence, the copies removed meanwhile, and the return',
+      `5 silent beijing
+       69 removed beijing ×66
+       90 heard beijing
+       97 created beijing ×66`,
+      [
+        'beijing silent from 04:50:00 to 04:51:30; 66 copies removed at 04:51:09; back at 04:51:37.',
+      ],
+    ],
+    [
+      'a silence that goes on, beside changes of another site',
+      `5 silent beijing
+       6 created wuhan ×3
+       7 updated wuhan
+       69 removed beijing`,
+      [
+        'Copies of wuhan: 3 added, 1 changed, from 04:50:06 to 04:50:07.',
+        'beijing silent since 04:50:00; 1 copy removed at 04:51:09.',
+      ],
+    ],
+    [
+      'a link that flaps',
+      `5 silent beijing
+       10 heard beijing
+       30 silent beijing
+       40 heard beijing`,
+      ['beijing silent from 04:50:00 to 04:50:40 (2 times).'],
+    ],
+    [
+      'only some copies come back',
+      `0 left beijing
+       5 removed beijing ×3
+       9 heard beijing
+       10 created beijing ×2`,
+      [
+        'beijing stopped on purpose, away from 04:50:00 to 04:50:09; 3 copies removed at 04:50:05; 2 of them back by 04:50:10.',
+      ],
+    ],
+    [
+      'pauses: resuming all sites ends every pause',
+      `0 paused beijing
+       1 paused -
+       9 resumed -`,
+      [
+        'Synchronisation with all sites paused from 04:50:01 to 04:50:09.',
+        'Synchronisation with beijing paused from 04:50:00 to 04:50:09.',
+      ],
+    ],
+    [
+      'held removals until the last is decided',
+      `0 held beijing ×5
+       5 approved beijing ×2
+       6 removed beijing ×2
+       7 kept beijing`,
+      [
+        '5 instances of beijing no longer listed there since 04:50:00, 2 still to be decided; 2 approved by a person; 1 kept by a person; 2 copies removed at 04:50:06.',
+      ],
+    ],
+    [
+      'held removals that settled themselves',
+      `0 held beijing ×2
+       8 settled beijing ×2`,
+      ['2 instances of beijing no longer listed there from 04:50:00 to 04:50:08.'],
+    ],
+    [
+      'a refused login, and a restart',
+      `0 registry-away -
+       9 registry-back -
+       60 started -`,
+      [
+        'This syncer ended unexpectedly, and did not run from 04:50:20 to 04:51:00.',
+        'The registry here refused the login from 04:50:00 to 04:50:09.',
+      ],
+    ],
+    [
+      'a site that a person has closed, until it connects again',
+      `0 retired beijing
+       1 removed beijing ×9
+       50 heard beijing`,
+      ['beijing closed by a person from 04:50:00 to 04:50:50; 9 copies removed at 04:50:01.'],
+    ],
+    [
+      'writes that the registry refuses',
+      `0 failed beijing ×2
+       3 refused beijing`,
+      ['3 writes for beijing refused by the registry from 04:50:00 to 04:50:03.'],
+    ],
+    [
+      'two periods of changes with a pause between them',
+      `0 created beijing
+       300 removed beijing`,
+      ['Copies of beijing: 1 removed, at 04:55:00.', 'Copies of beijing: 1 added, at 04:50:00.'],
+    ],
+  ])('are %s', (_name, story, expected) => {
+    const incidents = new Incidents();
+    take(incidents, story);
+    expect(told(incidents)).toEqual(expected);
+    for (const text of told(incidents, 'zh-CN')) expect(text).not.toMatch(/[{}]|undefined|NaN/);
+  });
+
+  it('survive an import, which is a single incident', () => {
+    const incidents = new Incidents();
+    take(incidents, '0 paused beijing\n9 resumed beijing\n10 created wuhan ×150000');
+    expect(told(incidents)).toEqual([
+      'Copies of wuhan: 150,000 added, at 04:50:10.',
+      'Synchronisation with beijing paused from 04:50:00 to 04:50:09.',
+    ]);
+  });
+
+  it('are limited in number, and mere changes displace no important one', () => {
+    const incidents = new Incidents();
+    take(incidents, '0 paused beijing');
+    const gone = new Set<number>();
+    for (let hour = 1; hour < 400; hour++) {
+      const entry = { action: 'created', cluster: 'wuhan', service: 'orders', instance: 'i' };
+      const timeMs = startMs + hour * 3_600_000;
+      const changed = incidents.take({ ...entry, timeMs, reason: because('instance-missing') });
+      for (const each of changed) if (!('kind' in each)) gone.add(each.id);
+    }
+    expect(incidents.all).toHaveLength(201);
+    expect(gone.size).toBe(199);
+    expect(incidents.all.at(-1)?.kind).toBe('paused');
+  });
+
+  it('continue after a restart', () => {
+    const before = new Incidents();
+    take(before, '5 silent beijing\n9 removed beijing');
+    const after = new Incidents(JSON.parse(JSON.stringify(before.all)) as typeof before.all);
+    expect(after.isOpen('silent', 'beijing')).toBe(true);
+    take(after, '60 heard beijing\n61 created beijing');
+    expect(told(after)).toEqual([
+      'beijing silent from 04:50:00 to 04:51:00; 1 copy removed at 04:50:09; back at 04:51:01.',
+    ]);
+  });
+});

@@ -1,0 +1,116 @@
+// What changes when this replica becomes the leader, or stops leading: only the leader writes to the registry, the
+// export log and the mapping. A single syncer leads as soon as it has read its registry.
+
+import type { Mapping, Store } from '../store/ports.ts';
+import type { Clock, Timer } from '../support/clock.ts';
+import type { Logger } from '../support/logger.ts';
+import type { Random } from '../support/random.ts';
+import type { ExportLog } from './export/export-log.ts';
+import { viewedWithinMs, type ExportMirror } from './export/follower-log.ts';
+import type { Exporter } from './export/exporter.ts';
+import type { Known } from './plan/state.ts';
+import type { LeaseKeeper } from './apply/lease-keeper.ts';
+import { rebuildMappings } from './apply/mappings.ts';
+import type { Plans } from './plan/dirty-set.ts';
+import type { WriteQueue } from './apply/write-queue.ts';
+import type { SyncRole } from './local/writer-epoch.ts';
+
+interface LeadingParts {
+  readonly store: Store;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly role: SyncRole | undefined;
+  readonly known: Known;
+  readonly plans: Plans;
+  readonly log: ExportLog;
+  readonly exporter: Exporter;
+  readonly mirror: ExportMirror;
+  readonly queue: WriteQueue;
+  readonly leases: LeaseKeeper;
+  readonly changed: () => void;
+}
+
+/**
+ * When a new leader checks the mapping against the stamps again. The previous leader may have written copies after this
+ * one had read the registry, without reaching etcd. Each check reads up to 150,000 mappings from disk.
+ */
+const alignAfterMs = [5_000, 30_000] as const;
+const alignEveryMs = 600_000;
+
+export class Leading {
+  readonly #parts: LeadingParts;
+  /** The mappings of the last run, until they agree with the stamps. */
+  #mappings: readonly Mapping[] | undefined;
+  #aligning: Timer | undefined;
+  #confirming: Timer | undefined;
+
+  constructor(parts: LeadingParts) {
+    this.#parts = parts;
+    parts.known.isBehind = parts.role !== undefined;
+  }
+
+  /** Keeps the mapping of the last run until this replica leads. */
+  remember(mappings: readonly Mapping[]): void {
+    this.#mappings = mappings;
+  }
+
+  /** Adapts all parts to the present role. */
+  apply(): void {
+    const { role, queue, leases, store, known, plans } = this.#parts;
+    const leads = known.viewed && (role?.role ?? 'leader') === 'leader';
+    if (leads !== known.leads) {
+      known.leads = leads;
+      known.ledSinceMs = this.#parts.clock.nowMs();
+      if (role !== undefined) this.#changeLog(leads);
+    }
+    queue.setOpen(leads);
+    leases.setRunning(leads);
+    if (leads) {
+      if (this.#mappings !== undefined) {
+        rebuildMappings(store, this.#mappings, known.view);
+        this.#mappings = undefined;
+      }
+      plans.touchAll();
+    }
+    this.#parts.changed();
+  }
+
+  /** Takes over the export log and the mapping, or leaves them to the new leader. */
+  #changeLog(leads: boolean): void {
+    const { random, clock, log, exporter, mirror, known, plans } = this.#parts;
+    known.isBehind = true;
+    this.#aligning?.cancel();
+    this.#confirming?.cancel();
+    if (!leads) {
+      exporter.follow();
+      return;
+    }
+    // The previous leader may have seen instances that our view does not show yet.
+    const { newest } = mirror;
+    log.takeOver(random, newest);
+    exporter.lead(clock.nowMs());
+    mirror.filled();
+    this.#confirming = clock.after(viewedWithinMs, () => {
+      exporter.confirm(newest, clock.nowMs());
+      known.isBehind = false;
+      plans.touchDoubtful();
+    });
+    // Outdated, because another leader has written since this process started.
+    this.#mappings = undefined;
+    this.#align(0);
+  }
+
+  /** Brings the mapping in line with the stamps at regular intervals. */
+  #align(times: number): void {
+    const { store, logger, known, clock } = this.#parts;
+    this.#aligning = clock.after(alignAfterMs[times] ?? alignEveryMs, () => this.#align(times + 1));
+    const begun = this.#aligning;
+    store.loadMappings().then(
+      (kept) => {
+        if (known.leads && this.#aligning === begun) rebuildMappings(store, kept, known.view);
+      },
+      (error: unknown) => logger.error({ error: String(error) }, 'the mapping could not be read'),
+    );
+  }
+}

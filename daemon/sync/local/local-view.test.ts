@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { serviceKeyText } from '../../model/service.ts';
+import { canaryService } from '../measure/canary.ts';
+import { buildCopy } from '../rules/copy.ts';
+import { LocalView } from './local-view.ts';
+
+it('finds the other one of two services with the same key when one leaves', () => {
+  const view = new LocalView();
+  for (const serviceId of ['first', 'second']) view.putService({ ...canaryService, serviceId });
+  view.removeService('second');
+  expect(view.byKey(serviceKeyText(canaryService))?.service.serviceId).toBe('first');
+});
+
+it.each([
+  ['before', ['first', 'copy', 'second']],
+  ['after', ['first', 'second', 'copy']],
+])('keeps a key with the service that gets copies %s another one has it', (_when, steps) => {
+  const view = new LocalView();
+  const copy = buildCopy(
+    {
+      ...{ serviceId: 's', instanceId: 'i', hostName: 'h', status: 'UP', version: '' },
+      ...{ endpoints: [], properties: {}, healthCheck: undefined, dataCenterInfo: undefined },
+    },
+    {
+      ...{ cluster: 'west', endpoints: [], leaseSeconds: 60, quarantined: false },
+      ...{ epoch: 1, localServiceId: 'first' },
+    },
+  );
+  for (const step of steps) {
+    if (step === 'copy') view.putInstance(copy);
+    else view.putService({ ...canaryService, serviceId: step });
+  }
+  expect(view.byKey(serviceKeyText(canaryService))?.copies.size).toBe(1);
+});

@@ -1,0 +1,289 @@
+// The content of the local registry, native instances and copies, as last read by the driver or written by us, with the
+// indexes that planning needs.
+
+import { serviceKeyText, withoutVersion, type Instance, type Service } from '../../model/service.ts';
+import { readInstanceStamp, readServiceStamp, type InstanceStamp } from '../../model/stamp.ts';
+import type { RegistryChange } from '../../registry/driver.ts';
+import { copyHash, hasSameContent } from '../rules/copy.ts';
+
+/** An instance in the local registry that a syncer wrote. */
+export interface LocalCopy {
+  readonly instance: Instance;
+  readonly stamp: InstanceStamp;
+  /** `copyHash` of the content. */
+  readonly hash: number;
+}
+
+export interface CopyName {
+  readonly service: string;
+  /** The first one; empty if it has none. */
+  readonly endpoint: string;
+}
+
+/** A service in the local registry, and its instances by their local ids. */
+export interface LocalService {
+  readonly keyText: string;
+  readonly service: Service;
+  /** The cluster that it was made from; `undefined` for a native service. */
+  readonly madeBy: string | undefined;
+  readonly natives: ReadonlyMap<string, Instance>;
+  readonly copies: ReadonlyMap<string, LocalCopy>;
+  /** Grows with each change of the service or its instances. */
+  readonly revision: number;
+}
+
+interface Entry {
+  keyText: string;
+  service: Service;
+  madeBy: string | undefined;
+  readonly natives: Map<string, Instance>;
+  readonly copies: Map<string, LocalCopy>;
+  revision: number;
+}
+
+/** Finds services by their id, which is unique in a registry, and by their key. */
+export class LocalView {
+  readonly #byId = new Map<string, Entry>();
+  readonly #byKey = new Map<string, Entry>();
+  /** `withoutVersion` → the service in each of its versions. */
+  readonly #versions = new Map<string, Set<Entry>>();
+  /** Cluster → `keyText` → number of its copies there. */
+  readonly #copies = new Map<string, Map<string, number>>();
+  #natives = 0;
+  #nativeChanges = 0;
+  #newestEpoch = 0;
+
+  /** Adds to a change the instances that disappear together with removed services. */
+  complete(change: RegistryChange): RegistryChange {
+    if (change.removedServices.length === 0) return change;
+    const implied = change.removedServices.flatMap((ref) => {
+      const entry = this.#byId.get(ref.serviceId);
+      const ids = entry === undefined ? [] : [...entry.natives.keys(), ...entry.copies.keys()];
+      return ids.map((instanceId) => ({ ...ref, instanceId }));
+    });
+    return { ...change, removedInstances: [...change.removedInstances, ...implied] };
+  }
+
+  /**
+   * Applies a reading of the driver, and returns the keys of the changed services. `lost` is called with each copy that
+   * vanished from the registry or changed there.
+   */
+  apply(change: RegistryChange, lost?: (copy: LocalCopy) => void): ReadonlySet<string> {
+    const touched = new Set<string>();
+    const touch = (keyText: string | undefined): void => {
+      if (keyText !== undefined) touched.add(keyText);
+    };
+    for (const service of change.services) {
+      touch(this.#byId.get(service.serviceId)?.keyText);
+      touch(this.putService(service));
+    }
+    for (const instance of change.instances) {
+      // The registry shows what we have just written: nothing to do.
+      if (this.#isKnownCopy(instance)) continue;
+      const before = this.copy(instance);
+      if (before !== undefined) lost?.(before);
+      touch(this.putInstance(instance));
+    }
+    for (const ref of change.removedInstances) {
+      const before = this.copy(ref);
+      if (before !== undefined) lost?.(before);
+      touch(this.removeInstance(ref.serviceId, ref.instanceId));
+    }
+    for (const { serviceId } of change.removedServices) touch(this.removeService(serviceId));
+    return touched;
+  }
+
+  byKey(keyText: string): LocalService | undefined {
+    return this.#byKey.get(keyText);
+  }
+  byId(serviceId: string): LocalService | undefined {
+    return this.#byId.get(serviceId);
+  }
+  services(): Iterable<LocalService> {
+    return this.#byId.values();
+  }
+  /** Returns the service in each of its versions. */
+  versionsOf(keyText: string): Iterable<LocalService> {
+    return this.#versions.get(withoutVersion(keyText)) ?? [];
+  }
+  copy({
+    serviceId,
+    instanceId,
+  }: Pick<Instance, 'serviceId' | 'instanceId'>): LocalCopy | undefined {
+    return this.#byId.get(serviceId)?.copies.get(instanceId);
+  }
+
+  /** Returns the `keyText` of each service that contains copies from `cluster`. */
+  keysWithCopiesOf(cluster: string): Iterable<string> {
+    return this.#copies.get(cluster)?.keys() ?? [];
+  }
+  copiesOf(cluster: string): number {
+    let sum = 0;
+    for (const count of this.#copies.get(cluster)?.values() ?? []) sum += count;
+    return sum;
+  }
+  /** Returns the service and the address by which people know these copies, by the copy's id. */
+  namesOf(copyIds: ReadonlySet<string>): ReadonlyMap<string, CopyName> {
+    const names = new Map<string, CopyName>();
+    for (const { service, copies } of copyIds.size === 0 ? [] : this.#byId.values()) {
+      for (const [id, { instance }] of copies) {
+        if (!copyIds.has(id)) continue;
+        names.set(id, { service: service.name, endpoint: instance.endpoints[0] ?? '' });
+      }
+    }
+    return names;
+  }
+  /** Returns the clusters from which there are copies. */
+  clusters(): Iterable<string> {
+    return this.#copies.keys();
+  }
+  get nativeInstances(): number {
+    return this.#natives;
+  }
+  /** Grows whenever a native instance comes, changes or goes. */
+  get nativeChanges(): number {
+    return this.#nativeChanges;
+  }
+  *natives(): Iterable<Instance> {
+    for (const { natives } of this.#byId.values()) yield* natives.values();
+  }
+  /** The highest epoch in any stamp so far. */
+  get newestEpoch(): number {
+    return this.#newestEpoch;
+  }
+
+  /** Puts a service; returns its key. */
+  putService(service: Service): string {
+    const keyText = serviceKeyText(service);
+    const madeBy = readServiceStamp(service.properties);
+    const entry = this.#byId.get(service.serviceId);
+    if (entry === undefined) {
+      const made = { keyText, service, madeBy, natives: new Map(), copies: new Map(), revision: 0 };
+      this.#byId.set(service.serviceId, made);
+      this.#enter(made);
+      return keyText;
+    }
+    if (entry.keyText !== keyText) this.#rekey(entry, keyText);
+    entry.service = service;
+    entry.madeBy = madeBy;
+    entry.revision += 1;
+    return keyText;
+  }
+
+  /**
+   * Puts an instance; returns the key of its service, or `undefined` if that is unknown. `hash` is the `copyHash` of
+   * the instance, if the caller has it.
+   */
+  putInstance(instance: Instance, hash?: number): string | undefined {
+    const entry = this.#byId.get(instance.serviceId);
+    if (entry === undefined) return undefined;
+    this.#drop(entry, instance.instanceId);
+    const stamp = readInstanceStamp(instance.properties);
+    if (stamp === undefined) {
+      entry.natives.set(instance.instanceId, instance);
+      this.#natives++;
+      this.#nativeChanges++;
+    } else {
+      entry.copies.set(instance.instanceId, {
+        instance,
+        stamp,
+        hash: hash ?? copyHash(instance),
+      });
+      this.#newestEpoch = Math.max(this.#newestEpoch, stamp.epoch);
+      this.#count(stamp.originCluster, entry.keyText, 1);
+      this.#offer(entry);
+    }
+    return entry.keyText;
+  }
+
+  /** Removes an instance; returns the key of its service, or `undefined` if it was not there. */
+  removeInstance(serviceId: string, instanceId: string): string | undefined {
+    const entry = this.#byId.get(serviceId);
+    return entry !== undefined && this.#drop(entry, instanceId) ? entry.keyText : undefined;
+  }
+
+  removeService(serviceId: string): string | undefined {
+    const entry = this.#byId.get(serviceId);
+    if (entry === undefined) return undefined;
+    for (const instanceId of [...entry.natives.keys(), ...entry.copies.keys()]) {
+      this.#drop(entry, instanceId);
+    }
+    this.#byId.delete(serviceId);
+    this.#leave(entry);
+    return entry.keyText;
+  }
+
+  /** Whether we already have this copy with the same content, apart from what the registry sets. */
+  #isKnownCopy(instance: Instance): boolean {
+    const copies = this.#byId.get(instance.serviceId)?.copies;
+    const there = copies?.get(instance.instanceId);
+    if (there === undefined || !hasSameContent(there.instance, instance)) return false;
+    // Keep our own object, whose strings are shared with other copies, and only take over what the registry sets.
+    const { version } = instance;
+    if (there.instance.version !== version) {
+      copies?.set(instance.instanceId, { ...there, instance: { ...there.instance, version } });
+    }
+    return true;
+  }
+
+  #drop(entry: Entry, instanceId: string): boolean {
+    entry.revision += 1;
+    if (entry.natives.delete(instanceId)) {
+      this.#natives--;
+      this.#nativeChanges++;
+      return true;
+    }
+    const copy = entry.copies.get(instanceId);
+    if (copy === undefined) return false;
+    entry.copies.delete(instanceId);
+    this.#count(copy.stamp.originCluster, entry.keyText, -1);
+    return true;
+  }
+
+  #rekey(entry: Entry, keyText: string): void {
+    this.#leave(entry);
+    for (const { stamp } of entry.copies.values()) {
+      this.#count(stamp.originCluster, entry.keyText, -1);
+      this.#count(stamp.originCluster, keyText, 1);
+    }
+    entry.keyText = keyText;
+    this.#enter(entry);
+  }
+
+  /** Makes a service available by its key. */
+  #enter(entry: Entry): void {
+    const { keyText } = entry;
+    this.#offer(entry);
+    const name = withoutVersion(keyText);
+    const versions = this.#versions.get(name);
+    if (versions === undefined) this.#versions.set(name, new Set([entry]));
+    else versions.add(entry);
+  }
+  #leave(entry: Entry): void {
+    const { keyText } = entry;
+    const name = withoutVersion(keyText);
+    const versions = this.#versions.get(name);
+    versions?.delete(entry);
+    if (versions?.size === 0) this.#versions.delete(name);
+    if (this.#byKey.get(keyText) !== entry) return;
+    this.#byKey.delete(keyText);
+    for (const other of versions ?? []) if (other.keyText === keyText) this.#offer(other);
+  }
+  /**
+   * Two applications in a Eureka may have one virtual address, and so the same key. That stays with the one that has the
+   * copies, because only its copies are planned.
+   */
+  #offer(entry: Entry): void {
+    const holder = this.#byKey.get(entry.keyText);
+    if (holder === undefined || holder.copies.size === 0) this.#byKey.set(entry.keyText, entry);
+  }
+
+  #count(cluster: string, keyText: string, by: number): void {
+    let perKey = this.#copies.get(cluster);
+    if (perKey === undefined) this.#copies.set(cluster, (perKey = new Map<string, number>()));
+    const count = (perKey.get(keyText) ?? 0) + by;
+    if (count > 0) perKey.set(keyText, count);
+    else perKey.delete(keyText);
+    if (perKey.size === 0) this.#copies.delete(cluster);
+  }
+}

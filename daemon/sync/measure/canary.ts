@@ -1,0 +1,351 @@
+// Measures the delay from a site where nothing else changes. The syncer there updates a service of its own, the canary,
+// in its registry; the change travels like any other and is read back here. The canary has no endpoints, so no
+// application can call it, and `sift` removes it from everything that is counted, shown and exported.
+
+import { canaryKey, isCanary, isCanaryService } from '../../model/canary.ts';
+import type { CanaryChange } from '../../model/records.ts';
+import type { Instance, Service, ServiceKey } from '../../model/service.ts';
+import { readInstanceStamp, stampInstance, stampKeys } from '../../model/stamp.ts';
+import type { InstanceRef, RegistryChange, RegistryDriver } from '../../registry/driver.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import { copyHash, copyInstanceId, leaseCheck } from '../rules/copy.ts';
+import type { ExportLog } from '../export/export-log.ts';
+import type { Known } from '../plan/state.ts';
+import type { PeerState } from '../peers/peer-state.ts';
+import type { ReadBack } from './read-back.ts';
+import { refOf } from '../apply/service-writer.ts';
+import type { WriterEpoch } from '../local/writer-epoch.ts';
+
+const canaryName = canaryKey.name;
+/** As long as the lease of ordinary copies, so that a killed syncer leaves the canary no longer than those. */
+const leaseSeconds = 86_400;
+/** A registry that has not shown a canary after this time has lost it. */
+const shownWithinMs = 60_000;
+/** The other site counts from the arrival of our last change, so we may change the canary a little early. */
+const earlyShare = 0.9;
+/** How long a stop waits for the registry. */
+const farewellMs = 2_000;
+
+interface CanaryParts {
+  readonly known: Known;
+  readonly driver: RegistryDriver;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** A site is quiet if nothing from it was measured for this long; 0 turns the canary off. */
+  readonly quietMs: number;
+  readonly log: ExportLog;
+  readonly readBack: ReadBack;
+  readonly epoch: Pick<WriterEpoch, 'value'>;
+}
+
+/** A canary that the registry has shown. */
+interface PresentCanary {
+  readonly ref: InstanceRef;
+  readonly origin: string;
+  /** The cluster whose syncer wrote it. */
+  readonly writer: string;
+}
+
+interface Awaited {
+  readonly text: string;
+  readonly sentMs: number;
+  takenMs?: number;
+}
+
+export class Canary {
+  readonly #parts: CanaryParts;
+  readonly #present = new Map<string, PresentCanary>();
+  readonly #services = new Map<string, Service>();
+  /** By cluster: since when its changes could be measured. */
+  readonly #openMs = new Map<string, number>();
+  readonly #abort = new AbortController();
+  #serviceId: string | undefined;
+  #changedMs = -Infinity;
+  #registeredMs = -Infinity;
+  /** The last change of our own canary, until a reading shows it. */
+  #awaited: Awaited | undefined;
+  #isBusy = false;
+
+  constructor(parts: CanaryParts) {
+    this.#parts = parts;
+  }
+
+  /** Removes all canaries from a reading of the registry. */
+  sift(change: RegistryChange): RegistryChange {
+    const isPlain =
+      this.#services.size === 0 &&
+      this.#present.size === 0 &&
+      !change.services.some(isCanaryService) &&
+      !change.instances.some(isCanary);
+    if (isPlain) return change;
+    const services: Service[] = [];
+    for (const service of change.services) {
+      if (isCanaryService(service)) this.#services.set(service.serviceId, service);
+      else {
+        this.#services.delete(service.serviceId);
+        services.push(service);
+      }
+    }
+    const instances = change.instances.filter((instance) => {
+      if (isCanary(instance)) return !this.#seen(instance);
+      // An application has registered under our name: the service now belongs to it.
+      const taken = this.#services.get(instance.serviceId);
+      if (taken !== undefined) services.push(taken);
+      this.#services.delete(instance.serviceId);
+      return true;
+    });
+    return {
+      ...change,
+      services,
+      instances,
+      removedInstances: change.removedInstances.filter((ref) => !this.#present.delete(keyOf(ref))),
+      removedServices: change.removedServices.filter(({ serviceId }) => !this.#forget(serviceId)),
+    };
+  }
+
+  /**
+   * Changes our canary if another site asked for it, and asks quiet sites to change theirs. Call it every few
+   * seconds.
+   */
+  look(): void {
+    const { known, clock, quietMs } = this.#parts;
+    if (!this.#mayWrite) return;
+    this.#ask();
+    const { cluster, peers } = known;
+    const isAsked = [...peers.all.values()].some(
+      ({ linkState, health }) =>
+        linkState === 'connected' && health.unmeasured?.includes(cluster) === true,
+    );
+    const restMs = this.#changedMs + quietMs * earlyShare - clock.monotonicMs();
+    void this.#exclusively(async () => {
+      await this.#tidy(({ origin }) => !this.#isWanted(origin));
+      if (isAsked && restMs <= 0 && this.#isWanted(cluster)) await this.#change();
+    });
+  }
+
+  /** Copies a change of another site's canary, like any other change. */
+  async follow(peer: PeerState, change: CanaryChange): Promise<void> {
+    const { cluster } = peer;
+    const { known, readBack, clock } = this.#parts;
+    if (!this.#mayWrite || !this.#isWanted(cluster) || known.peers.isPaused(cluster)) return;
+    const receivedAtMs = clock.nowMs();
+    const written = await this.#put(cluster, String(change.originTimeMs));
+    if (written === undefined) return;
+    readBack.written(peer, { ...change, receivedAtMs }, written.ref, written.hash);
+  }
+
+  /** Removes the canaries that this cluster wrote: a syncer that stops for good must leave none behind. */
+  async stop(): Promise<void> {
+    if (this.#mayWrite && this.#services.size > 0) {
+      const timer = this.#parts.clock.after(farewellMs, () => this.#end());
+      await this.#tidy(() => true);
+      timer.cancel();
+    }
+    this.#end();
+  }
+
+  /** Forgets a service that left the registry; returns whether it was a canary's. */
+  #forget(serviceId: string): boolean {
+    if (serviceId === this.#serviceId) this.#serviceId = undefined;
+    for (const [key, { ref }] of this.#present) {
+      if (ref.serviceId === serviceId) this.#present.delete(key);
+    }
+    return this.#services.delete(serviceId);
+  }
+
+  #end(): void {
+    this.#abort.abort(new Error('the syncer stops'));
+  }
+
+  /** Names the quiet sites in our heartbeats, so that they change their canaries. */
+  #ask(): void {
+    const { known, readBack, clock, quietMs, log } = this.#parts;
+    const { peers } = known;
+    const nowMs = clock.monotonicMs();
+    const unmeasured: string[] = [];
+    for (const { cluster, linkState, health, clockOffsetMs } of peers.all.values()) {
+      const isOpen =
+        this.#isWanted(cluster) &&
+        ![linkState === 'connected', health.state === 'healthy'].includes(false) &&
+        clockOffsetMs !== undefined &&
+        !peers.isPaused(cluster);
+      const openMs = isOpen ? (this.#openMs.get(cluster) ?? nowMs) : undefined;
+      if (openMs === undefined) this.#openMs.delete(cluster);
+      else {
+        this.#openMs.set(cluster, openMs);
+        const quietSinceMs = Math.max(openMs, readBack.meter(cluster).lastMs ?? openMs);
+        if (nowMs - quietSinceMs >= quietMs) unmeasured.push(cluster);
+      }
+    }
+    log.tell({ unmeasured });
+  }
+
+  get #mayWrite(): boolean {
+    const { known } = this.#parts;
+    return known.leads && known.isAnswering;
+  }
+
+  #isWanted(origin: string): boolean {
+    const { cluster, peers } = this.#parts.known;
+    const { quietMs } = this.#parts;
+    if (quietMs === 0 || peers.withdrawn) return false;
+    if (origin === cluster) return peers.all.size > 0;
+    const peer = peers.all.get(origin);
+    return peer !== undefined && !peer.isClosed && peer.linkState !== 'left';
+  }
+
+  /** Changes our canary. The first registration is not measured, because it may take longer than a change. */
+  async #change(): Promise<void> {
+    const { known, clock } = this.#parts;
+    const { cluster } = known;
+    const nowMs = clock.monotonicMs();
+    const isThere = [...this.#present.values()].some(
+      ({ origin, writer }) => origin === cluster && writer === cluster,
+    );
+    if (!isThere) {
+      if (nowMs - this.#registeredMs < shownWithinMs) return;
+      this.#registeredMs = nowMs;
+      await this.#put(cluster, 'new');
+      return;
+    }
+    this.#changedMs = nowMs;
+    const sentMs = clock.nowMs();
+    const awaited: Awaited = { text: String(sentMs), sentMs };
+    this.#awaited = awaited;
+    if ((await this.#put(cluster, awaited.text)) !== undefined) awaited.takenMs = clock.nowMs();
+  }
+
+  /** Notes a canary in a reading; returns false if `instance` is none. */
+  #seen(instance: Instance): boolean {
+    const stamp = readInstanceStamp(instance.properties);
+    if (stamp === undefined) return false;
+    const { known, clock, log } = this.#parts;
+    const { originCluster: origin, originInstance: writer } = stamp;
+    const { serviceId, instanceId } = instance;
+    const service = this.#services.get(serviceId);
+    const ref = { ...this.#placeOf(service), serviceId, instanceId };
+    this.#present.set(keyOf(instance), { ref, origin, writer });
+    const awaited = this.#awaited;
+    const isAwaited = awaited?.text === instance.properties[stampKeys.canary];
+    if (origin !== known.cluster || awaited === undefined || !isAwaited) return true;
+    this.#awaited = undefined;
+    const takenMs = awaited.takenMs ?? clock.nowMs();
+    const spreadMs = (takenMs - awaited.sentMs) / 2;
+    log.tell({ canary: { originTimeMs: awaited.sentMs + spreadMs, spreadMs } });
+    log.notify();
+    return true;
+  }
+
+  /** Writes the canary of `origin`; returns `undefined` if the registry refused it. */
+  async #put(
+    origin: string,
+    text: string,
+  ): Promise<{ readonly ref: InstanceRef; readonly hash: number } | undefined> {
+    const { driver, known, epoch, logger } = this.#parts;
+    const { cluster } = known;
+    const { signal } = this.#abort;
+    const service = { ...canaryService, ...this.#placeOf(undefined) };
+    try {
+      if (this.#serviceId === undefined) {
+        const ensured = await driver.ensureService(service, cluster, signal);
+        if (!ensured.ok) {
+          logger.debug({ ...ensured.failure }, 'the service of the canary could not be registered');
+          return undefined;
+        }
+        this.#serviceId = ensured.value.serviceId;
+      }
+      const serviceId = this.#serviceId;
+      const copy = canaryOf({ origin, writer: cluster, epoch: epoch.value, text, serviceId });
+      const written = await driver.putInstance(service, copy, signal);
+      if (written.ok) {
+        const ref = { ...refOf({ ...service, serviceId }), instanceId: copy.instanceId };
+        return { ref, hash: copyHash(driver.normalise(copy)) };
+      }
+      this.#serviceId = undefined;
+      logger.debug({ ...written.failure }, 'the canary could not be registered');
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+    return undefined;
+  }
+
+  /**
+   * Removes the canaries that this cluster wrote and `isOver` selects. After the last one, it removes their service,
+   * too.
+   */
+  async #tidy(isOver: (of: Pick<PresentCanary, 'origin'>) => boolean): Promise<void> {
+    const { driver, known } = this.#parts;
+    const { cluster } = known;
+    const own = { origin: cluster };
+    const { signal } = this.#abort;
+    const over = [...this.#present].filter(
+      ([, canary]) => canary.writer === cluster && isOver(canary),
+    );
+    try {
+      for (const [key, { ref, origin }] of over) {
+        const removed = await driver.removeInstance(ref, origin, signal);
+        if (removed.ok) this.#present.delete(key);
+      }
+      if (this.#present.size > 0 || this.#services.size === 0 || !isOver(own)) return;
+      for (const service of this.#services.values()) {
+        await driver.removeService(refOf(service), signal);
+      }
+      this.#serviceId = undefined;
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+  }
+
+  /** Returns the domain and project in which this registry keeps its services. */
+  #placeOf(service: Service | undefined): Pick<ServiceKey, 'domain' | 'project'> {
+    const [first] = service === undefined ? this.#parts.known.view.services() : [{ service }];
+    const { domain = 'default', project = 'default' } = first?.service ?? {};
+    return { domain, project };
+  }
+
+  async #exclusively(work: () => Promise<void>): Promise<void> {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    try {
+      await work();
+    } finally {
+      this.#isBusy = false;
+    }
+  }
+}
+
+export const canaryService: Service = {
+  ...{ domain: 'default', project: 'default', ...canaryKey },
+  ...{ serviceId: '', alias: '', level: 'BACK', status: 'UP' },
+  description: 'ServiceCenter Syncer measures by it how fast changes get to other sites.',
+  ...{ registerBy: '', framework: undefined, properties: {}, tags: {}, schemas: [], paths: [] },
+};
+
+/** Returns an instance that nobody can call, hidden from consumers by its status. */
+export function canaryOf(of: {
+  readonly origin: string;
+  readonly writer: string;
+  readonly epoch: number;
+  readonly text: string;
+  readonly serviceId: string;
+}): Instance {
+  const { origin, writer, epoch, text, serviceId } = of;
+  const identity = { cluster: origin, serviceId: canaryName, instanceId: writer };
+  const stamp = { originCluster: origin, originService: canaryName, originInstance: writer, epoch };
+  return {
+    serviceId,
+    instanceId: copyInstanceId(identity),
+    endpoints: [],
+    hostName: canaryName,
+    status: 'OUTOFSERVICE',
+    properties: stampInstance({ [stampKeys.canary]: text }, stamp, undefined),
+    healthCheck: leaseCheck(leaseSeconds),
+    dataCenterInfo: undefined,
+    version: canaryService.version,
+  };
+}
+
+function keyOf({ serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>): string {
+  return `${serviceId}/${instanceId}`;
+}

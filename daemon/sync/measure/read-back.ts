@@ -1,0 +1,152 @@
+// Reads copies back from the registry after writing them, and so measures how long a change took from the registry of
+// its origin until it can be read here. Only a sample is read, because reading everything would double the registry's
+// work.
+
+import type { Instance } from '../../model/service.ts';
+import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
+import { sleep, type Clock } from '../../support/clock.ts';
+import { copyHash } from '../rules/copy.ts';
+import { LagMeter } from './lag.ts';
+import type { PeerInstance } from '../peers/peer-records.ts';
+import type { PeerState } from '../peers/peer-state.ts';
+
+/** Samples per second and peer, on average. A higher value measures more, and burdens the registry more. */
+const samplesPerSecond = 4;
+/**
+ * The samples of this much time may be taken at once, so that every change is measured while there are few. A higher
+ * value shows more of a burst, and burdens the registry longer after it.
+ */
+const burstMs = 5_000;
+
+/** Pauses before each attempt. If all of them fail there is no sample: sync/apply/write-verifier.ts looks after lost writes. */
+const waitsMs = [0, 20, 50, 100, 200, 400, 800, 1600];
+
+/**
+ * A write that became due this much later than its change arrived has another cause: a rule, or a copy that was lost
+ * here. A higher value counts more of these as delays, a lower one misses changes that were planned late.
+ */
+const otherCauseMs = 5_000;
+
+/** When the registry of the origin received a change, by our clock. */
+interface Changed {
+  readonly atMs: number;
+  readonly spreadMs: number | undefined;
+  readonly clockErrorMs: number;
+}
+
+export class ReadBack {
+  readonly #driver: Pick<RegistryDriver, 'readInstance' | 'normalise'>;
+  readonly #clock: Clock;
+  readonly #quietMs: number;
+  readonly #meters = new Map<string, LagMeter>();
+  readonly #nextMs = new Map<string, number>();
+  readonly #abort = new AbortController();
+
+  /** @param quietMs as for `LagMeter` */
+  constructor(
+    driver: Pick<RegistryDriver, 'readInstance' | 'normalise'>,
+    clock: Clock,
+    quietMs = 0,
+  ) {
+    this.#driver = driver;
+    this.#clock = clock;
+    this.#quietMs = quietMs;
+  }
+
+  meter(cluster: string): LagMeter {
+    let meter = this.#meters.get(cluster);
+    if (meter === undefined) {
+      this.#meters.set(cluster, (meter = new LagMeter(this.#clock, this.#quietMs)));
+    }
+    return meter;
+  }
+
+  /**
+   * Whether the registry has this copy already. Call it before writing the copy of a change that arrived before this
+   * replica led: the last leader may have written it, which our view does not show yet. Reads nothing unless a sample
+   * is due. The write waits for this, so it ends with the `signal` of the write.
+   */
+  async isThere(
+    cluster: string,
+    ref: InstanceRef,
+    hash: number,
+    signal = this.#abort.signal,
+  ): Promise<boolean> {
+    if (!this.#isDue(cluster)) return false;
+    const answer = await this.#driver.readInstance(ref, signal);
+    return answer.ok && answer.value !== undefined && this.#equals(answer.value, hash);
+  }
+
+  /**
+   * Call it after writing a copy with this hash. It reads some of them back.
+   * @param waited `dueMs`: since when the copy has differed from the plan, monotonic; `pausedUntilMs`: when writing was
+   * last paused, milliseconds since 1970
+   */
+  written(
+    peer: PeerState,
+    source: Pick<PeerInstance, 'originTimeMs' | 'spreadMs' | 'receivedAtMs'>,
+    ref: InstanceRef,
+    hash: number,
+    { dueMs, pausedUntilMs = 0 }: { dueMs?: number | undefined; pausedUntilMs?: number } = {},
+  ): void {
+    // The age of a record from a snapshot says nothing about the delay.
+    if (source.receivedAtMs === 0 || peer.clockOffsetMs === undefined) return;
+    const nowMs = this.#clock.monotonicMs();
+    const arrivedMs = nowMs - (this.#clock.nowMs() - source.receivedAtMs);
+    if (dueMs !== undefined && dueMs - arrivedMs > otherCauseMs) return;
+    if (!this.#isDue(peer.cluster)) return;
+    this.#nextMs.set(peer.cluster, this.#dueMs(peer.cluster) + 1000 / samplesPerSecond);
+    const changed = {
+      atMs: Math.max(source.originTimeMs - peer.clockOffsetMs, pausedUntilMs),
+      spreadMs: source.spreadMs,
+      // The clock offset is known to within half a round trip.
+      clockErrorMs: (peer.roundTripMs ?? 0) / 2,
+    };
+    void this.#sample(peer.cluster, changed, ref, hash);
+  }
+
+  stop(): void {
+    this.#abort.abort(new Error('the syncer stops'));
+  }
+
+  #dueMs(cluster: string): number {
+    return Math.max(this.#nextMs.get(cluster) ?? 0, this.#clock.monotonicMs() - burstMs);
+  }
+
+  #isDue(cluster: string): boolean {
+    return this.#clock.monotonicMs() >= this.#dueMs(cluster);
+  }
+
+  async #sample(cluster: string, changed: Changed, ref: InstanceRef, hash: number): Promise<void> {
+    const { signal } = this.#abort;
+    // The registry has acknowledged the write. Unless a reading shows otherwise, consumers see it from now on.
+    const writtenMs = this.#clock.nowMs();
+    let missedMs: number | undefined;
+    try {
+      for (const waitMs of waitsMs) {
+        if (waitMs > 0) await sleep(this.#clock, waitMs, signal);
+        const askedMs = this.#clock.nowMs();
+        const answer = await this.#driver.readInstance(ref, signal);
+        if (answer.ok && answer.value !== undefined && this.#equals(answer.value, hash)) {
+          const { atMs, spreadMs, clockErrorMs } = changed;
+          const fromMs = missedMs ?? writtenMs;
+          const toMs = missedMs === undefined ? writtenMs : this.#clock.nowMs();
+          this.meter(cluster).add({
+            lagMs: (fromMs + toMs) / 2 - atMs,
+            spreadMs: spreadMs === undefined ? undefined : spreadMs + (toMs - fromMs) / 2,
+            clockErrorMs,
+          });
+          return;
+        }
+        missedMs = askedMs;
+      }
+    } catch (error) {
+      // Only stopping may interrupt a sample; anything else is a fault in the driver.
+      if (!signal.aborted) throw error;
+    }
+  }
+
+  #equals(found: Instance, hash: number): boolean {
+    return copyHash(this.#driver.normalise(found)) === hash;
+  }
+}

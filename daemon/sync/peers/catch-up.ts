@@ -1,0 +1,58 @@
+// Whether we have caught up with a peer after a silence, that is, have received everything that its first healthy
+// heartbeat on this stream counted. Until then, anything we know of it may be outdated, except what its registry has
+// shown since: an instance that was seen leaving has left, even while that registry waits for others that it lost.
+
+import type { ExportHealth, Position, RemovalRecord } from '../../model/records.ts';
+import { isServing } from '../plan/guard.ts';
+
+export class CatchUp {
+  /** The position of its log at the first healthy heartbeat; `undefined` before that. */
+  #goal: Position | undefined;
+  /** The same for the first heartbeat at which its registry answered. */
+  #served: Position | undefined;
+  /** The keys of what has left since then, until we have caught up. */
+  readonly #left = new Set<string>();
+  #current = false;
+
+  get isCurrent(): boolean {
+    return this.#current;
+  }
+
+  /** Call it when the peer falls silent or starts over. */
+  fallBehind(): void {
+    this.#current = false;
+    this.#goal = undefined;
+    this.#served = undefined;
+    this.#left.clear();
+  }
+
+  /** Takes a heartbeat; only the first one of each kind counts. */
+  heard(position: Position, health: ExportHealth): void {
+    // A peer that has just started, and not read its registry yet, only repeats what it knew before.
+    if (isServing(health)) this.#served ??= position;
+    if (health.state === 'healthy') this.#goal ??= position;
+  }
+
+  /** Takes a tombstone. */
+  left({ key, revision }: RemovalRecord): void {
+    if (this.#current || this.#served === undefined) return;
+    if (revision > this.#served.revision) this.#left.add(key);
+  }
+  /** Whether a tombstone of this record proves that it is gone. */
+  hasLeft(key: string): boolean {
+    return this.#current || this.#left.has(key);
+  }
+
+  /** Call it when we hold the log up to `at`. Returns true if that has just completed the catch-up. */
+  reached(at: Position | undefined): boolean {
+    if (this.#current || this.#goal === undefined) return false;
+    this.#current = hasReached(at, this.#goal);
+    if (this.#current) this.#left.clear();
+    return this.#current;
+  }
+}
+
+/** Whether a copy of a log up to `at` includes everything up to `goal`. */
+export function hasReached(at: Position | undefined, goal: Position): boolean {
+  return at?.epoch === goal.epoch && at.revision >= goal.revision;
+}

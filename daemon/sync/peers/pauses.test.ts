@@ -1,0 +1,43 @@
+import { describe, expect, it } from 'vitest';
+import { ownOrders } from '../../store/overrides.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { Pauses } from './pauses.ts';
+
+describe('a pause', () => {
+  const state = new Map<string, string>();
+  const orders = ownOrders({
+    putState: (key: string, value: string) => void state.set(key, value),
+    deleteState: (key: string) => void state.delete(key),
+  });
+  const clock = new VirtualClock();
+  /** As after a restart. */
+  const read = (): Pauses => {
+    const pauses = new Pauses(orders, clock);
+    for (const [key, value] of state) pauses.take(key, value);
+    return pauses;
+  };
+
+  it('survives a restart, and ends by itself if it has an end', () => {
+    const sinceMs = clock.nowMs();
+    read().pause('beijing', undefined);
+    read().pause('shanghai', sinceMs + 60_000);
+    clock.advance(30_000);
+    // A new end does not change the beginning.
+    read().pause('beijing', sinceMs + 7_200_000);
+    expect(read().of('beijing')).toEqual({ sinceMs, untilMs: sinceMs + 7_200_000 });
+    expect(read().endDue()).toEqual([]);
+    clock.advance(30_000);
+    expect(read().endDue()).toEqual(['shanghai']);
+    expect(read().of('shanghai')).toBeUndefined();
+    expect(read().of('beijing')).toBeDefined();
+  });
+
+  it('of an earlier version still counts, with an unknown start', () => {
+    state.set('paused/lab', 'true');
+    state.set('paused-all', 'true');
+    expect(read().of('lab')).toEqual({});
+    expect(read().all).toEqual({});
+    read().resume(undefined);
+    expect(state.size).toBe(0);
+  });
+});

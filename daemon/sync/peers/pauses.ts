@@ -1,0 +1,111 @@
+// Which peers a person has paused, since when and until when. Kept across restarts.
+
+import { orderKeys, type OrderStore } from '../../store/overrides.ts';
+import type { Clock } from '../../support/clock.ts';
+
+const { paused: onePrefix, pausedAll: allKey } = orderKeys;
+
+/** Times are milliseconds since 1970. */
+export interface Pause {
+  /** Missing if an earlier version stored the pause. */
+  readonly sinceMs?: number;
+  /** Missing if it lasts until somebody resumes. */
+  readonly untilMs?: number;
+}
+
+export class Pauses {
+  readonly #orders: OrderStore;
+  readonly #clock: Clock;
+  /** By cluster; `undefined` stands for all peers. */
+  readonly #pauses = new Map<string | undefined, Pause>();
+  /** When timed pauses end on the monotonic clock, so that a clock that is set forward does not end them early. */
+  readonly #dueMs = new Map<string | undefined, number>();
+  readonly #endedMs = new Map<string | undefined, number>();
+
+  constructor(orders: OrderStore, clock: Clock) {
+    this.#orders = orders;
+    this.#clock = clock;
+  }
+
+  /** Takes a stored order, or one from another replica; without a `value` the pause has ended. */
+  take(key: string, value: string | undefined): void {
+    if (key !== allKey && !key.startsWith(onePrefix)) return;
+    const cluster = key === allKey ? undefined : key.slice(onePrefix.length);
+    if (value === undefined) this.#forget(cluster);
+    else this.#set(cluster, read(value));
+  }
+
+  /** The pause of all peers. */
+  get all(): Pause | undefined {
+    return this.#pauses.get(undefined);
+  }
+
+  /** Returns the pause that applies to a peer. */
+  of(cluster: string): Pause | undefined {
+    return this.#pauses.get(cluster) ?? this.all;
+  }
+
+  /** Returns when a pause of a peer last ended, milliseconds since 1970; 0 if none did since the start. */
+  endedMs(cluster: string): number {
+    return Math.max(this.#endedMs.get(cluster) ?? 0, this.#endedMs.get(undefined) ?? 0);
+  }
+
+  /** Pauses one peer, or all. If it is already paused, only the end changes. */
+  pause(cluster: string | undefined, untilMs: number | undefined): void {
+    const pause: Pause = {
+      sinceMs: this.#pauses.get(cluster)?.sinceMs ?? this.#clock.nowMs(),
+      ...(untilMs === undefined ? {} : { untilMs }),
+    };
+    this.#set(cluster, pause);
+    this.#orders.putState(keyOf(cluster), JSON.stringify(pause));
+  }
+
+  /** Resumes one peer, or all of them, however they were paused. */
+  resume(cluster: string | undefined): void {
+    for (const each of cluster === undefined ? [...this.#pauses.keys()] : [cluster]) {
+      this.#end(each);
+    }
+  }
+
+  /** Ends pauses whose time is over, and returns their clusters; `undefined` is the pause of all. */
+  endDue(): readonly (string | undefined)[] {
+    const due = [...this.#pauses.keys()].filter(
+      (cluster) =>
+        (this.#pauses.get(cluster)?.untilMs ?? Infinity) <= this.#clock.nowMs() &&
+        (this.#dueMs.get(cluster) ?? 0) <= this.#clock.monotonicMs(),
+    );
+    for (const cluster of due) this.#end(cluster);
+    return due;
+  }
+
+  #set(cluster: string | undefined, pause: Pause): void {
+    const leftMs = (pause.untilMs ?? Infinity) - this.#clock.nowMs();
+    this.#pauses.set(cluster, pause);
+    this.#dueMs.set(cluster, this.#clock.monotonicMs() + leftMs);
+  }
+
+  #end(cluster: string | undefined): void {
+    if (this.#forget(cluster)) this.#orders.deleteState(keyOf(cluster));
+  }
+
+  #forget(cluster: string | undefined): boolean {
+    const wasPaused = this.#pauses.delete(cluster);
+    this.#dueMs.delete(cluster);
+    if (wasPaused) this.#endedMs.set(cluster, this.#clock.nowMs());
+    return wasPaused;
+  }
+}
+
+function keyOf(cluster: string | undefined): string {
+  return cluster === undefined ? allKey : onePrefix + cluster;
+}
+
+/** Earlier versions stored only `true`. */
+function read(value: string): Pause {
+  try {
+    const kept: unknown = JSON.parse(value);
+    return typeof kept === 'object' && kept !== null ? kept : {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,40 @@
+import { expect, it } from 'vitest';
+import { ownOrders } from '../../store/overrides.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { nowhere } from '../export/offers.ts';
+import { PeerRegistry } from './peer-registry.ts';
+
+it('brings back a closed site that has returned while all copies were withdrawn', () => {
+  const peers = new PeerRegistry(nowhere, ownOrders(nowhere), new VirtualClock(), {
+    serviceChanged: () => undefined,
+    peerChanged: () => undefined,
+    reportTo: () => undefined,
+  });
+  for (const cluster of ['back', 'silent', undefined]) peers.close(cluster);
+  peers.get('back').link('connected', '');
+  expect(peers.get('back').closed).toBe('withdrawn');
+  peers.reopen(undefined);
+  expect(['back', 'silent'].map((cluster) => peers.get(cluster).closed)).toEqual([
+    undefined,
+    'retired',
+  ]);
+});
+
+it('does not close a connected site because another replica has an old order', () => {
+  const ended: string[] = [];
+  const orders = {
+    putState: () => undefined,
+    deleteState: (key: string) => void ended.push(key),
+    onChange: () => () => undefined,
+  };
+  const peers = new PeerRegistry(nowhere, orders, new VirtualClock(), {
+    serviceChanged: () => undefined,
+    peerChanged: () => undefined,
+    reportTo: () => undefined,
+  });
+  peers.get('back').link('connected', '');
+  for (const cluster of ['back', 'silent']) peers.order(`retired/${cluster}`, 'true');
+  expect(peers.get('back').isClosed).toBe(false);
+  expect(peers.get('silent').isClosed).toBe(true);
+  expect([peers.retired, ended]).toEqual([['silent'], ['retired/back']]);
+});

@@ -1,0 +1,166 @@
+// All known peers, and what is stored about them: when each was last heard from, and which are away, paused or closed.
+
+import { orderKeys, type OrderStore } from '../../store/overrides.ts';
+import type { StateStore } from '../../store/ports.ts';
+import type { Clock } from '../../support/clock.ts';
+import { Pauses, type Pause } from './pauses.ts';
+import { PeerState, type PeerObserver } from './peer-state.ts';
+
+const heardPrefix = 'peer-heard/';
+const awayPrefix = 'peer-away/';
+const { retired: retiredPrefix, withdrawn: withdrawnKey } = orderKeys;
+
+/** How often the last sign of life is stored. After a restart, we assume that it was this much later. */
+const keepIntervalMs = 10_000;
+
+export class PeerRegistry {
+  readonly #store: StateStore;
+  readonly #orders: OrderStore;
+  readonly #clock: Clock;
+  readonly #observer: PeerObserver;
+  readonly #peers = new Map<string, PeerState>();
+  readonly #heard = new Map<string, number>();
+  readonly #away = new Map<string, number>();
+  readonly pauses: Pauses;
+  readonly #retired = new Set<string>();
+  #withdrawn = false;
+
+  constructor(store: StateStore, orders: OrderStore, clock: Clock, observer: PeerObserver) {
+    this.#store = store;
+    this.#orders = orders;
+    this.#clock = clock;
+    this.#observer = observer;
+    this.pauses = new Pauses(orders, clock);
+  }
+
+  load(state: ReadonlyMap<string, string>): void {
+    for (const [key, value] of state) {
+      this.#take(key, value);
+      if (key.startsWith(heardPrefix)) this.#heard.set(key.slice(heardPrefix.length), +value);
+      if (key.startsWith(awayPrefix)) this.#away.set(key.slice(awayPrefix.length), +value);
+    }
+  }
+
+  /** Follows an order from another replica; without a `value` it has ended. */
+  order(key: string, value: string | undefined): void {
+    this.#forgetReopened();
+    const closing = value !== undefined && key.startsWith(retiredPrefix);
+    const peer = closing ? this.#peers.get(key.slice(retiredPrefix.length)) : undefined;
+    if (peer?.linkState === 'connected' && !peer.isClosed) {
+      // Only a silent site can be closed, so it has come back since.
+      this.#orders.deleteState(key);
+      return;
+    }
+    this.#take(key, value);
+    this.#applyClosures();
+  }
+
+  #take(key: string, value: string | undefined): void {
+    this.pauses.take(key, value);
+    if (key === withdrawnKey) this.#withdrawn = value !== undefined;
+    if (!key.startsWith(retiredPrefix)) return;
+    const cluster = key.slice(retiredPrefix.length);
+    if (value === undefined) this.#retired.delete(cluster);
+    else this.#retired.add(cluster);
+  }
+
+  get all(): ReadonlyMap<string, PeerState> {
+    return this.#peers;
+  }
+
+  /** Returns the state of a peer, created on first use. */
+  get(cluster: string): PeerState {
+    let peer = this.#peers.get(cluster);
+    if (peer === undefined) {
+      const keptMs = this.#heard.get(cluster);
+      // The peer may have been heard from since then, and that must not shorten its grace.
+      const heardMs =
+        keptMs === undefined ? undefined : Math.min(this.#clock.nowMs(), keptMs + keepIntervalMs);
+      const awayUntilMs = this.#away.get(cluster);
+      peer = new PeerState(cluster, heardMs, this.#clock, this.#observer, awayUntilMs);
+      peer.closed = this.#closureOf(cluster);
+      this.#peers.set(cluster, peer);
+    }
+    return peer;
+  }
+
+  /** Stores when each peer was last heard from, and which are away. Call it at least every `keepIntervalMs`. */
+  keepHeard(): void {
+    this.#forgetReopened();
+    for (const [cluster, { lastHeardMs, awayUntilMs }] of this.#peers) {
+      this.#keepAway(cluster, awayUntilMs);
+      const kept = this.#heard.get(cluster);
+      if (lastHeardMs === undefined || lastHeardMs === kept) continue;
+      if (kept !== undefined && Math.abs(lastHeardMs - kept) < keepIntervalMs) continue;
+      this.#heard.set(cluster, lastHeardMs);
+      this.#store.putState(heardPrefix + cluster, String(lastHeardMs));
+    }
+  }
+
+  /** Whether `syncer withdraw` has removed all copies, so that none is written. */
+  get withdrawn(): boolean {
+    return this.#withdrawn;
+  }
+  get retired(): readonly string[] {
+    return [...this.#retired];
+  }
+  /** Closes one site until it connects again, or all until `reopen`. */
+  close(cluster: string | undefined): void {
+    this.#forgetReopened();
+    if (cluster === undefined) {
+      this.#withdrawn = true;
+      this.#orders.putState(withdrawnKey, 'true');
+    } else {
+      this.#retired.add(cluster);
+      this.#orders.putState(retiredPrefix + cluster, 'true');
+      this.get(cluster);
+    }
+    this.#applyClosures();
+  }
+  reopen(cluster: string | undefined): void {
+    this.#forgetReopened();
+    if (cluster === undefined) {
+      this.#withdrawn = false;
+      this.#orders.deleteState(withdrawnKey);
+    } else this.#forgetRetired(cluster);
+    this.#applyClosures();
+  }
+  /** Closed sites open again by themselves when they connect, even while all copies are withdrawn. */
+  #forgetReopened(): void {
+    for (const [cluster, { closed, linkState }] of this.#peers) {
+      const isBack = closed === 'withdrawn' && linkState === 'connected';
+      if (closed === undefined || isBack) this.#forgetRetired(cluster);
+    }
+  }
+  #forgetRetired(cluster: string): void {
+    if (this.#retired.delete(cluster)) this.#orders.deleteState(retiredPrefix + cluster);
+  }
+  #closureOf(cluster: string): PeerState['closed'] {
+    if (this.#withdrawn) return 'withdrawn';
+    return this.#retired.has(cluster) ? 'retired' : undefined;
+  }
+  #applyClosures(): void {
+    for (const peer of this.#peers.values()) peer.closed = this.#closureOf(peer.cluster);
+  }
+
+  #keepAway(cluster: string, untilMs: number | undefined): void {
+    if (this.#away.get(cluster) === untilMs) return;
+    if (untilMs === undefined) {
+      this.#away.delete(cluster);
+      this.#store.deleteState(awayPrefix + cluster);
+    } else {
+      this.#away.set(cluster, untilMs);
+      this.#store.putState(awayPrefix + cluster, String(untilMs));
+    }
+  }
+
+  /** Returns the pause that applies to a peer; `undefined` if it is not paused. */
+  pauseOf(cluster: string): Pause | undefined {
+    // The copies of a closed site are removed despite a pause.
+    if (this.#peers.get(cluster)?.isClosed === true) return undefined;
+    return this.pauses.of(cluster);
+  }
+  isPaused(cluster: string): boolean {
+    return this.pauseOf(cluster) !== undefined;
+  }
+}

@@ -1,0 +1,331 @@
+// What we know of one peer cluster: its records, the position in its log, whether its registry answers, and how long it
+// has been silent. Replication fills it through `ImportSink`; `sync/plan/desired.ts` and `sync/plan/evidence.ts` read it.
+
+import type { ImportReport } from '../../model/import-report.ts';
+import type {
+  CanaryChange,
+  ExportHealth,
+  ExportRecord,
+  ImportSink,
+  LinkState,
+  PeerHeartbeat,
+  Position,
+  RemovalRecord,
+} from '../../model/records.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { Excess } from './capacity.ts';
+import { CatchUp, hasReached } from './catch-up.ts';
+import { PeerRecords, type PeerRemoval, type PeerService } from './peer-records.ts';
+import { SilenceClock } from './silence-clock.ts';
+
+/** Our clock was set if it gains or loses this much against the monotonic one. Shorter steps hardly change a delay. */
+const setByMs = 50;
+
+/** Receives the changes of a peer (sync/events.ts). */
+export interface PeerObserver {
+  /** A service of the peer, or instances in it, changed. */
+  serviceChanged(peer: PeerState, service: PeerService): void;
+  /** Health, link or completeness changed, which may change the decision about any of the peer's copies. */
+  peerChanged(peer: PeerState): void;
+  /** Returns what we report to the peer about its copies here (`ImportSink.report`). */
+  reportTo(peer: PeerState): ImportReport | undefined;
+  /** Returns how many records of the peer there is memory for. */
+  roomFor?(peer: PeerState): number;
+  /** Whether the registry here answers. */
+  isAnswering?(): boolean;
+  /** The peer's canary has just changed. */
+  canaryChanged?(peer: PeerState, change: CanaryChange): void;
+}
+
+export class PeerState implements ImportSink {
+  readonly cluster: string;
+  /** Set if a person has closed the site, or withdrawn all copies here: then none of its instances is wanted. */
+  closed: 'retired' | 'withdrawn' | undefined;
+  readonly #clock: Clock;
+  readonly #observer: PeerObserver;
+  readonly #records = new PeerRecords();
+  readonly #catchUp = new CatchUp();
+  readonly #silence: SilenceClock;
+  #position: Position | undefined;
+  /** A snapshot is arriving, or has to come before anything else. */
+  #staging = false;
+  /** The size of the snapshot that is arriving; otherwise 0. */
+  #announced = 0;
+  #excess: Excess | undefined;
+  /** This process has received a whole snapshot. */
+  #complete = false;
+  #health: ExportHealth = { state: 'unknown', reason: 'not heard yet' };
+  #link: LinkState = 'connecting';
+  #linkReason = '';
+  #sinceMs: number;
+  #clockOffsetMs: number | undefined;
+  /** How far our wall clock was ahead of the monotonic one when that was measured. */
+  #aheadMs = 0;
+  #roundTripMs: number | undefined;
+  #provenEqualMs: number | undefined;
+  /** Time of its canary's last change, as reported on this link; `undefined` before the first report. */
+  #canaryMs: number | undefined;
+
+  /**
+   * @param lastHeardMs wall clock time of the last sign of life in an earlier process
+   * @param awayUntilMs wall clock time of the return that it had announced then
+   */
+  constructor(
+    cluster: string,
+    lastHeardMs: number | undefined,
+    clock: Clock,
+    observer: PeerObserver,
+    awayUntilMs?: number,
+  ) {
+    this.cluster = cluster;
+    this.#clock = clock;
+    this.#observer = observer;
+    this.#silence = new SilenceClock(clock, lastHeardMs, awayUntilMs);
+    this.#sinceMs = clock.nowMs();
+  }
+
+  get isClosed(): boolean {
+    return this.closed !== undefined;
+  }
+  get position(): Position | undefined {
+    return this.#staging ? undefined : this.#position;
+  }
+  get health(): ExportHealth {
+    return this.#health;
+  }
+  get linkState(): LinkState {
+    return this.#link;
+  }
+  get linkReason(): string {
+    return this.#linkReason;
+  }
+  /** Since when the link is in this state, milliseconds since 1970. */
+  get sinceMs(): number {
+    return this.#sinceMs;
+  }
+  /** Wall clock time of the last sign of life, in this process or an earlier one. */
+  get lastHeardMs(): number | undefined {
+    return this.#silence.lastHeardMs;
+  }
+  /** Wall clock time of its announced return; `undefined` if it has announced none, or is back. */
+  get awayUntilMs(): number | undefined {
+    return this.#silence.awayUntilMs;
+  }
+  /** Whether it has connected to this process. */
+  get heardHere(): boolean {
+    return this.#silence.heardHere;
+  }
+  /** `undefined` until it is measured, also after our own clock was set. */
+  get clockOffsetMs(): number | undefined {
+    return Math.abs(this.#nowAheadMs - this.#aheadMs) > setByMs ? undefined : this.#clockOffsetMs;
+  }
+  get roundTripMs(): number | undefined {
+    return this.#roundTripMs;
+  }
+  get provenEqualMs(): number | undefined {
+    return this.#provenEqualMs;
+  }
+  /** See `Silence`. */
+  get silentForMs(): number {
+    return this.#silence.silentForMs;
+  }
+  /** See `Silence`. */
+  get listeningForMs(): number {
+    return this.#silence.listeningForMs;
+  }
+  /** Whether we have caught up with everything that happened during its silence (catch-up.ts). */
+  get isCurrent(): boolean {
+    return this.#catchUp.isCurrent;
+  }
+  /** Whether a tombstone of this record proves that it is gone (catch-up.ts). */
+  hasLeft(key: string): boolean {
+    return this.#catchUp.hasLeft(key);
+  }
+  /**
+   * Whether we have the peer's whole and current export, and its registry vouches for it. Only then does the absence
+   * of a record prove anything.
+   */
+  get provesAbsence(): boolean {
+    return this.isCurrent && this.#isWhole;
+  }
+
+  /** Set while its export is refused, because there is no memory for it. */
+  get excess(): Excess | undefined {
+    return this.#excess;
+  }
+  /** How many records it has here, or is about to have. */
+  get size(): number {
+    return Math.max(this.#announced, this.instanceCount + this.serviceCount);
+  }
+  get instanceCount(): number {
+    return this.#records.instanceCount;
+  }
+  get serviceCount(): number {
+    return this.#records.serviceCount;
+  }
+  /** Refused records by key, with the reason. */
+  get refused(): ReadonlyMap<string, string> {
+    return this.#records.refused;
+  }
+  services(): Iterable<PeerService> {
+    return this.#records.services();
+  }
+  service(serviceId: string): PeerService | undefined {
+    return this.#records.service(serviceId);
+  }
+  /** Returns how a record left the export, if that is remembered. */
+  removal(key: string): PeerRemoval | undefined {
+    return this.#records.removal(key);
+  }
+  /** Call it when the copy of a removed record is gone. */
+  removalDone(key: string): void {
+    this.#records.removalDone(key);
+  }
+
+  admit(announced?: number): boolean {
+    const records = announced ?? this.size;
+    const room = this.#observer.roomFor?.(this) ?? Infinity;
+    if (records <= room) {
+      this.#announced = announced ?? 0;
+      this.#excess = undefined;
+      return true;
+    }
+    this.#excess = { records, room };
+    this.#staging = true;
+    this.#catchUp.fallBehind();
+    this.#observer.peerChanged(this);
+    return false;
+  }
+
+  snapshotBegin(position: Position): void {
+    this.#staging = true;
+    this.#catchUp.fallBehind();
+    this.#records.beginSnapshot();
+    this.#position = position;
+  }
+
+  upsert(records: readonly ExportRecord[], receivedAtMs: number): void {
+    this.#silence.heard(receivedAtMs);
+    for (const record of records) this.#records.put(record, this.#staging ? 0 : receivedAtMs);
+    this.#announce();
+  }
+
+  snapshotEnd(position: Position, health: ExportHealth): void {
+    this.#records.doubtUnnamed();
+    this.#staging = false;
+    this.#announced = 0;
+    this.#position = position;
+    this.#complete = true;
+    this.#setHealth(health);
+    this.#conclude(position);
+    this.#announce();
+    this.#observer.peerChanged(this);
+  }
+
+  remove(removals: readonly RemovalRecord[], receivedAtMs: number): void {
+    this.#silence.heard(receivedAtMs);
+    let isRetold = false;
+    for (const removal of removals) {
+      const wasHeld = this.#records.remove(removal);
+      if (removal.proof !== 'tombstone') continue;
+      this.#catchUp.left(removal);
+      isRetold ||= !wasHeld;
+    }
+    if (this.#position !== undefined) this.#conclude(this.#position);
+    this.#announce();
+    // An instance left while we were away, so we know only its copy.
+    if (isRetold) this.#observer.peerChanged(this);
+  }
+
+  advance(position: Position): void {
+    this.#position = position;
+    if (this.#catchUp.reached(this.position)) this.#observer.peerChanged(this);
+  }
+
+  heartbeat(beat: PeerHeartbeat): void {
+    this.#silence.heard(beat.receivedAtMs);
+    if (beat.clockOffsetMs !== undefined && beat.clockOffsetMs !== this.#clockOffsetMs) {
+      this.#clockOffsetMs = beat.clockOffsetMs;
+      this.#aheadMs = this.#nowAheadMs;
+    }
+    this.#roundTripMs = beat.roundTripMs ?? this.#roundTripMs;
+    if (beat.provenEqual) this.#provenEqualMs = beat.receivedAtMs;
+    const healthChanged = this.#setHealth(beat.health);
+    const { canary } = beat.health;
+    const isNews = this.#canaryMs !== undefined && this.#canaryMs !== canary?.originTimeMs;
+    this.#canaryMs = canary?.originTimeMs ?? 0;
+    if (isNews && canary !== undefined) this.#observer.canaryChanged?.(this, canary);
+    this.#catchUp.heard(beat.position, beat.health);
+    const caughtUp = this.#catchUp.reached(this.position);
+    this.#conclude(beat.position);
+    this.#announce();
+    if (healthChanged || caughtUp) this.#observer.peerChanged(this);
+  }
+
+  link(state: LinkState, reason: string): void {
+    const changed = state !== this.#link;
+    if (changed) this.#sinceMs = this.#clock.nowMs();
+    // A change that happened during a silence says nothing about the delay.
+    if (changed) this.#canaryMs = undefined;
+    this.#link = state;
+    this.#linkReason = reason;
+    // A closed site reopens when it connects again.
+    if (state === 'connected' && this.closed === 'retired') this.closed = undefined;
+    if (state === 'connected') this.#silence.heard(this.#clock.nowMs());
+    else {
+      this.#announced = 0;
+      this.#catchUp.fallBehind();
+    }
+    if (changed) this.#observer.peerChanged(this);
+  }
+
+  away(forMs: number): void {
+    this.#silence.away(forMs);
+  }
+  /** See `SilenceClock`. */
+  frozen(forMs: number): void {
+    this.#silence.frozen(forMs);
+  }
+  isAnswering(): boolean {
+    return this.#observer.isAnswering?.() !== false;
+  }
+
+  report(): ImportReport | undefined {
+    return this.#observer.reportTo(this);
+  }
+  digests(): readonly number[] {
+    return this.#records.digests();
+  }
+  bucket(index: number): ReadonlyMap<string, number> {
+    return this.#records.bucket(index);
+  }
+
+  get #nowAheadMs(): number {
+    return this.#clock.nowMs() - this.#clock.monotonicMs();
+  }
+
+  get #isWhole(): boolean {
+    return this.#complete && !this.#staging && this.#health.state === 'healthy';
+  }
+
+  #setHealth(health: ExportHealth): boolean {
+    const changed = health.state !== this.#health.state;
+    this.#health = health;
+    return changed;
+  }
+
+  /**
+   * Concludes that unproven records are gone, if the peer is healthy and we have applied its log up to `position`.
+   */
+  #conclude(position: Position): void {
+    if (!this.#records.hasUnproven || !this.#isWhole) return;
+    if (!hasReached(this.#position, position)) return;
+    this.#records.concludeAbsence(position.revision, this.#clock.nowMs());
+  }
+
+  #announce(): void {
+    for (const service of this.#records.takeChanged()) {
+      this.#observer.serviceChanged(this, service);
+    }
+  }
+}

@@ -1,0 +1,108 @@
+// Gathers what is known about an unwanted copy; guard.ts weighs it.
+
+import { because } from '../../model/reason.ts';
+import { instanceRecordKey } from '../../model/records.ts';
+import { serviceTitle } from '../../model/service.ts';
+import { absencePhase, longestOf, startGraceMs } from '../rules/absence.ts';
+import { copyIdOf, endpointKeys } from '../rules/copy.ts';
+import {
+  isVouchedFor,
+  type Contribution,
+  type DesiredService,
+  type DesiredState,
+  type LeftOut,
+} from './desired.ts';
+import { removalGround, type RemovalEvidence, type RemovalGround } from './guard.ts';
+import type { Known } from './state.ts';
+import type { LocalCopy, LocalService, LocalView } from '../local/local-view.ts';
+
+interface Surroundings {
+  readonly known: Known;
+  /** What should be in the service. */
+  readonly desired: DesiredService;
+  readonly desiredState: DesiredState;
+  /** Why the copy is not wanted although its peer exports the instance. */
+  readonly leftOut: LeftOut | undefined;
+}
+
+/** Returns the reason to remove or keep a copy that is not wanted in `local`. */
+export function groundOf(
+  copy: LocalCopy,
+  local: LocalService,
+  { known, desired, desiredState, leftOut }: Surroundings,
+): RemovalGround {
+  const { originCluster, originService, originInstance } = copy.stamp;
+  if (originCluster === known.cluster) return { kind: 'unproven', reason: because('own-stamp') };
+  const peer = known.peers.all.get(originCluster);
+  if (peer === undefined) {
+    return { kind: 'unproven', reason: because('cluster-unknown', { cluster: originCluster }) };
+  }
+  if (peer.closed !== undefined) {
+    return { kind: 'decision', reason: because(peer.closed, { cluster: originCluster }) };
+  }
+  const source = peer.service(originService);
+  const live = source?.instances.has(originInstance) === true;
+  const contribution = source && desiredState.contributionOf(source);
+  const policy =
+    contribution?.verdict.absence ??
+    longestOf(desiredState.rules.policiesOf(local.service, originCluster), peer);
+  const absence = absencePhase(policy, peer).phase;
+  const key = instanceRecordKey({ serviceId: originService, instanceId: originInstance });
+  const wasHeard = peer.lastHeardMs !== undefined;
+  const isSilent = absence !== 'present' && peer.listeningForMs >= startGraceMs;
+  return removalGround({
+    cluster: originCluster,
+    leftOut: leftOut ?? excludedBy(contribution),
+    successor: live && contribution ? successorOf(copy, contribution, known.view) : undefined,
+    // Copies of a cluster that never connected may belong to another syncer (orphaned-copies.ts).
+    takenOver: wasHeard && isSilent ? takenOverBy(copy, local, desired) : undefined,
+    live,
+    removal: peer.removal(key),
+    current: peer.hasLeft(key),
+    provesAbsence: peer.provesAbsence,
+    wasHeard,
+    absence,
+    policy: policy.kind,
+  });
+}
+
+/** Returns where a misplaced copy belongs, for an instance that is still exported. */
+function successorOf(
+  { stamp, instance }: LocalCopy,
+  { keyText, service }: Contribution,
+  view: LocalView,
+): NonNullable<RemovalEvidence['successor']> {
+  const copyId = copyIdOf(stamp);
+  const title = serviceTitle(service);
+  const where = instance.instanceId === copyId ? title : `${title}, instance ${copyId}`;
+  return { where, present: view.byKey(keyText)?.copies.has(copyId) === true };
+}
+
+function excludedBy(contribution: Contribution | undefined): RemovalEvidence['leftOut'] {
+  if (contribution === undefined || contribution.verdict.included) return undefined;
+  return {
+    code: 'import-rule',
+    reason: because('excluded', { rule: contribution.verdict.ruleName }),
+  };
+}
+
+/**
+ * Returns the cluster that took over an instance of a silent cluster: it exports one with the same endpoint, whose copy
+ * is already here. This happens when a cluster is renamed, or an application moves while we are away.
+ */
+function takenOverBy(
+  copy: LocalCopy,
+  local: LocalService,
+  { instances }: DesiredService,
+): { readonly cluster: string; readonly endpoint: string } | undefined {
+  const endpoints = new Set(endpointKeys(copy.instance));
+  for (const wanted of instances) {
+    const there = local.copies.get(wanted.copyId);
+    if (there === undefined || !isVouchedFor(wanted)) continue;
+    const { cluster } = wanted.contribution.peer;
+    const endpoint = endpointKeys(there.instance).find((each) => endpoints.has(each));
+    if (endpoint !== undefined && cluster !== copy.stamp.originCluster)
+      return { cluster, endpoint };
+  }
+  return undefined;
+}

@@ -1,0 +1,152 @@
+// Decides whether a copy may be removed: the rules of README.md, "Where a removal is decided", as pure functions.
+
+import { because, type Reason } from '../../model/reason.ts';
+import type { ExportHealth } from '../../model/records.ts';
+import type { AbsencePolicy, GuardLimits } from '../../model/rules.ts';
+import type { RegistryCondition, UnknownReason } from '../../registry/driver.ts';
+
+/** Why a copy is unwanted, and how certain that is. */
+export type RemovalGround =
+  /** The origin saw the instance leave. */
+  | { readonly kind: 'tombstone'; readonly reason: Reason }
+  /** Decided here: by a rule, a person, a conflict, or because the copy now belongs elsewhere. */
+  | { readonly kind: 'decision'; readonly reason: Reason }
+  /** Missing from a complete snapshot of a healthy registry. */
+  | { readonly kind: 'absence'; readonly reason: Reason }
+  /** The peer is silent, and the time of its absence policy has run out. */
+  | { readonly kind: 'expired'; readonly reason: Reason }
+  /** There is no proof: the copy stays. */
+  | { readonly kind: 'unproven'; readonly reason: Reason };
+
+/**
+ * Whether the condition of the local registry allows a removal. Tombstones and decisions only need a registry that
+ * responds. All other removals, and those of services (which have no ground), also need trusted content.
+ */
+export function mayRemove(condition: RegistryCondition, ground?: RemovalGround): boolean {
+  if (condition.state === 'answering') return true;
+  return !isAway(condition) && (ground?.kind === 'tombstone' || ground?.kind === 'decision');
+}
+
+/** Whether the registry may have lost our copies: it answers again, or suddenly looks emptier. */
+export function mayHaveLost(before: RegistryCondition, after: RegistryCondition): boolean {
+  if (isAway(after)) return false;
+  if (isAway(before)) return true;
+  const doubts = (condition: RegistryCondition): boolean =>
+    condition.state === 'unknown' && condition.reason === 'suspicious-loss';
+  return doubts(after) && !doubts(before);
+}
+
+/** Why a registry that answers may doubt its own content. */
+const doubts: ReadonlySet<string> = new Set<UnknownReason>([
+  'waiting-for-owners',
+  'suspicious-loss',
+  'differing-nodes',
+]);
+
+/** Whether the registry gives no usable answer at all. */
+export function isAway(condition: RegistryCondition): boolean {
+  return condition.state === 'unknown' && !doubts.has(condition.reason);
+}
+
+/** Whether the registry of another site answers, even if it doubts its content. `reason` begins with the code. */
+export function isServing({ state, reason }: ExportHealth): boolean {
+  return state === 'healthy' || doubts.has(reason.split(':', 1)[0] ?? '');
+}
+
+/** What is known about an unwanted copy. */
+export interface RemovalEvidence {
+  readonly cluster: string;
+  /** Why an exported instance gets no copy. */
+  readonly leftOut: { readonly code: string; readonly reason: Reason } | undefined;
+  /** Where the copy belongs now, if it moved to another service or id. */
+  readonly successor: { readonly where: string; readonly present: boolean } | undefined;
+  /** Its cluster is silent, and another one has taken the instance over (evidence.ts, `takenOverBy`). */
+  readonly takenOver: { readonly cluster: string; readonly endpoint: string } | undefined;
+  /** The peer exports the instance. */
+  readonly live: boolean;
+  readonly removal:
+    { readonly proof: 'tombstone' | 'absence'; readonly revision: number } | undefined;
+  /** The peer is connected, and this removal is no older than anything that we may have missed (sync/peers/catch-up.ts). */
+  readonly current: boolean;
+  /** The peer's export is complete, and its registry is healthy. */
+  readonly provesAbsence: boolean;
+  readonly absence: 'present' | 'kept' | 'quarantined' | 'expired';
+  readonly policy: AbsencePolicy['kind'];
+  /** The peer has connected to this process or an earlier one. */
+  readonly wasHeard: boolean;
+}
+
+/** Weighs the evidence. Anything short of proof is `unproven`, which keeps the copy. */
+export function removalGround(evidence: RemovalEvidence): RemovalGround {
+  const { cluster, leftOut, successor, removal } = evidence;
+  if (leftOut !== undefined) {
+    switch (leftOut.code) {
+      case 'expired':
+        return { kind: 'expired', reason: leftOut.reason };
+      case 'unreachable':
+      case 'import-rule':
+      case 'conflict':
+      case 'echo':
+        return { kind: 'decision', reason: leftOut.reason };
+      default:
+        return { kind: 'unproven', reason: leftOut.reason };
+    }
+  }
+  if (successor !== undefined) {
+    return successor.present
+      ? { kind: 'decision', reason: because('place-now', { place: successor.where }) }
+      : { kind: 'unproven', reason: because('place-later', { place: successor.where }) };
+  }
+  if (evidence.live) return { kind: 'unproven', reason: because('service-unheard') };
+  if (evidence.takenOver !== undefined) {
+    return { kind: 'decision', reason: because('endpoint-of-cluster', evidence.takenOver) };
+  }
+  if (removal?.proof === 'tombstone' && evidence.current) {
+    return { kind: 'tombstone', reason: because('tombstone', { revision: removal.revision }) };
+  }
+  if (evidence.absence === 'expired' && !evidence.wasHeard) {
+    return { kind: 'unproven', reason: because('never-heard', { cluster }) };
+  }
+  if (evidence.absence === 'expired') {
+    return {
+      kind: 'expired',
+      reason: because('policy-over', { cluster, policy: evidence.policy }),
+    };
+  }
+  // The tombstone may be outdated: the instance may have registered again.
+  if (removal?.proof === 'tombstone') {
+    const reason = because('tombstone-unconfirmed', { revision: removal.revision, cluster });
+    return { kind: 'unproven', reason };
+  }
+  if (evidence.provesAbsence && evidence.absence === 'present') {
+    return { kind: 'absence', reason: because('absent', { cluster }) };
+  }
+  return { kind: 'unproven', reason: because('unproven', { cluster }) };
+}
+
+export interface GuardInput {
+  /** Copies without a replacement, missing now or removed within the window (sync/removal/mass-losses.ts). */
+  readonly lost: number;
+  /** Copies from this peer, present now or removed within the window. */
+  readonly copies: number;
+  readonly limits: GuardLimits;
+}
+
+/**
+ * Returns why removals without a tombstone have to wait for a person: more copies are lost than the limits allow.
+ * `undefined` if few are lost, and they may go.
+ */
+export function judgeAbsences({ lost, copies, limits }: GuardInput): Reason | undefined {
+  const overCount = lost > limits.count;
+  // A single instance is never a mass loss, whatever its share.
+  const overShare = lost > 1 && copies > 0 && lost / copies > limits.share;
+  if (!overCount && !overShare) return undefined;
+  return because('mass-absence', {
+    total: lost,
+    base: copies,
+    percent: copies === 0 ? 100 : Math.round((100 * lost) / copies),
+    window: { durationMs: limits.windowSeconds * 1000 },
+    share: Math.round(limits.share * 100),
+    count: limits.count,
+  });
+}

@@ -1,0 +1,27 @@
+// Copies from clusters that have never connected to this syncer. Another syncer may be renewing them: one that was
+// started beside the same registry by mistake, or belongs to another pool. So we never remove them because their
+// cluster is silent. We only stop renewing them when the absence policy's time is over, and they expire unless
+// somebody else renews them.
+
+import type { InstanceRef } from '../../registry/driver.ts';
+import type { AbsencePolicy } from '../../model/rules.ts';
+import { absencePhase, longestOf } from '../rules/absence.ts';
+import type { Known } from './state.ts';
+import type { PeerState } from '../peers/peer-state.ts';
+
+/** Whether a cluster has never connected, not even to an earlier process, and the policy's time is over. */
+function isStranger(peer: PeerState, policy: AbsencePolicy): boolean {
+  return peer.lastHeardMs === undefined && absencePhase(policy, peer).phase === 'expired';
+}
+
+/** Whether a copy is from such a cluster, and so not ours to renew. */
+export function isLeftToItsLease(
+  { view, peers, rules }: Known,
+  { serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>,
+): boolean {
+  const local = view.byId(serviceId);
+  const cluster = local?.copies.get(instanceId)?.stamp.originCluster;
+  const peer = cluster === undefined ? undefined : peers.all.get(cluster);
+  if (local === undefined || cluster === undefined || peer === undefined) return false;
+  return isStranger(peer, longestOf(rules.policiesOf(local.service, cluster), peer));
+}

@@ -1,0 +1,157 @@
+// Counts, for each cluster, how many of its instances look different to consumers here than at the origin. The plans
+// already contain this, so it costs no request to the registry.
+
+import type { DifferenceFigures } from '../../model/import-report.ts';
+import type { TriedCopy } from './desired.ts';
+import type { ServicePlan } from './plan.ts';
+
+/**
+ * A plan, and by copy id since when each instance has been different here or left out, in monotonic milliseconds. What
+ * was left out before this process planned it for the first time has no entry.
+ */
+export interface DatedPlan {
+  readonly plan: ServicePlan;
+  readonly since: ReadonlyMap<string, number>;
+}
+
+/**
+ * A write that has been due for this long counts as a difference, which a person may have to look at. Before, the site is
+ * only catching up (`catchingUpAfterMs`).
+ */
+const differentAfterMs = 5_000;
+
+const nothing: ReadonlyMap<string, number> = new Map();
+
+/** Returns `since` of a `DatedPlan`. `before` is the previous one of the same service. */
+export function differingSince(
+  plan: ServicePlan,
+  before: DatedPlan | undefined,
+  nowMs: number,
+): ReadonlyMap<string, number> {
+  const { adds, updates, unwanted, desired } = plan;
+  if (adds.length + updates.length + unwanted.length + desired.leftOut.length === 0) return nothing;
+  const since = new Map<string, number>();
+  const note = (id: string): void => void since.set(id, before?.since.get(id) ?? nowMs);
+  for (const { copyId } of adds) note(copyId);
+  for (const { wanted } of updates) note(wanted.copyId);
+  for (const { copy } of unwanted) note(copy.instance.instanceId);
+  if (before === undefined || desired.leftOut.length === 0) return since;
+  const leftOutBefore = new Set(before.plan.desired.leftOut.map(({ copyId }) => copyId));
+  for (const { copyId } of desired.leftOut) {
+    if (before.since.has(copyId) || !leftOutBefore.has(copyId)) note(copyId);
+  }
+  return since;
+}
+
+export interface PlanCounts {
+  /** Writes that are due. */
+  pending: number;
+  /** Since when the oldest of them has been due, monotonic. */
+  pendingSinceMs: number;
+  /** Copies that are missing at their origin. */
+  doubtful: number;
+  unproven: number;
+  unreadable: number;
+  excluded: number;
+  conflicts: number;
+  /** Copies that nobody can reach. */
+  unreachable: number;
+}
+
+/** Whether connecting to a copy has failed. */
+export type IsOutOfReach = (copy: TriedCopy) => boolean;
+
+/** Returns the sums over all plans, by cluster. */
+export function countPlans(
+  plans: Iterable<DatedPlan>,
+  isOutOfReach: IsOutOfReach,
+): ReadonlyMap<string, PlanCounts> {
+  const sums = new Map<string, PlanCounts>();
+  for (const dated of plans) {
+    let counts = countsOf.get(dated);
+    if (counts === undefined) {
+      countsOf.set(dated, (counts = countPlan(dated, isOutOfReach)));
+    }
+    for (const [cluster, count] of counts) {
+      const sum = sums.get(cluster);
+      if (sum === undefined) {
+        sums.set(cluster, { ...count });
+        continue;
+      }
+      sum.pending += count.pending;
+      sum.pendingSinceMs = Math.min(sum.pendingSinceMs, count.pendingSinceMs);
+      sum.doubtful += count.doubtful;
+      sum.unproven += count.unproven;
+      sum.unreadable += count.unreadable;
+      sum.excluded += count.excluded;
+      sum.conflicts += count.conflicts;
+      sum.unreachable += count.unreachable;
+    }
+  }
+  return sums;
+}
+
+/** A cache: plans are immutable, and most of them stay the same from one count to the next. */
+const countsOf = new WeakMap<DatedPlan, ReadonlyMap<string, PlanCounts>>();
+
+function countPlan(
+  { plan, since }: DatedPlan,
+  isOutOfReach: IsOutOfReach,
+): ReadonlyMap<string, PlanCounts> {
+  const { adds, updates, unchanged, unwanted, desired } = plan;
+  const nobodys = unchanged.filter(({ wanted }) => wanted.isNowhere || isOutOfReach(wanted));
+  if (since.size + desired.leftOut.length + nobodys.length === 0) return noCounts;
+  const counts = new Map<string, PlanCounts>();
+  const of = (cluster: string): PlanCounts => {
+    let count = counts.get(cluster);
+    if (count === undefined) counts.set(cluster, (count = { ...none }));
+    return count;
+  };
+  const due = (cluster: string, id: string): void => {
+    const count = of(cluster);
+    count.pending += 1;
+    count.pendingSinceMs = Math.min(count.pendingSinceMs, since.get(id) ?? Infinity);
+  };
+  for (const { contribution, copyId } of adds) due(contribution.peer.cluster, copyId);
+  for (const { wanted } of updates) due(wanted.contribution.peer.cluster, wanted.copyId);
+  for (const { copy, ground } of unwanted) {
+    const { originCluster } = copy.stamp;
+    if (ground.kind === 'tombstone' || ground.kind === 'decision') {
+      due(originCluster, copy.instance.instanceId);
+    } else if (ground.kind === 'unproven') of(originCluster).unproven += 1;
+    else of(originCluster).doubtful += 1;
+  }
+  for (const { wanted } of nobodys) {
+    of(wanted.contribution.peer.cluster).unreachable += 1;
+  }
+  for (const { contribution, code } of desired.leftOut) {
+    const count = of(contribution.peer.cluster);
+    if (code === 'import-rule') count.excluded += 1;
+    if (code === 'conflict') count.conflicts += 1;
+    if (code === 'unreadable') count.unreadable += 1;
+    if (code === 'unreachable') count.unreachable += 1;
+  }
+  return counts;
+}
+
+const noCounts: ReadonlyMap<string, PlanCounts> = new Map();
+const none: PlanCounts = {
+  ...{ pending: 0, pendingSinceMs: Infinity, doubtful: 0, unproven: 0 },
+  ...{ unreadable: 0, excluded: 0, conflicts: 0, unreachable: 0 },
+};
+
+/** Returns how many instances of a peer look different to consumers here. */
+export function differenceFigures(
+  counts: PlanCounts | undefined,
+  at: { readonly isPaused: boolean; readonly provesAbsence: boolean; readonly nowMs: number },
+): DifferenceFigures {
+  if (counts === undefined) return { differences: 0, leftOut: 0, unreachable: 0 };
+  const { pending, pendingSinceMs, doubtful, unproven, unreadable } = counts;
+  const { excluded, conflicts, unreachable } = counts;
+  const isDue = at.isPaused || at.nowMs - pendingSinceMs >= differentAfterMs;
+  return {
+    differences: (isDue ? pending : 0) + doubtful + unreadable + (at.provesAbsence ? unproven : 0),
+    leftOut: excluded + conflicts,
+    unreachable,
+  };
+}

@@ -1,0 +1,132 @@
+// The plan for one service: the difference between what should be there and what is there. It has no side effects.
+
+import { absencePhase } from '../rules/absence.ts';
+import { contentOwner } from './conflicts.ts';
+import { serviceContentHash } from '../rules/copy.ts';
+import type { Contribution, DesiredInstance, DesiredService } from './desired.ts';
+import { groundOf } from './evidence.ts';
+import type { RemovalGround } from './guard.ts';
+import type { Known } from './state.ts';
+import type { LocalCopy, LocalService } from '../local/local-view.ts';
+
+/** A copy that exists and is unwanted, and why. */
+export interface Unwanted {
+  readonly copy: LocalCopy;
+  readonly ground: RemovalGround;
+}
+
+export interface ServicePlan {
+  readonly keyText: string;
+  /** The service is missing, and has to be created from this. */
+  readonly create: Contribution | undefined;
+  /** A syncer made the service, and its content has to be updated from this. */
+  readonly update: Contribution | undefined;
+  /** A syncer made the service, and an application has registered in it since: it becomes native. */
+  readonly release: boolean;
+  /** A syncer made the service, it is empty, and no peer exports it any more. */
+  readonly remove: boolean;
+  readonly adds: readonly DesiredInstance[];
+  readonly updates: readonly { readonly wanted: DesiredInstance; readonly actual: LocalCopy }[];
+  readonly unchanged: readonly { readonly wanted: DesiredInstance; readonly actual: LocalCopy }[];
+  readonly unwanted: readonly Unwanted[];
+
+  readonly desired: DesiredService;
+}
+
+export interface PlanInput {
+  readonly keyText: string;
+  readonly local: LocalService | undefined;
+  readonly desired: DesiredService;
+  /** Services of peers that belong here, without excluded ones. */
+  readonly contributions: readonly Contribution[];
+  /** The cluster that the service was made from provably no longer exports it. */
+  readonly abandoned: boolean;
+  readonly ground: (copy: LocalCopy, local: LocalService) => RemovalGround;
+}
+
+/** Plans a service from what is known now; pass a `desiredState` to plan under other rules. */
+export function planOf(known: Known, keyText: string, desiredState = known.desired): ServicePlan {
+  const local = known.view.byKey(keyText);
+  const desired = desiredState.desired(keyText, known.view);
+  const leftOut = new Map(desired.leftOut.map((each) => [each.copyId, each]));
+  const maker = local?.madeBy === undefined ? undefined : known.peers.all.get(local.madeBy);
+  return planService({
+    keyText,
+    local,
+    desired,
+    contributions: [...desiredState.contributions(keyText)].filter(isWanted),
+    abandoned: maker?.provesAbsence === true || maker?.isClosed === true,
+    ground: (copy, service) =>
+      groundOf(copy, service, {
+        ...{ known, desired, desiredState },
+        leftOut: leftOut.get(copy.instance.instanceId),
+      }),
+  });
+}
+
+/** Whether neither a rule nor the absence policy excludes this contribution. */
+function isWanted({ verdict, peer }: Contribution): boolean {
+  if (peer.isClosed) return false;
+  return verdict.included && absencePhase(verdict.absence, peer).phase !== 'expired';
+}
+
+/** Compares what should be there with what is there. The write queue puts the steps in order. */
+export function planService(input: PlanInput): ServicePlan {
+  const { keyText, local, desired, contributions } = input;
+  const adds: DesiredInstance[] = [];
+  const updates: { wanted: DesiredInstance; actual: LocalCopy }[] = [];
+  const unchanged: { wanted: DesiredInstance; actual: LocalCopy }[] = [];
+  const wantedIds = new Set<string>();
+  for (const wanted of desired.instances) {
+    wantedIds.add(wanted.copyId);
+    const actual = local?.copies.get(wanted.copyId);
+    if (actual === undefined) adds.push(wanted);
+    else if (actual.hash === wanted.hash) unchanged.push({ wanted, actual });
+    else updates.push({ wanted, actual });
+  }
+  const unwanted: Unwanted[] = [];
+  if (local !== undefined) {
+    for (const copy of local.copies.values()) {
+      if (wantedIds.has(copy.instance.instanceId)) continue;
+      unwanted.push({ copy, ground: input.ground(copy, local) });
+    }
+  }
+  const owner = ownerOf(local, contributions);
+  const ours = local?.madeBy !== undefined;
+  const release = ours && local.natives.size > 0;
+  const empty = local?.natives.size === 0 && local.copies.size === 0;
+  return {
+    keyText,
+    create: local === undefined && adds.length > 0 ? owner : undefined,
+    update: ours && !release && owner !== undefined && differs(local, owner) ? owner : undefined,
+    release,
+    remove: ours && empty && input.abandoned && contributions.length === 0,
+    adds,
+    updates,
+    unchanged,
+    unwanted,
+    desired,
+  };
+}
+
+/** Returns the contribution that provides the content of a service made by a syncer (conflicts.ts). */
+function ownerOf(
+  local: LocalService | undefined,
+  contributions: readonly Contribution[],
+): Contribution | undefined {
+  const cluster = contentOwner(
+    local?.madeBy,
+    contributions.map(({ peer }) => peer.cluster),
+  );
+  // A rule may give two services of one cluster the same name: the first id decides.
+  return contributions
+    .filter(({ peer }) => peer.cluster === cluster)
+    .sort((left, right) => (left.source.serviceId < right.source.serviceId ? -1 : 1))[0];
+}
+
+function differs(local: LocalService, owner: Contribution): boolean {
+  return (
+    local.madeBy !== owner.peer.cluster ||
+    serviceContentHash(local.service) !== serviceContentHash(owner.service)
+  );
+}

@@ -1,0 +1,127 @@
+// Everything the engine knows: what the local registry contains, what the other sites export, and what should be here
+// according to the rules. All parts read it. It changes when something happens (sync/events.ts), when a person orders
+// something (sync/commands.ts), and after our own writes (sync/apply/writer.ts).
+
+import type { GuardLimits, Rules } from '../../model/rules.ts';
+import type { Instance } from '../../model/service.ts';
+import type { RegistryCondition, RegistryDriver } from '../../registry/driver.ts';
+import type { Clock } from '../../support/clock.ts';
+import { DesiredState, type DesiredOptions } from './desired.ts';
+import { mayRemove, type RemovalGround } from './guard.ts';
+import { LocalView } from '../local/local-view.ts';
+import { LostCopies } from '../local/lost-copies.ts';
+import type { PeerRegistry } from '../peers/peer-registry.ts';
+import { compileRules, type CompiledRules } from '../rules/rules.ts';
+
+interface KnownOptions {
+  /** This cluster's name. */
+  readonly cluster: string;
+  readonly peers: PeerRegistry;
+  readonly rules: Rules;
+  readonly limits: GuardLimits;
+  readonly driver: Pick<RegistryDriver, 'normalise'>;
+  readonly clock: Clock;
+  readonly outOfReach: DesiredOptions['outOfReach'];
+}
+
+export class Known {
+  readonly cluster: string;
+  readonly view = new LocalView();
+  readonly lost = new LostCopies();
+  readonly peers: PeerRegistry;
+  /** The registry has been read completely once. */
+  viewed = false;
+  /** Whether this syncer writes: among replicas, only the leader does. */
+  leads = false;
+  /** Since when `leads` is so, in milliseconds since 1970. */
+  ledSinceMs = 0;
+  /** Whether the view may still lack copies that another replica wrote. */
+  isBehind = false;
+  readonly #options: KnownOptions;
+  #limits: GuardLimits;
+  #desired: DesiredState;
+  #leastLeaseSeconds = 0;
+  #condition: RegistryCondition = { state: 'unknown', reason: 'starting', detail: 'not read yet' };
+  #conditionSinceMs: number;
+
+  constructor(options: KnownOptions) {
+    this.#options = options;
+    this.cluster = options.cluster;
+    this.peers = options.peers;
+    this.#limits = options.limits;
+    this.#conditionSinceMs = options.clock.nowMs();
+    this.#desired = this.#desiredUnder(compileRules(options.rules));
+  }
+
+  /** Removes a copy that the registry has lost from the view; returns the key of its service, if it was there. */
+  lose(ref: Pick<Instance, 'serviceId' | 'instanceId'>): string | undefined {
+    const copy = this.view.copy(ref);
+    const local = this.view.byId(ref.serviceId);
+    // If the registry is sure of its content, somebody has removed the copy.
+    if (copy !== undefined && local !== undefined && !this.isAnswering) {
+      this.lost.add({ copy, local });
+    }
+    return this.view.removeInstance(ref.serviceId, ref.instanceId);
+  }
+
+  get rules(): CompiledRules {
+    return this.#desired.rules;
+  }
+  get limits(): GuardLimits {
+    return this.#limits;
+  }
+  setRules(rules: Rules, limits: GuardLimits): void {
+    this.#limits = limits;
+    this.#desired = this.#desiredUnder(compileRules(rules));
+  }
+
+  /** What should be here under the present rules. */
+  get desired(): DesiredState {
+    return this.#desired;
+  }
+  /** Returns a desired state for other rules, which knows no service yet. */
+  emptyDesired(rules: CompiledRules): DesiredState {
+    const { driver, clock, outOfReach } = this.#options;
+    return new DesiredState(rules, {
+      clock,
+      outOfReach,
+      leastLeaseSeconds: this.#leastLeaseSeconds,
+      normalise: (instance) => driver.normalise(instance),
+    });
+  }
+  #desiredUnder(rules: CompiledRules): DesiredState {
+    const desired = this.emptyDesired(rules);
+    for (const peer of this.peers.all.values()) {
+      for (const service of peer.services()) desired.refresh(peer, service);
+    }
+    return desired;
+  }
+  /** Gives all copies leases of at least this length from now on, even if their policy is shorter. */
+  setLeastLease(seconds: number): void {
+    this.#leastLeaseSeconds = seconds;
+    this.#desired = this.#desiredUnder(this.rules);
+  }
+
+  get condition(): RegistryCondition {
+    return this.#condition;
+  }
+  /** Milliseconds since 1970. */
+  get conditionSinceMs(): number {
+    return this.#conditionSinceMs;
+  }
+  setCondition(condition: RegistryCondition): void {
+    if (condition.state !== this.#condition.state) {
+      const silentForMs = condition.state === 'answering' ? 0 : (condition.silentForMs ?? 0);
+      this.#conditionSinceMs = this.#options.clock.nowMs() - silentForMs;
+    }
+    this.#condition = condition;
+  }
+  /** Whether the view of the registry is complete and reliable. */
+  get isAnswering(): boolean {
+    return this.#condition.state === 'answering';
+  }
+  /** Whether the registry's condition allows the removal of a copy or, without a ground, of a service (guard.ts). */
+  mayRemove(ground?: RemovalGround): boolean {
+    return mayRemove(this.#condition, ground);
+  }
+}

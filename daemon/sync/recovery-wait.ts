@@ -1,0 +1,65 @@
+// Lets a person end the wait for applications after the registry has lost instances. What is still missing is then
+// exported as absent, so the guard of each other site decides about its copies.
+
+import { SyncerError } from '../../proto/errors.ts';
+import type { Person } from '../model/person.ts';
+import { because } from '../model/reason.ts';
+import { isWaitForOwners } from '../registry/informer/trust.ts';
+import type { RegistryDriver } from '../registry/driver.ts';
+import { orderKeys, type OrderStore } from '../store/overrides.ts';
+import { sleep, type Clock } from '../support/clock.ts';
+import type { DecisionLog } from './history/decision-log.ts';
+import type { Known } from './plan/state.ts';
+
+/** The order for the other replicas, whose drivers wait too. Its value is when it was given. */
+const orderKey = orderKeys.waitEnded;
+/** How long the driver may take to read what is missing once more. */
+const patienceMs = 5_000;
+
+interface OwnersWaitParts {
+  readonly known: Known;
+  readonly driver: Pick<RegistryDriver, 'stopWaiting' | 'wake'>;
+  readonly orderStore: OrderStore;
+  readonly decisions: DecisionLog;
+  readonly clock: Clock;
+}
+
+export class OwnersWait {
+  readonly #parts: OwnersWaitParts;
+
+  constructor(parts: OwnersWaitParts) {
+    this.#parts = parts;
+  }
+
+  async stop(by?: Person): Promise<boolean> {
+    const { orderStore, decisions, clock } = this.#parts;
+    if (!this.#isWaiting()) return false;
+    orderStore.putState(orderKey, String(clock.nowMs()));
+    this.#end();
+    const about = { cluster: '', service: '', instance: '', ...(by && { by }) };
+    decisions.add({ action: 'wait-ended', ...about, reason: because('person-ended-wait') });
+    const untilMs = clock.monotonicMs() + patienceMs;
+    while (this.#isWaiting()) {
+      if (clock.monotonicMs() >= untilMs) throw new SyncerError('registry.still-waiting', {});
+      await sleep(clock, 100);
+    }
+    return true;
+  }
+
+  /** Follows an order that another replica received, unless it was meant for an earlier wait. */
+  ordered(key: string, value: string | undefined): void {
+    const isCurrent = Number(value) >= this.#parts.known.conditionSinceMs;
+    if (key === orderKey && isCurrent && this.#isWaiting()) this.#end();
+  }
+
+  #isWaiting(): boolean {
+    const { condition } = this.#parts.known;
+    return condition.state === 'unknown' && isWaitForOwners(condition.reason);
+  }
+
+  #end(): void {
+    const { driver } = this.#parts;
+    driver.stopWaiting?.();
+    driver.wake();
+  }
+}

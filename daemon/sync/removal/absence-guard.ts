@@ -1,0 +1,200 @@
+// Decides about copies that are missing at their origin without a tombstone. All missing copies of a cluster are judged
+// together. A few may go at once, and so may those that were replaced or whose endpoints refuse connections. The rest
+// wait for a person (README.md, "Where a removal is decided").
+
+import { because } from '../../model/reason.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import { judgeAbsences } from '../plan/guard.ts';
+import type { HeldRemovals } from './held-removals.ts';
+import type { Known } from '../plan/state.ts';
+import type { LocalService } from '../local/local-view.ts';
+import { MassLosses } from './mass-losses.ts';
+import type { ServicePlan, Unwanted } from '../plan/plan.ts';
+import type { RefusedEndpoints } from './refused-endpoints.ts';
+
+/**
+ * How long a large loss may settle before a person is asked: replacements or tombstones may be on their way. A higher
+ * value asks later, a lower one asks needlessly.
+ */
+const settleMs = 2_000;
+
+/** A copy that is missing at its origin, with its service. */
+export interface Doubt {
+  readonly keyText: string;
+  readonly unwanted: Unwanted;
+}
+
+/** The instances of one service from one cluster (`MassLosses.named`). */
+interface Counts {
+  named: number;
+  copies: number;
+  departed: number;
+}
+
+export interface AbsenceGuardOptions {
+  readonly known: Known;
+  readonly held: HeldRemovals;
+  readonly refused: RefusedEndpoints;
+  readonly clock: Clock;
+  /** Whether a write of this copy is already queued. */
+  readonly isOrdered: (doubt: Doubt) => boolean;
+  readonly remove: (doubt: Doubt) => void;
+  /** Called when all missing copies have to be judged again. */
+  readonly again: () => void;
+}
+
+export class AbsenceGuard {
+  readonly #options: AbsenceGuardOptions;
+  readonly #losses: MassLosses;
+  /** By cluster: since when too many copies have been missing. */
+  readonly #massSince = new Map<string, number>();
+  #timer: Timer | undefined;
+
+  constructor(options: AbsenceGuardOptions) {
+    this.#options = options;
+    this.#losses = new MassLosses(options.clock);
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#options.refused.stop();
+  }
+
+  /** Call it after planning a service: it notes how many instances of it each cluster exports. */
+  planned(
+    { keyText, desired, unwanted }: ServicePlan,
+    before: ServicePlan | undefined,
+    local: LocalService | undefined,
+  ): void {
+    const counts = new Map<string, Counts>();
+    const of = (cluster: string): Counts => {
+      const count = counts.get(cluster) ?? { named: 0, copies: 0, departed: 0 };
+      counts.set(cluster, count);
+      return count;
+    };
+    const counted = new Set(before?.unwanted.map(({ copy }) => copy.instance.instanceId));
+    for (const { copy, ground } of unwanted) {
+      const isNew = !counted.has(copy.instance.instanceId);
+      if (isNew && ground.kind === 'tombstone') of(copy.stamp.originCluster).departed += 1;
+    }
+    for (const { contribution } of desired.instances) of(contribution.peer.cluster).named += 1;
+    for (const { contribution } of desired.leftOut) of(contribution.peer.cluster).named += 1;
+    for (const { stamp } of local?.copies.values() ?? []) of(stamp.originCluster).copies += 1;
+    // Also if a service has nothing more from a cluster.
+    for (const cluster of this.#losses.clustersOf(keyText)) of(cluster);
+    for (const [cluster, { named, copies, departed }] of counts) {
+      this.#losses.named(cluster, keyText, named, copies, departed);
+    }
+  }
+
+  /** Judges all missing copies. `doubts` includes those that wait for a person or were already decided. */
+  judge(doubts: Iterable<Doubt>): void {
+    const { known, held, isOrdered } = this.#options;
+    this.#losses.settle((cluster) => {
+      const peer = known.peers.all.get(cluster);
+      if (peer?.linkState !== 'connected') return 'unheard';
+      return peer.health.state === 'healthy' ? 'sure' : 'unsure';
+    });
+    const rounds = new Map<string, Doubt[]>();
+    const present = new Set<string>();
+    for (const doubt of doubts) {
+      const { copy, ground } = doubt.unwanted;
+      const cluster = copy.stamp.originCluster;
+      const id = copy.instance.instanceId;
+      present.add(id);
+      const decided = (held.get(id)?.decision ?? 'waiting') !== 'waiting';
+      if (ground.kind !== 'absence' || decided || isOrdered(doubt) || !known.isAnswering) continue;
+      if (known.peers.isPaused(cluster) || !held.isOpen) continue;
+      const round = rounds.get(cluster);
+      if (round === undefined) rounds.set(cluster, [doubt]);
+      else round.push(doubt);
+    }
+    for (const cluster of this.#massSince.keys()) {
+      if (!rounds.has(cluster)) this.#massSince.delete(cluster);
+    }
+    for (const [cluster, round] of rounds) this.#judgeRound(cluster, round);
+    this.#settleHeld(present);
+  }
+
+  #judgeRound(cluster: string, round: readonly Doubt[]): void {
+    const { known, refused, clock } = this.#options;
+    const { view, limits } = known;
+    const doubts = round.filter((doubt) => {
+      const endpoint = refused.refusalOf(doubt.unwanted.copy);
+      if (endpoint === undefined) return true;
+      const ground = { kind: 'absence', reason: because('absent-refused', { endpoint }) } as const;
+      this.#letGo({ ...doubt, unwanted: { ...doubt.unwanted, ground } });
+      return false;
+    });
+    const absent = doubts.map(({ keyText, unwanted }) => {
+      return { keyText, copyId: unwanted.copy.instance.instanceId };
+    });
+    const losses = this.#losses.of(cluster, absent, limits.windowSeconds * 1000);
+    const toWait = judgeAbsences({
+      lost: losses.total,
+      copies: view.copiesOf(cluster) + losses.recent,
+      limits,
+    });
+    const left = doubts.filter(({ keyText, unwanted }, index) => {
+      const each = absent[index];
+      // A copy that a person was asked about keeps waiting even if few are left: a new leader does not know the
+      // earlier losses.
+      const isAsked = this.#options.held.get(unwanted.copy.instance.instanceId) !== undefined;
+      const waits = toWait !== undefined || isAsked;
+      if (each === undefined || (waits && !losses.isReplaced(keyText))) return true;
+      this.#losses.letGo(cluster, each);
+      this.#letGo({ keyText, unwanted });
+      return false;
+    });
+    if (toWait === undefined || left.length === 0) {
+      this.#massSince.delete(cluster);
+      return;
+    }
+    refused.ask(
+      cluster,
+      left.map(({ unwanted }) => unwanted.copy),
+    );
+    const sinceMs = this.#massSince.get(cluster) ?? clock.monotonicMs();
+    this.#massSince.set(cluster, sinceMs);
+    const restMs = sinceMs + settleMs - clock.monotonicMs();
+    if (restMs > 0) {
+      this.#timer?.cancel();
+      this.#timer = clock.after(restMs, () => this.#options.again());
+      return;
+    }
+    for (const { keyText, unwanted } of left) {
+      const { originService: originServiceId, originInstance: originInstanceId } =
+        unwanted.copy.stamp;
+      const id = unwanted.copy.instance.instanceId;
+      const service = view.byKey(keyText)?.service.name ?? originServiceId;
+      this.#options.held.hold(
+        { id, cluster, originServiceId, originInstanceId, reason: toWait },
+        service,
+      );
+    }
+  }
+
+  #letGo(doubt: Doubt): void {
+    // There is nothing left for a person to decide.
+    this.#options.held.release(doubt.unwanted.copy.instance.instanceId);
+    this.#options.remove(doubt);
+  }
+
+  /**
+   * Releases held removals that no longer need an answer: the origin exports the instance again, or the copy is gone.
+   */
+  #settleHeld(present: ReadonlySet<string>): void {
+    const { held, known } = this.#options;
+    if (held.size === 0 || !known.isAnswering) return;
+    const there = new Set(known.lost.ids());
+    for (const { copies } of known.view.services()) for (const id of copies.keys()) there.add(id);
+    for (const { id, cluster, originServiceId, originInstanceId } of held.list()) {
+      if (present.has(id) || (known.isBehind && held.isKept(id))) continue;
+      // What we know of a silent peer may be older than the question, which another replica may have asked.
+      const peer = known.peers.all.get(cluster);
+      const source = peer?.isCurrent === true ? peer.service(originServiceId) : undefined;
+      const named = source?.instances.get(originInstanceId)?.unproven === false;
+      if (named || (!there.has(id) && !known.isBehind)) held.release(id);
+    }
+  }
+}

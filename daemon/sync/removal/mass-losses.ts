@@ -1,0 +1,238 @@
+// Counts how many instances of a peer are lost: missing, without anybody having seen them leave, and not replaced by
+// others of the same name in any version. The peer's present number of instances is compared with its highest one
+// within the guard's window. So a restart, a deployment or a crash loop is no loss, however often it replaces
+// everything.
+
+import { withoutVersion } from '../../model/service.ts';
+import type { Clock } from '../../support/clock.ts';
+
+/** Whether a site is sure that its registry lists the truth; `unheard` if the site is not connected. */
+export type Certainty = 'sure' | 'unsure' | 'unheard';
+
+/** How many instances a peer exports under one name. */
+interface Level {
+  readonly cluster: string;
+  /** Number per version, by `keyText`. */
+  readonly versions: Map<string, number>;
+  /** All versions together, at the last `settle`. */
+  last: number;
+  /** Earlier, higher numbers, and when they fell. Each is lower than those before it, so there are only a few. */
+  readonly highs: { readonly atMs: number; readonly count: number }[];
+  /** By version: since when there have been more copies here than the peer exports. */
+  readonly surplusSinceMs: Map<string, number>;
+  /** The numbers before recent rises, and when those came. Forgotten when the site disconnects. */
+  rises: { readonly atMs: number; readonly from: number }[];
+  /** A rise that nothing is measured against yet. */
+  pending: number | undefined;
+  /** How many were seen leaving since the last `settle`. */
+  departed: number;
+}
+
+/**
+ * How long before and after a site's doubt a rise is part of it. A site whose syncer was frozen or cut off lists
+ * replacements first, notices seconds later that it is not sure about what they replace, and may be sure again a moment
+ * before its removals arrive.
+ */
+const aroundDoubtMs = 15_000;
+/**
+ * A deployment starts new instances before the old ones leave. If those are seen leaving within this time, the higher
+ * number was only a surge, and nothing is measured against it.
+ */
+const surgeMs = 60_000;
+
+/** A copy that is missing at its origin. */
+export interface Absentee {
+  readonly copyId: string;
+  readonly keyText: string;
+}
+
+export interface Losses {
+  /** Copies without a replacement, missing now or removed within the window. */
+  readonly total: number;
+  /** Copies that were removed without a tombstone within the window. */
+  readonly recent: number;
+  /** Whether all missing copies of this service were replaced by others. */
+  isReplaced(keyText: string): boolean;
+}
+
+export class MassLosses {
+  readonly #clock: Clock;
+  /** By cluster and name. */
+  readonly #levels = new Map<string, Map<string, Level>>();
+  readonly #changed = new Set<Level>();
+  /** By cluster: from when its rises count. `Infinity` while it is unsure; missing if it has never been sure. */
+  readonly #countFromMs = new Map<string, number>();
+  readonly #unheard = new Set<string>();
+  /** By cluster and copy id: removals without a tombstone. */
+  readonly #letGo = new Map<
+    string,
+    Map<string, { readonly atMs: number; readonly name: string }>
+  >();
+  /** By cluster and copy id: since when the copy has been missing. */
+  readonly #missing = new Map<string, ReadonlyMap<string, number>>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /**
+   * Notes that a cluster exports `count` instances of a service, of which `copies` are here. `departed` of the copies have
+   * got a tombstone since the last call.
+   */
+  named(cluster: string, keyText: string, count: number, copies: number, departed = 0): void {
+    const levels = entryOf(this.#levels, cluster, () => new Map<string, Level>());
+    const level = entryOf(levels, withoutVersion(keyText), () => {
+      return {
+        cluster,
+        versions: new Map<string, number>(),
+        last: 0,
+        highs: [],
+        surplusSinceMs: new Map<string, number>(),
+        rises: [],
+        pending: undefined,
+        departed: 0,
+      };
+    });
+    const before = level.versions.get(keyText);
+    // What was exported before our start is known from the copies.
+    if (before === undefined) level.last += copies;
+    if (copies <= count) level.surplusSinceMs.delete(keyText);
+    else entryOf(level.surplusSinceMs, keyText, () => this.#clock.monotonicMs());
+    if (count + copies === 0) level.versions.delete(keyText);
+    if (before === count) return;
+    // The rise has lasted until now, so it counts.
+    if (level.pending !== undefined && this.#risesCount(cluster)) {
+      level.last = level.pending;
+      level.pending = undefined;
+    }
+    this.#changed.add(level);
+    level.departed += departed;
+    if (count + copies > 0) level.versions.set(keyText, count);
+  }
+
+  /** Yields the clusters that had instances or copies of a service when it was last planned. */
+  *clustersOf(keyText: string): Iterable<string> {
+    const name = withoutVersion(keyText);
+    for (const [cluster, levels] of this.#levels) {
+      if (levels.get(name)?.versions.has(keyText) === true) yield cluster;
+    }
+  }
+
+  /**
+   * Call it after the `named` calls for changes that arrived together. A site that is unsure of its registry keeps
+   * exporting what may have left, beside what has replaced it. Such a rise counts once the site has been sure for some
+   * time.
+   */
+  settle(certaintyOf: (cluster: string) => Certainty = () => 'sure'): void {
+    const atMs = this.#clock.monotonicMs();
+    for (const [cluster, levels] of this.#levels) {
+      const certainty = certaintyOf(cluster);
+      if (certainty === 'unheard') {
+        // What it listed until now counts, even if it is unsure when it returns.
+        if (!this.#unheard.has(cluster)) for (const level of levels.values()) level.rises = [];
+        this.#unheard.add(cluster);
+        continue;
+      }
+      this.#unheard.delete(cluster);
+      const fromMs = this.#countFromMs.get(cluster);
+      if (certainty === 'sure') {
+        if (fromMs === undefined) this.#countFromMs.set(cluster, atMs);
+        if (fromMs === Infinity) this.#countFromMs.set(cluster, atMs + aroundDoubtMs);
+      } else if (fromMs !== undefined && fromMs < Infinity) {
+        this.#countFromMs.set(cluster, Infinity);
+        for (const level of levels.values()) this.#takeBack(level, atMs - aroundDoubtMs);
+      }
+    }
+    for (const level of this.#changed) {
+      const now = sumOf(level.versions.values());
+      const { departed } = level;
+      level.departed = 0;
+      const isRise = now > level.last;
+      level.pending = isRise && !this.#risesCount(level.cluster) ? now : undefined;
+      if (level.pending !== undefined) continue;
+      level.rises = level.rises.filter((rise) => rise.atMs >= atMs - surgeMs);
+      const lasting = level.rises.reduce((least, { from }) => Math.min(least, from), level.last);
+      const high = Math.max(lasting, level.last - departed);
+      if (now < high) {
+        while ((level.highs.at(-1)?.count ?? Infinity) <= high) level.highs.pop();
+        level.highs.push({ atMs, count: high });
+      }
+      if (isRise) level.rises.push({ atMs, from: level.last });
+      level.last = now;
+      this.#changed.delete(level);
+    }
+  }
+
+  #risesCount(cluster: string): boolean {
+    return this.#clock.monotonicMs() >= (this.#countFromMs.get(cluster) ?? Infinity);
+  }
+
+  /** Forgets the rises since `fromMs`, until the site is sure again. */
+  #takeBack(level: Level, fromMs: number): void {
+    const recent = level.rises.filter(({ atMs }) => atMs >= fromMs);
+    level.rises = [];
+    if (recent.length === 0) return;
+    level.last = Math.min(level.last, ...recent.map(({ from }) => from));
+    this.#changed.add(level);
+  }
+
+  /** Notes the removal of a copy without a tombstone. */
+  letGo(cluster: string, { copyId, keyText }: Absentee): void {
+    const gone = entryOf(this.#letGo, cluster, () => new Map<string, never>());
+    gone.set(copyId, { atMs: this.#clock.monotonicMs(), name: withoutVersion(keyText) });
+  }
+
+  /** Returns the losses of a cluster: what is missing now, together with what was removed within the window. */
+  of(cluster: string, absent: readonly Absentee[], windowMs: number): Losses {
+    const nowMs = this.#clock.monotonicMs();
+    const gone = this.#letGo.get(cluster) ?? new Map<string, never>();
+    for (const [copyId, { atMs }] of gone) if (atMs < nowMs - windowMs) gone.delete(copyId);
+    const before = this.#missing.get(cluster);
+    const since = new Map(absent.map(({ copyId }) => [copyId, before?.get(copyId) ?? nowMs]));
+    this.#missing.set(cluster, since);
+    /** By name: how many are missing, and since when the first one has been. */
+    const missing = new Map<string, { count: number; sinceMs: number }>();
+    const add = (name: string, atMs: number): void => {
+      const { count, sinceMs } = missing.get(name) ?? { count: 0, sinceMs: nowMs };
+      missing.set(name, { count: count + 1, sinceMs: Math.min(sinceMs, atMs) });
+    };
+    for (const { copyId, keyText } of absent) {
+      gone.delete(copyId);
+      add(withoutVersion(keyText), since.get(copyId) ?? nowMs);
+    }
+    for (const { name } of gone.values()) add(name, nowMs);
+    const lost = new Map<string, number>();
+    for (const [name, { count, sinceMs }] of missing) {
+      lost.set(name, Math.min(count, this.#fallOf(cluster, name, sinceMs, windowMs)));
+    }
+    return {
+      total: sumOf(lost.values()),
+      recent: gone.size,
+      isReplaced: (keyText) => (lost.get(withoutVersion(keyText)) ?? 0) === 0,
+    };
+  }
+
+  /**
+   * Returns how far the number has fallen from its highest value since `windowMs` before the loss. We may learn of the
+   * loss long after it happened, for example after a pause, but there has been a surplus of copies ever since.
+   */
+  #fallOf(cluster: string, name: string, sinceMs: number, windowMs: number): number {
+    const level = this.#levels.get(cluster)?.get(name);
+    if (level === undefined) return Infinity;
+    const fromMs = Math.min(sinceMs, ...level.surplusSinceMs.values()) - windowMs;
+    const highest = level.highs.find(({ atMs }) => atMs >= fromMs)?.count ?? 0;
+    return Math.max(0, highest - (level.pending ?? level.last));
+  }
+}
+
+function sumOf(counts: Iterable<number>): number {
+  let sum = 0;
+  for (const count of counts) sum += count;
+  return sum;
+}
+
+function entryOf<K, V>(map: Map<K, V>, key: K, make: () => V): V {
+  let value = map.get(key);
+  if (value === undefined) map.set(key, (value = make()));
+  return value;
+}

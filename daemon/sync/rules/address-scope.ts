@@ -1,0 +1,114 @@
+// Whether an endpoint can be reached from elsewhere at all, and whether we may try. Every connection to an endpoint
+// that a peer has named must pass this guard.
+
+import { isIP, isIPv6 } from 'node:net';
+import { inNetworks } from '../../model/network.ts';
+import { because, type Reason } from '../../model/reason.ts';
+import { readAddress } from '../../support/address.ts';
+
+/** Loopback, unspecified and link-local addresses, which mean a different machine, or none, everywhere. */
+const isNowhere = inNetworks([
+  '0.0.0.0/8',
+  '127.0.0.0/8',
+  '169.254.0.0/16',
+  '::/127',
+  '::ffff:0.0.0.0/104',
+  '::ffff:127.0.0.0/104',
+  '::ffff:169.254.0.0/112',
+  'fe80::/10',
+]);
+
+/**
+ * Never tried, even if a peer reports them: the above, multicast and reserved addresses, those that embed an IPv4
+ * address, and the metadata services of clouds, which hand out secrets.
+ */
+const isForbidden = inNetworks([
+  '0.0.0.0/8',
+  '127.0.0.0/8',
+  '169.254.0.0/16',
+  '192.0.0.0/24',
+  '224.0.0.0/3',
+  '100.100.100.200/32',
+  '100.96.0.96/32',
+  '168.63.129.16/32',
+  '::/8',
+  '64:ff9b::/16',
+  '2001::/32',
+  '2002::/16',
+  'fe80::/10',
+  'ff00::/8',
+  'fd00:42::/32',
+  'fd00:ec2::/32',
+  'fd20:ce::/32',
+]);
+
+/** Private networks. Each site may have its own, and a machine inside can reach the rest of it. */
+const ownNetworks = [
+  '10.0.0.0/8',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  '100.64.0.0/10',
+  'fc00::/7',
+].map((network) => inNetworks([network]));
+
+export interface Place {
+  readonly host: string;
+  readonly port: number;
+  readonly text: string;
+}
+
+/** Returns the host of an endpoint, without brackets around an IPv6 address; empty if it has none. */
+export function hostOf(endpoint: string): string {
+  const { scheme, host } = readAddress(endpoint);
+  return scheme === '' ? '' : host;
+}
+
+/**
+ * Returns the address of an endpoint, or `undefined` if it may not be tried. Host names may mean another machine
+ * here.
+ */
+export function placeOf(endpoint: string): Place | undefined {
+  const host = hostOf(endpoint);
+  const port = Number(readAddress(endpoint).port);
+  if (isIP(host) === 0 || host.includes('%') || port < 1 || port > 65_535) return undefined;
+  return isForbidden(host) ? undefined : { host, port, text: endpoint };
+}
+
+/** Whether this host means a different machine, or none, everywhere. */
+export function isNobodysHost(host: string): boolean {
+  const [bare = ''] = host.toLowerCase().split('%', 1);
+  if (isIP(bare) !== 0) return isNowhere(bare);
+  return /^(?:.+\.)?localhost(?:\.localdomain)?\.?$/.test(bare);
+}
+
+/**
+ * Whether we may connect to `host`, which a cluster exports. `policy` is the setting `reach.try`: `off`, networks, or
+ * `near` for the networks of the cluster's own syncers, whose addresses are `syncers`. `near` is the default, so that
+ * no peer can make us probe other networks.
+ */
+export function mayTry(
+  host: string,
+  policy: readonly string[],
+  syncers: readonly string[],
+): boolean {
+  if (isIP(host) === 0 || host.includes('%') || isForbidden(host)) return false;
+  if (policy.includes('off')) return false;
+  const isNear = policy.includes('near') && syncers.some((syncer) => areNear(host, syncer));
+  return isNear || inNetworks(policy)(host);
+}
+
+/** Whether both are in the same private network, or in the same small part of the public one. */
+function areNear(host: string, syncer: string): boolean {
+  if (isIP(host) !== isIP(syncer) || syncer.includes('%')) return false;
+  const own = ownNetworks.find((isIn) => isIn(host));
+  if (own !== undefined) return own(syncer);
+  return inNetworks([`${syncer}/${isIPv6(syncer) ? 48 : 16}`])(host);
+}
+
+/** Returns why none of these endpoints can be reached from elsewhere, if that is clear without trying. */
+export function nowhere(endpoints: readonly string[]): Reason | undefined {
+  const hosts = endpoints.map(hostOf);
+  const [host] = hosts;
+  if (host === undefined || !hosts.every(isNobodysHost)) return undefined;
+  return because('reach-nobody', { host });
+}

@@ -1,0 +1,204 @@
+// Turns an instance of a peer into a copy for the local registry, and compares copies. Pure.
+
+import { hash } from 'node:crypto';
+import { encodeService } from '../../model/record-codec.ts';
+import type { EndpointRewrite } from '../../model/rules.ts';
+import type { HealthCheck, Instance, Service, StringMap } from '../../model/service.ts';
+import { stampInstance, stampKeys, withoutStamp, type InstanceStamp } from '../../model/stamp.ts';
+import { hash52 } from '../../support/hash.ts';
+import { ownText } from '../../support/compact-strings.ts';
+import { rewriteEndpoints } from './rewrites.ts';
+
+/** An instance's identity across clusters. */
+export interface Origin {
+  readonly cluster: string;
+  readonly serviceId: string;
+  readonly instanceId: string;
+}
+
+/**
+ * Returns the id of the copy: 32 hex digits derived from its origin. So registering it again after a loss is
+ * idempotent, and instances of two clusters never collide, even if their ids are equal.
+ */
+export function copyInstanceId(origin: Origin): string {
+  const text = [origin.cluster, origin.serviceId, origin.instanceId].join('\n');
+  return ownText(hash('sha1', text, 'hex').slice(0, 32));
+}
+
+/** Returns the id that the copy with this stamp should have. */
+export function copyIdOf({ originCluster, originService, originInstance }: InstanceStamp): string {
+  return copyInstanceId({
+    cluster: originCluster,
+    serviceId: originService,
+    instanceId: originInstance,
+  });
+}
+
+export interface CopyOptions {
+  readonly cluster: string;
+  readonly endpoints: readonly EndpointRewrite[];
+  readonly leaseSeconds: number;
+  readonly quarantined: boolean;
+  /** The writer's epoch. */
+  readonly epoch: number;
+  /** Id of the service in the local registry; empty while it is not known. */
+  readonly localServiceId: string;
+  /** `copyInstanceId` of the original, if already known. */
+  readonly copyId?: string;
+}
+
+/** Returns the copy of `original`, stamped, with our lease. */
+export function buildCopy(original: Instance, options: CopyOptions): Instance {
+  const rewritten = rewriteEndpoints(original, options.endpoints);
+  return {
+    ...rewritten,
+    serviceId: options.localServiceId,
+    instanceId:
+      options.copyId ??
+      copyInstanceId({
+        cluster: options.cluster,
+        serviceId: original.serviceId,
+        instanceId: original.instanceId,
+      }),
+    status: options.quarantined ? 'OUTOFSERVICE' : original.status,
+    properties: stampInstance(
+      original.properties,
+      {
+        originCluster: options.cluster,
+        originService: original.serviceId,
+        originInstance: original.instanceId,
+        epoch: options.epoch,
+      },
+      original.healthCheck,
+    ),
+    healthCheck: leaseCheck(options.leaseSeconds),
+  };
+}
+
+/** Returns a push health check with a lease of `leaseSeconds`, or slightly more if that cannot be expressed. */
+export function leaseCheck(leaseSeconds: number): HealthCheck {
+  let check = leaseChecks.get(leaseSeconds);
+  if (check === undefined) {
+    const parts = [4, 3, 5, 2].find((count) => leaseSeconds % count === 0) ?? 4;
+    const interval = Math.ceil(leaseSeconds / parts);
+    check = { mode: 'push', port: 0, interval, times: parts - 1, url: '' };
+    leaseChecks.set(leaseSeconds, check);
+  }
+  return check;
+}
+
+/** All copies with the same lease share one check. The rules contain only a few lengths. */
+const leaseChecks = new Map<number, HealthCheck>();
+
+/**
+ * Returns the hash by which copies are compared. It leaves out what the registry sets (`serviceId`, `version`) and the
+ * writer's epoch, which is no reason to write a copy again.
+ */
+export function copyHash(copy: Instance): number {
+  const { instanceId, endpoints, hostName, status, properties, healthCheck: check } = copy;
+  const pairs: string[] = [];
+  for (const key of Object.keys(properties).sort()) {
+    if (key !== stampKeys.epoch) pairs.push(key, properties[key] ?? '');
+  }
+  const health = check && [check.mode, check.port, check.interval, check.times, check.url];
+  const place = copy.dataCenterInfo;
+  const placeParts = place && [place.name, place.region, place.availableZone];
+  return hash52(
+    JSON.stringify([instanceId, endpoints, hostName, status, pairs, health, placeParts]),
+  );
+}
+
+/** Whether two copies with the same id agree in everything that `copyHash` covers, and in their epoch. */
+export function hasSameContent(left: Instance, right: Instance): boolean {
+  return (
+    left.status === right.status &&
+    left.hostName === right.hostName &&
+    left.endpoints.length === right.endpoints.length &&
+    left.endpoints.every((endpoint, index) => endpoint === right.endpoints[index]) &&
+    hasSameValues(left.properties, right.properties) &&
+    hasSameValues(left.healthCheck, right.healthCheck) &&
+    hasSameValues(left.dataCenterInfo, right.dataCenterInfo)
+  );
+}
+
+function hasSameValues(left: object | undefined, right: object | undefined): boolean {
+  if (left === undefined || right === undefined) return left === right;
+  const keys = Object.keys(left);
+  const [one, other] = [left, right] as readonly Readonly<Record<string, unknown>>[];
+  return (
+    keys.length === Object.keys(right).length &&
+    keys.every((key) => Object.hasOwn(right, key) && one?.[key] === other?.[key])
+  );
+}
+
+/**
+ * Returns the hash of everything that `updateService` can change: properties, tags and schemas. The rest of a service
+ * is fixed when it is created.
+ */
+export function serviceContentHash(service: Service): number {
+  const known = serviceHashes.get(service);
+  if (known !== undefined) return known;
+  const computed = hashService(service);
+  serviceHashes.set(service, computed);
+  return computed;
+}
+
+/** Services are never changed in place, and their schemas can be large. */
+const serviceHashes = new WeakMap<Service, number>();
+
+function hashService(service: Service): number {
+  const schemas = [...service.schemas].sort((left, right) => (left.id < right.id ? -1 : 1));
+  return hash52(
+    encodeService({
+      ...blankService,
+      properties: withoutStamp(service.properties),
+      tags: service.tags,
+      schemas,
+    }),
+  );
+}
+
+const blankService: Service = {
+  serviceId: '-',
+  domain: '',
+  project: '',
+  environment: '',
+  app: '',
+  name: '-',
+  version: '',
+  alias: '',
+  description: '',
+  level: '',
+  status: '',
+  registerBy: '',
+  framework: undefined,
+  properties: {},
+  tags: {},
+  schemas: [],
+  paths: [],
+};
+
+/** Returns the names of the fields in which two copies differ, for people. */
+export function differingFields(wanted: Instance, actual: Instance): readonly string[] {
+  const fields: string[] = [];
+  const compare = (name: string, left: unknown, right: unknown): void => {
+    if (JSON.stringify(left) !== JSON.stringify(right)) fields.push(name);
+  };
+  compare('endpoints', wanted.endpoints, actual.endpoints);
+  compare('hostName', wanted.hostName, actual.hostName);
+  compare('status', wanted.status, actual.status);
+  compare('properties', comparableProperties(wanted), comparableProperties(actual));
+  compare('healthCheck', wanted.healthCheck, actual.healthCheck);
+  compare('dataCenterInfo', wanted.dataCenterInfo, actual.dataCenterInfo);
+  return fields;
+}
+
+function comparableProperties(instance: Instance): readonly (readonly [string, string])[] {
+  const { [stampKeys.epoch]: _epoch, ...properties }: StringMap = instance.properties;
+  return Object.entries(properties).sort(([left], [right]) => (left < right ? -1 : 1));
+}
+
+/** Returns `scheme://host:port` of each endpoint: instances that share one are the same provider. */
+export function endpointKeys(instance: Pick<Instance, 'endpoints'>): readonly string[] {
+  return instance.endpoints.map((endpoint) => endpoint.split('?', 1)[0] ?? endpoint);
+}

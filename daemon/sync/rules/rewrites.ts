@@ -1,0 +1,82 @@
+// Applies the `endpoints` of a rule: other addresses for other networks, such as behind a NAT or a gateway. Pure.
+
+import { isIPv6 } from 'node:net';
+import { inNetworks, isNetworkText, readNetwork } from '../../model/network.ts';
+import type { EndpointRewrite } from '../../model/rules.ts';
+import type { Instance } from '../../model/service.ts';
+import { bracketed, readAddress, type AddressParts } from '../../support/address.ts';
+import { compilePattern } from './patterns.ts';
+
+/** Returns the new `host[:port]…`, or `undefined` if the rewrite does not apply to this address. */
+type Rewrite = (address: AddressParts) => string | undefined;
+
+/** Returns the instance with its endpoints rewritten, each by the first rewrite that applies. */
+export function rewriteEndpoints(
+  instance: Instance,
+  rewrites: readonly EndpointRewrite[],
+): Instance {
+  if (rewrites.length === 0) return instance;
+  const endpoints = instance.endpoints.map((endpoint) => {
+    const address = readAddress(endpoint);
+    for (const rewrite of rewrites) {
+      const rewritten = compiled(rewrite)(address);
+      if (rewritten !== undefined) return address.scheme + rewritten;
+    }
+    return endpoint;
+  });
+  return { ...instance, endpoints };
+}
+
+/** A cache: rules are immutable, and needed for every instance. */
+const known = new WeakMap<EndpointRewrite, Rewrite>();
+
+function compiled(rewrite: EndpointRewrite): Rewrite {
+  let found = known.get(rewrite);
+  if (found === undefined) known.set(rewrite, (found = compile(rewrite)));
+  return found;
+}
+
+function compile({ from, to, ports = {} }: EndpointRewrite): Rewrite {
+  const withPort = (text: string, usual = ''): string => {
+    const { host, port: named, authority, rest } = readAddress(text);
+    const port = named === '' ? usual : named;
+    const mapped = Object.hasOwn(ports, port) ? String(ports[port]) : port;
+    const bare = isIPv6(host) ? bracketed(host) : named === '' ? authority : host;
+    return `${bare}${mapped === '' ? '' : `:${mapped}`}${rest}`;
+  };
+  if (isNetworkText(from)) {
+    const isIn = inNetworks([from]);
+    return ({ host, port, rest }) =>
+      isIn(host) ? withPort(placeIn(to, host), port) + rest : undefined;
+  }
+  if (from.includes('*')) {
+    const fit = compilePattern(from);
+    const hasPort = /:[\d*?]+$/.test(from);
+    return ({ host, authority, port, rest }) => {
+      const stars = fit(hasPort ? authority : host);
+      if (stars === undefined) return undefined;
+      const filled = to.replace(/\{(\d)\}/g, (_, star: string) => stars[Number(star) - 1] ?? '');
+      return withPort(filled, port) + rest;
+    };
+  }
+  const hasPorts = Object.keys(ports).length > 0;
+  return ({ authority, rest }) => {
+    const whole = authority + rest;
+    if (!whole.startsWith(from)) return undefined;
+    const rewritten = to + whole.slice(from.length);
+    return hasPorts ? withPort(rewritten) : rewritten;
+  };
+}
+
+/** Returns the new host: `to` itself or, if `to` is a network, the same machine in that network (1:1 NAT). */
+function placeIn(to: string, host: string): string {
+  const network = isNetworkText(to) ? readNetwork(to) : undefined;
+  if (network?.family !== 'ipv4') return to;
+  const size = 2 ** (32 - network.prefix);
+  const place = Math.floor(numberOf(network.net) / size) * size + (numberOf(host) % size);
+  return [24, 16, 8, 0].map((shift) => Math.floor(place / 2 ** shift) % 256).join('.');
+}
+
+function numberOf(address: string): number {
+  return address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+}

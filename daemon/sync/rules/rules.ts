@@ -1,0 +1,257 @@
+// Compiles the rules: which services cross, under which names and endpoints, and what happens to their copies when the
+// origin is silent. Pure.
+
+import {
+  fillName,
+  parseNameTemplate,
+  type NameField,
+  type NamePlace,
+} from '../../model/name-template.ts';
+import type {
+  AbsencePolicy,
+  EndpointRewrite,
+  Rule,
+  Rules,
+  ServiceMatch,
+  UnreachablePolicy,
+} from '../../model/rules.ts';
+import type { Instance, Service, ServiceKey } from '../../model/service.ts';
+import { compileAddress } from './address-match.ts';
+import { compilePattern } from './patterns.ts';
+
+/** Renames a service; `cluster` is its origin, empty for our own. */
+export type ServiceNamer = (service: Service, cluster: string) => Service;
+
+/** What the rules decide about one service. */
+export interface RuleVerdict {
+  readonly included: boolean;
+  /** Name of the rule that decided, or its place in the configuration; empty if none matched. */
+  readonly ruleName: string;
+  /** `undefined` if the service keeps its name. */
+  readonly rename: ServiceNamer | undefined;
+  readonly endpoints: readonly EndpointRewrite[];
+  readonly absence: AbsencePolicy;
+  readonly unreachable: UnreachablePolicy;
+  /** Copies exist only while fewer native instances than this are up; `undefined` if they always exist. */
+  readonly reserve: number | undefined;
+  /** Patterns for the clusters that it is offered to; `undefined` if it is offered to all. */
+  readonly offeredTo: readonly string[] | undefined;
+  /** Set if rules on single instances apply. Then `included` only means that some instances may cross. */
+  readonly choose: ((instance: Instance, service: Tagged) => Choice) | undefined;
+}
+
+/** The verdict on one instance. */
+export type Choice = Pick<RuleVerdict, 'included' | 'ruleName'>;
+
+/** The parts of a service that rules look at. */
+export type Tagged = ServiceKey & Partial<Pick<Service, 'tags' | 'properties'>>;
+
+export interface CompiledRules {
+  /** What they were compiled from. */
+  readonly source: Rules;
+  /** Returns what happens to a native service on its way out. */
+  exportVerdict(service: Tagged): RuleVerdict;
+  /** Returns what happens to a service of `cluster` on its way in; `service` has the names that the peer uses. */
+  importVerdict(service: Tagged, cluster: string): RuleVerdict;
+  /**
+   * Returns the absence policies that may apply to the copies of `cluster` in this local service. There may be several
+   * because the service may have its name from a rule.
+   */
+  policiesOf(service: Tagged, cluster: string): readonly [AbsencePolicy, ...AbsencePolicy[]];
+  /** All absence policies that may apply to copies. */
+  readonly policies: readonly AbsencePolicy[];
+  /** Whether some copies exist only while too few native instances are up. */
+  readonly haveReserves: boolean;
+  /** Whether other export rules may apply to a service after its tags or properties have changed. */
+  readonly readServices: boolean;
+}
+
+/** Compiles `rules`. The first matching rule decides; services that match none pass unchanged. */
+export function compileRules(rules: Rules): CompiledRules {
+  const exporting = rules.export.map((rule, index) => compileRule(rule, 'export', index, rules));
+  const importing = rules.import.map((rule, index) => compileRule(rule, 'import', index, rules));
+  const otherwise: RuleVerdict = {
+    included: true,
+    ruleName: '',
+    rename: undefined,
+    endpoints: [],
+    absence: rules.absence,
+    unreachable: rules.unreachable ?? 'show',
+    reserve: undefined,
+    offeredTo: undefined,
+    choose: undefined,
+  };
+  const exported = verdicts(exporting, otherwise);
+  const imported = verdicts(importing, otherwise);
+  const renaming = importing.filter(({ verdict }) => verdict.rename !== undefined);
+  return {
+    source: rules,
+    exportVerdict: (service) => exported(service, ''),
+    importVerdict: imported,
+    policiesOf: (service, cluster) => [
+      imported(service, cluster).absence,
+      ...renaming.flatMap(({ mayName, verdict }) =>
+        mayName(service, cluster) ? [verdict.absence] : [],
+      ),
+    ],
+    policies: [rules.absence, ...importing.map(({ verdict }) => verdict.absence)],
+    haveReserves: rules.import.some(({ reserve }) => reserve !== undefined),
+    readServices: rules.export.some(({ match }) => (match.tag ?? match.property) !== undefined),
+  };
+}
+
+/** Returns the verdict on an instance: its own if rules choose single instances, otherwise that of its service. */
+export function choiceFor(verdict: RuleVerdict, instance: Instance, service: Tagged): Choice {
+  return verdict.choose?.(instance, service) ?? verdict;
+}
+
+/** Whether one of the patterns matches `cluster`. Without patterns, everything is offered to everybody. */
+export function isOfferedTo(cluster: string, patterns: readonly string[] | undefined): boolean {
+  return patterns?.some((pattern) => compilePattern(pattern)(cluster) !== undefined) ?? true;
+}
+
+interface CompiledRule {
+  readonly matches: (service: Tagged, cluster: string) => boolean;
+  /** Whether the rule may have given a service of `cluster` this name. */
+  readonly mayName: CompiledRule['matches'];
+  /** Whether the rule applies to an instance; `undefined` if it applies to whole services. */
+  readonly fits: ((instance: Instance, service: Tagged) => boolean) | undefined;
+  readonly verdict: RuleVerdict;
+}
+
+/**
+ * The first matching rule on whole services decides; matching rules on single instances before it choose among them.
+ */
+function verdicts(rules: readonly CompiledRule[], otherwise: RuleVerdict) {
+  /** One object per combination, because verdicts are compared by identity. */
+  const combined = new Map<string, RuleVerdict>();
+  return (service: Tagged, cluster: string): RuleVerdict => {
+    const choosing: CompiledRule[] = [];
+    /** Positions instead of names, because two rules may have the same name. */
+    const places: number[] = [];
+    let verdict = otherwise;
+    for (const [place, rule] of rules.entries()) {
+      if (!rule.matches(service, cluster)) continue;
+      places.push(place);
+      if (rule.fits === undefined) {
+        ({ verdict } = rule);
+        break;
+      }
+      choosing.push(rule);
+    }
+    if (choosing.length === 0) return verdict;
+    const key = places.join();
+    let found = combined.get(key);
+    if (found === undefined) combined.set(key, (found = combine(choosing, verdict)));
+    return found;
+  };
+}
+
+function combine(choosing: readonly CompiledRule[], otherwise: RuleVerdict): RuleVerdict {
+  return {
+    ...otherwise,
+    included: otherwise.included || choosing.some(({ verdict }) => verdict.included),
+    choose: (instance, service) =>
+      choosing.find(({ fits }) => fits?.(instance, service))?.verdict ?? otherwise,
+  };
+}
+
+function compileRule(
+  rule: Rule,
+  side: 'export' | 'import',
+  index: number,
+  rules: Rules,
+): CompiledRule {
+  return {
+    matches: compileMatch(rule.match),
+    mayName: compileNewNames(rule),
+    fits: compileChoice(rule),
+    verdict: {
+      included: rule.action === 'include',
+      ruleName: rule.name ?? `rules.${side}[${index}]`,
+      rename: compileRename(rule),
+      endpoints: rule.endpoints ?? [],
+      absence: rule.absence ?? rules.absence,
+      unreachable: rule.unreachable ?? rules.unreachable ?? 'show',
+      reserve: rule.reserve,
+      offeredTo: rule.to,
+      choose: undefined,
+    },
+  };
+}
+
+/** The parts of a service's identity, by their names in rules. */
+const partOf = {
+  service: 'name',
+  app: 'app',
+  environment: 'environment',
+  version: 'version',
+  domain: 'domain',
+  project: 'project',
+} as const satisfies Partial<Record<NameField, keyof ServiceKey>>;
+type PartName = keyof typeof partOf;
+const partNames = Object.keys(partOf) as readonly PartName[];
+
+function templatesOf({ rename = {} }: Rule) {
+  return partNames.flatMap((name) => {
+    const text = rename[name];
+    // The configuration has already refused invalid templates.
+    return text === undefined ? [] : [{ name, template: parseNameTemplate(text) ?? [text] }];
+  });
+}
+
+/** Returns a match for the names that a rule gives. */
+function compileNewNames(rule: Rule): CompiledRule['matches'] {
+  const names: Partial<Record<PartName, string>> = {};
+  for (const { name, template } of templatesOf(rule)) names[name] = fillName(template, () => '*');
+  return compileMatch({ ...rule.match, ...names });
+}
+
+function compileRename(rule: Rule): ServiceNamer | undefined {
+  const { match, rename } = rule;
+  if (rename === undefined) return undefined;
+  const templates = templatesOf(rule);
+  return (service, cluster) => {
+    const read = ({ field, star }: NamePlace): string => {
+      const whole = field === 'cluster' ? cluster : service[partOf[field]];
+      return star === 0 ? whole : (compilePattern(match[field] ?? '')(whole)?.[star - 1] ?? '');
+    };
+    const named: Partial<Record<keyof ServiceKey, string>> = {};
+    for (const { name, template } of templates) {
+      const text = fillName(template, read);
+      if (text !== '' || name === 'environment') named[partOf[name]] = text;
+    }
+    return { ...service, ...named };
+  };
+}
+
+function compileMatch(match: ServiceMatch): CompiledRule['matches'] {
+  const tests = partNames.flatMap((name) => {
+    const pattern = match[name];
+    if (pattern === undefined) return [];
+    const fits = compilePattern(pattern);
+    return [(service: Tagged) => fits(service[partOf[name]]) !== undefined];
+  });
+  for (const [name, pattern] of Object.entries(match.tag ?? {})) {
+    const fits = compilePattern(pattern);
+    tests.push(({ tags }) => fits(tags?.[name] ?? '') !== undefined);
+  }
+  const { cluster: clusterPattern } = match;
+  const fitsCluster = clusterPattern === undefined ? undefined : compilePattern(clusterPattern);
+  return (service, cluster) =>
+    tests.every((test) => test(service)) &&
+    (fitsCluster === undefined || fitsCluster(cluster) !== undefined);
+}
+
+function compileChoice({ match: { property, address }, action }: Rule): CompiledRule['fits'] {
+  if (property === undefined && address === undefined) return undefined;
+  const properties = Object.entries(property ?? {}).map(
+    ([name, pattern]) => [name, compilePattern(pattern)] as const,
+  );
+  const isAt = address === undefined ? () => true : compileAddress(address, action);
+  return (instance, service) =>
+    properties.every(([name, fits]) => {
+      const value = instance.properties[name] ?? service.properties?.[name] ?? '';
+      return fits(value) !== undefined;
+    }) && isAt(instance.endpoints);
+}

@@ -1,0 +1,101 @@
+// Lists where consumers here see something different from consumers at the origin, instance by instance, and why.
+
+import { because } from '../../model/reason.ts';
+import type { Difference, DifferenceKind, InstanceRow } from '../types.ts';
+import type { LeftOut } from '../plan/desired.ts';
+import type { PeerRegistry } from '../peers/peer-registry.ts';
+import type { Unwanted } from '../plan/plan.ts';
+import type { PlanSummary } from '../plan/dirty-set.ts';
+import { leftOutRow, unreachableSinceMs, unwantedRow, WantedRow, type RowSources } from './rows.ts';
+
+/** Yields the differences for one cluster, or for all, service by service. */
+export function* listDifferences(
+  sources: RowSources,
+  cluster: string | undefined,
+): Iterable<Difference> {
+  for (const summary of sources.plans.all()) {
+    for (const found of differencesIn(sources, summary)) {
+      if (cluster === undefined || found.row.originCluster === cluster) yield found;
+    }
+  }
+}
+
+function* differencesIn(sources: RowSources, { plan, since }: PlanSummary): Iterable<Difference> {
+  const { clock, known } = sources;
+  const { view, peers } = known;
+  const differs = (kind: DifferenceKind, row: InstanceRow, id: string): Difference => {
+    const sinceMs = since.get(id);
+    return {
+      ...{ kind, row },
+      reason:
+        kind === 'paused'
+          ? because('import-paused', { cluster: row.originCluster })
+          : (row.stateReason ?? because('differs')),
+      sinceMs:
+        sinceMs === undefined ? row.sinceMs : clock.nowMs() - (clock.monotonicMs() - sinceMs),
+    };
+  };
+  const due = (row: InstanceRow): DifferenceKind =>
+    peers.isPaused(row.originCluster) ? 'paused' : row.state === 'left-out' ? 'refused' : 'waiting';
+  for (const wanted of plan.adds) {
+    const row = new WantedRow(sources, wanted, undefined);
+    yield differs(due(row), row, wanted.copyId);
+  }
+  for (const { wanted, actual } of plan.updates) {
+    const row = new WantedRow(sources, wanted, actual);
+    yield differs(due(row), row, wanted.copyId);
+  }
+  for (const { wanted, actual } of plan.unchanged) {
+    const row = new WantedRow(sources, wanted, actual);
+    const reason = row.unreachable;
+    if (reason !== undefined) {
+      yield { kind: 'unreachable', row, reason, sinceMs: unreachableSinceMs(sources, wanted) };
+    }
+  }
+  const present = new Set(plan.unwanted.map(({ copy }) => copy.instance.instanceId));
+  for (const leftOut of plan.desired.leftOut) {
+    const kind = kindOf(leftOut);
+    // If it still has a copy, that is among the unwanted ones below.
+    if (kind !== undefined && !present.has(leftOut.copyId)) {
+      const found = differs(kind, leftOutRow(leftOut), leftOut.copyId);
+      const isOut = kind === 'unreachable';
+      yield isOut ? { ...found, sinceMs: unreachableSinceMs(sources, leftOut) } : found;
+    }
+  }
+  const local = view.byKey(plan.keyText);
+  if (local === undefined) return;
+  for (const unwanted of plan.unwanted) {
+    const row = unwantedRow(sources, local, unwanted);
+    const id = unwanted.copy.instance.instanceId;
+    const kind =
+      row.state === 'held'
+        ? 'held'
+        : row.state === 'pending'
+          ? due(row)
+          : isDead(unwanted, peers)
+            ? 'dead-copy'
+            : undefined;
+    if (kind !== undefined) yield differs(kind, row, id);
+  }
+}
+
+/** Returns why a peer's instance is not here; `undefined` if consumers miss nothing, or nobody can tell. */
+function kindOf({ code }: LeftOut): DifferenceKind | undefined {
+  switch (code) {
+    case 'import-rule':
+      return 'excluded';
+    case 'conflict':
+    case 'unreachable':
+    case 'unreadable':
+      return code;
+    case 'expired':
+    case 'echo':
+      return undefined;
+  }
+}
+
+/** Whether the origin is connected and healthy, and no longer exports the instance. */
+function isDead({ copy, ground }: Unwanted, { all: peers }: PeerRegistry): boolean {
+  if (ground.kind === 'absence') return true;
+  return ground.kind === 'unproven' && peers.get(copy.stamp.originCluster)?.provesAbsence === true;
+}

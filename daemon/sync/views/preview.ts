@@ -1,0 +1,60 @@
+// What would be written now, under the present rules or under others.
+
+import type { Rules } from '../../model/rules.ts';
+import type { Steps } from '../../support/steps.ts';
+import type { DesiredState } from '../plan/desired.ts';
+import type { PlanView } from '../types.ts';
+import type { HeldRemovals } from '../removal/held-removals.ts';
+import type { Known } from '../plan/state.ts';
+import { planOf, type ServicePlan } from '../plan/plan.ts';
+import { planView } from './plan-view.ts';
+import { idleRules, offersUnder, withdrawn } from './rule-effects.ts';
+import { compileRules, type CompiledRules } from '../rules/rules.ts';
+import type { WriterEpoch } from '../local/writer-epoch.ts';
+
+interface PreviewParts {
+  readonly known: Known;
+  readonly held: HeldRemovals;
+  readonly epoch: WriterEpoch;
+}
+
+/** Takes one step per service. The state may change between steps, so each service is shown as it is at its step. */
+export function* previewPlan(
+  { known, held, epoch }: PreviewParts,
+  rules: Rules | undefined,
+): Steps<PlanView> {
+  const { view, peers } = known;
+  const other = rules === undefined ? undefined : compileRules(rules);
+  const desired = other === undefined ? known.desired : yield* desiredUnder(known, other);
+  const services = [...view.services()];
+  const keys = new Set([...desired.keys(), ...services.map(({ keyText }) => keyText)]);
+  const plans = function* (): Iterable<ServicePlan> {
+    for (const keyText of keys) yield planOf(known, keyText, desired);
+  };
+  const plan = yield* planView({
+    plans: plans(),
+    local: (keyText) => view.byKey(keyText),
+    isHeld: ({ copy }) => held.holding(copy.instance.instanceId) !== undefined,
+    build: (wanted) => desired.build(wanted, epoch.value, ''),
+  });
+  const clusters = [...peers.all.keys()];
+  // If there is no other site yet, show what the first one would lose.
+  const losers = clusters.length === 0 ? [''] : clusters;
+  return {
+    ...plan,
+    idleRules: yield* idleRules(desired.rules.source, services, peers.all),
+    withdrawn: other === undefined ? [] : yield* withdrawn(known.rules, other, services, losers),
+    offers: yield* offersUnder(desired.rules, services, clusters),
+  };
+}
+
+function* desiredUnder(known: Known, rules: CompiledRules): Steps<DesiredState> {
+  const desired = known.emptyDesired(rules);
+  for (const peer of known.peers.all.values()) {
+    for (const service of peer.services()) {
+      desired.refresh(peer, service);
+      yield;
+    }
+  }
+  return desired;
+}

@@ -1,0 +1,36 @@
+// What is removed when a site is closed for good, or when all copies are withdrawn before an uninstall. A person has
+// decided it, so no proof is needed. Nothing that an application registered is ever included.
+
+import type { ServiceKey } from '../../model/service.ts';
+import type { Known } from '../plan/state.ts';
+import type { LocalService } from '../local/local-view.ts';
+
+/** A service that holds copies from a closing site, or was made for them. */
+export interface ClosingService extends ServiceKey {
+  readonly copies: number;
+  /** The service is removed, too, because a syncer made it and nobody else needs it. */
+  readonly isRemoved: boolean;
+}
+
+/** Returns the services with copies from `cluster`, or from all other clusters if it is `undefined`. */
+export function closingServices(
+  { view, desired, cluster: own }: Pick<Known, 'view' | 'desired' | 'cluster'>,
+  cluster: string | undefined,
+): readonly ClosingService[] {
+  const isClosing = (name: string): boolean => (cluster ?? name) === name && name !== own;
+  const isNeeded = (local: LocalService): boolean =>
+    local.natives.size > 0 ||
+    [...local.copies.values()].some(({ stamp }) => !isClosing(stamp.originCluster)) ||
+    [...desired.contributions(local.keyText)].some(
+      ({ peer, verdict }) => verdict.included && !peer.isClosed && !isClosing(peer.cluster),
+    );
+  return [...view.services()].flatMap((local): readonly ClosingService[] => {
+    const { domain, project, environment, app, name, version } = local.service;
+    const copies = [...local.copies.values()].filter(({ stamp }) => isClosing(stamp.originCluster));
+    const isRemoved = local.madeBy !== undefined && !isNeeded(local);
+    const isMade = local.madeBy !== undefined && isClosing(local.madeBy) && isRemoved;
+    if (copies.length === 0 && !isMade) return [];
+    const key = { domain, project, environment, app, name, version };
+    return [{ ...key, copies: copies.length, isRemoved }];
+  });
+}

@@ -1,0 +1,295 @@
+// Lists all services and instances, native ones and copies, as rows with their state and its reason.
+
+import { RecordError } from '../../model/record-codec.ts';
+import { because, type Reason } from '../../model/reason.ts';
+import type { Instance, ServiceKey } from '../../model/service.ts';
+import type { Clock } from '../../support/clock.ts';
+import { absencePhase } from '../rules/absence.ts';
+import type { DesiredInstance, LeftOut, TriedCopy } from '../plan/desired.ts';
+import type { InstanceFilter, InstanceRow, KnownService, ServiceRow } from '../types.ts';
+import type { HeldRemovals } from '../removal/held-removals.ts';
+import type { Known } from '../plan/state.ts';
+import type { LeaseKeeper } from '../apply/lease-keeper.ts';
+import type { LocalCopy, LocalService, LocalView } from '../local/local-view.ts';
+import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
+import { nowhere } from '../rules/address-scope.ts';
+import type { ServicePlan, Unwanted } from '../plan/plan.ts';
+import { keyOf } from './plan-view.ts';
+import type { Plans } from '../plan/dirty-set.ts';
+import type { OutOfReach } from '../measure/reachability.ts';
+import type { RowSearch } from './row-search.ts';
+import { refOf } from '../apply/service-writer.ts';
+import { copyJobKey } from '../apply/writer.ts';
+
+export interface RowSources {
+  readonly known: Known;
+  readonly plans: Plans;
+  readonly held: HeldRemovals;
+  readonly leases: LeaseKeeper;
+  readonly clock: Clock;
+  readonly search: RowSearch;
+  /** Returns why a copy cannot be reached, if connecting to it has failed. */
+  readonly outOfReach: (copy: TriedCopy) => OutOfReach | undefined;
+  /** Returns when we first saw the present content of a native instance. */
+  readonly nativeSinceMs: (instance: Instance) => number;
+}
+
+export function* serviceRows(view: LocalView): Iterable<ServiceRow> {
+  for (const { service, madeBy, natives, copies } of view.services()) {
+    const foreign: Record<string, number> = {};
+    for (const { stamp } of copies.values()) {
+      foreign[stamp.originCluster] = (foreign[stamp.originCluster] ?? 0) + 1;
+    }
+    yield {
+      ...keyOf(service),
+      serviceId: service.serviceId,
+      madeBy: madeBy ?? 'native',
+      nativeInstances: natives.size,
+      foreignInstances: foreign,
+    };
+  }
+}
+
+/** Yields each service once for every cluster that has it. */
+export function* knownServices({ cluster, view, desired, rules }: Known): Iterable<KnownService> {
+  for (const { service, madeBy, natives } of view.services()) {
+    if (madeBy !== undefined && natives.size === 0) continue;
+    const { included, ruleName: rule, offeredTo } = rules.exportVerdict(service);
+    const key = keyOf(service);
+    yield { ...key, cluster, origin: key, instances: natives.size, included, rule, offeredTo };
+  }
+  for (const keyText of desired.keys()) {
+    for (const { peer, source, service, verdict } of desired.contributions(keyText)) {
+      const { included, ruleName: rule } = verdict;
+      const origin = source.record?.service ?? service;
+      const instances = source.instances.size;
+      yield { ...keyOf(service), cluster: peer.cluster, origin, instances, included, rule };
+    }
+  }
+}
+
+/**
+ * Yields the rows that match the filter. There may be hundreds of thousands, so costly fields are only worked out
+ * when they are read: read them before anything else happens.
+ */
+export function* instanceRows(
+  sources: RowSources,
+  { cluster, state, text = '' }: InstanceFilter,
+): Iterable<InstanceRow> {
+  const { known, plans, search } = sources;
+  const pick = search.picking(text);
+  const areNativesWanted =
+    (cluster === undefined || cluster === known.cluster) &&
+    (state === undefined || state === 'native');
+  for (const local of areNativesWanted ? known.view.services() : []) {
+    const { revision } = local;
+    yield* pick({ of: local, revision, rows: () => nativeRows(sources, local) });
+  }
+  for (const { plan } of plans.all()) {
+    for (const row of pick({ of: plan, revision: 0, rows: () => foreignRows(sources, plan) })) {
+      const isOfCluster = cluster === undefined || row.originCluster === cluster;
+      if (isOfCluster && isInState(row, state)) yield row;
+    }
+  }
+}
+
+function isInState(row: InstanceRow, state: InstanceFilter['state']): boolean {
+  if (state === 'unreachable') return row.unreachable !== undefined;
+  return state === undefined || row.state === state;
+}
+
+function* nativeRows(
+  sources: RowSources,
+  { service, natives }: LocalService,
+): Iterable<InstanceRow> {
+  for (const instance of natives.values()) yield new NativeRow(sources, service, instance);
+}
+
+function* foreignRows(sources: RowSources, plan: ServicePlan): Iterable<InstanceRow> {
+  for (const wanted of plan.adds) yield new WantedRow(sources, wanted, undefined);
+  for (const { wanted, actual } of plan.updates) yield new WantedRow(sources, wanted, actual);
+  for (const { wanted, actual } of plan.unchanged) yield new WantedRow(sources, wanted, actual);
+  const local = sources.known.view.byKey(plan.keyText);
+  for (const leftOut of plan.desired.leftOut) yield leftOutRow(leftOut);
+  if (local === undefined) return;
+  for (const unwanted of plan.unwanted) yield unwantedRow(sources, local, unwanted);
+}
+
+class NativeRow implements InstanceRow {
+  readonly key: ServiceKey;
+  readonly instance: Instance;
+  readonly originCluster: string;
+  readonly state = 'native';
+  readonly stateReason = undefined;
+  readonly leaseUntilMs = undefined;
+  readonly expiresAtMs = undefined;
+  readonly #sources: RowSources;
+
+  constructor(sources: RowSources, key: ServiceKey, instance: Instance) {
+    this.key = key;
+    this.instance = instance;
+    this.originCluster = sources.known.cluster;
+    this.#sources = sources;
+  }
+
+  get originServiceId(): string {
+    return this.instance.serviceId;
+  }
+  get originInstanceId(): string {
+    return this.instance.instanceId;
+  }
+  get sinceMs(): number {
+    return this.#sources.nativeSinceMs(this.instance);
+  }
+}
+
+/** A copy that should exist, written or still to be written. */
+export class WantedRow implements InstanceRow {
+  readonly key: ServiceKey;
+  readonly originCluster: string;
+  readonly originServiceId: string;
+  readonly originInstanceId: string;
+  readonly #sources: RowSources;
+  readonly #wanted: DesiredInstance;
+  readonly #actual: LocalCopy | undefined;
+  #instance: Instance | undefined;
+
+  constructor(sources: RowSources, wanted: DesiredInstance, actual: LocalCopy | undefined) {
+    const { contribution, source } = wanted;
+    this.key = contribution.service;
+    this.originCluster = contribution.peer.cluster;
+    this.originServiceId = contribution.source.serviceId;
+    this.originInstanceId = source.instanceId;
+    this.#sources = sources;
+    this.#wanted = wanted;
+    this.#actual = actual;
+  }
+
+  get instance(): Instance {
+    this.#instance ??=
+      this.#actual?.instance ?? payloadOf(this.#wanted.source, this.originServiceId);
+    return this.#instance;
+  }
+  get state(): InstanceRow['state'] {
+    const { hash, quarantined, kept } = this.#wanted;
+    if (this.#actual?.hash !== hash) return this.#refusal() === undefined ? 'pending' : 'left-out';
+    if (quarantined) return 'quarantined';
+    return kept === undefined ? 'in-sync' : 'kept';
+  }
+  get stateReason(): Reason | undefined {
+    if (this.#actual?.hash === this.#wanted.hash) return this.#wanted.kept ?? this.#wanted.marked;
+    const isNew = this.#actual === undefined;
+    return this.#refusal() ?? because(isNew ? 'not-written' : 'change-not-written');
+  }
+  get unreachable(): Reason | undefined {
+    if (this.#actual === undefined) return undefined;
+    const { isNowhere, endpoints } = this.#wanted;
+    return isNowhere ? nowhere(endpoints) : this.#sources.outOfReach(this.#wanted)?.reason;
+  }
+  get leaseUntilMs(): number | undefined {
+    return this.#actual === undefined ? undefined : leaseUntilMs(this.#sources, this.#actual);
+  }
+  get expiresAtMs(): number | undefined {
+    return expiresAtMs(this.#sources, this.#wanted);
+  }
+  get sinceMs(): number {
+    return seenSinceMs(this.#wanted.source);
+  }
+
+  /** Returns why the registry refused it, if it did. */
+  #refusal(): Reason | undefined {
+    const { contribution, copyId } = this.#wanted;
+    return this.#sources.plans.refusal(copyJobKey(contribution.keyText, copyId));
+  }
+}
+
+export function leftOutRow({ contribution, source, reason }: LeftOut): InstanceRow {
+  return {
+    key: contribution.service,
+    instance: payloadOf(source, contribution.source.serviceId),
+    originCluster: contribution.peer.cluster,
+    originServiceId: contribution.source.serviceId,
+    originInstanceId: source.instanceId,
+    state: 'left-out',
+    stateReason: reason,
+    leaseUntilMs: undefined,
+    expiresAtMs: undefined,
+    sinceMs: seenSinceMs(source),
+  };
+}
+
+export function unwantedRow(
+  sources: RowSources,
+  local: LocalService,
+  { copy, ground }: Unwanted,
+): InstanceRow {
+  const held = sources.held.holding(copy.instance.instanceId);
+  const proven =
+    ground.kind === 'tombstone' ||
+    ground.kind === 'decision' ||
+    sources.held.isApproved(copy.instance.instanceId);
+  const isKept = held?.decision === 'keep';
+  const state = held !== undefined ? 'held' : proven ? 'pending' : 'kept';
+  return {
+    key: local.service,
+    instance: copy.instance,
+    originCluster: copy.stamp.originCluster,
+    originServiceId: copy.stamp.originService,
+    originInstanceId: copy.stamp.originInstance,
+    state,
+    stateReason: isKept ? because('person-keeps') : (held?.reason ?? ground.reason),
+    leaseUntilMs: leaseUntilMs(sources, copy),
+    expiresAtMs: undefined,
+    sinceMs: held?.heldSinceMs ?? sources.clock.nowMs(),
+  };
+}
+
+function leaseUntilMs(sources: RowSources, { instance }: LocalCopy): number | undefined {
+  const local = sources.known.view.byId(instance.serviceId);
+  if (local === undefined) return undefined;
+  const ref = { ...refOf(local.service), instanceId: instance.instanceId };
+  const endMs = sources.leases.endsAtMonotonicMs(ref);
+  if (endMs === undefined) return undefined;
+  return Math.round(sources.clock.nowMs() + endMs - sources.clock.monotonicMs());
+}
+
+function expiresAtMs(sources: RowSources, { contribution }: DesiredInstance): number | undefined {
+  const phase = absencePhase(contribution.verdict.absence, contribution.peer);
+  if (phase.phase !== 'kept' && phase.phase !== 'quarantined') return undefined;
+  if (phase.remainingMs === undefined) return undefined;
+  return Math.round(sources.clock.nowMs() + phase.remainingMs);
+}
+
+/** Returns the instance in a peer's record; if that cannot be read, one with only its ids. */
+function payloadOf(source: PeerInstance, serviceId: string): Instance {
+  try {
+    return originalOf(source);
+  } catch (error) {
+    if (!(error instanceof RecordError)) throw error;
+    return {
+      serviceId,
+      instanceId: source.instanceId,
+      endpoints: [],
+      hostName: '',
+      status: 'DOWN',
+      properties: {},
+      healthCheck: undefined,
+      dataCenterInfo: undefined,
+      version: '',
+    };
+  }
+}
+
+/** Returns since when an instance has been unreachable. One with an address local to its machine always was. */
+export function unreachableSinceMs(
+  { outOfReach }: RowSources,
+  copy: DesiredInstance | LeftOut,
+): number {
+  const found = copy.isNowhere ? undefined : outOfReach(copy);
+  return found?.sinceMs ?? seenSinceMs(copy.source);
+}
+
+/** Returns when a record was received, or when its origin changed it if it came in a snapshot. */
+function seenSinceMs({ receivedAtMs, originTimeMs }: PeerInstance): number {
+  return receivedAtMs === 0 ? originTimeMs : receivedAtMs;
+}

@@ -1,0 +1,149 @@
+// The status of synchronisation, in counted and measured figures.
+
+import type { RegistryFacts } from '../../registry/driver.ts';
+import type { DifferenceFigures } from '../../model/import-report.ts';
+import type { Store } from '../../store/ports.ts';
+import { absencePhase } from '../rules/absence.ts';
+import { backlogOf } from './backlog.ts';
+import type { Contests } from '../apply/tamper-detector.ts';
+import type { DecisionLog } from '../history/decision-log.ts';
+import type { PeerStatus, SyncStatus } from '../types.ts';
+import type { ExportLog } from '../export/export-log.ts';
+import type { HeldRemovals } from '../removal/held-removals.ts';
+import type { Known } from '../plan/state.ts';
+import type { LeaseKeeper } from '../apply/lease-keeper.ts';
+import type { Objectives } from '../measure/objectives.ts';
+import type { PeerState } from '../peers/peer-state.ts';
+import type { Plans } from '../plan/dirty-set.ts';
+import type { ReadBack } from '../measure/read-back.ts';
+import type { WriteQueue } from '../apply/write-queue.ts';
+import type { Clock } from '../../support/clock.ts';
+
+export interface StatusSources {
+  readonly role: 'leader' | 'follower';
+  readonly facts: RegistryFacts;
+  readonly known: Known;
+  readonly plans: Plans;
+  readonly log: ExportLog;
+  readonly queue: WriteQueue;
+  readonly leases: LeaseKeeper;
+  readonly held: HeldRemovals;
+  readonly readBack: ReadBack;
+  readonly objectives: Objectives;
+  readonly contests: Contests;
+  readonly decisions: Pick<DecisionLog, 'absenceOf'>;
+  readonly store: Pick<Store, 'trouble'>;
+  readonly clock: Clock;
+  readonly differences: (peer: PeerState) => DifferenceFigures;
+}
+
+export function syncStatus(sources: StatusSources): SyncStatus {
+  const { known, log, queue, leases } = sources;
+  const { view, peers } = known;
+  let nativeServices = 0;
+  let foreignServices = 0;
+  for (const { madeBy } of view.services()) {
+    if (madeBy === undefined) nativeServices++;
+    else foreignServices++;
+  }
+  let foreignInstances = 0;
+  for (const cluster of view.clusters()) foreignInstances += view.copiesOf(cluster);
+  return {
+    cluster: known.cluster,
+    role: sources.role,
+    registry: sources.facts,
+    condition: known.condition,
+    conditionSinceMs: known.conditionSinceMs,
+    pausedAll: peers.pauses.all !== undefined,
+    pausedSinceMs: peers.pauses.all?.sinceMs,
+    pausedUntilMs: peers.pauses.all?.untilMs,
+    withdrawn: peers.withdrawn,
+    retired: peers.retired,
+    nativeServices,
+    nativeInstances: view.nativeInstances,
+    foreignServices,
+    foreignInstances,
+    ownCopies: view.copiesOf(known.cluster),
+    exportedServices: log.serviceCount,
+    exportedInstances: log.size - log.serviceCount,
+    exportEpoch: log.epoch,
+    exportRevision: log.revision,
+    queue: {
+      waiting: queue.waiting,
+      inFlight: queue.inFlight,
+      writesPerSecond: queue.writesPerSecond,
+      etaMs: queue.etaMs,
+      backlogMs: backlogOf(sources).backlogMs,
+    },
+    leases: leases.figures(),
+    peers: [...peers.all.values()]
+      .filter(({ closed, cluster }) => closed !== 'retired' || view.copiesOf(cluster) > 0)
+      .map((peer) => peerStatus(sources, peer)),
+    conflicts: [...sources.plans.counts.values()].reduce(
+      (sum, { conflicts }) => sum + conflicts,
+      0,
+    ),
+    contested: sources.contests.figures(),
+    storeTrouble: sources.store.trouble,
+  };
+}
+
+function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
+  const { cluster } = peer;
+  const copies = sources.known.view.copiesOf(cluster);
+  const pause = sources.known.peers.pauseOf(cluster);
+  const { pending = 0, pendingSinceMs = 0 } = sources.plans.counts.get(cluster) ?? {};
+  const absence = peer.heardHere ? undefined : sources.decisions.absenceOf(cluster);
+  return {
+    cluster,
+    link: peer.linkState,
+    linkReason: peer.linkReason,
+    sinceMs: peer.sinceMs,
+    lastHeardMs: peer.heardHere ? peer.lastHeardMs : undefined,
+    wasHeard: peer.lastHeardMs !== undefined,
+    absence: absence && { sinceMs: absence.fromMs, isMeant: absence.kind === 'away' },
+    originHealth: peer.health.state,
+    originReason: peer.health.reason,
+    provenEqualMs: peer.provenEqualMs,
+    clockOffsetMs: peer.clockOffsetMs,
+    roundTripMs: peer.roundTripMs,
+    isWhole: peer.position !== undefined,
+    excess: peer.excess,
+    services: peer.serviceCount,
+    instances: peer.instanceCount,
+    copies,
+    pending,
+    pendingForMs: pending === 0 ? undefined : sources.clock.monotonicMs() - pendingSinceMs,
+    held: sources.held.waitingOf(cluster),
+    expiresAtMs: copies === 0 ? undefined : earliestExpiry(sources, peer),
+    awayUntilMs: peer.awayUntilMs,
+    paused: pause !== undefined,
+    pausedSinceMs: pause?.sinceMs,
+    pausedUntilMs: pause?.untilMs,
+    lag: sources.readBack.meter(cluster).figures(),
+    withheld: peer.health.withheld,
+    links: peer.health.links,
+    ...sources.differences(peer),
+    objective: sources.objectives.status(cluster),
+  };
+}
+
+/** Returns when the first copies of a silent peer will be removed, by the policies of its services. */
+function earliestExpiry({ known, clock }: StatusSources, peer: PeerState): number | undefined {
+  const policies = new Set(
+    [...peer.services()].flatMap((source) => {
+      const contribution = known.desired.contributionOf(source);
+      return contribution === undefined ? [] : [contribution.verdict.absence];
+    }),
+  );
+  if (policies.size === 0) for (const policy of known.rules.policies) policies.add(policy);
+  let earliestMs: number | undefined;
+  for (const policy of policies) {
+    const phase = absencePhase(policy, peer);
+    if (phase.phase === 'present') continue;
+    const remainingMs = phase.phase === 'expired' ? 0 : phase.remainingMs;
+    if (remainingMs === undefined) continue;
+    earliestMs = Math.min(earliestMs ?? Number.POSITIVE_INFINITY, remainingMs);
+  }
+  return earliestMs === undefined ? undefined : Math.round(clock.nowMs() + earliestMs);
+}
