@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { app, autoUpdater, clipboard, dialog, nativeTheme, session, shell } from 'electron';
+import { errorMessage } from '../proto/error-message.ts';
 import { stateRoot } from '../proto/control/state-root.ts';
 import { asSyncerError, describeError, SyncerError } from '../proto/errors.ts';
 import { updateSentence } from '../proto/ipc/update.ts';
@@ -120,7 +121,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       login?.set(wanted);
     } catch (error) {
       // The program works without it.
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       notifier.say(say('desktop.login.failed'), say('desktop.login.detail', { reason }));
     }
   };

@@ -1,6 +1,7 @@
 // The desktop shell's entry: what must happen before Electron is ready, then the application.
 
 import { app, dialog } from 'electron';
+import { errorMessage } from '../proto/error-message.ts';
 import { startApp } from './app.ts';
 import { applicationId } from './application-id.ts';
 import { readCommandLine } from './command-line.ts';
@@ -31,7 +32,7 @@ if (app.requestSingleInstanceLock()) {
 /** Without this, the program would run on unseen, and every further start would end at once. */
 function giveUp(error: unknown): void {
   const say = translatorFor('system', app.getLocale());
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = errorMessage(error);
   const folder = app.getPath('userData');
   dialog.showErrorBox(say('desktop.start.failed'), say('desktop.start.detail', { reason, folder }));
   app.exit(1);

@@ -7,7 +7,10 @@ const problem = {
   code: 'config.wrong-value',
   key: 'guard.count',
   arguments: textArguments({
-    ...{ key: 'guard.count', value: 'x', source: 'syncer.yaml:3', nearest: 'none' },
+    key: 'guard.count',
+    value: 'x',
+    source: 'syncer.yaml:3',
+    nearest: 'none',
     expected: 'a whole number',
   }),
   expects: textOf('config.expects.whole-number'),

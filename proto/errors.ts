@@ -1,6 +1,7 @@
 // All errors that people may see, with their gRPC status and exit code. The text and the remedy of an error are the
 // messages `errors.<code>.text` and `errors.<code>.remedy` in `locales/`.
 
+import { errorMessage } from './error-message.ts';
 import { redactValues } from './redact.ts';
 import { fileErrors } from './system-reason.ts';
 import { createTranslator } from './translate.ts';
@@ -358,6 +359,6 @@ export function reasonKeyOf(parameters: MessageParameters): MessageKey | undefin
 /** Returns a thrown value as a `SyncerError`; anything unexpected becomes `internal.bug`. */
 export function asSyncerError(thrown: unknown): SyncerError {
   if (thrown instanceof SyncerError) return thrown;
-  const detail = thrown instanceof Error ? thrown.message : String(thrown);
+  const detail = errorMessage(thrown);
   return new SyncerError('internal.bug', { detail }, thrown);
 }

@@ -9,8 +9,12 @@ it('names the date of another day, once', () => {
   const said = (from: object, to: object): string =>
     renderText(
       textOf('incident.silent', {
-        ...{ scope: 'one', cluster: 'beijing', span: 'over', times: 1 },
-        ...{ from: from as { atSecondMs: number }, to: to as { atSecondMs: number } },
+        scope: 'one',
+        cluster: 'beijing',
+        span: 'over',
+        times: 1,
+        from: from as { atSecondMs: number },
+        to: to as { atSecondMs: number },
       }),
       createTranslator('en'),
       at(22, 12).atSecondMs,

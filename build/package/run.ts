@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../proto/error-message.ts';
 import { variable } from './environment.ts';
 import { readManifest } from './manifest.ts';
 import {
@@ -147,7 +148,7 @@ function targetNamed(platform: string | undefined, processor: string | undefined
 }
 
 function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return errorMessage(error);
 }
 
 function fail(message: string, code = 64): never {

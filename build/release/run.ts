@@ -5,6 +5,7 @@ import { copyFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../proto/error-message.ts';
 import { variable } from '../package/environment.ts';
 import { imagePackagesIn } from '../package/headless/image.ts';
 import { readManifest } from '../package/manifest.ts';
@@ -120,6 +121,6 @@ function readArguments(): ReturnType<
 }
 
 function fail(reason: unknown, code: number): never {
-  console.error(reason instanceof Error ? reason.message : String(reason));
+  console.error(errorMessage(reason));
   process.exit(code);
 }

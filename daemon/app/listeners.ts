@@ -25,7 +25,13 @@ export async function servePage(
       ? undefined
       : (await import('../api/auth/from-config.ts')).signInOf(ui, clock);
   return startWebServer({
-    ...{ bind: ui.bind, control, people, signIn, clock, logger, version: identity.version },
+    bind: ui.bind,
+    control,
+    people,
+    signIn,
+    clock,
+    logger,
+    version: identity.version,
     tls: cert === undefined || key === undefined ? undefined : { certFile: cert, keyFile: key },
     sessionsFile: join(dataDir, 'page-sessions.json'),
     onSignIn(by) {

@@ -4,6 +4,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { errorMessage } from '../../proto/error-message.ts';
 import { asSyncerError, SyncerError } from '../../proto/errors.ts';
 import { missingEtcd } from '../ha/etcd-member/binary.ts';
 import { problemOfRefusal } from '../config/driver-rejection.ts';
@@ -153,7 +154,7 @@ function secretProblems(file: string | undefined): readonly ConfigProblem[] {
     if (thrown instanceof SyncerError) {
       return [{ code: thrown.code, parameters: thrown.parameters }];
     }
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = errorMessage(thrown);
     return [{ code: 'request.file-unreadable', parameters: { file, reason } }];
   }
 }
@@ -177,7 +178,7 @@ function tlsProblems(group: string, { ca, cert, key }: TlsPaths): readonly Confi
         problems.push({ code: thrown.code, parameters: thrown.parameters });
         return undefined;
       }
-      const reason = thrown instanceof Error ? thrown.message : String(thrown);
+      const reason = errorMessage(thrown);
       problems.push({ code: 'tls.file-unreadable', parameters: { ...parameters, reason } });
       return undefined;
     }

@@ -15,7 +15,10 @@ it.each([
     SYNCER_REGISTRY_CREDENTIALS_PASSWORD: password,
   };
   const { config } = loadConfig({
-    ...{ flags, environment, readFile: () => '', machine: thisMachine({}) },
+    flags,
+    environment,
+    readFile: () => '',
+    machine: thisMachine({}),
   });
   expect(redact(`http://a:8848/nacos refuses ${password}`, secretsOf(config!))).toBe(logged);
 });

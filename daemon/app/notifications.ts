@@ -31,7 +31,11 @@ export function notifyPeople(
     return others().every((name) => node < name);
   };
   return startNotifier(notify, {
-    ...{ cluster, node, version, clock, ...parts },
+    cluster,
+    node,
+    version,
+    clock,
+    ...parts,
     file: join(dataDir, 'notified.json'),
     conditions: () => conditionsOf(backend),
     incident: (matter) => {

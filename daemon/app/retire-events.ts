@@ -49,7 +49,10 @@ export function closings(
     carryOut(cluster, isOpen, person);
     if (!own.hasReplicas) return;
     const order: Order = {
-      ...{ of: own.cluster, by: own.node, site: cluster ?? '', open: isOpen },
+      of: own.cluster,
+      by: own.node,
+      site: cluster ?? '',
+      open: isOpen,
       ...(person === undefined ? {} : { person }),
     };
     const payload = new TextEncoder().encode(JSON.stringify(order));

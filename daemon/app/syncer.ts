@@ -151,7 +151,10 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
         : await (
             await import('../ha/replica.ts')
           ).createReplica(sqlite, {
-            ...{ cluster, node, registry, dataDir: config.dataDir },
+            cluster,
+            node,
+            registry,
+            dataDir: config.dataDir,
             etcd: etcdAccess(config.cluster),
             etcdBinary: config.cluster.etcdBinary,
             listenHost: config.gossip.bind.host,
@@ -164,7 +167,10 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     const store = replica?.store ?? sqlite;
     undo.push({ name: 'store', run: () => store.close() });
     const storage = watchStorage({
-      ...{ store: sqlite, sharedOrders: replica?.orders, markers: place.markers, clock },
+      store: sqlite,
+      sharedOrders: replica?.orders,
+      markers: place.markers,
+      clock,
       files: place.pool === undefined ? [tokens] : [place.pool, tokens],
     });
     undo.push({ name: 'storage', run: () => storage.stop() });
@@ -325,7 +331,11 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       : replica?.begin({ pool, membership, replication, engine });
     if (replica !== undefined && parts.rules !== undefined) {
       shareRules({
-        ...{ node, orders: replica.orders, rules: parts.rules, clock, logger: log('cluster') },
+        node,
+        orders: replica.orders,
+        rules: parts.rules,
+        clock,
+        logger: log('cluster'),
         replicas: () =>
           membership.view.replicas.flatMap(({ name, status }) => (status === 'alive' ? name : [])),
         single: () => replica.single(),
@@ -346,13 +356,23 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       log('sync'),
     );
     const poolDesk = openDesk({
-      ...{ config, place, gossip: pool, rpcPort: rpc.port, tokens, closeSite, ...surroundings },
+      config,
+      place,
+      gossip: pool,
+      rpcPort: rpc.port,
+      tokens,
+      closeSite,
+      ...surroundings,
       restart: () => ask('restart'),
       logger: log('pool'),
     });
     undo.push({ name: 'pool', run: () => poolDesk.stop() });
     const otherSites = watchOtherSites({
-      ...{ config, pool, engine, clock, logger: log('membership') },
+      config,
+      pool,
+      engine,
+      clock,
+      logger: log('membership'),
       credentials: replication.credentials,
       roster: () => poolDesk.view(),
     });

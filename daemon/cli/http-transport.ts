@@ -1,5 +1,6 @@
 // Requests over the page of a daemon elsewhere, with a token.
 
+import { errorMessage } from '../../proto/error-message.ts';
 import type { Caller } from '../../proto/control/caller.ts';
 import { usualTimeoutMs, type Carrier } from '../../proto/control/transport.ts';
 import { fromServiceError } from '../../proto/control/error-transport.ts';
@@ -47,7 +48,7 @@ export function pageCarrier(page: string): Carrier {
         });
       }
       const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-      const reason = cause instanceof Error ? cause.message : String(cause);
+      const reason = errorMessage(cause);
       throw new SyncerError('control.page-away', { address: base, reason }, error);
     }
   }

@@ -1,5 +1,6 @@
 // Reads a file that was named on the command line.
 
+import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { readConfigText } from '../config/machine.ts';
 
@@ -9,7 +10,7 @@ export function readGiven(file: string): string {
     return readConfigText(file);
   } catch (cause) {
     if (cause instanceof SyncerError) throw cause;
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw new SyncerError('request.file-unreadable', { file, reason }, cause);
   }
 }

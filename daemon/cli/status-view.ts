@@ -210,7 +210,11 @@ function printObjectives(session: Session, own: string, peers: readonly Peer[]):
     if (objective === undefined) continue;
     const { share, withinMs, days, achieved, budgetMs, leftMs } = objective;
     const text = say('cli.status.objective', {
-      ...{ from: cluster, to: own, percent: 100 * share, days, within: words.duration(withinMs) },
+      from: cluster,
+      to: own,
+      percent: 100 * share,
+      days,
+      within: words.duration(withinMs),
       known: achieved === undefined ? 'no' : 'yes',
       // Rounded down: 98.999 % must not read as 99 %.
       achieved: (Math.floor((achieved ?? 0) * 10_000) / 100).toFixed(2),

@@ -92,7 +92,9 @@ function clusterProblems(values: ReadonlyMap<string, RawValue>): readonly Config
       {
         code: 'config.wrong-value',
         parameters: {
-          ...{ key: 'cluster.etcd', value: showValue(etcd.value), nearest: 'none' },
+          key: 'cluster.etcd',
+          value: showValue(etcd.value),
+          nearest: 'none',
           source: sourceName(etcd.source),
         },
         expects: { key: 'config.expects.one-scheme', parameters: {} },
@@ -110,7 +112,9 @@ function clusterProblems(values: ReadonlyMap<string, RawValue>): readonly Config
       {
         code: 'config.wrong-value',
         parameters: {
-          ...{ key: 'cluster.port', value: showValue(own), nearest: 'none' },
+          key: 'cluster.port',
+          value: showValue(own),
+          nearest: 'none',
           source: sourceName(source),
         },
         expects: { key: 'config.expects.other-port', parameters: { other: key } },

@@ -7,6 +7,7 @@
 import { accessSync, chmodSync, constants, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { rmSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { replaceFile } from '../../proto/replace-file.ts';
 import { makePrivate } from '../../proto/service/windows-acl.ts';
@@ -43,7 +44,7 @@ export function holdDataDir(directory: string, nowMs: number): HeldDataDir {
     if (lock !== undefined) writeHolder(directory, nowMs);
   } catch (thrown) {
     lock?.close();
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = errorMessage(thrown);
     if (isLoadFailure(thrown)) throw new SyncerError('runtime.no-sqlite', { reason }, thrown);
     throw new SyncerError('data-dir.unusable', { directory, reason }, thrown);
   }

@@ -2,6 +2,7 @@
 // own description. Those of external drivers are shown and explained like any other key.
 
 import * as z from 'zod';
+import { errorMessage } from '../../proto/error-message.ts';
 import { shapeOfCredentials } from '../registry/access.ts';
 import { driverNames } from '../registry/driver-names.ts';
 import { kinds } from '../registry/kinds.ts';
@@ -161,6 +162,6 @@ function problemOf(name: string, thrown: unknown): ConfigProblem {
     const near = nearest(name, driverNames) ?? 'none';
     return { code: 'registry.plugin-unknown', parameters: { name, nearest: near, known } };
   }
-  const reason = thrown instanceof Error ? thrown.message : String(thrown);
+  const reason = errorMessage(thrown);
   return { code: 'registry.plugin-broken', parameters: { name, reason, known } };
 }

@@ -3,6 +3,7 @@
 
 import path from 'node:path';
 import * as z from 'zod';
+import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { asMeant } from './coerce.ts';
 import { checkValue } from './check.ts';
@@ -211,7 +212,7 @@ function readConfigFile(input: ConfigInput, file: string | undefined): Layer {
       const { code, parameters } = thrown;
       return { values: new Map(), problems: [{ code, parameters }] };
     }
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = errorMessage(thrown);
     const parameters = { file, reason, source };
     return { values: new Map(), problems: [{ code: 'config.file-unreadable', parameters }] };
   }

@@ -18,9 +18,14 @@ function start(
   { id = 'this machine', isReleased = false } = {},
 ): string {
   const { config, nodeRecord } = loadConfig({
-    ...{ flags, environment: {}, readFile: readConfigText },
+    flags,
+    environment: {},
+    readFile: readConfigText,
     machine: {
-      ...{ ...thisMachine({}), hostname, id, stateRoot },
+      ...thisMachine({}),
+      hostname,
+      id,
+      stateRoot,
       renamedNode: (facts, registry) =>
         isReleased ? undefined : findRenamedNode(stateRoot, facts, registry),
     },

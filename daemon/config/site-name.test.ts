@@ -13,7 +13,9 @@ function nameAt(
 ): string | undefined {
   const machine = { hostname, stateRoot: '/state/syncer', knownName: () => known };
   const { config, problems } = loadConfig({
-    ...{ flags, environment: {}, machine },
+    flags,
+    environment: {},
+    machine,
     readFile: () => '',
   });
   expect(problems).toEqual([]);

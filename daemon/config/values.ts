@@ -68,7 +68,8 @@ function isHost(host: string): boolean {
 /** An address where we listen; `port`: the default. */
 export function listenAddress(port?: number) {
   return readAs('config.expects.listen-address', parseHostPort, {
-    ...{ kind: 'place', listens: true },
+    kind: 'place',
+    listens: true,
     ...(port === undefined ? {} : { port }),
   });
 }

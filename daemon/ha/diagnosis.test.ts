@@ -24,7 +24,9 @@ describe('the trouble of a cluster', () => {
   it('is etcd, whether or not a leader is known from before', () => {
     expect(reason({ etcd: quorum })).toEqual({ code: 'no-leader', reason: quorum });
     expect(clusterTrouble({ ...well, etcd: quorum })).toEqual({
-      ...{ code: 'etcd-away', leader: 'two', reason: quorum },
+      code: 'etcd-away',
+      leader: 'two',
+      reason: quorum,
     });
   });
 

@@ -107,7 +107,10 @@ export class MemoryEtcd {
       status: () =>
         answer(() => ({
           version: this.version,
-          ...{ dbBytes: 1, usedBytes: 1, memberId: '1', leaderId: '1' },
+          dbBytes: 1,
+          usedBytes: 1,
+          memberId: '1',
+          leaderId: '1',
         })),
       revoke: (lease) => answer(() => this.#end(lease)),
     };

@@ -13,7 +13,10 @@ function place(more: { readonly leader?: string; readonly dead?: readonly string
   const names = ['one', 'two', 'three'];
   const refusals: string[] = [];
   const entry = (node: string, epoch: number): LeaderEntry => ({
-    ...{ node, epoch, lease: `lease-${epoch}`, createdRevision: epoch },
+    node,
+    epoch,
+    lease: `lease-${epoch}`,
+    createdRevision: epoch,
   });
   const leadership = {
     leader: more.leader === undefined ? undefined : entry(more.leader, 1),
@@ -26,7 +29,9 @@ function place(more: { readonly leader?: string; readonly dead?: readonly string
     },
   };
   const members: EtcdMemberEntry[] = names.map((name, index) => ({
-    ...{ id: String(index), name, peerUrls: [`http://127.0.0.1:${7_001 + index}`] },
+    id: String(index),
+    name,
+    peerUrls: [`http://127.0.0.1:${7_001 + index}`],
   }));
   const etcd = {
     members: async () => members,
@@ -51,15 +56,26 @@ function place(more: { readonly leader?: string; readonly dead?: readonly string
     },
   } as unknown as GossipPool;
   const replicas = names.map((name, index): PoolMember => ({
-    ...{ name, address: '127.0.0.1', port: 1, roundTripMs: 1, sinceMs: 0 },
+    name,
+    address: '127.0.0.1',
+    port: 1,
+    roundTripMs: 1,
+    sinceMs: 0,
     status: more.dead?.includes(name) === true ? 'failed' : 'alive',
     tags: writeTags({
-      ...{ cluster: 'west', registry: 'r', rpcPort: 5_000 + index, tls: false, api: 1 },
+      cluster: 'west',
+      registry: 'r',
+      rpcPort: 5_000 + index,
+      tls: false,
+      api: 1,
       clusterPort: 7_001 + index,
     }),
   }));
   const operations = createOperations({
-    ...{ node: 'one', pool, replicas: () => replicas, leadership: () => leadership },
+    node: 'one',
+    pool,
+    replicas: () => replicas,
+    leadership: () => leadership,
     etcd: () => etcd,
     etcdView: () => ({
       trouble: undefined,
@@ -68,7 +84,10 @@ function place(more: { readonly leader?: string; readonly dead?: readonly string
       version: '3.4.23',
       dbBytes: 1,
     }),
-    ...{ ownsEtcd: true, trouble: () => 'starting', clock, logger: silentLogger },
+    ownsEtcd: true,
+    trouble: () => 'starting',
+    clock,
+    logger: silentLogger,
     single: () => undefined,
     reach: () => ({ own: true, others: new Map() }),
     etcdRuns: () => true,

@@ -1,6 +1,7 @@
 // The requests of `syncer cluster …`: the state of the cluster and its etcd, a hand-over, and the
 // removal of a replica, for good or to start again with an empty member.
 
+import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { GossipPool, PoolMember } from '../mesh/gossip/pool.ts';
 import { hostPort } from '../support/address.ts';
@@ -311,5 +312,5 @@ export function createOperations(parts: OperationsParts): ClusterOperations {
 }
 
 function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return errorMessage(error);
 }

@@ -133,7 +133,10 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     followed = wanted;
     if (at === undefined) return;
     around?.replication.connect({
-      ...{ cluster, addresses: [wanted], tls: at.tls, registry: options.registry },
+      cluster,
+      addresses: [wanted],
+      tls: at.tls,
+      registry: options.registry,
       push: 'never',
     });
   };
@@ -192,7 +195,10 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
   const own =
     options.etcd === undefined
       ? await prepareOwnEtcd({
-          ...{ ...options, replicas, failed, signal: stopping.signal },
+          ...options,
+          replicas,
+          failed,
+          signal: stopping.signal,
           client: () => connection?.etcd,
         })
       : undefined;
@@ -206,12 +212,18 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     const access = options.etcd ?? (await own?.start(pool)) ?? { endpoints: [] };
     const etcd = createEtcdEndpoints(access);
     const upkeep = startUpkeep({
-      ...{ etcd, own: own !== undefined, leads: () => running?.election.leads === true },
-      ...{ certificates: own?.certificates, clock, logger, random: options.random },
+      etcd,
+      own: own !== undefined,
+      leads: () => running?.election.leads === true,
+      certificates: own?.certificates,
+      clock,
+      logger,
+      random: options.random,
     });
     connection = { etcd, upkeep };
     own?.keepEncrypted({
-      ...{ etcd, etcdView: () => upkeep.view },
+      etcd,
+      etcdView: () => upkeep.view,
       leader: () => running?.election.leader?.node,
       handOver: async () => running?.election.handOver(),
     });
@@ -243,9 +255,17 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       name !== node && (isFailed(name) || isCut() || (pulse.of(name) ?? 'answers') !== 'answers');
 
     const election: Leadership = new Leadership({
-      ...{ node, etcd, suspects, changed, clock, logger },
+      node,
+      etcd,
+      suspects,
+      changed,
+      clock,
+      logger,
       probe: secondSign({
-        ...{ etcd, ask, node, clock },
+        etcd,
+        ask,
+        node,
+        clock,
         isSilent: (name) => pulse.of(name) === 'silent',
         leader: () => election.leader,
         revisionBefore: () => election.revisionBefore,
@@ -260,16 +280,21 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       {
         leader: () => (election.leader?.node === node ? undefined : election.leader?.node),
         lost: (name) => election.doubt(name),
-        ...{ ask, clock },
+        ask,
+        clock,
       },
       signal,
     );
     const single = watchSingle(
       {
-        ...{ etcd, clock, logger },
+        etcd,
+        clock,
+        logger,
         pool: () =>
           membership.view.replicas.map((one) => ({
-            ...{ name: one.name, status: one.status, isSingle: isSingle(one) },
+            name: one.name,
+            status: one.status,
+            isSingle: isSingle(one),
           })),
         changed: () => poolChanged(parts),
       },
@@ -277,7 +302,9 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     );
     const reach = watchRegistryReach(
       {
-        ...{ pool, clock, logger },
+        pool,
+        clock,
+        logger,
         reaches: () => isServed(engine.condition),
         leads: () => election.leads,
         nobodyLeads: () => election.leader === undefined,
@@ -329,7 +356,10 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       around = surroundings;
       start(surroundings).catch(failed);
       return createOperations({
-        ...{ node, pool: surroundings.pool, clock, logger },
+        node,
+        pool: surroundings.pool,
+        clock,
+        logger,
         replicas: () => surroundings.membership.view.replicas,
         leadership: () => running?.election,
         etcd: () => connection?.etcd,

@@ -28,7 +28,8 @@ it('replicas know the pauses of the single syncer before it stops, and which hav
       pool: { query },
       single: () => single,
       adopt: (key, value) => (value === undefined ? orders.delete(key) : orders.set(key, value)),
-      ...{ clock, logger: silentLogger },
+      clock,
+      logger: silentLogger,
     },
     stopping.signal,
   );

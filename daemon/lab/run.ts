@@ -54,7 +54,11 @@ export async function runLab(options: RunLabOptions, ports: RunLabPorts): Promis
       const name = `sc-${String(index)}`;
       const lab = await startLabRegistry({
         ...options.registry,
-        ...{ host, port, name, clock, random },
+        host,
+        port,
+        name,
+        clock,
+        random,
       }).catch((error: unknown) => {
         throw listenError(error as Error, hostPort(host, port), '--listen');
       });

@@ -25,9 +25,16 @@ it('applies an expulsion that became known while gossip was starting', async () 
   const closed: string[] = [];
   const clock = new VirtualClock();
   const desk = openDesk({
-    ...{ config: place.config, place, gossip: gossip as never, rpcPort: 2, tokens },
-    ...{ closeSite: (site) => void closed.push(site), restart: () => undefined },
-    ...{ clock, random: seededRandom(1), logger: silentLogger },
+    config: place.config,
+    place,
+    gossip: gossip as never,
+    rpcPort: 2,
+    tokens,
+    closeSite: (site) => void closed.push(site),
+    restart: () => undefined,
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
   });
   onTestFinished(() => desk.stop());
   clock.advance(10_000);

@@ -33,7 +33,9 @@ export async function placeWith(
   } else if (found !== undefined) writeFileSync(join(dataDir, found), '');
   const input = {
     flags: { 'sc-addr': 'http://10.0.0.10:30100', 'data-dir': dataDir, ...flags },
-    ...{ environment: {}, readFile: () => '', machine: thisMachine({}) },
+    environment: {},
+    readFile: () => '',
+    machine: thisMachine({}),
   };
   const loaded = loadConfig(input);
   if (loaded.config === undefined) throw new Error(JSON.stringify(loaded.problems));

@@ -95,7 +95,9 @@ export async function findPlace(
     parts.logger.info({}, text);
   }
   return {
-    ...{ standing, pool: undefined, tls: tlsFiles(tls) },
+    standing,
+    pool: undefined,
+    tls: tlsFiles(tls),
     listen: (configured) => (isLocal ? onLoopback(configured) : configured),
     gossip: {
       keyringFile: join(dataDir, 'keyring.json'),
@@ -126,7 +128,10 @@ async function closedPlace(config: Config, parts: PlaceParts): Promise<PoolPlace
   }
   const ring = firstRing(pool, config.gossip.keys.length > 0);
   return {
-    ...{ standing: 'closed', pool, ring, listen: (configured) => configured },
+    standing: 'closed',
+    pool,
+    ring,
+    listen: (configured) => configured,
     certificates: certificatesOf(pool, config, parts),
     // The pool stores its keys in a file of its own.
     gossip: { ...ring, keyringFile: undefined, snapshotFile: join(config.dataDir, snapshotName) },
@@ -147,7 +152,10 @@ function waitingPlace(config: Config, markers: readonly string[], parts: PlacePa
     `${english('health.text.pool-waiting', values)} ${english('health.remedy.pool-waiting', values)}`,
   );
   return {
-    ...{ standing: 'waiting', pool: undefined, markers, listen: (configured) => configured },
+    standing: 'waiting',
+    pool: undefined,
+    markers,
+    listen: (configured) => configured,
     certificates: certificatesOf(alone, config, parts),
     gossip: { ...firstRing(alone, true), keyringFile: undefined, snapshotFile: undefined },
   };

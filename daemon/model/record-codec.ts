@@ -52,7 +52,11 @@ export function encodeInstance(instance: Instance): Uint8Array {
   const { serviceId, instanceId, endpoints, hostName, status, version } = instance;
   // Without `fromPartial`, because its copy would take as long as the encoding.
   return InstanceMessage.encode({
-    ...{ serviceId, instanceId, hostName, status, version },
+    serviceId,
+    instanceId,
+    hostName,
+    status,
+    version,
     endpoints: endpoints as string[],
     properties: pairs(instance.properties),
     healthCheck: instance.healthCheck,

@@ -31,14 +31,20 @@ function calledAtEureka({ status, hostName, port, securePort }: EurekaJson): Cal
 }
 
 const ownKey: ServiceKey = {
-  ...{ domain: 'default', project: 'default', environment: '', app: 'default' },
-  ...{ name: 'orders', version: '0.0.1' },
+  domain: 'default',
+  project: 'default',
+  environment: '',
+  app: 'default',
+  name: 'orders',
+  version: '0.0.1',
 };
 
 function copyOf(original: Instance): Instance {
   const stamp = {
-    ...{ originCluster: 'south', originService: original.serviceId },
-    ...{ originInstance: original.instanceId, epoch: 1 },
+    originCluster: 'south',
+    originService: original.serviceId,
+    originInstance: original.instanceId,
+    epoch: 1,
   };
   const properties = stampInstance(original.properties, stamp, original.healthCheck);
   return { ...original, instanceId: 'copy', properties };
@@ -90,8 +96,15 @@ function atZooKeeper(original: Instance): Called {
 }
 
 const plainInstance: Instance = {
-  ...{ serviceId: 's', instanceId: 'i', endpoints: [], hostName: 'host-1', status: 'UP' },
-  ...{ properties: {}, healthCheck: undefined, dataCenterInfo: undefined, version: '0.0.1' },
+  serviceId: 's',
+  instanceId: 'i',
+  endpoints: [],
+  hostName: 'host-1',
+  status: 'UP',
+  properties: {},
+  healthCheck: undefined,
+  dataCenterInfo: undefined,
+  version: '0.0.1',
 };
 
 describe('an instance of a ServiceCenter', () => {
@@ -120,9 +133,16 @@ describe('an instance of a ServiceCenter', () => {
 const on = (port: number) => ({ $: port, '@enabled': 'true' });
 const off = (port: number) => ({ $: port, '@enabled': 'false' });
 const springCloud = {
-  ...{ instanceId: 'host-1:orders:8080', app: 'ORDERS', vipAddress: 'orders', status: 'UP' },
-  ...{ secureVipAddress: 'orders', hostName: 'host-1', ipAddr: '10.42.0.7' },
-  ...{ port: on(8080), securePort: off(443), metadata: {} },
+  instanceId: 'host-1:orders:8080',
+  app: 'ORDERS',
+  vipAddress: 'orders',
+  status: 'UP',
+  secureVipAddress: 'orders',
+  hostName: 'host-1',
+  ipAddr: '10.42.0.7',
+  port: on(8080),
+  securePort: off(443),
+  metadata: {},
 };
 
 describe('an application at a Eureka', () => {
@@ -152,7 +172,12 @@ describe('an application at a Eureka', () => {
     // Another Eureka says exactly what the original says.
     const { hostName, ipAddr, port, securePort, status, vipAddress } = json;
     expect(atEureka(original).instance).toMatchObject({
-      ...{ hostName, ipAddr, port, securePort, status, vipAddress },
+      hostName,
+      ipAddr,
+      port,
+      securePort,
+      status,
+      vipAddress,
     });
   });
 
@@ -237,8 +262,14 @@ describe('a copy of an earlier version', () => {
     if (!meta.fits) throw new Error('too many pairs');
     const there = {
       ...written,
-      ...{ node: 'syncer-a', nodeAddress: '0.0.0.0', datacenter: 'dc1', zone: '', kind: '' },
-      ...{ meta: meta.pairs, checks: [], modifyIndex: 1 },
+      node: 'syncer-a',
+      nodeAddress: '0.0.0.0',
+      datacenter: 'dc1',
+      zone: '',
+      kind: '',
+      meta: meta.pairs,
+      checks: [],
+      modifyIndex: 1,
     };
     const { secure: _secure, ...pairs } = meta.pairs;
     expect(consul.decodeInstance(there).properties).toEqual(original.properties);

@@ -38,7 +38,11 @@ const through: Readonly<Record<KindName, (instance: Instance, key: ServiceKey) =
     const critical = { node: 'n', id: 'c', status: 'critical', service: entry.id };
     return consul.decodeInstance({
       ...entry,
-      ...{ node: 'n', nodeAddress: '0.0.0.0', datacenter: 'dc1', zone: '', kind: '' },
+      node: 'n',
+      nodeAddress: '0.0.0.0',
+      datacenter: 'dc1',
+      zone: '',
+      kind: '',
       meta: meta.pairs,
       checks: status === 'UP' ? [] : [critical],
       modifyIndex: 1,

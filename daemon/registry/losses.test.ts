@@ -28,17 +28,36 @@ const schemas = [
   { id: 'large', summary: 's', text: 'x'.repeat(9_000) },
 ];
 const service: Service = {
-  ...{ domain: 'default', project: 'default', environment: '', app: 'shop', name: 'orders' },
-  ...{ version: '1.0.0', serviceId: 's', alias: '', description: 'takes orders', level: 'BACK' },
-  ...{ status: 'UP', registerBy: 'SDK', framework: undefined, properties: { team: 'blue' } },
-  ...{ tags: {}, schemas, paths: [] },
+  domain: 'default',
+  project: 'default',
+  environment: '',
+  app: 'shop',
+  name: 'orders',
+  version: '1.0.0',
+  serviceId: 's',
+  alias: '',
+  description: 'takes orders',
+  level: 'BACK',
+  status: 'UP',
+  registerBy: 'SDK',
+  framework: undefined,
+  properties: { team: 'blue' },
+  tags: {},
+  schemas,
+  paths: [],
 };
 const stamp = { originCluster: 'south', originService: 's', originInstance: 'i', epoch: 1 };
 const properties = { zone: 'a', manual: 'm'.repeat(900) };
 const copy: Instance = {
-  ...{ serviceId: '', instanceId: 'i', endpoints: ['rest://10.0.0.1:80'], hostName: 'h' },
-  ...{ status: 'TESTING', properties: stampInstance(properties, stamp, undefined), version: '' },
-  ...{ healthCheck: undefined, dataCenterInfo: undefined },
+  serviceId: '',
+  instanceId: 'i',
+  endpoints: ['rest://10.0.0.1:80'],
+  hostName: 'h',
+  status: 'TESTING',
+  properties: stampInstance(properties, stamp, undefined),
+  version: '',
+  healthCheck: undefined,
+  dataCenterInfo: undefined,
 };
 const small = { ...copy, properties: stampInstance({ zone: 'a' }, stamp, undefined) };
 

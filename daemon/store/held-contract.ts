@@ -8,9 +8,13 @@ import type { HeldList, HeldRemoval } from './ports.ts';
 /** Returns a waiting removal with ids made from a number. */
 export function sampleHeld(number: number, heldSinceMs = 1_700_000_000_000): HeldRemoval {
   return {
-    ...{ id: `copy/${number}`, cluster: number % 2 === 0 ? 'west' : 'east' },
-    ...{ originServiceId: 'origin-service', originInstanceId: `origin-${number}` },
-    ...{ heldSinceMs, reason: because('absent', { cluster: 'west' }), decision: 'waiting' },
+    id: `copy/${number}`,
+    cluster: number % 2 === 0 ? 'west' : 'east',
+    originServiceId: 'origin-service',
+    originInstanceId: `origin-${number}`,
+    heldSinceMs,
+    reason: because('absent', { cluster: 'west' }),
+    decision: 'waiting',
   };
 }
 

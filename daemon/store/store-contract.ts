@@ -67,8 +67,15 @@ const kind = fc.constantFrom('service' as const, 'instance' as const);
 const revision = fc.integer({ min: 1, max: 40 });
 
 const mapping = fc.record({
-  ...{ cluster: id, originServiceId: id, originInstanceId: id, domain: text, project: text },
-  ...{ serviceId: text, instanceId: text, hash, leaseSeconds: fc.integer({ min: 0, max: 1e9 }) },
+  cluster: id,
+  originServiceId: id,
+  originInstanceId: id,
+  domain: text,
+  project: text,
+  serviceId: text,
+  instanceId: text,
+  hash,
+  leaseSeconds: fc.integer({ min: 0, max: 1e9 }),
 });
 const exported = fc.record({ kind, key: id, revision, hash, originTimeMs: timeMs });
 const proof = fc.constantFrom('tombstone' as const, 'absence' as const);
@@ -77,8 +84,12 @@ const decision = fc.constantFrom('waiting' as const, 'keep' as const, 'approved'
 const held = fc
   .tuple(
     fc.record({
-      ...{ id, cluster: text, originServiceId: text, originInstanceId: text },
-      ...{ heldSinceMs: timeMs, reason: text.map(verbatim) },
+      id,
+      cluster: text,
+      originServiceId: text,
+      originInstanceId: text,
+      heldSinceMs: timeMs,
+      reason: text.map(verbatim),
     }),
     fc.oneof(
       fc.record({ decision }),
@@ -239,8 +250,13 @@ export function describeStoreContract(name: string, open: OpenStore): void {
           async (sessions) => {
             const where = mkdtempSync(path.join(directory, 'run-'));
             const model: Model = {
-              ...{ mappings: new Map(), keys: new Map(), tombstones: new Map(), epoch: undefined },
-              ...{ revisions: new Map(), held: new Map(), state: new Map() },
+              mappings: new Map(),
+              keys: new Map(),
+              tombstones: new Map(),
+              epoch: undefined,
+              revisions: new Map(),
+              held: new Map(),
+              state: new Map(),
             };
             // An epoch must be started before anything is exported.
             let first = true;

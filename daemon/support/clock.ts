@@ -41,3 +41,13 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
     signal?.addEventListener('abort', onAbort, { once: true });
   });
 }
+
+/** Calls `run` every `intervalMs`, first after one interval, until the timer is cancelled. `run` may cancel it. */
+export function every(clock: Clock, intervalMs: number, run: () => void): Timer {
+  const tick = (): void => {
+    timer = clock.after(intervalMs, tick);
+    run();
+  };
+  let timer = clock.after(intervalMs, tick);
+  return { cancel: () => timer.cancel() };
+}

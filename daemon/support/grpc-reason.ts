@@ -1,6 +1,7 @@
 // Extracts the reason for people when a gRPC call got no answer: gRPC adds words of its own, and the time of each
 // attempt.
 
+import { errorMessage } from '../../proto/error-message.ts';
 import { withoutOpenSslFrame } from '../../proto/openssl-reason.ts';
 
 const wrapped =
@@ -11,7 +12,7 @@ const waitedFor = /^(Deadline exceeded) after .*$/s;
 
 /** Returns only the reason, so that the same problem always gives the same text. */
 export function grpcReason(error: unknown): string {
-  const text = error instanceof Error ? error.message : String(error);
+  const text = errorMessage(error);
   const reason = (wrapped.exec(text)?.[1] ?? '').replace(waitedFor, '$1');
   return withoutOpenSslFrame(reason === '' ? text : reason);
 }

@@ -3,6 +3,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
+import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { readPem } from './pem-file.ts';
 
@@ -28,7 +29,7 @@ export function readConfigured(key: string, file: string): string {
   try {
     return readRenewable(file);
   } catch (thrown) {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = errorMessage(thrown);
     throw new SyncerError('tls.file-unreadable', { key, file, reason }, thrown);
   }
 }

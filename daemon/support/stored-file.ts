@@ -3,6 +3,7 @@
 //   a grant         is written first, and takes effect only if that worked    `write`
 //   a restriction   takes effect first, and is written as soon as possible    `save`, then `confirm`
 
+import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { replaceFile } from '../../proto/replace-file.ts';
 
@@ -49,7 +50,7 @@ export class StoredFile {
     try {
       replaceFile(this.#file, text);
     } catch (thrown) {
-      return thrown instanceof Error ? thrown.message : String(thrown);
+      return errorMessage(thrown);
     }
     this.#unsaved = undefined;
     return undefined;

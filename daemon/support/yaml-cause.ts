@@ -1,5 +1,7 @@
+import { errorMessage } from '../../proto/error-message.ts';
+
 /** Returns the cause of a YAML error without the text that its message quotes, which may be a secret. */
 export function yamlCause(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorMessage(error);
   return message.replace(/(?:: |\n|(?<=escape sequence) ).*/s, '');
 }

@@ -128,7 +128,12 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     canaryChanged: (peer, change) => void canary.follow(peer, change),
   });
   const known: Known = new Known({
-    ...{ cluster, peers, driver, clock, rules: options.rules, limits: options.limits },
+    cluster,
+    peers,
+    driver,
+    clock,
+    rules: options.rules,
+    limits: options.limits,
     outOfReach: (copy) => reach.provenOf(copy),
   });
   const plans = new Plans(known, clock, (copy) => reach.findingOf(copy) !== undefined);
@@ -144,12 +149,17 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   // Written copies
   const copiesLost: Events['copiesLost'] = (refs) => events.copiesLost(refs);
   const leases = new LeaseKeeper({
-    ...{ driver, clock, random, missing: copiesLost },
+    driver,
+    clock,
+    random,
+    missing: copiesLost,
     isLeft: (ref) => isLeftToItsLease(known, ref),
   });
   const noticing = new Noticing(clock);
   const shown = new Shown({
-    ...{ driver, clock, missing: copiesLost },
+    driver,
+    clock,
+    missing: copiesLost,
     answering: () => known.isAnswering,
     isAlone: () => queue.inFlight + queue.waiting <= 1,
     noticed: (lagMs) => noticing.add(lagMs),
@@ -166,7 +176,9 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     return mayTry ? place : undefined;
   };
   const reach: Reach = new Reach({
-    ...{ clock, knock, placeOf: endpointPlace },
+    clock,
+    knock,
+    placeOf: endpointPlace,
     clusters: () => known.view.clusters(),
     servicesOf: (name) => known.view.keysWithCopiesOf(name),
     planOf: (keyText) => plans.of(keyText)?.plan,
@@ -176,37 +188,108 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
 
   // Planning and writing
   const queue = new WriteQueue({
-    ...{ clock, random, writesPerCall: driver.writesPerCall, progressed: changed },
+    clock,
+    random,
+    writesPerCall: driver.writesPerCall,
+    progressed: changed,
     failed(job, failure) {
       reconciler.failed(job, failure);
       logger.debug({ key: job.key, ...failure }, 'a write failed');
     },
   });
   const writer = new Writer({
-    ...{ clock, driver, store, known, plans, held, epoch, decisions },
-    ...{ leases, readBack, shown, contests },
+    clock,
+    driver,
+    store,
+    known,
+    plans,
+    held,
+    epoch,
+    decisions,
+    leases,
+    readBack,
+    shown,
+    contests,
   });
   const reconciler: Reconciler = new Reconciler({
-    ...{ known, plans, held, queue, writer, decisions, clock, knock, changed },
+    known,
+    plans,
+    held,
+    queue,
+    writer,
+    decisions,
+    clock,
+    knock,
+    changed,
     placeOf: endpointPlace,
   });
   const absenceWatch = new AbsenceWatch(known, plans, clock);
   const leading = new Leading({
-    ...{ store, clock, random, logger, role, known, plans },
-    ...{ log, exporter, mirror, queue, leases, changed },
+    store,
+    clock,
+    random,
+    logger,
+    role,
+    known,
+    plans,
+    log,
+    exporter,
+    mirror,
+    queue,
+    leases,
+    changed,
   });
 
   const events: Events = new Events({
-    ...{ known, plans, driver, clock, logger, log, exporter, epoch, queue, leases },
-    ...{ shown, noticing, canary, contests, decisions, leading, reconciler, changed },
+    known,
+    plans,
+    driver,
+    clock,
+    logger,
+    log,
+    exporter,
+    epoch,
+    queue,
+    leases,
+    shown,
+    noticing,
+    canary,
+    contests,
+    decisions,
+    leading,
+    reconciler,
+    changed,
   });
   const { ordered, heldChanged, endPauses, ...orders } = createOrders({
-    ...{ known, plans, held, queue, leases, exporter, decisions, canary, clock, changed },
+    known,
+    plans,
+    held,
+    queue,
+    leases,
+    exporter,
+    decisions,
+    canary,
+    clock,
+    changed,
   });
   const ownersWait = new OwnersWait({ known, driver, orderStore, decisions, clock });
   const parts: QuestionedParts = {
-    ...{ known, plans, driver, store, clock, role, log, queue, leases, held },
-    ...{ readBack, objectives, contests, decisions, epoch, reach },
+    known,
+    plans,
+    driver,
+    store,
+    clock,
+    role,
+    log,
+    queue,
+    leases,
+    held,
+    readBack,
+    objectives,
+    contests,
+    decisions,
+    epoch,
+    reach,
   };
 
   const noteWitnesses = registryMemory(driver, store);

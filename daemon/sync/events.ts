@@ -120,8 +120,11 @@ export class Events implements RegistryObserver {
     const services = isKnown || leftFrom === undefined ? [] : [leftFrom];
     if (!isKnown && services.length === 0) return;
     this.changed({
-      ...{ services, instances: [instance] },
-      ...{ removedInstances: [], removedServices: [], seenAtMs: this.#parts.clock.nowMs() },
+      services,
+      instances: [instance],
+      removedInstances: [],
+      removedServices: [],
+      seenAtMs: this.#parts.clock.nowMs(),
     });
   }
 

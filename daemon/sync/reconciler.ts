@@ -41,7 +41,10 @@ export class Reconciler {
     const { known, plans, held, queue, writer, clock, knock, placeOf } = options;
     const again = (): void => plans.touchDoubtful();
     this.#absences = new AbsenceGuard({
-      ...{ known, held, clock, again },
+      known,
+      held,
+      clock,
+      again,
       refused: new RefusedEndpoints(known.view, clock, knock, again, placeOf),
       isOrdered: ({ keyText, unwanted }) =>
         queue.isPending(copyJobKey(keyText, unwanted.copy.instance.instanceId)),

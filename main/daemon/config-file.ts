@@ -4,6 +4,7 @@
 import { randomUUID } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { errorMessage } from '../../proto/error-message.ts';
 import { isErrorCode, SyncerError } from '../../proto/errors.ts';
 import type {
   ApplyConfigResponse,
@@ -162,7 +163,7 @@ export function setConfigAside(file: string, nowMs: number): string {
     ensureConfigFile(file);
     return aside;
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw new SyncerError('settings.unwritable', { file, reason }, cause);
   }
 }

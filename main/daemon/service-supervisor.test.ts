@@ -6,7 +6,9 @@ import type { Look } from './supervisor.ts';
 function supervise(state: ServiceState, look: Look, stop = async (): Promise<void> => undefined) {
   const supervisor = superviseService({
     service: {
-      ...{ name: 'syncer.service', configFile: '', log: '' },
+      name: 'syncer.service',
+      configFile: '',
+      log: '',
       status: async () => ({ registered: true, state }),
       start: async () => undefined,
       stop,

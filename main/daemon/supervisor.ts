@@ -1,5 +1,6 @@
 // Carries out the decisions of the state machine (machine.ts): finds, starts, watches and stops the daemon.
 
+import { errorMessage } from '../../proto/error-message.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { LaunchedDaemon, Launcher } from './launcher.ts';
 import {
@@ -132,7 +133,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       // Somebody has asked it to stop while it was starting.
       if (state.phase === 'stopping') void ports.askToEnd().catch(() => child?.kill());
     } catch (error) {
-      lines.take(`${error instanceof Error ? error.message : String(error)}\n`);
+      lines.take(`${errorMessage(error)}\n`);
       dispatch(
         state.phase === 'stopping' ? { type: 'exited', code: null } : { type: 'not-launched' },
       );

@@ -3,6 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { app, dialog, type BrowserWindow } from 'electron';
+import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DesktopHandlers } from '../../proto/ipc/contract.ts';
@@ -161,7 +162,7 @@ async function write(file: string, content: string | Uint8Array): Promise<void> 
   try {
     await writeFile(file, content, { mode: 0o600 });
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw new SyncerError('settings.unwritable', { file, reason }, cause);
   }
 }
@@ -172,7 +173,7 @@ async function read(file: string): Promise<string> {
     if (bytes.length > largestImportBytes) throw new Error('it is larger than 1 MiB');
     return bytes.toString('utf8');
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw new SyncerError('request.file-unreadable', { file, reason }, cause);
   }
 }

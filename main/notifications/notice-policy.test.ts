@@ -111,7 +111,9 @@ describe('causes', () => {
       },
       Object.entries(texts).map(([code, text]) => ({
         ...condition(code, 'warning'),
-        ...{ subject: 'beijing', sinceMs: nowMs - 180_000, text },
+        subject: 'beijing',
+        sinceMs: nowMs - 180_000,
+        text,
       })),
     );
     const known = {

@@ -4,6 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
 import * as z from 'zod';
+import { errorMessage } from '../../proto/error-message.ts';
 import { decodeText } from '../../proto/decode-text.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { settingsSchema, type Settings } from '../../proto/ipc/settings.ts';
@@ -52,7 +53,7 @@ export async function readPolicy(file: string, isTrusted = isAdministratorFile):
   try {
     entries = readEntries(file);
   } catch (cause) {
-    const [reason = ''] = (cause instanceof Error ? cause.message : String(cause)).split(/:?\n/);
+    const [reason = ''] = errorMessage(cause).split(/:?\n/);
     const problem = new SyncerError('settings.policy-unreadable', { file, reason }, cause);
     return { file, values: {}, updateFeed: 'off', problems: [problem] };
   }

@@ -1,5 +1,6 @@
 // The effective settings: the user's file, overridden by what an administrator fixes.
 
+import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { Settings, SettingsState, settingsPatch } from '../../proto/ipc/settings.ts';
 import type { z } from 'zod';
@@ -46,7 +47,7 @@ export function openSettings({ file, policy = noPolicy, nowMs }: SettingsPlaces)
     try {
       writeSettings(file, document, next);
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
+      const reason = errorMessage(cause);
       throw new SyncerError('settings.unwritable', { file, reason }, cause);
     }
     own = next;

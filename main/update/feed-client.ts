@@ -11,6 +11,7 @@ import {
   type AppUpdater,
   type UpdateInfo,
 } from 'electron-updater';
+import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { restartArguments } from '../command-line.ts';
 import { isSecureUrl, type Feed } from './feed.ts';
@@ -145,6 +146,6 @@ function isChecksumMismatch(error: unknown): boolean {
 
 /** The library's messages go on with headers and a stack trace. */
 function reasonOf(error: unknown): string {
-  const [line = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
+  const [line = ''] = errorMessage(error).split('\n');
   return line.trim().replace(/[.:]$/, '');
 }

@@ -2,6 +2,7 @@
 // It tries gossip first, so that a member receives nothing that it would report as an error.
 
 import { connect } from 'node:net';
+import { errorMessage } from '../error-message.ts';
 import { askGossipAddress } from './gossip-address.ts';
 
 interface Place {
@@ -56,7 +57,7 @@ async function askPort(place: Place): Promise<DirectAnswer> {
     if (answer[3] === 4) return { kind: 'rpc-port' };
     return { kind: answer.toString('latin1').startsWith('HTTP/1') ? 'http' : 'silent' };
   } catch (error) {
-    return { kind: 'unreachable', detail: error instanceof Error ? error.message : String(error) };
+    return { kind: 'unreachable', detail: errorMessage(error) };
   }
 }
 

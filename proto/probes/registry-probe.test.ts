@@ -64,7 +64,9 @@ it('trying an address recognises a ZooKeeper, which does not speak HTTP', async 
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as { port: number };
   expect(await probeRegistry(`127.0.0.1:${port}/folder`)).toMatchObject({
-    ...{ ok: true, found: 'zookeeper', detail: { version: '3.8.0' } },
+    ok: true,
+    found: 'zookeeper',
+    detail: { version: '3.8.0' },
   });
 });
 

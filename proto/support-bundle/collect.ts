@@ -2,6 +2,7 @@
 // server and the desktop program all collect it here. It is never sent anywhere.
 
 import { release } from 'node:os';
+import { errorMessage } from '../error-message.ts';
 import { controlApi } from '../control/api-version.ts';
 import type { ControlClient } from '../control/client.ts';
 import type { BundleFile } from '../ipc/contract.ts';
@@ -63,7 +64,7 @@ async function fileOf(name: string, make: () => unknown): Promise<BundleFile> {
     const content = await make();
     text = typeof content === 'string' ? content : `${JSON.stringify(content, undefined, 2)}\n`;
   } catch (error) {
-    text = `not available: ${error instanceof Error ? error.message : String(error)}\n`;
+    text = `not available: ${errorMessage(error)}\n`;
   }
   const clean = anonymise(text).slice(-largestFileLength);
   return { name, bytes: Buffer.byteLength(clean), text: clean };

@@ -94,7 +94,11 @@
 
   function read({ beforeMs, limit }: { beforeMs: number | undefined; limit: number }) {
     return daemon.activity({
-      ...{ cluster, service, instance: '', action, limit },
+      cluster,
+      service,
+      instance: '',
+      action,
+      limit,
       ...(beforeMs === undefined ? {} : { beforeMs }),
     });
   }

@@ -23,7 +23,11 @@
   const tone: Tone = $derived(!goesOn ? 'good' : incident.kind === 'paused' ? 'paused' : 'warn');
   const decisions = new Resource(() =>
     daemon.activity({
-      ...{ cluster: incident.cluster, service: '', instance: '', action: '', limit: most },
+      cluster: incident.cluster,
+      service: '',
+      instance: '',
+      action: '',
+      limit: most,
       beforeMs: incident.lastMs + 1,
     }),
   );

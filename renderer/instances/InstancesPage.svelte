@@ -42,7 +42,11 @@
   const columns: readonly Column<InstanceRow>[] = $derived([
     { id: 'state', title: t('ui.column.state'), min: 100, grow: 0, cell: stateCell, rank: 2 },
     {
-      ...{ id: 'service', title: t('ui.column.service'), min: 146, grow: 5, cell: serviceCell },
+      id: 'service',
+      title: t('ui.column.service'),
+      min: 146,
+      grow: 5,
+      cell: serviceCell,
       whole: ({ key }: InstanceRow) => `${key?.app ?? ''}/${key?.name ?? ''} ${key?.version ?? ''}`,
     },
     { id: 'endpoint', title: t('ui.column.endpoint'), min: 214, grow: 1, cell: endpointCell },
@@ -56,7 +60,11 @@
       rank: 1,
     },
     {
-      ...{ id: 'host_name', title: t('ui.column.host'), min: 126, grow: 1, cell: hostCell },
+      id: 'host_name',
+      title: t('ui.column.host'),
+      min: 126,
+      grow: 1,
+      cell: hostCell,
       whole: ({ hostName }: InstanceRow) => hostName,
       rank: 5,
     },

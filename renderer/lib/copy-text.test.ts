@@ -17,8 +17,11 @@ it.each([
   vi.stubGlobal('navigator', {});
   vi.stubGlobal('HTMLElement', vi.fn());
   vi.stubGlobal('document', {
-    ...{ activeElement: null, body: { append: vi.fn() }, querySelector: () => null },
-    ...{ createElement: () => field, execCommand: () => isAllowed },
+    activeElement: null,
+    body: { append: vi.fn() },
+    querySelector: () => null,
+    createElement: () => field,
+    execCommand: () => isAllowed,
   });
   await copyText('44DG8-ZR000', createTranslator('en'));
   expect(field.value).toBe('44DG8-ZR000');

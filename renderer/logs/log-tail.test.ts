@@ -13,7 +13,12 @@ it('shows no line twice after the connection was lost', async () => {
   defineRunes();
   const { LogTail } = await import('./log-tail.svelte.ts');
   const line = (timeMs: number): LogLine => ({
-    ...{ timeMs, level: 'info', part: '', message: `at ${timeMs}`, fields: '{}', dropped: 0 },
+    timeMs,
+    level: 'info',
+    part: '',
+    message: `at ${timeMs}`,
+    fields: '{}',
+    dropped: 0,
   });
   /** What the daemon remembers. */
   let remembered = [1, 2, 3];

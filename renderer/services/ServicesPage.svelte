@@ -22,7 +22,11 @@
 
   const columns: readonly Column<ServiceRow>[] = $derived([
     {
-      ...{ id: 'service', title: t('ui.column.service'), min: 170, grow: 3, cell: nameCell },
+      id: 'service',
+      title: t('ui.column.service'),
+      min: 170,
+      grow: 3,
+      cell: nameCell,
       whole: ({ key }: ServiceRow) => key?.name ?? '',
     },
     { id: 'app', title: t('ui.column.app'), min: 72, grow: 1, cell: appCell, rank: 2 },
@@ -44,11 +48,19 @@
       numeric: true,
     },
     {
-      ...{ id: 'foreign', title: t('ui.column.foreign'), min: 70, grow: 0, cell: foreignCell },
+      id: 'foreign',
+      title: t('ui.column.foreign'),
+      min: 70,
+      grow: 0,
+      cell: foreignCell,
       numeric: true,
     },
     {
-      ...{ id: 'clusters', title: t('ui.column.from'), min: 184, grow: 3, cell: fromCell },
+      id: 'clusters',
+      title: t('ui.column.from'),
+      min: 184,
+      grow: 3,
+      cell: fromCell,
       whole: ({ foreignInstances }: ServiceRow) => Object.keys(foreignInstances).join('\n') || '–',
       sortable: false,
       rank: 4,

@@ -65,8 +65,12 @@ async function startSite(cluster: string, settings: object): Promise<TestDaemon>
   await writeFile(config, JSON.stringify(settings));
   const registry = await startRegistry('lab');
   const daemon = await startDaemon({
-    ...{ program, cluster, registries: [registry.url], join: [origin.gossip] },
-    ...{ dataDir: path.join(folder, cluster), flags: ['--config', config] },
+    program,
+    cluster,
+    registries: [registry.url],
+    join: [origin.gossip],
+    dataDir: path.join(folder, cluster),
+    flags: ['--config', config],
   });
   onTestFinished(async () => {
     await daemon.stop();

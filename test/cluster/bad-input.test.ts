@@ -55,7 +55,9 @@ async function start(
   { flags = [], port, registry: at, env }: Wish,
 ): Promise<TestDaemon> {
   const daemon = await startDaemon({
-    ...{ cluster: 'beijing', node, registries: [at ?? registry.url] },
+    cluster: 'beijing',
+    node,
+    registries: [at ?? registry.url],
     // A new one for a second try.
     dataDir: mkdtempSync(path.join(root, `${node}-`)),
     join: running.slice(0, 1).map(({ gossip }) => gossip),

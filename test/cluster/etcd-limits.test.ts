@@ -88,8 +88,12 @@ it('reports that the database is full, and makes room if it is allowed to', asyn
   const asRoot = createEtcdClient({ endpoints: [endpoint], user: 'root', password: 'secret' });
   const upkeepOf = (own: boolean) =>
     startUpkeep({
-      ...{ etcd: asRoot, own, leads: () => false },
-      ...{ clock: systemClock, random: systemRandom, logger: silentLogger },
+      etcd: asRoot,
+      own,
+      leads: () => false,
+      clock: systemClock,
+      random: systemRandom,
+      logger: silentLogger,
     });
   const watching = upkeepOf(false);
   try {

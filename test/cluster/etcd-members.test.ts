@@ -39,7 +39,11 @@ const running = new Map<string, Replica>();
 
 function memberOf(name: string): PoolMember {
   const tags = writeTags({
-    ...{ cluster: 'west', registry: 'r', rpcPort: 1, tls: false, api: 1 },
+    cluster: 'west',
+    registry: 'r',
+    rpcPort: 1,
+    tls: false,
+    api: 1,
     clusterPort: ports.get(name) ?? 0,
   });
   const place = {
@@ -73,7 +77,11 @@ async function start(name: string, version?: string): Promise<Replica> {
     },
   } as unknown as GossipPool;
   const formation = createFormation({
-    ...{ cluster: 'west', node: name, pool, directory, ...parts },
+    cluster: 'west',
+    node: name,
+    pool,
+    directory,
+    ...parts,
     replicas: () => [...alive.keys()].sort().map(memberOf),
     etcd: () => self.client,
     version: async () => version ?? (await findEtcd('etcd')).version,
@@ -82,7 +90,11 @@ async function start(name: string, version?: string): Promise<Replica> {
   await formation.formed();
   const member = await startEtcdMember(
     {
-      ...{ program: () => 'etcd', directory, name, listenHost: '127.0.0.1', token: 'west' },
+      program: () => 'etcd',
+      directory,
+      name,
+      listenHost: '127.0.0.1',
+      token: 'west',
       formed: () => formation.formed(),
       lost: (how) => formation.lost(how),
       failed: (error) => expect(error).toBeUndefined(),
@@ -141,7 +153,8 @@ describe('the etcd of a cluster', () => {
     expect(await names(two.client)).toEqual(['one', 'two']);
     const running = (await findEtcd('etcd')).version;
     await expect(start('three', '3.99.0')).rejects.toMatchObject({
-      ...{ code: 'etcd.apart', parameters: { node: 'three', version: '3.99.0', other: running } },
+      code: 'etcd.apart',
+      parameters: { node: 'three', version: '3.99.0', other: running },
     });
     expect(await names(one.client)).toEqual(['one', 'two']);
     const three = await start('three');

@@ -8,8 +8,13 @@ import { EtcdHeldList } from '../../daemon/store/etcd/held.ts';
 import type { HeldRemoval } from '../../daemon/store/ports.ts';
 
 const waiting: HeldRemoval = {
-  ...{ id: 'copy', cluster: 'beijing', originServiceId: 's', originInstanceId: 'i' },
-  ...{ reason: because('held-settled'), heldSinceMs: 1, decision: 'waiting' },
+  id: 'copy',
+  cluster: 'beijing',
+  originServiceId: 's',
+  originInstanceId: 'i',
+  reason: because('held-settled'),
+  heldSinceMs: 1,
+  decision: 'waiting',
 };
 const kept: HeldRemoval = { ...waiting, decision: 'keep' };
 /** Holds as long as nobody writes this key. */
@@ -25,7 +30,9 @@ beforeEach(() => {
 async function replica(lags: () => boolean = () => false): Promise<EtcdHeldList> {
   const store = { loadHeld: async () => [], putHeld: () => undefined, deleteHeld: () => undefined };
   const list = await EtcdHeldList.open(store, {
-    ...{ clock, random: seededRandom(1), logger: silentLogger },
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
   });
   onTestFinished(() => list.close());
   list.attach(etcd.client(lags));

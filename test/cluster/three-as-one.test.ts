@@ -36,8 +36,12 @@ let far: TestDaemon;
 const startFar = (): Promise<TestDaemon> => {
   const place = farSite.places.get('syncer021')!;
   return startDaemon({
-    ...{ cluster: farSite.cluster, node: 'syncer021', registries: [farSite.registry.url] },
-    ...{ dataDir: place.dataDir, gossipPort: place.gossip, rpcPort: place.rpc },
+    cluster: farSite.cluster,
+    node: 'syncer021',
+    registries: [farSite.registry.url],
+    dataDir: place.dataDir,
+    gossipPort: place.gossip,
+    rpcPort: place.rpc,
     flags: ['--profile', 'local'],
   });
 };
@@ -120,7 +124,9 @@ describe('a site of three', () => {
 
   it('announces a change once', async () => {
     const listener = createInProcessPool(memberSettings('listener', { profile: 'local' }), {
-      ...{ clock: systemClock, random: systemRandom, logger: silentLogger },
+      clock: systemClock,
+      random: systemRandom,
+      logger: silentLogger,
       openTransport: netTransport(systemClock),
     });
     const { applications } = site;

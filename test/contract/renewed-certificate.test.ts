@@ -17,15 +17,19 @@ it('uses a certificate renewed on disk, and names the expired one', async () => 
   const own = authority.issue('server', ['IP:127.0.0.1']);
   const server = createServer(
     {
-      ...{ cert: readFileSync(own.certFile), key: readFileSync(own.keyFile) },
-      ...{ ca: readFileSync(own.caFile), requestCert: true },
+      cert: readFileSync(own.certFile),
+      key: readFileSync(own.keyFile),
+      ca: readFileSync(own.caFile),
+      requestCert: true,
     },
     (_request, response) => response.end('here'),
   );
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { certFile, keyFile, caFile } = authority.issue('client', ['DNS:syncer'], -1);
   const pools = createHttpPools<'any'>({
-    ...{ connections: { any: 1 }, connectTimeoutMs: 5_000, cut: () => undefined },
+    connections: { any: 1 },
+    connectTimeoutMs: 5_000,
+    cut: () => undefined,
     tls: {
       ca: readRenewable(caFile),
       cert: readRenewable(certFile),

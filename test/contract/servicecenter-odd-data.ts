@@ -45,8 +45,11 @@ export function oddData(start: () => Promise<RegistryFixture>): void {
     const { observed } = await begin();
     const hostName = `${'pay-6d5f7c9b8-x2x4z.'.repeat(5)}svc.cluster.local`;
     const service = sampleService({
-      ...{ version: '1.4.40123', name: 'providers:com.acme.订单', environment: 'staging' },
-      ...{ description: 'é'.repeat(300), alias: 'a b' },
+      version: '1.4.40123',
+      name: 'providers:com.acme.订单',
+      environment: 'staging',
+      description: 'é'.repeat(300),
+      alias: 'a b',
     });
     const original = sampleInstance({ hostName, dataCenterInfo: undefined });
     const copied = await copyOver(observed, service, original);
@@ -59,7 +62,9 @@ export function oddData(start: () => Promise<RegistryFixture>): void {
     const other = await copyOver(observed, { ...service, version: '1.4.40124' }, sampleInstance());
     expect(other.ref.serviceId).not.toBe(copied.ref.serviceId);
     expect(value(await observed.driver.ensureService(service, 'west', signal))).toEqual({
-      ...{ serviceId: copied.ref.serviceId, created: false, ours: true },
+      serviceId: copied.ref.serviceId,
+      created: false,
+      ours: true,
     });
   });
 

@@ -33,10 +33,13 @@ const said = async ({ dataDir }: TestDaemon, ...words: string[]): Promise<string
 it('a syncer refuses a site that it has no memory for, both say so, and it follows the others', async () => {
   const large = await startSite(100, { cluster: 'large' });
   await using small = await startGeneratedPeer({
-    ...{ cluster: 'small', services: 1, instancesPerService: 3 },
+    cluster: 'small',
+    services: 1,
+    instancesPerService: 3,
   });
   const daemon = await startSite(0, {
-    ...{ cluster: 'beijing', join: [large.gossip, small.gossip] },
+    cluster: 'beijing',
+    join: [large.gossip, small.gossip],
     env: { NODE_OPTIONS: '--max-old-space-size=64' },
   });
 

@@ -51,8 +51,11 @@ it('a clone takes over only when a person accepts it', { timeout: 600_000 }, asy
     endpoints: [fake],
   });
   const clone = await startDaemon({
-    ...{ cluster: original.cluster, node: original.daemon.node, dataDir },
-    ...{ registries: [registry.url], join: [observer.daemon.gossip] },
+    cluster: original.cluster,
+    node: original.daemon.node,
+    dataDir,
+    registries: [registry.url],
+    join: [observer.daemon.gossip],
   });
   onTestFinished(async () => {
     await clone.stop();

@@ -97,8 +97,11 @@ async function counted(here: Site, there: Site): Promise<object> {
   );
   return {
     figures: {
-      ...{ nativeInstances: natives, exportedInstances: natives },
-      ...{ foreignInstances: copies, leasesKept: copies, held: 0 },
+      nativeInstances: natives,
+      exportedInstances: natives,
+      foreignInstances: copies,
+      leasesKept: copies,
+      held: 0,
     },
     peer: {
       instances: offered.length,
@@ -248,7 +251,9 @@ it(
     const registry = await startRegistry('lab');
     onTestFinished(() => registry.close());
     const far = await startDaemon({
-      ...{ cluster: 'far', registries: [registry.url], flags: ['--config', file] },
+      cluster: 'far',
+      registries: [registry.url],
+      flags: ['--config', file],
       wrap: (command) => ['faketime', '-f', `${clockOffMs / 1_000}s`, ...command],
       env: { FAKETIME_DONT_FAKE_MONOTONIC: '1' },
     });

@@ -34,7 +34,9 @@ it('an alert waits for a busy robot, visibly, over a crash', { timeout: 240_000 
   await writeFile(file, JSON.stringify({ notify: { afterSeconds: 0, receivers } }));
   const start = async (...flags: readonly string[]) => {
     const daemon = await startDaemon({
-      ...{ cluster: 'beijing', registries: [`http://${host}`], dataDir },
+      cluster: 'beijing',
+      registries: [`http://${host}`],
+      dataDir,
       flags: ['--config', file, ...flags],
     });
     onTestFinished(async () => {

@@ -21,8 +21,14 @@ async function startSite(cluster: string, dataDir: string, more: Partial<DaemonO
   const lab = await startLabRegistry({ name: cluster });
   onTestFinished(() => lab.close());
   const options = {
-    ...{ cluster, node: cluster, registries: [lab.url], dataDir, flags: ['--profile', 'local'] },
-    ...{ gossipPort: await freePort(), rpcPort: await freePort(), ...more },
+    cluster,
+    node: cluster,
+    registries: [lab.url],
+    dataDir,
+    flags: ['--profile', 'local'],
+    gossipPort: await freePort(),
+    rpcPort: await freePort(),
+    ...more,
   };
   const site = {
     daemon: await startDaemon(options),

@@ -48,7 +48,12 @@ export async function startImporter(dataDir = newDataDir(), world = setUp()): Pr
   const storage = watchStorage({ store, sharedOrders: undefined, files: [], markers: [], clock });
   const driver = new ModelDriver({ registry, clock, writer: 1, windowMs: 500 });
   const engine = createSyncEngine({
-    ...{ cluster: 'a', driver, store, rules: defaultRules, limits: defaultGuardLimits, ...parts },
+    cluster: 'a',
+    driver,
+    store,
+    rules: defaultRules,
+    limits: defaultGuardLimits,
+    ...parts,
   });
   await engine.start();
   await clock.advanceAsync(35_000);
@@ -63,7 +68,11 @@ export async function startImporter(dataDir = newDataDir(), world = setUp()): Pr
   onTestFinished(() => (stopping ??= stop()));
 
   return {
-    ...{ dataDir, clock, engine, storage, store },
+    dataDir,
+    clock,
+    engine,
+    storage,
+    store,
     stateFile: join(dataDir, 'state.db'),
     async restart(accident, directory = dataDir) {
       await (stopping ??= stop());

@@ -65,7 +65,9 @@ export class Machine {
     this.kill();
     const { clock, dataDir } = this;
     const flags = {
-      ...{ 'cluster-name': this.site, 'data-dir': dataDir, 'bind-addr': '127.0.0.1:1' },
+      'cluster-name': this.site,
+      'data-dir': dataDir,
+      'bind-addr': '127.0.0.1:1',
       ...(this.settings === '' ? {} : { config: join(dirname(dataDir), 'syncer.yaml') }),
     };
     const input = {

@@ -91,7 +91,10 @@ async function createMachine(
       const named = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', hostname];
       const typed = ['--sc-addr', registry.url, '--cluster-name', cluster, '--log-format', 'json'];
       daemon = await startDaemon({
-        ...{ cluster, registries: [], dataDir: home, env: { XDG_STATE_HOME: home } },
+        cluster,
+        registries: [],
+        dataDir: home,
+        env: { XDG_STATE_HOME: home },
         wrap: (command) => host.wrap([...named, ...command.slice(0, 3), ...typed, ...flags]),
       });
     },

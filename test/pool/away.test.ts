@@ -18,7 +18,9 @@ beforeAll(async () => {
   // Daemons that restart by themselves have to be found where they were.
   const ports = await Promise.all(Array.from({ length: 6 }, freePort));
   sites = await startSites('lab', 3, (at) => ({
-    ...{ gossipPort: ports[2 * at] ?? 0, rpcPort: ports[2 * at + 1] ?? 0, join: [] },
+    gossipPort: ports[2 * at] ?? 0,
+    rpcPort: ports[2 * at + 1] ?? 0,
+    join: [],
     flags: ['--profile', 'local'],
   }));
 }, 180_000);

@@ -29,8 +29,12 @@ beforeAll(async () => {
   labs = await Promise.all(names.map((name) => startLabRegistry({ name })));
   options = await Promise.all(
     names.map(async (cluster, at) => ({
-      ...{ cluster, node: cluster, registries: [labs[at]!.url], dataDir: join(directory, cluster) },
-      ...{ gossipPort: await freePort(), rpcPort: await freePort() },
+      cluster,
+      node: cluster,
+      registries: [labs[at]!.url],
+      dataDir: join(directory, cluster),
+      gossipPort: await freePort(),
+      rpcPort: await freePort(),
       flags: ['--profile', 'local'],
     })),
   );

@@ -9,7 +9,9 @@ import { fill, isEqual, newState, payload, startSite, type Site } from './models
 const limitMs = 20_000;
 const truly = (condition: boolean): true | undefined => (condition ? true : undefined);
 const peer = ({ source, address }: Site) => ({
-  ...{ cluster: source.cluster, addresses: [address], tls: false },
+  cluster: source.cluster,
+  addresses: [address],
+  tls: false,
 });
 /** An address where nobody answers, for sites that cannot be reached directly. */
 const nowhere = ['127.0.0.1:1'];
@@ -17,7 +19,8 @@ const nowhere = ['127.0.0.1:1'];
 async function startRelay(name: string): Promise<Site> {
   const relayed = new RelayedExports(systemClock);
   const site: Site = await startSite(newState(name), {
-    ...{ push: 'never', relayed: relayed.of },
+    push: 'never',
+    relayed: relayed.of,
     sinkFor: (cluster) => relayed.keep(site.sink(cluster)),
   });
   return site;

@@ -42,17 +42,26 @@ async function startSites(canaryMs: Record<string, number>): Promise<void> {
     const registry = new ModelRegistry(clock);
     registries[cluster] = registry;
     const engine = createSyncEngine({
-      ...{ cluster, clock, rules: defaultRules, limits: defaultGuardLimits, canaryMs: quietMs },
+      cluster,
+      clock,
+      rules: defaultRules,
+      limits: defaultGuardLimits,
+      canaryMs: quietMs,
       driver: new ModelDriver({ registry, clock, writer: 1, windowMs: 500 }),
       store: new MemoryStore(new MemoryDisk(), clock),
-      ...{ random: seededRandom(1), logger: silentLogger },
+      random: seededRandom(1),
+      logger: silentLogger,
     });
     engines[cluster] = engine;
     await engine.start();
   }
   const application = new Application({
-    ...{ clock, registry: registries.beijing!, site: 0, service },
-    ...{ instanceId: 'instance', endpoint: 'rest://10.0.0.1:80' },
+    clock,
+    registry: registries.beijing!,
+    site: 0,
+    service,
+    instanceId: 'instance',
+    endpoint: 'rest://10.0.0.1:80',
   });
   application.start();
   for (const [from, to] of [
@@ -60,7 +69,10 @@ async function startSites(canaryMs: Record<string, number>): Promise<void> {
     ['shanghai', 'beijing'],
   ] as const) {
     const link = new MemoryLink({
-      ...{ clock, random: seededRandom(2), clockOffsetMs: () => 0, toWallMs: () => clock.nowMs() },
+      clock,
+      random: seededRandom(2),
+      clockOffsetMs: () => 0,
+      toWallMs: () => clock.nowMs(),
       source: () => engines[from]?.exportSource,
       sink: () => engines[to]?.peer(from),
     });
@@ -87,7 +99,13 @@ function shownBy(engine: ReplicaEngine): unknown {
   return {
     status: { ...status, leases: leases.kept },
     peers: peers.map(({ cluster, services, instances, copies, pending, held, differences }) => ({
-      ...{ cluster, services, instances, copies, pending, held, differences },
+      cluster,
+      services,
+      instances,
+      copies,
+      pending,
+      held,
+      differences,
     })),
     services: engine.services().map(({ name }) => name),
     known: [...engine.knownServices()].map(({ name }) => name),

@@ -106,8 +106,12 @@ it.each(seeds)(
           ? { state: 'healthy', reason: '' }
           : { state: 'unknown', reason: 'waiting-for-owners' };
       sink.heartbeat({
-        ...{ position: { epoch: 'e', revision }, health, clockOffsetMs: 0, roundTripMs: 1 },
-        ...{ provenEqual: false, receivedAtMs: clock.nowMs() },
+        position: { epoch: 'e', revision },
+        health,
+        clockOffsetMs: 0,
+        roundTripMs: 1,
+        provenEqual: false,
+        receivedAtMs: clock.nowMs(),
       });
     };
 

@@ -27,7 +27,10 @@ function site() {
     const change = {
       services: [service],
       instances: ids.map((id) => decodeInstance(instanceRecord(0, { instanceId: id }).payload)),
-      ...{ removedInstances: [], removedServices: [], seenAtMs: 1, kept: true },
+      removedInstances: [],
+      removedServices: [],
+      seenAtMs: 1,
+      kept: true,
     };
     view.apply(change);
     const exporter = new Exporter(log, view, rules);

@@ -14,8 +14,14 @@ import { service } from './one-engine.ts';
 /** Returns instances whose ids are also the order of their registration. */
 export const range = (first: number, last: number): Instance[] =>
   Array.from({ length: last - first + 1 }, (_, index) => ({
-    ...{ serviceId: 's', instanceId: String(first + index), endpoints: [], hostName: '' },
-    ...{ status: 'UP', properties: {}, healthCheck: undefined, dataCenterInfo: undefined },
+    serviceId: 's',
+    instanceId: String(first + index),
+    endpoints: [],
+    hostName: '',
+    status: 'UP',
+    properties: {},
+    healthCheck: undefined,
+    dataCenterInfo: undefined,
     version: '',
   }));
 
@@ -24,7 +30,11 @@ export async function startReading(disk: MemoryDisk, more: Partial<SyncEngineOpt
   const clock = new VirtualClock();
   const logger = silentLogger;
   const feed = createSnapshotFeed({
-    ...{ clock, logger, ownersWaitMs: 0, address: () => '', again: () => undefined },
+    clock,
+    logger,
+    ownersWaitMs: 0,
+    address: () => '',
+    again: () => undefined,
   });
   const driver = {
     ...feed,
@@ -34,8 +44,15 @@ export async function startReading(disk: MemoryDisk, more: Partial<SyncEngineOpt
   } as unknown as RegistryDriver;
   const store = new MemoryStore(disk, clock);
   const engine = createSyncEngine({
-    ...{ cluster: 'a', driver, store, clock, logger, random: seededRandom(1) },
-    ...{ rules: defaultRules, limits: defaultGuardLimits, ...more },
+    cluster: 'a',
+    driver,
+    store,
+    clock,
+    logger,
+    random: seededRandom(1),
+    rules: defaultRules,
+    limits: defaultGuardLimits,
+    ...more,
   });
   await engine.start();
   const read = async (instances: readonly Instance[], thenMs: number): Promise<void> => {

@@ -35,9 +35,11 @@ describe('an engine with rules', () => {
     const { steps } = await engine.explain('instance-0');
     expect(steps.find(({ code }) => code === 'import')?.text).toEqual(
       because('import-renamed', {
-        ...{ cluster: 'b', id: 's' },
+        cluster: 'b',
+        id: 's',
         place: 'default/shop-ORDERS 1.0.0',
-        ...{ name: 'shop/orders 1.0.0', rule: name },
+        name: 'shop/orders 1.0.0',
+        rule: name,
       }),
     );
     void engine.stop(0);
@@ -69,7 +71,8 @@ describe('an engine with rules', () => {
     const keep = { kind: 'keep' } as const;
     const rename = { service: '{cluster}-{service}' };
     const rules: Rules = {
-      ...{ ...defaultRules, absence: { kind: 'drop' } },
+      ...defaultRules,
+      absence: { kind: 'drop' },
       import: [{ match: { service: 'orders' }, action: 'include', rename, absence: keep }],
     };
     const { clock, start, snapshot, copies } = setUp(undefined, undefined, rules);

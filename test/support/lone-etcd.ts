@@ -15,14 +15,12 @@ export async function startLoneEtcd(directory: string): Promise<EtcdMember> {
   const peerUrl = `http://127.0.0.1:${await freePort()}`;
   const member = await startEtcdMember(
     {
-      ...{
-        program: () => 'etcd',
-        directory,
-        name: 'alone',
-        listenHost: '127.0.0.1',
-        token: 't',
-        peerUrl,
-      },
+      program: () => 'etcd',
+      directory,
+      name: 'alone',
+      listenHost: '127.0.0.1',
+      token: 't',
+      peerUrl,
       formed: () =>
         Promise.resolve({ initialCluster: [{ name: 'alone', peerUrl }], initialState: 'new' }),
       lost: () => undefined,

@@ -2,6 +2,7 @@
 // 127.0.0.0/8. If the kernel has no random match for iptables, `tc netem` drops those to other hosts.
 
 import { spawnSync } from 'node:child_process';
+import { errorMessage } from '../../proto/error-message.ts';
 import { createNetwork, hostsUnavailable, type Host } from './netns.ts';
 
 type Method = readonly ((percent: number) => readonly string[])[];
@@ -48,7 +49,7 @@ export function lossUnavailable(): string | undefined {
     for (const host of network.hosts) losePackets(host, 1);
     return undefined;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorMessage(error);
   } finally {
     network.close();
   }

@@ -102,8 +102,12 @@ export async function prepareSites(
       const place = site.places.get(node);
       if (place === undefined) throw new Error(`unknown replica ${node}`);
       const daemon = await startDaemon({
-        ...{ cluster: site.cluster, node, registries: [more.registry ?? site.registry.url] },
-        ...{ dataDir: place.dataDir, gossipPort: place.gossip, rpcPort: place.rpc },
+        cluster: site.cluster,
+        node,
+        registries: [more.registry ?? site.registry.url],
+        dataDir: place.dataDir,
+        gossipPort: place.gossip,
+        rpcPort: place.rpc,
         ...(place.host === undefined ? {} : { host: place.host.address, wrap: place.host.wrap }),
         join: more.join ?? [`${first?.host?.address ?? '127.0.0.1'}:${first?.gossip ?? 0}`],
         flags: [

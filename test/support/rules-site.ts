@@ -157,7 +157,10 @@ export class RulesMachine {
     const config = { ...loaded.config, mode };
     const rules = await openRules({ input, loaded, config }, () => undefined);
     const access = createConfigAccess({
-      ...{ input, loaded, rules, onApplied: () => undefined },
+      input,
+      loaded,
+      rules,
+      onApplied: () => undefined,
       copiesAtStake: () => site.copiesAtStake,
     });
     const ignore = (): undefined => undefined;
@@ -165,7 +168,10 @@ export class RulesMachine {
     const orders = await EtcdOrders.open(store, surroundings);
     if (mode === 'cluster') {
       shareRules({
-        ...{ node, orders, rules, ...surroundings },
+        node,
+        orders,
+        rules,
+        ...surroundings,
         replicas: () => [...site.alive],
         single: () => site.single,
         withheld: () => site.withheld,

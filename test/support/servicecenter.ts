@@ -78,7 +78,8 @@ export async function startServiceCenter(
   const { joins } = settings;
   const loginConf = withLogin
     ? {
-        ...{ rbac_enabled: 'true', rbac_rsa_public_key_file: './public.key' },
+        rbac_enabled: 'true',
+        rbac_rsa_public_key_file: './public.key',
         rbac_rsa_private_key_file: './private.key',
       }
     : {};
@@ -125,7 +126,9 @@ export async function startServiceCenter(
     const started = spawn(binary, [], {
       cwd: home,
       env: {
-        ...{ PATH: process.env.PATH, APP_ROOT: home, SSL_ROOT: join(home, 'ssl') },
+        PATH: process.env.PATH,
+        APP_ROOT: home,
+        SSL_ROOT: join(home, 'ssl'),
         ...(withLogin ? { SC_INIT_ROOT_PASSWORD: settings.rootPassword } : {}),
         ...settings.env,
       },

@@ -144,8 +144,12 @@ it('says in place of a list since when the daemon is away, and what to do', asyn
 
 it('does not call a starting daemon one that cannot be reached', async ({ open }) => {
   const process: DaemonProcess = {
-    ...{ state: 'starting', pid: undefined, sinceMs: 0, restarts: 0 },
-    ...{ reason: '', lastLines: [] },
+    state: 'starting',
+    pid: undefined,
+    sinceMs: 0,
+    restarts: 0,
+    reason: '',
+    lastLines: [],
   };
   const { page, visit } = await open('calm', undefined, { process });
   await page.route('**/api/*', (route) => route.abort());

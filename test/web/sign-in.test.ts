@@ -47,8 +47,12 @@ beforeAll(async () => {
   const secretFile = join(folder, 'secret.txt');
   writeFileSync(secretFile, `\uFEFF${clientSecret}\r\n`, 'utf16le');
   settings = {
-    ...{ issuer: provider.issuer, clientId, secret: undefined, secretFile },
-    ...{ ca: files.caFile, claim: 'groups' },
+    issuer: provider.issuer,
+    clientId,
+    secret: undefined,
+    secretFile,
+    ca: files.caFile,
+    claim: 'groups',
     allowed: { administrator: [], operator: ['on-call'], viewer: ['staff'] },
   };
   const backend = fixtureBackend(folder);
@@ -62,7 +66,10 @@ beforeAll(async () => {
     tls: undefined,
     control: control.address,
     version: '9.9.9',
-    ...{ clock: systemClock, logger: silentLogger, people: backend.people, page: folder },
+    clock: systemClock,
+    logger: silentLogger,
+    people: backend.people,
+    page: folder,
     signIn: createSignIn(settings, systemClock),
     onSignIn: (person) => signedIn.push(person),
     publicUrl,
@@ -103,7 +110,9 @@ it('a group gives the role; the page is at the path that people type', async () 
   const session = { ...headers, cookie: cookieOf(answer), origin: publicUrl.origin };
   const me = await post(origin, 'whoAmI', {}, session);
   expect(JSON.parse(me.body)).toEqual({
-    ...{ name: 'alice@example.test', via: 'sign-in', role: 'operator' },
+    name: 'alice@example.test',
+    via: 'sign-in',
+    role: 'operator',
   });
   expect(signedIn).toMatchObject([{ name: 'alice@example.test' }]);
   expect((await post(origin, 'tokens', {}, session)).status).toBe(403);

@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { startLabRegistry } from '../../../daemon/lab/lab.ts';
 import { withoutSettings } from '../environment.ts';
 import { programName, type PackageTarget } from '../target.ts';
@@ -70,7 +71,7 @@ export async function checkCluster(resources: string, target: PackageTarget): Pr
     await crash();
     await until('an etcd survives its daemon', () => !etcds.some(isRunning));
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new Error(`${reason}\n${output.slice(-4_000)}`, { cause: error });
   } finally {
     await crash();

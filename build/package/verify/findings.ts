@@ -1,5 +1,7 @@
 // The result of a check, and how it is reported.
 
+import { errorMessage } from '../../../proto/error-message.ts';
+
 export interface Finding {
   readonly name: string;
   /** What is wrong. */
@@ -19,7 +21,7 @@ export async function findingOf(
     await check();
     return { name };
   } catch (error) {
-    return { name, problem: error instanceof Error ? error.message : String(error) };
+    return { name, problem: errorMessage(error) };
   }
 }
 

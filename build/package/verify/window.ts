@@ -7,6 +7,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { chromium } from 'playwright';
+import { errorMessage } from '../../../proto/error-message.ts';
 import type { Answer, HostBridge } from '../../../proto/ipc/bridge.ts';
 import { withoutSettings, type Environment } from '../environment.ts';
 import { patienceMs, until } from './waiting.ts';
@@ -66,7 +67,7 @@ export async function checkWindow(
     await lookAt(child, profile, version);
   } catch (error) {
     const last = output.join('').split('\n').slice(-20).join('\n');
-    throw new Error(`${error instanceof Error ? error.message : String(error)}\n${last}`, {
+    throw new Error(`${errorMessage(error)}\n${last}`, {
       cause: error,
     });
   } finally {

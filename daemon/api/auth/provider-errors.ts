@@ -2,6 +2,7 @@
 
 import * as oidc from 'openid-client';
 import * as z from 'zod';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 
 /** An error as OAuth 2.0 defines it. */
@@ -53,7 +54,7 @@ export function failure(thrown: unknown, issuer: string): SyncerError {
   }
   const [deepest = thrown] = causesOf(thrown).slice(-1);
   const code = codeOf(deepest);
-  const reason = deepest instanceof Error ? deepest.message : String(deepest);
+  const reason = errorMessage(deepest);
   if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY|ALTNAME|SSL/.test(code)) {
     return new SyncerError('sign-in.certificate', { issuer, reason }, thrown);
   }

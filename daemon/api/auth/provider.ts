@@ -86,7 +86,10 @@ export async function discover(settings: ProviderSettings, clock: Clock): Promis
       }),
     get: (url) =>
       request(url.href, {
-        ...{ method: 'GET', headers: { accept: 'text/html' }, body: undefined, redirect: 'manual' },
+        method: 'GET',
+        headers: { accept: 'text/html' },
+        body: undefined,
+        redirect: 'manual',
         signal: AbortSignal.timeout(timeoutSeconds * 1_000),
       }),
   };

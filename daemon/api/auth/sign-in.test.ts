@@ -7,7 +7,11 @@ import { createSignIn, type SignIn, type SignInSettings } from './sign-in.ts';
 
 const { clientId, secret, redirectUri } = client;
 const base = {
-  ...{ clientId, secret, secretFile: undefined, ca: undefined, claim: 'groups' },
+  clientId,
+  secret,
+  secretFile: undefined,
+  ca: undefined,
+  claim: 'groups',
   allowed: { administrator: ['ops', 'boss@example.test'], operator: [], viewer: [] },
 };
 const ops = { groups: ['ops'] };

@@ -4,6 +4,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { isRole, roles, type Role } from '../../../proto/control/roles.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { renameWithRetry } from '../../../proto/replace-file.ts';
@@ -266,7 +267,7 @@ function readTokens(file: string, clock: Clock, logger: Logger): Kept {
     text = readFileSync(file, 'utf8');
   } catch (thrown) {
     if (thrown instanceof Error && 'code' in thrown && thrown.code === 'ENOENT') return none;
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = errorMessage(thrown);
     throw new SyncerError('store.unreadable', { file, reason }, thrown);
   }
   const kept = keptTokens.safeParse(parsed(text));

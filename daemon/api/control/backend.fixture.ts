@@ -147,7 +147,9 @@ export function fixtureBackend(
       askDriver: undefined,
       etcd: undefined,
       running: {
-        ...{ node: 'bj-1', sync: backend.status, members: backend.members },
+        node: 'bj-1',
+        sync: backend.status,
+        members: backend.members,
         etcd: undefined,
       },
     }),
@@ -261,8 +263,11 @@ function engineOf(
       leftOut: [{ reason: because('excluded', { rule: 'no-lab' }), count: 2 }],
       offers: [
         {
-          ...{ everybody: false, clusters: ['shanghai'], rule: 'for-shanghai' },
-          ...{ services: [instanceRow(1).key], instances: 3 },
+          everybody: false,
+          clusters: ['shanghai'],
+          rule: 'for-shanghai',
+          services: [instanceRow(1).key],
+          instances: 3,
         },
       ],
     }),

@@ -1,5 +1,6 @@
 // Tells the control API whether decisions are on the disk, so that a command reports success only for those that are.
 
+import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { Storage, StorageState } from './ports.ts';
 import { because } from '../../model/reason.ts';
@@ -48,7 +49,7 @@ export function watchStorage(parts: StorageParts): Storage & { stop(): void } {
         throw new SyncerError('store.not-durable', error.parameters, error);
       });
       await sharedOrders?.flush().catch((error: unknown) => {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = errorMessage(error);
         throw new SyncerError('store.not-shared', { reason }, error);
       });
     },

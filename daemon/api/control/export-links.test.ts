@@ -9,8 +9,15 @@ const report = { copies: 7, paused: false, lag: { windowSeconds: 300, samples: 0
 function link(node: string, changes: Partial<LinkStatus> = {}): LinkStatus {
   return {
     ...newFigures(),
-    ...{ direction: 'export', cluster: 'shanghai', node, registryKind: '', via: 'pull' },
-    ...{ address: '', state: 'connected', reason: '', sinceMs: 1 },
+    direction: 'export',
+    cluster: 'shanghai',
+    node,
+    registryKind: '',
+    via: 'pull',
+    address: '',
+    state: 'connected',
+    reason: '',
+    sinceMs: 1,
     ...changes,
   };
 }

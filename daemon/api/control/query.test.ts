@@ -11,8 +11,17 @@ import { instanceRow } from './samples.fixture.ts';
 function backend(from: string, isForSomeSites = false) {
   const { key, instance } = instanceRow(1);
   const service = {
-    ...{ ...key, serviceId: instance.serviceId, description: '', level: '', alias: '', status: '' },
-    ...{ schemas: [], paths: [], properties: {}, tags: {}, framework: undefined },
+    ...key,
+    serviceId: instance.serviceId,
+    description: '',
+    level: '',
+    alias: '',
+    status: '',
+    schemas: [],
+    paths: [],
+    properties: {},
+    tags: {},
+    framework: undefined,
   };
   const instances = Array.from({ length: 40 }, (_, index) => ({
     ...instance,

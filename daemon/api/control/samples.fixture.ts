@@ -11,7 +11,9 @@ export const lag = {
   p50Ms: 84,
   p99Ms: 290,
   worstMs: 310,
-  ...{ p50ErrorMs: 4, p99ErrorMs: 20, worstErrorMs: 30 },
+  p50ErrorMs: 4,
+  p99ErrorMs: 20,
+  worstErrorMs: 30,
   lastSampleMs: startedMs,
 };
 

@@ -3,6 +3,7 @@
 
 import { chmod, lstat, unlink } from 'node:fs/promises';
 import { connect } from 'node:net';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
 import type { ControlAddress, SocketAddress } from '../../../proto/control/address.ts';
@@ -16,7 +17,7 @@ export async function prepareSocket(address: SocketAddress): Promise<void> {
   try {
     makeDirectory(address.directory);
   } catch (cause) {
-    throw unusable(address.directory, cause instanceof Error ? cause.message : String(cause));
+    throw unusable(address.directory, errorMessage(cause));
   }
   await ownDirectory(address.directory);
   if (!(await exists(address.path))) return;

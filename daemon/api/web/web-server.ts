@@ -9,6 +9,7 @@ import {
 } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { FairPlaces } from '../../support/connection-limiter.ts';
 import { listenOn } from '../../support/listen.ts';
@@ -244,7 +245,7 @@ function httpsServer(tls: TlsMaterial): Server {
     });
     return server;
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw new SyncerError('tls.bad-material', { file: 'tls.cert', key: 'tls.key', reason }, cause);
   }
 }

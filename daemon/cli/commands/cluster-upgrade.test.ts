@@ -25,10 +25,14 @@ const log = (): Promise<string> => readFile(join(folder, 'log'), 'utf8');
 const names = ['one', 'two', 'three'];
 const replicas = (): ReplicaRow[] =>
   names.map((node, index) => ({
-    ...{ node, status: 'alive', etcd: 'started' },
+    node,
+    status: 'alive',
+    etcd: 'started',
     // Only the first one is this machine.
     address: index === 0 ? '127.0.0.1:30191' : `[2001:db8::${index + 1}]:30191`,
-    ...{ self: node === 'one', leads: node === leader, version: '0.2.0' },
+    self: node === 'one',
+    leads: node === leader,
+    version: '0.2.0',
   }));
 
 const operations: ClusterOperations = {
@@ -38,7 +42,9 @@ const operations: ClusterOperations = {
     etcd: { state: 'answering', detail: '', version: '3.6.1', members: 3, bytes: 1 },
     encryption: { encrypted: true, reason: 'none', nodes: [] },
     mapping: { state: 'following', detail: '', revision: 12, waiting: 0, unreadable: [] },
-    ...{ trouble: undefined, spare, leaderlessMs: undefined },
+    trouble: undefined,
+    spare,
+    leaderlessMs: undefined,
   }),
   async transferLeader() {
     const from = leader;
@@ -83,9 +89,12 @@ async function upgrade(...argv: string[]): Promise<{ code: number; out: string; 
     error: (text) => (error += text),
     environment: {
       PATH: `${join(folder, 'bin')}${delimiter}${searchPath}`,
-      ...{ LOG: join(folder, 'log'), SYNCER_DATA_DIR: folder },
+      LOG: join(folder, 'log'),
+      SYNCER_DATA_DIR: folder,
     },
-    ...{ isTerminal: false, columns: 80, rows: 24 },
+    isTerminal: false,
+    columns: 80,
+    rows: 24,
     // So that the waiting takes no time.
     clock: { ...systemClock, monotonicMs: () => systemClock.monotonicMs() * 100 },
     interrupt: new AbortController().signal,

@@ -6,6 +6,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { open, type FileHandle } from 'node:fs/promises';
 import { setTimeout } from 'node:timers/promises';
+import { errorMessage } from '../../../proto/error-message.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { asSyncerError, describeError, SyncerError } from '../../../proto/errors.ts';
 import type { ClusterState, Replica } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -112,7 +113,7 @@ async function installer(
     try {
       return file === undefined ? undefined : await open(file);
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
+      const reason = errorMessage(cause);
       throw new SyncerError('request.file-unreadable', { file: file ?? '', reason }, cause);
     }
   };

@@ -21,8 +21,13 @@ let view: ClusterView;
 let refusal: SyncerError | undefined;
 
 const row = (more: Partial<ReplicaRow>): ReplicaRow => ({
-  ...{ node: 'syncer011', address: '10.0.0.10:30191', status: 'alive' },
-  ...{ self: false, leads: false, etcd: 'started', version: '0.2.0' },
+  node: 'syncer011',
+  address: '10.0.0.10:30191',
+  status: 'alive',
+  self: false,
+  leads: false,
+  etcd: 'started',
+  version: '0.2.0',
   ...more,
 });
 
@@ -192,11 +197,12 @@ describe('syncer cluster', () => {
   it('prints the whole state for scripts', async () => {
     const { out } = await run('cluster', 'status', '--json');
     expect(JSON.parse(out)).toMatchObject({
-      ...{ mode: 'cluster', cluster: 'beijing', leader: 'syncer011', epoch: 7 },
-      ...{
-        oneMayFail: true,
-        oneMayFailText: 'One more machine may fail: the others would continue.',
-      },
+      mode: 'cluster',
+      cluster: 'beijing',
+      leader: 'syncer011',
+      epoch: 7,
+      oneMayFail: true,
+      oneMayFailText: 'One more machine may fail: the others would continue.',
       replicas: [{ node: 'syncer011', leads: true, self: true }, {}, { status: 'absent' }],
       etcd: { state: 'answering', members: 3 },
       mapping: { state: 'following', waiting: 0 },

@@ -1,5 +1,6 @@
 // `syncer driver`: creates the project of a new driver, and tests a driver.
 
+import { errorMessage } from '../../../proto/error-message.ts';
 import { exitCodes, SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type { PromiseResult } from '../../driver-kit/conformance/run.ts';
 import { shellWord } from '../../../proto/typed-text.ts';
@@ -150,7 +151,7 @@ function shown(value: unknown): string {
 
 function unusable(name: string, error: unknown): SyncerError {
   if (error instanceof SyncerError) return error;
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = errorMessage(error);
   return new SyncerError(
     'registry.plugin-broken',
     { name, reason, known: driverNames.join(', ') },

@@ -47,7 +47,8 @@ export const notifyCommand: CommandSpec = {
       const text = result.ok
         ? session.say('cli.say.notified', { host, form })
         : session.say('cli.say.not-notified', {
-            ...{ host, form },
+            host,
+            form,
             // The translator has words for the system's code.
             why: result.why === 'timeout' ? 'ETIMEDOUT' : result.why,
           });

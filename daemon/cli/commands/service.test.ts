@@ -13,7 +13,10 @@ async function run(host: Host, line: string, locale: Locale = 'en') {
     out: (text: string) => void (out += text),
     error: () => undefined,
     environment: { SUDO_USER: 'alice' },
-    ...{ isTerminal: false, columns: 120, rows: 24, clock: systemClock },
+    isTerminal: false,
+    columns: 120,
+    rows: 24,
+    clock: systemClock,
     interrupt: new AbortController().signal,
   };
   const parts = { io, say: createTranslator(locale), locale, version: '1' };

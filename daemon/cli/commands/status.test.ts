@@ -19,7 +19,9 @@ it('--watch goes on after a restart of the daemon, and shows no old state in bet
     out: (text) => (out += text),
     error: (text) => (out += text),
     environment: { SYNCER_DATA_DIR: folder, LANG: 'C' },
-    ...{ isTerminal: false, columns: 80, rows: 24 },
+    isTerminal: false,
+    columns: 80,
+    rows: 24,
     clock: systemClock,
     interrupt: interrupt.signal,
   });

@@ -2,6 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { toArray } from '../../../proto/to-array.ts';
 import type { CommandSpec } from '../command.ts';
@@ -36,7 +37,7 @@ export const supportBundleCommand: CommandSpec = {
     try {
       await writeFile(file, zipBundle(files), { mode: 0o600 });
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       throw new SyncerError('bundle.unwritable', { file, reason }, error);
     }
     const names = files.map(({ name }) => name);

@@ -15,7 +15,9 @@ it.each(['en', 'zh-CN'] as const)('fits a terminal of 80×24, and cuts nothing, 
   } as const;
   const steps = Array.from({ length: 40 }, () => ({
     ...step,
-    ...{ from: 'shanghai', to: 'beijing', delayMs: 1_234 },
+    from: 'shanghai',
+    to: 'beijing',
+    delayMs: 1_234,
   }));
   const style = createStyle({ isTerminal: false, environment: {} });
   const say = createTranslator(locale);

@@ -88,7 +88,8 @@ export function summaryOf(steps: readonly StepResult[]): {
 export function summaryText(steps: readonly StepResult[], say: Translate): string {
   const { crossed, medianMs, worstMs } = summaryOf(steps);
   return say('cli.demo.summary', {
-    ...{ crossed, count: steps.length },
+    crossed,
+    count: steps.length,
     median: Math.round(medianMs ?? 0),
     worst: Number.isFinite(worstMs) ? Math.round(worstMs) : '–',
   });

@@ -3,6 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
+import { errorMessage } from '../../../proto/error-message.ts';
 import type { DriverFixture, Lacks } from '../../driver-kit/conformance/fixture.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { locateDriver, type DriverLocation } from '../../registry/plugin/locate.ts';
@@ -50,7 +51,7 @@ function packageFacts(root: string): z.output<typeof packageShape>['syncer'] {
   try {
     return packageShape.parse(JSON.parse(readFileSync(file, 'utf8'))).syncer;
   } catch (thrown) {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = errorMessage(thrown);
     throw new SyncerError('request.file-unreadable', { file, reason }, thrown);
   }
 }
@@ -63,7 +64,7 @@ function locate(path: string, folder: string): DriverLocation {
   try {
     return { wanted: path, url: locateDriver(path, folder).url };
   } catch (thrown) {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = errorMessage(thrown);
     throw new SyncerError('request.file-unreadable', { file: path, reason }, thrown);
   }
 }

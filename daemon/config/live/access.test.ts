@@ -51,7 +51,8 @@ function reopened(sealing?: Sealing, copiesAtStake = () => 0, knowsLosses = () =
     input,
     loaded: loadConfig(input),
     onApplied: (config) => applied.push(config),
-    ...{ copiesAtStake, knowsLosses },
+    copiesAtStake,
+    knowsLosses,
   });
 }
 
@@ -71,7 +72,10 @@ describe('the configuration file', () => {
       const inForce = await openRules({ input, loaded, config: loaded.config! }, () => undefined);
       inForce.started();
       const config = createConfigAccess({
-        ...{ input, loaded, rules: inForce, copiesAtStake },
+        input,
+        loaded,
+        rules: inForce,
+        copiesAtStake,
         onApplied: (after) => applied.push(after),
       });
       const { import: rules, export: exporting } = inForce.config.rules;

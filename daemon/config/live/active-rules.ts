@@ -235,7 +235,10 @@ export class RulesInForce {
       return { ...this.#record, values };
     const { awaited, ...rest } = site;
     const next: SiteRules = {
-      ...{ ...rest, values, revision: site.revision + 1, node: this.#options.node },
+      ...rest,
+      values,
+      revision: site.revision + 1,
+      node: this.#options.node,
       decided: [...new Set([...site.decided, ...keys])],
       ...(awaited && { awaited: isReleased ? { ...awaited, withheld: [] } : awaited }),
     };

@@ -11,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { renameWithRetry } from '../../../proto/replace-file.ts';
 
@@ -34,7 +35,7 @@ export function replaceConfig(file: string, text: string, like: string): void {
     put(unfinished, place);
   } catch (cause) {
     if (statSync(unfinished, { throwIfNoEntry: false })?.isFile() === true) rmSync(unfinished);
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw new SyncerError('settings.unwritable', { file: like, reason }, cause);
   }
 }

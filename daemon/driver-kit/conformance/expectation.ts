@@ -1,6 +1,7 @@
 // The assertions of the suite, which needs no test framework. Missing and `undefined` fields are equal.
 
 import { inspect, isDeepStrictEqual } from 'node:util';
+import { errorMessage } from '../../../proto/error-message.ts';
 
 /** Matches several values. */
 class Pattern {
@@ -78,7 +79,7 @@ export function expect(actual: unknown): Expectation {
           throw new ExpectationError('rejection', rejection.value, 'to be');
         }
         const { error } = rejection;
-        const text = error instanceof Error ? error.message : String(error);
+        const text = errorMessage(error);
         const fits = typeof message === 'string' ? text.includes(message) : message.test(text);
         check(fits, text, 'to say', message);
       },

@@ -201,7 +201,12 @@ describe('the election', () => {
     const resigned = step(campaigning, { type: 'resign' }).state;
     const leader = { node: 'two', epoch: 1, lease: 'l', createdRevision: 2 };
     const won = step(resigned, {
-      ...{ type: 'won', leader, sentMs: 0, earlierUntilMs: 0, ttlMs, isOver: true },
+      type: 'won',
+      leader,
+      sentMs: 0,
+      earlierUntilMs: 0,
+      ttlMs,
+      isOver: true,
     });
     expect(won.effects).toEqual([{ type: 'revoke', lease: 'l' }]);
     expect(won.state.phase).toBe('resigned');

@@ -42,8 +42,10 @@ export class HandOverTimes {
     const nowMs = this.#clock.monotonicMs();
     const since = (ms = nowMs): number => Math.round(ms - steps.sinceMs);
     const handOverMs = {
-      ...{ certain: since(steps.certainMs), free: since(steps.freeMs) },
-      ...{ won: since(), writes: since(Math.max(nowMs, writesFromMs)) },
+      certain: since(steps.certainMs),
+      free: since(steps.freeMs),
+      won: since(),
+      writes: since(Math.max(nowMs, writesFromMs)),
     };
     return { handOverMs };
   }

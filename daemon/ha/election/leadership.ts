@@ -90,7 +90,9 @@ export class Leadership implements Fence {
     this.#times = new HandOverTimes(clock);
     this.#state = following(node);
     this.#key = new LeaderKey({
-      ...{ etcd, clock, logger },
+      etcd,
+      clock,
+      logger,
       seen: (leader, revision) => {
         // Our own key, which is about to be deleted.
         if (!this.leads && leader !== undefined && leader.lease === this.#ending) return;

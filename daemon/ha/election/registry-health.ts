@@ -63,7 +63,8 @@ export function watchRegistryReach(parts: RegistryReachParts, signal: AbortSigna
     const filterNodes = parts.others();
     if (filterNodes.length === 0) return;
     const { responses } = await pool.query(query, new Uint8Array(), {
-      ...{ timeoutMs: queryMs, filterNodes },
+      timeoutMs: queryMs,
+      filterNodes,
     });
     heard.clear();
     for (const { from, payload } of responses) {

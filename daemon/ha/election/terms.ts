@@ -184,7 +184,10 @@ export class Terms {
    */
   async clear({ node, epoch, lease, validityMs, ...key }: LeaderEntry): Promise<boolean> {
     const term: Term = {
-      ...{ node, epoch, lease, clear: true },
+      node,
+      epoch,
+      lease,
+      clear: true,
       ...(validityMs === undefined ? {} : { validityMs }),
     };
     const write = { type: 'put', key: epochKey, value: JSON.stringify(term) } as const;

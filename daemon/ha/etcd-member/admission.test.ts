@@ -9,7 +9,9 @@ const joiner = { name: 'three', peerUrl: 'http://three:1', incarnation: 'a' };
 
 function place(names: readonly string[], scheme = 'http') {
   let members: EtcdMemberEntry[] = names.map((name) => ({
-    ...{ id: `id-${name}`, name, peerUrls: [`${scheme}://${name}:1`] },
+    id: `id-${name}`,
+    name,
+    peerUrls: [`${scheme}://${name}:1`],
   }));
   const values = new Map<string, string>();
   const removed: string[] = [];

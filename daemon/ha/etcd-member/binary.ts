@@ -6,6 +6,7 @@ import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { isSupportedEtcd } from './version.ts';
 
@@ -59,7 +60,7 @@ async function ask(binary: string): Promise<EtcdProgram> {
     const options = { timeout: 30_000, windowsHide: true };
     text = (await promisify(execFile)(binary, ['--version'], options)).stdout;
   } catch (error) {
-    const reason = (error instanceof Error ? error.message : String(error)).split('\n')[0] ?? '';
+    const reason = errorMessage(error).split('\n')[0] ?? '';
     throw missing(binary, reason, error);
   }
   const version = /etcd Version: (\S+)/.exec(text)?.[1] ?? '';

@@ -26,7 +26,9 @@ async function talk(
   let hasLearned = false;
   const [ask] = Object.entries({ asking, answering }).map(([node, { pool, isEncrypted }]) =>
     exchangeMessages({
-      ...{ node, certificates: certificatesOf(pool), logger: silentLogger },
+      node,
+      certificates: certificatesOf(pool),
+      logger: silentLogger,
       pool: {
         answer: (_name: string, handler: Parameters<GossipPool['answer']>[1]) =>
           handlers.set(node, handler),
@@ -73,8 +75,14 @@ describe('a replica with an encrypted etcd', () => {
     const formed = { initialCluster: [], initialState: 'new' };
     writeFileSync(path.join(directory, 'formation.json'), JSON.stringify({ formed, tls: true }));
     const formation = createFormation({
-      ...{ cluster: 'west', node: 'one', directory, replicas: () => [], etcd: () => undefined },
-      ...{ clock: systemClock, random: seededRandom(1), logger: silentLogger },
+      cluster: 'west',
+      node: 'one',
+      directory,
+      replicas: () => [],
+      etcd: () => undefined,
+      clock: systemClock,
+      random: seededRandom(1),
+      logger: silentLogger,
       pool: { answer: () => undefined } as unknown as GossipPool,
       version: async () => '3.5.36',
       signal: AbortSignal.abort(new Error('still waiting at the stop')),

@@ -138,7 +138,11 @@ export function createFormation(options: FormationOptions): Formation {
   };
 
   const ask = exchangeMessages({
-    ...{ node, pool, certificates, answer, logger },
+    node,
+    pool,
+    certificates,
+    answer,
+    logger,
     replicas: options.replicas,
     isEncrypted: () => kept.tls === true,
     learnEncrypted: encrypt,
@@ -162,7 +166,10 @@ export function createFormation(options: FormationOptions): Formation {
   /** Rejects if this version of etcd is incompatible with the others or with our data. */
   const check = async (version: string): Promise<void> => {
     const { areEncrypted } = await checkNeighbours({
-      ...{ node, version, before: kept.version, replicas: options.replicas() },
+      node,
+      version,
+      before: kept.version,
+      replicas: options.replicas(),
       directory: options.directory,
       founders: kept.formed?.initialCluster ?? [],
       tls: certificates?.peerTls,

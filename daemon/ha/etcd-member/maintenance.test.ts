@@ -28,7 +28,11 @@ async function look(leads: boolean, leaderId: string, refuses = '') {
       get: async () => ({ entry: undefined, revision: 1 }),
       members: async () => members,
       status: async () => ({
-        ...{ version: '3.5.36', dbBytes: 1, usedBytes: 1, memberId: '1', leaderId },
+        version: '3.5.36',
+        dbBytes: 1,
+        usedBytes: 1,
+        memberId: '1',
+        leaderId,
       }),
       moveLeader: async (id) => {
         if (id === refuses) throw new Error('it has not caught up');
@@ -38,8 +42,11 @@ async function look(leads: boolean, leaderId: string, refuses = '') {
       isFull: async () => false,
       endFull: async () => undefined,
     },
-    ...{ own: true, leads: () => leads, clock: systemClock },
-    ...{ random: systemRandom, logger: silentLogger },
+    own: true,
+    leads: () => leads,
+    clock: systemClock,
+    random: systemRandom,
+    logger: silentLogger,
   });
   const isDue = leads && leaderId === '1';
   while (upkeep.view.answering === undefined || (isDue && moved.length === 0)) {

@@ -93,8 +93,16 @@ export async function prepareOwnEtcd(options: OwnEtcdOptions): Promise<OwnEtcd> 
 
     async start(pool) {
       const forming = createFormation({
-        ...{ cluster, node, pool, directory, replicas, certificates },
-        ...{ clock, random, logger, signal },
+        cluster,
+        node,
+        pool,
+        directory,
+        replicas,
+        certificates,
+        clock,
+        random,
+        logger,
+        signal,
         etcd: options.client,
         async version() {
           // Another version may have been installed since the last start.
@@ -108,8 +116,12 @@ export async function prepareOwnEtcd(options: OwnEtcdOptions): Promise<OwnEtcd> 
       if (own === undefined) throw new Error('this replica is not in its own pool');
       member = await startEtcdMember(
         {
-          ...{ directory, listenHost: options.listenHost, failed: options.failed },
-          ...{ name: node, peerUrl: peerUrlOf(own, false), token: cluster },
+          directory,
+          listenHost: options.listenHost,
+          failed: options.failed,
+          name: node,
+          peerUrl: peerUrlOf(own, false),
+          token: cluster,
           program: () => program.file,
           tlsFlags: certificates && (() => certificates.prepareStart(program.version)),
           formed: () => forming.formed(),

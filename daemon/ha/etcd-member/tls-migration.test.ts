@@ -3,7 +3,12 @@ import { expect, it } from 'vitest';
 import { nextStep, type ReplicaFacts } from './tls-migration.ts';
 
 const ready = (node: string, more: Partial<ReplicaFacts> = {}): ReplicaFacts => ({
-  ...{ node, lacks: undefined, answers: true, trustsAll: true, isEncrypted: false, ...more },
+  node,
+  lacks: undefined,
+  answers: true,
+  trustsAll: true,
+  isEncrypted: false,
+  ...more,
 });
 
 it.each([

@@ -28,7 +28,9 @@ async function doubt(found: Readonly<Record<string, Pulse>>, isHeard: boolean, i
   const ended: Record<string, number> = {};
   for (const [node, pulse] of Object.entries(found)) {
     const ask = secondSign({
-      ...{ etcd, node, clock },
+      etcd,
+      node,
+      clock,
       ask: () => Promise.resolve(pulse),
       isSilent: () => pulse === 'silent',
       leader: () => ({ node: 'one', epoch: 1, lease, createdRevision: 2 }),

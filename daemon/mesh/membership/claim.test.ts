@@ -35,7 +35,8 @@ function syncer(given: { others: PoolMember[]; sample: string } & Partial<typeof
     },
     registrySample: () => world.sample,
     verdictChanged: () => (world.restarts += 1),
-    ...{ clock, logger: silentLogger },
+    clock,
+    logger: silentLogger,
   });
   claim.start(
     {

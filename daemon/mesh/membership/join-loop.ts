@@ -1,6 +1,7 @@
 // Keeps this member in the pool: tries the join addresses until one answers, again whenever it finds itself alone,
 // and never gives up.
 
+import { errorMessage } from '../../../proto/error-message.ts';
 import { describeError } from '../../../proto/errors.ts';
 import { createTranslator } from '../../../proto/translate.ts';
 import type { GossipPool, JoinFailure, JoinResult } from '../gossip/pool.ts';
@@ -119,7 +120,7 @@ export function createJoinKeeper(
     try {
       return await joiner.join(addresses);
     } catch (error) {
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = errorMessage(error);
       const failures = addresses.map(
         (address) => ({ address, reason: 'unreachable', detail }) as const,
       );

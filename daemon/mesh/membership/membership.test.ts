@@ -19,7 +19,12 @@ const tagsOf = (name: string): SyncerTags => {
   };
 };
 const member = (name: string, status: PoolMember['status']): PoolMember => ({
-  ...{ name, address: '10.0.0.1', port: 2, status, roundTripMs: undefined, sinceMs: 0 },
+  name,
+  address: '10.0.0.1',
+  port: 2,
+  status,
+  roundTripMs: undefined,
+  sinceMs: 0,
   tags: writeTags(tagsOf(name)),
 });
 
@@ -39,12 +44,17 @@ it('publishes no sample of a registry that does not answer: its replicas would s
   let sample = '';
   const membership = createMembership({
     askGossipAddress: async () => undefined,
-    ...{ pool, own: tagsOf('a'), registrySample: () => sample, joinAddresses: [] },
+    pool,
+    own: tagsOf('a'),
+    registrySample: () => sample,
+    joinAddresses: [],
     source: { cluster: 'a', revision: 0, onChange: () => () => undefined } as never,
     connector: { connect: () => undefined, disconnect: () => undefined },
     isLeader: () => true,
     claim,
-    ...{ clock, random: seededRandom(1), logger: silentLogger },
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
   });
   membership.start();
   for (const now of ['', '1.2', '1.2', '', '', '1.2']) {
@@ -70,7 +80,10 @@ it('stays connected to a site that gossip has not heard for a day, but not to on
   const ended: string[] = [];
   const membership = createMembership({
     askGossipAddress: async () => undefined,
-    ...{ pool, own: tagsOf('a'), registrySample: () => '', joinAddresses: [] },
+    pool,
+    own: tagsOf('a'),
+    registrySample: () => '',
+    joinAddresses: [],
     source: { cluster: 'a', revision: 0, onChange: () => () => undefined } as never,
     connector: {
       connect: () => undefined,
@@ -78,7 +91,9 @@ it('stays connected to a site that gossip has not heard for a day, but not to on
     },
     isLeader: () => true,
     claim,
-    ...{ clock: new VirtualClock(), random: seededRandom(1), logger: silentLogger },
+    clock: new VirtualClock(),
+    random: seededRandom(1),
+    logger: silentLogger,
   });
   membership.start();
   members = [

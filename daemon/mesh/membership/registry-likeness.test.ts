@@ -63,7 +63,9 @@ it('two registries with one address and one name are distinguished by their cont
   expect(seen([b], 0, 1_000).conflicts).toEqual([]);
   // A site that is neither of the two distinguishes them, too.
   const [c, d] = ['c', 'd'].map((name, at) => ({
-    ...{ name, cluster: 'y', holds: registry(100 + 50 * at, 120 + 50 * at) },
+    name,
+    cluster: 'y',
+    holds: registry(100 + 50 * at, 120 + 50 * at),
   }));
   if (c === undefined || d === undefined) throw new Error('no two');
   expect(seen([c, d]).conflicts).toMatchObject([{ cluster: 'y', keptMembers: ['c (10.0.0.1:1)'] }]);

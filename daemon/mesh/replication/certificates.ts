@@ -7,6 +7,7 @@ import { Buffer } from 'node:buffer';
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 import { checkServerIdentity, createSecureContext } from 'node:tls';
 import type { SecureContextOptions } from 'node:tls';
+import { errorMessage } from '../../../proto/error-message.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { readPem } from '../../support/pem-file.ts';
@@ -108,7 +109,7 @@ export function watchCertificates(
       server?.replace(next);
       logger.info({ subject: next.subject, validUntil: next.validTo }, 'certificates reloaded');
     } catch (error) {
-      const text = error instanceof Error ? error.message : String(error);
+      const text = errorMessage(error);
       if (text !== trouble) logger.warn({}, `certificates not reloaded: ${text}`);
       trouble = text;
     }
@@ -220,7 +221,7 @@ function read(flag: string, file: string | undefined): Buffer | undefined {
   try {
     return Buffer.from(readPem(file));
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = errorMessage(cause);
     throw new CertificateError(`${flag} '${file}' cannot be read: ${why}`, { cause });
   }
 }

@@ -9,7 +9,10 @@ async function failing() {
   const clock = new VirtualClock();
   const attempts: number[] = [];
   const dialer = new Dialer({
-    ...{ addresses: ['there:1'], clock, random: seededRandom(1), logger: silentLogger },
+    addresses: ['there:1'],
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
     attempt() {
       attempts.push(clock.monotonicMs());
       return Promise.resolve({ code: 'lost', reason: 'refused' });

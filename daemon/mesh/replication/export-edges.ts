@@ -104,12 +104,14 @@ export class ExportEdges {
     const relayed: RelayedStreams<ImporterFrame, ExporterFrame> | undefined =
       relay &&
       new RelayedStreams({
-        ...{ encode: encodeExporterFrame, decode: decodeImporterFrame },
+        encode: encodeExporterFrame,
+        decode: decodeImporterFrame,
         send: (part) => session.relay(part),
         accept: (hello, out) => relay.open(hello, session.peer?.cluster ?? '', out),
       });
     const session: ExporterSession = new ExporterSession({
-      ...{ ...this.#options, relayed },
+      ...this.#options,
+      relayed,
       via,
       figures,
       port: {

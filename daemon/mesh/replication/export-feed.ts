@@ -119,7 +119,10 @@ export class ExportFeed {
     // are sent.
     const records = [...source.records()];
     this.#job = {
-      ...{ kind: 'snapshot', position, records, digests: source.digests() },
+      kind: 'snapshot',
+      position,
+      records,
+      digests: source.digests(),
       healthy: source.health.state === 'healthy',
       startedMs: clock.monotonicMs(),
       next: 0,

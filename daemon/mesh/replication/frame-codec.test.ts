@@ -32,7 +32,10 @@ const offers = fc.constantFrom({}, { offeredTo: ['shanghai', '北京-*'] });
 const record: fc.Arbitrary<ExportRecord> = fc
   .tuple(head, hash, bytes, spread, offers)
   .map(([rest, value, payload, spreadMs, offer]) => ({
-    ...{ ...rest, hash: value, payload, spreadMs },
+    ...rest,
+    hash: value,
+    payload,
+    spreadMs,
     ...offer,
   }));
 const removal: fc.Arbitrary<RemovalRecord> = fc
@@ -113,9 +116,15 @@ const report = fc.record({
   pausedSinceMs: measured,
   refused: fc.boolean(),
   lag: fc.record({
-    ...{ windowSeconds: time, samples: count, lastSampleMs: measured },
-    ...{ p50Ms: measured, p99Ms: measured, worstMs: measured },
-    ...{ p50ErrorMs: measured, p99ErrorMs: measured, worstErrorMs: measured },
+    windowSeconds: time,
+    samples: count,
+    lastSampleMs: measured,
+    p50Ms: measured,
+    p99Ms: measured,
+    worstMs: measured,
+    p50ErrorMs: measured,
+    p99ErrorMs: measured,
+    worstErrorMs: measured,
   }),
 });
 const importerFrame: fc.Arbitrary<ImporterFrame> = fc.oneof(
@@ -146,7 +155,9 @@ const importerFrame: fc.Arbitrary<ImporterFrame> = fc.oneof(
     report: fc.option(report, { nil: undefined }),
     followers: fc.array(
       fc.record({
-        ...{ cluster: name, node: name, provenEqualMs: measured },
+        cluster: name,
+        node: name,
+        provenEqualMs: measured,
         report: fc.option(report, { nil: undefined }),
       }),
       { maxLength: 3 },

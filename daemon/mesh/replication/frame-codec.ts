@@ -291,8 +291,13 @@ const linkStates: readonly LinkState[] = ['connecting', 'connected', 'silent', '
 function healthMessage(health: ExportHealth): HealthMessage {
   const { state, reason, withheld, links = [], unmeasured = [], canary, limited = false } = health;
   return {
-    ...{ healthy: state === 'healthy', reason, withheld, canary, limited },
-    ...{ links: [...links], unmeasured: [...unmeasured] },
+    healthy: state === 'healthy',
+    reason,
+    withheld,
+    canary,
+    limited,
+    links: [...links],
+    unmeasured: [...unmeasured],
   };
 }
 

@@ -176,7 +176,8 @@ export class ImportEdge {
 
   #streamsInside(port: ImporterPort): RelayedStreams<ExporterFrame, ImporterFrame> {
     return new RelayedStreams({
-      ...{ encode: encodeImporterFrame, decode: decodeExporterFrame },
+      encode: encodeImporterFrame,
+      decode: decodeExporterFrame,
       send: (part) => {
         port.send(part);
         return true;

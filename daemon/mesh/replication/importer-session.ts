@@ -2,6 +2,7 @@
 // state of the stream, and passes only verified content to the sink.
 
 import { isDeepStrictEqual } from 'node:util';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { differingBuckets } from '../../model/digest.ts';
 import type { ExportHealth, ImportSink, PeerHeartbeat, Position } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
@@ -122,7 +123,7 @@ export class ImporterSession {
     } catch (error) {
       this.#end({
         code: 'protocol',
-        reason: error instanceof Error ? error.message : String(error),
+        reason: errorMessage(error),
       });
     }
   }

@@ -60,7 +60,8 @@ export class Relay {
     const session = new ExporterSession({
       ...this.#options,
       ...followed,
-      ...{ figures, via: 'pull' },
+      figures,
+      via: 'pull',
       limits: relayedLimits(this.#options.limits),
       streams: () => this.#count,
       admit: () => undefined,

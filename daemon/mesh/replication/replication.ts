@@ -242,7 +242,10 @@ export function createReplication(options: ReplicationOptions): Replication {
     const log = logger.child({ peer: peer.cluster });
     const sink = options.sinkFor(peer.cluster);
     const edge = new ImportEdge({
-      ...{ ...common, cluster, sink, logger },
+      ...common,
+      cluster,
+      sink,
+      logger,
       onUnsure: () => void changeReplica(added),
       onEnded: (end) => relay?.lost(peer.cluster, end),
       followers: () => relay?.followersOf(peer.cluster) ?? [],

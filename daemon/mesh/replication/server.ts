@@ -5,6 +5,7 @@ import type { ServerCredentials, ServerDuplexStream, UntypedHandleCall } from '@
 import type { handleUnaryCall, Metadata } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import { createServer } from 'node:net';
+import { errorMessage } from '../../../proto/error-message.ts';
 import type {
   GossipAddress,
   LookupRequest,
@@ -74,7 +75,7 @@ export async function startReplicationServer(options: ReplicationServerOptions):
       if (options.lookupHeaders !== undefined) call.sendMetadata(options.lookupHeaders());
       callback(null, lookupPage(options.lookup, call.request));
     } catch (error) {
-      const details = error instanceof Error ? error.message : String(error);
+      const details = errorMessage(error);
       callback({ code: status.INVALID_ARGUMENT, details });
     }
   };

@@ -4,7 +4,11 @@
 import { hash } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import { SyncerError } from '../../../proto/errors.ts';
-import type { JoinRequest, JoinResponse, Knowledge } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import type {
+  JoinRequest,
+  JoinResponse,
+  Knowledge,
+} from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../support/stored-file.ts';
 import { writeCode } from './code.ts';
@@ -218,7 +222,11 @@ export class ClosedPool {
     const names = this.roster.sites.flatMap(({ members }) => members.map((one) => one.node));
     const free = names.includes(node) ? freeName(`${node}-${site}`, names) : node;
     const statement = admission(this.#key, {
-      ...{ site, node: free, root: root.bytes, atMs: nowMs, consent: request.consent },
+      site,
+      node: free,
+      root: root.bytes,
+      atMs: nowMs,
+      consent: request.consent,
       invitation: invitation.hash,
     });
     if (this.roster.siteOf(root.id) === undefined) {
@@ -261,7 +269,10 @@ export class ClosedPool {
     const atMs = this.#clock.nowMs();
     const expulsions = roots.map((root) =>
       say<'expel'>(this.#key, {
-        ...{ kind: 'expel', atMs, root, removesCopies },
+        kind: 'expel',
+        atMs,
+        root,
+        removesCopies,
         known: [...this.roster.saidBy(root)],
       }),
     );
@@ -350,7 +361,9 @@ export class ClosedPool {
 
   #text(changes: Partial<PoolContent> = {}): string {
     return poolText({
-      ...{ ...this.#names, site: this.site, founder: this.roster.founder },
+      ...this.#names,
+      site: this.site,
+      founder: this.roster.founder,
       statements: [...this.roster.texts],
       keys: [...this.#keys],
       invitations: [...this.#invitations.kept],

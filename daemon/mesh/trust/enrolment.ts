@@ -41,7 +41,13 @@ export function newPool(
   const keys = [gossipKey === undefined ? newKey(0) : { number: 0, key: gossipKey }];
   const statements = [first, ...closing].map(({ signed }) => signed);
   const content: PoolContent = {
-    ...{ site, node, asked: node, founder: key.id, statements, keys, invitations: [] },
+    site,
+    node,
+    asked: node,
+    founder: key.id,
+    statements,
+    keys,
+    invitations: [],
     neighbours: [...neighbours],
   };
   return { content, key, roster: new Roster(key.id, statements), file: undefined };
@@ -62,9 +68,14 @@ export function enterPool(
   if (roster.siteOf(key.id) !== site || keys.length === 0) throw new SyncerError('invite.unknown');
   const statements = [...roster.texts];
   const content: PoolContent = {
-    ...{ site, asked: node, node: roster.admissionOf(key.id)?.node ?? node },
-    ...{ founder, statements, keys: [...keys] },
-    ...{ invitations: [], neighbours: [...neighbours] },
+    site,
+    asked: node,
+    node: roster.admissionOf(key.id)?.node ?? node,
+    founder,
+    statements,
+    keys: [...keys],
+    invitations: [],
+    neighbours: [...neighbours],
   };
   beginPool(dataDir, content, key);
   return roster.sites.map(({ name }) => name);

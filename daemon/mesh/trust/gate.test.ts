@@ -136,7 +136,9 @@ it('a member is identified by its certificate, and locked out once it is expelle
   const member = new ClosedPool(dataDir, systemClock);
   const ask = (): Promise<unknown> =>
     callPool('exchange', member.knowledge, {
-      ...{ address, credentials: credentialsFor(member, 'beijing'), timeoutMs: 5_000 },
+      address,
+      credentials: credentialsFor(member, 'beijing'),
+      timeoutMs: 5_000,
     });
   await ask();
   const before = pool.keys[0]?.number ?? 0;
@@ -211,7 +213,11 @@ it(
 it('checks no more codes after ten wrong ones from one address', () => {
   const key = makeSiteKey();
   const request = {
-    ...{ secret: Buffer.alloc(8), site: 'y', node: 'y', root: key.root, replica: false },
+    secret: Buffer.alloc(8),
+    site: 'y',
+    node: 'y',
+    root: key.root,
+    replica: false,
     consent: key.sign(consentText('y')),
   };
   const codes: string[] = [];

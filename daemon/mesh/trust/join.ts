@@ -31,7 +31,11 @@ export async function joinPool(
   const { address, root } = await findInviter(invitation, nowMs);
   const { site, node, isReplica: replica } = place;
   const request = {
-    ...{ secret: Buffer.from(invitation.secret), site, node, root: key.root, replica },
+    secret: Buffer.from(invitation.secret),
+    site,
+    node,
+    root: key.root,
+    replica,
     consent: key.sign(consentText(site)),
     nowMs,
   };
@@ -92,13 +96,11 @@ function look(
   const { host, port } = readAddress(address);
   return new Promise((resolve, reject) => {
     const socket = connect({
-      ...{
-        host,
-        port: Number(port),
-        timeout: timeoutMs,
-        ALPNProtocols: ['h2'],
-        minVersion: 'TLSv1.3',
-      },
+      host,
+      port: Number(port),
+      timeout: timeoutMs,
+      ALPNProtocols: ['h2'],
+      minVersion: 'TLSv1.3',
       // The invitation contains the expected root.
       rejectUnauthorized: false,
     });

@@ -4,6 +4,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { StoredFile } from '../../support/stored-file.ts';
 import { Roster } from './roster.ts';
@@ -73,7 +74,7 @@ export function readPool(dataDir: string): StoredPool {
     try {
       return parse(readFileSync(file, 'utf8'));
     } catch (thrown) {
-      const reason = thrown instanceof Error ? thrown.message : String(thrown);
+      const reason = errorMessage(thrown);
       throw new SyncerError('pool.damaged', { file, reason }, thrown);
     }
   };

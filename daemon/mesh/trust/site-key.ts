@@ -58,8 +58,13 @@ function keyOf(privateKey: KeyObject): SiteKey {
   const publicKey = createPublicKey(privateKey);
   const id = idOf(publicKey);
   const root = makeCertificate({
-    ...{ subject: id, issuer: id, publicKey, signer: privateKey, isRoot: true },
-    ...{ begin: new Date('2020-01-01T00:00:00Z'), end: never },
+    subject: id,
+    issuer: id,
+    publicKey,
+    signer: privateKey,
+    isRoot: true,
+    begin: new Date('2020-01-01T00:00:00Z'),
+    end: never,
   });
   return {
     id,
@@ -70,8 +75,13 @@ function keyOf(privateKey: KeyObject): SiteKey {
       const own = generateKeyPairSync('ec', { namedCurve: 'P-256' });
       const endMs = nowMs + lifeMs;
       const certificate = makeCertificate({
-        ...{ subject: 'syncer', issuer: id, publicKey: own.publicKey, signer: privateKey },
-        ...{ begin: new Date(nowMs - clockToleranceMs), end: new Date(endMs), isRoot: false },
+        subject: 'syncer',
+        issuer: id,
+        publicKey: own.publicKey,
+        signer: privateKey,
+        begin: new Date(nowMs - clockToleranceMs),
+        end: new Date(endMs),
+        isRoot: false,
         hosts,
       });
       return {

@@ -13,7 +13,11 @@ const common = { by: rootId, atMs: z.number() };
 const wordsSchema = z.discriminatedUnion('kind', [
   /** The syncer `node` of `site`, with this root, belongs to the pool. */
   z.object({
-    ...{ kind: z.literal('admit'), ...common, site: name, node: name, root: z.base64() },
+    kind: z.literal('admit'),
+    ...common,
+    site: name,
+    node: name,
+    root: z.base64(),
     /** The root's own signature under the name of the site: nobody else can give it another one. */
     consent: z.string().max(200),
     /** The hash of the invitation, from which an inviter that was restored from a backup learns that it is used. */

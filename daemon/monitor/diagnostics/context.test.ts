@@ -17,7 +17,9 @@ it.each([
       'sc-addr': 'http://127.0.0.1:30100',
       'data-dir': join(tmpdir(), 'syncer-checked-nowhere'),
     },
-    ...{ environment: {}, readFile: () => '', machine: thisMachine({}) },
+    environment: {},
+    readFile: () => '',
+    machine: thisMachine({}),
   });
   const context = checkContextOf(config!, systemClock, undefined, set);
   expect([context.bind.host, context.rpc.host]).toEqual([host, host]);

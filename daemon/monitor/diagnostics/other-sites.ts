@@ -1,5 +1,6 @@
 // The other sites that the self-checks try, with and without a running daemon.
 
+import { errorMessage } from '../../../proto/error-message.ts';
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Config } from '../../config/schema.ts';
 import { splitAddress } from './addresses.ts';
@@ -141,7 +142,7 @@ function rpcProbe(credentials: Credentials, clock: Clock): SiteProbes['rpc'] {
       );
     } catch (error) {
       // Our own certificate is unusable.
-      return { kind: 'refused', detail: error instanceof Error ? error.message : String(error) };
+      return { kind: 'refused', detail: errorMessage(error) };
     }
   };
 }

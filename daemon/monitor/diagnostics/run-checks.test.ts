@@ -208,7 +208,9 @@ describe('the self-checks', () => {
       return { place: 'http://127.0.0.1:2379', own: false, probe };
     };
     const missing = new SyncerError('etcd.missing', {
-      ...{ binary: 'etcd', reason: 'ENOENT', command: 'none' },
+      binary: 'etcd',
+      reason: 'ENOENT',
+      command: 'none',
     });
     const refused = await check('etcd', { etcd: of(() => Promise.reject(missing)) });
     expect(refused.text.key).toBe('errors.etcd.missing.text');

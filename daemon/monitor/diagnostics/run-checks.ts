@@ -1,5 +1,6 @@
 // Runs the self-checks in parallel, and yields each result as it arrives.
 
+import { errorMessage } from '../../../proto/error-message.ts';
 import { textOf } from '../../../proto/health.ts';
 import { isPeerCheck, peersCheckId } from '../../../proto/checks.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
@@ -105,7 +106,7 @@ async function runOne(
   try {
     return { id: check.id, ...(await check.run(context, signal)), durationMs: durationMs() };
   } catch (thrown) {
-    const detail = thrown instanceof Error ? thrown.message : String(thrown);
+    const detail = errorMessage(thrown);
     return {
       id: check.id,
       status: 'fail',

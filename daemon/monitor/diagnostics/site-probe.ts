@@ -109,7 +109,8 @@ async function probeSyncer(
     ),
   ]);
   const failed = (kind: Trouble, detail = ''): SyncerFinding => ({
-    ...{ answers: false, clock: undefined },
+    answers: false,
+    clock: undefined,
     troubles: [{ kind, values: { address, detail } }, ...gossipTrouble],
   });
   if (answer.kind === 'unreachable') return failed('unreachable', answer.detail);

@@ -30,12 +30,19 @@ export function found(
   return {
     key: key(more.key),
     instance: {
-      ...{ serviceId: 's', instanceId: 'i', hostName: 'host', properties: {}, version: '' },
-      ...{ healthCheck: undefined, dataCenterInfo: undefined },
+      serviceId: 's',
+      instanceId: 'i',
+      hostName: 'host',
+      properties: {},
+      version: '',
+      healthCheck: undefined,
+      dataCenterInfo: undefined,
       status: more.status ?? 'UP',
       endpoints: [more.endpoint ?? 'rest://10.0.0.7:8080'],
     },
-    ...{ originCluster, originServiceId: 's', originInstanceId: 'o' },
+    originCluster,
+    originServiceId: 's',
+    originInstanceId: 'o',
     state,
     stateReason: more.reason,
     unreachable: more.unreachable,
@@ -49,8 +56,14 @@ export function known(cluster: string, more: Partial<KnownService> = {}): KnownS
 
 export function site(cluster: string, more: Partial<Site> = {}): Site {
   return {
-    ...{ cluster, link: 'connected', linkReason: '', sinceMs: minutesAgo(90) },
-    ...{ lastHeardMs: nowMs, paused: false, isWhole: true, keepsBack: false },
+    cluster,
+    link: 'connected',
+    linkReason: '',
+    sinceMs: minutesAgo(90),
+    lastHeardMs: nowMs,
+    paused: false,
+    isWhole: true,
+    keepsBack: false,
     ...more,
   };
 }
@@ -64,8 +77,12 @@ export function decided(reason: Reason): Facts['decisions'][number] {
 
 export function registry(more: Partial<Facts['registry']> = {}): Facts['registry'] {
   return {
-    ...{ address: 'http://10.0.0.1:30100', condition: { state: 'answering' } },
-    ...{ sinceMs: minutesAgo(2), ignoresCase: false, unreadable: [], unreachable: [] },
+    address: 'http://10.0.0.1:30100',
+    condition: { state: 'answering' },
+    sinceMs: minutesAgo(2),
+    ignoresCase: false,
+    unreadable: [],
+    unreachable: [],
     ...more,
   };
 }
@@ -75,9 +92,15 @@ export function factsOf(asked: string, more: Partial<Facts> = {}): Facts {
     question: readQuestion(asked),
     cluster: 'beijing',
     registry: registry(),
-    ...{ withdrawn: false, pausedAll: false, pausedThere: [], refusedThere: [], waiting: 3 },
+    withdrawn: false,
+    pausedAll: false,
+    pausedThere: [],
+    refusedThere: [],
+    waiting: 3,
     sites: [site('shanghai')],
-    ...{ instances: [], services: [], decisions: [] },
+    instances: [],
+    services: [],
+    decisions: [],
     ...more,
   };
 }

@@ -114,7 +114,8 @@ const situations: readonly Situation[] = [
     'payments',
     {
       instances: [found('shanghai', 'pending', { reason: because('not-written') })],
-      ...{ sites: [site('shanghai', { paused: true })], pausedAll: true },
+      sites: [site('shanghai', { paused: true })],
+      pausedAll: true,
     },
     'Synchronisation with shanghai is paused, so shop/payments 1.0.0 does not arrive.',
     'syncer resume',

@@ -319,7 +319,8 @@ describe('certificates', () => {
       {
         certificates: [
           {
-            ...{ key: 'tls.cert', file: '/etc/syncer/own.pem' },
+            key: 'tls.cert',
+            file: '/etc/syncer/own.pem',
             beginMs: nowMs - (life - days) * dayMs,
             endMs: nowMs + days * dayMs,
           },

@@ -88,7 +88,9 @@ it.each([
 it('gives each receiver its own format, secret and headers, or the defaults', async () => {
   const { host, received } = await receiverWith(200, '{}');
   const sent = await send({
-    ...{ urls: [`http://${host}/a`], form: 'feishu', secret: 'shared' },
+    urls: [`http://${host}/a`],
+    form: 'feishu',
+    secret: 'shared',
     receivers: [
       { url: `http://${host}/b`, secret: 'own' },
       { url: `http://${host}/c`, form: 'alertmanager', headers: { 'X-Scope-OrgID': 'ops' } },

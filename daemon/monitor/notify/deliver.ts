@@ -38,7 +38,10 @@ async function post(
     if (url.startsWith('https:')) trustSystemAuthorities();
     agent ??= internetAgent({ connect: { timeout: timeoutMs } });
     const response = await request(url, {
-      ...{ method: 'POST', headers: { ...headers, ...receiver.headers }, body, dispatcher: agent },
+      method: 'POST',
+      headers: { ...headers, ...receiver.headers },
+      body,
+      dispatcher: agent,
       signal: signal === undefined ? limit : AbortSignal.any([signal, limit]),
     });
     const result = judge(receiver.form, response.statusCode, await beginningOf(response.body));

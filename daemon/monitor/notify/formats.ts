@@ -172,14 +172,19 @@ function incidentOf(matter: Matter, sender: Sender, nowMs: number): string | und
 
 function plainOf({ begun, over, standing }: Bulletin, sender: Sender, nowMs: number): unknown {
   const plain = (matter: Matter) => ({
-    ...{ code: matter.code, severity: matter.severity },
-    ...{ subject: matter.subject, sinceMs: matter.sinceMs },
+    code: matter.code,
+    severity: matter.severity,
+    subject: matter.subject,
+    sinceMs: matter.sinceMs,
     text: renderText(matter.text, sender.say, nowMs),
     remedy: renderText(matter.remedy, sender.say, nowMs),
     incident: incidentOf(matter, sender, nowMs),
   });
   return {
-    ...{ version: 1, timeMs: nowMs, cluster: sender.cluster, node: sender.node },
+    version: 1,
+    timeMs: nowMs,
+    cluster: sender.cluster,
+    node: sender.node,
     syncer: sender.version,
     begun: begun.map(plain),
     over: over.map(plain),
@@ -222,7 +227,8 @@ function card(title: string, text: string): unknown {
     contentType: 'application/vnd.microsoft.card.adaptive',
     content: {
       $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
-      ...{ type: 'AdaptiveCard', version: '1.4' },
+      type: 'AdaptiveCard',
+      version: '1.4',
       body: [run(title, 'Bolder'), ...lines],
     },
   };

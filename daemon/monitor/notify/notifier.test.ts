@@ -19,7 +19,8 @@ const refused: Delivery = { ok: false, why: '310000 sign not match', retry: fals
 
 const silent = (subject: string): Matter =>
   condition('peer-silent', {
-    ...{ subject, sinceMs: 0 },
+    subject,
+    sinceMs: 0,
     values: { fate: 'kept', count: 3, left: '', detail: 'none' },
   });
 
@@ -49,7 +50,11 @@ class Site {
     const notifier: Notifier = startNotifier(
       { urls, form: 'auto', language: 'en', afterSeconds: 10 },
       {
-        ...{ cluster: 'beijing', node, version: '1', clock, logger: silentLogger },
+        cluster: 'beijing',
+        node,
+        version: '1',
+        clock,
+        logger: silentLogger,
         random: seededRandom(1),
         file: join(this.folder, node),
         conditions: () => [

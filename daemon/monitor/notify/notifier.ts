@@ -105,7 +105,9 @@ export function startNotifier(settings: NotifySettings, parts: NotifierParts): N
     (receiver) => new Channel(receiver, { send, maySend: speaks, onDone, clock, random, logger }),
   );
   const standing = (): Bulletin => ({
-    ...{ begun: [], over: [], standing: bulletins.told },
+    begun: [],
+    over: [],
+    standing: bulletins.told,
     atMs: clock.nowMs(),
   });
   for (const channel of kept.waiting === undefined ? [] : channels) {
@@ -172,7 +174,10 @@ export async function sendTest(
 ): Promise<readonly { readonly receiver: Receiver; readonly result: Delivery }[]> {
   const send = senderOf(settings, { ...parts, incident: () => [] });
   const test: Matter = {
-    ...{ code: 'held-removals', severity: 'info', subject: 'test', sinceMs: undefined },
+    code: 'held-removals',
+    severity: 'info',
+    subject: 'test',
+    sinceMs: undefined,
     text: { key: 'notify.test', arguments: [] },
     remedy: { key: 'notify.test-remedy', arguments: [] },
   };

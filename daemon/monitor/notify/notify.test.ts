@@ -78,7 +78,10 @@ describe('bulletins', () => {
 
 describe('forms', () => {
   const sender = {
-    ...{ cluster: 'beijing', node: 'bj-1', version: '1', say: createTranslator('en') },
+    cluster: 'beijing',
+    node: 'bj-1',
+    version: '1',
+    say: createTranslator('en'),
     secret: 'shh',
     incident: () => [],
   };
@@ -211,10 +214,16 @@ describe('the notifier', () => {
     const notifier = startNotifier(
       {
         urls: [`http://127.0.0.1:${port}/hook`],
-        ...{ form: 'auto', language: 'en', afterSeconds: 10 },
+        form: 'auto',
+        language: 'en',
+        afterSeconds: 10,
       },
       {
-        ...{ cluster: 'beijing', node: 'bj-1', version: '1', clock, random: systemRandom },
+        cluster: 'beijing',
+        node: 'bj-1',
+        version: '1',
+        clock,
+        random: systemRandom,
         file: join(directory, 'notified.json'),
         conditions: () => [silent('shanghai')],
         incident: () => [],

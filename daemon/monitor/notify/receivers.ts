@@ -87,7 +87,11 @@ function receiverOf(
     .filter((text) => text !== '')
     .sort((a, b) => b.length - a.length);
   return {
-    ...{ key, host: url.host, url: url.href, secret, headers },
+    key,
+    host: url.host,
+    url: url.href,
+    secret,
+    headers,
     form: form === 'auto' ? formOf(url.href) : form,
     secrets: [...new Set(secrets)],
   };

@@ -32,7 +32,11 @@ function logTo(settings: Partial<LogSettings>): {
   const ring = new LogRing();
   const output = { isTTY: false, write: (text: string) => lines.push(text) };
   const logger = createLogger({
-    ...{ level: 'info', format: 'auto', output, ring, secrets: [] },
+    level: 'info',
+    format: 'auto',
+    output,
+    ring,
+    secrets: [],
     ...settings,
   });
   return { lines, ring, logger };
@@ -43,7 +47,10 @@ describe('the log', () => {
     const { lines, logger } = logTo({});
     logger.child({ part: 'gossip' }).warn({ member: 'b' }, 'a member is gone');
     expect(JSON.parse(lines[0] ?? '')).toMatchObject({
-      ...{ level: 'warn', part: 'gossip', member: 'b', msg: 'a member is gone' },
+      level: 'warn',
+      part: 'gossip',
+      member: 'b',
+      msg: 'a member is gone',
     });
   });
 
@@ -83,7 +90,11 @@ describe('the log', () => {
 
 describe('the ring', () => {
   const entry = (level: LogEntry['level'], message: string): LogEntry => ({
-    ...{ timeMs: 0, level, part: '', message, fields: {} },
+    timeMs: 0,
+    level,
+    part: '',
+    message,
+    fields: {},
   });
 
   it('keeps errors through a flood of others, in order', () => {

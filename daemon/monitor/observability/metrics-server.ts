@@ -2,6 +2,7 @@
 
 import { createServer } from 'node:http';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { FairPlaces } from '../../support/connection-limiter.ts';
 import { listenOn } from '../../support/listen.ts';
 
@@ -80,6 +81,6 @@ async function answer(
         send(404, plain, '/metrics, /healthz, /readyz\n');
     }
   } catch (thrown) {
-    send(500, plain, `${thrown instanceof Error ? thrown.message : String(thrown)}\n`);
+    send(500, plain, `${errorMessage(thrown)}\n`);
   }
 }

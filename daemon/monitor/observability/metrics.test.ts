@@ -8,33 +8,69 @@ import { condition } from '../health/condition.ts';
 import { createMetrics } from './metrics.ts';
 
 const status: SyncStatus = {
-  ...{ cluster: 'east', role: 'leader', conditionSinceMs: 0, pausedAll: false },
+  cluster: 'east',
+  role: 'leader',
+  conditionSinceMs: 0,
+  pausedAll: false,
   registry: {
-    ...{ kind: 'servicecenter', address: 'http://a:1', version: '1', findings: {} },
-    ...{ roundMs: 12, intervalMs: 120 },
+    kind: 'servicecenter',
+    address: 'http://a:1',
+    version: '1',
+    findings: {},
+    roundMs: 12,
+    intervalMs: 120,
   },
   condition: { state: 'unknown', reason: 'unreachable', detail: 'refused' },
-  ...{ nativeServices: 1, nativeInstances: 2, foreignServices: 3, foreignInstances: 4 },
-  ...{ exportedServices: 1, exportedInstances: 2, exportEpoch: 'e', exportRevision: 9 },
+  nativeServices: 1,
+  nativeInstances: 2,
+  foreignServices: 3,
+  foreignInstances: 4,
+  exportedServices: 1,
+  exportedInstances: 2,
+  exportEpoch: 'e',
+  exportRevision: 9,
   queue: { waiting: 5, inFlight: 1, writesPerSecond: 2.5, etaMs: undefined },
   leases: { kept: 4, inTimeShare: undefined, lastRoundMs: undefined },
   peers: [
     {
-      ...{ cluster: 'west "1"', link: 'connected', linkReason: '', sinceMs: 0, lastHeardMs: 2000 },
-      ...{ originHealth: 'healthy', originReason: '', provenEqualMs: undefined },
-      ...{ clockOffsetMs: -3, roundTripMs: 1, services: 6, instances: 7, copies: 7, pending: 0 },
-      ...{ held: 0, expiresAtMs: undefined, paused: false },
+      cluster: 'west "1"',
+      link: 'connected',
+      linkReason: '',
+      sinceMs: 0,
+      lastHeardMs: 2000,
+      originHealth: 'healthy',
+      originReason: '',
+      provenEqualMs: undefined,
+      clockOffsetMs: -3,
+      roundTripMs: 1,
+      services: 6,
+      instances: 7,
+      copies: 7,
+      pending: 0,
+      held: 0,
+      expiresAtMs: undefined,
+      paused: false,
       lag: {
-        ...{ windowSeconds: 300, samples: 9, p50Ms: 80, p99Ms: undefined, worstMs: 300 },
+        windowSeconds: 300,
+        samples: 9,
+        p50Ms: 80,
+        p99Ms: undefined,
+        worstMs: 300,
         lastSampleMs: 1,
       },
     },
   ],
-  ...{ conflicts: 0, storeTrouble: undefined },
+  conflicts: 0,
+  storeTrouble: undefined,
 };
 
 const member = (name: string, memberStatus: 'alive' | 'failed') => ({
-  ...{ name, address: '10.0.0.1', port: 1, status: memberStatus, tags: {}, sinceMs: 0 },
+  name,
+  address: '10.0.0.1',
+  port: 1,
+  status: memberStatus,
+  tags: {},
+  sinceMs: 0,
   roundTripMs: undefined,
 });
 
@@ -68,7 +104,9 @@ describe('metrics', () => {
   it('omit what was measured on a broken link, because it is outdated', async () => {
     const peers = status.peers.map((peer) => ({ ...peer, link: 'silent' as const }));
     const broken = createMetrics({
-      ...{ version: '1', members: () => [], conditions: () => [] },
+      version: '1',
+      members: () => [],
+      conditions: () => [],
       status: () => ({ ...status, peers }),
     });
     expect(await broken.metrics()).not.toMatch(
@@ -92,7 +130,9 @@ describe('the metrics server', () => {
 
   async function serve(ready: boolean, port = 0): Promise<MetricsServer> {
     const server = await serveMetrics({
-      ...{ host: '127.0.0.1', port, metrics },
+      host: '127.0.0.1',
+      port,
+      metrics,
       readiness: () => ({ ready, reason: 'the registry was not read yet' }),
     });
     servers.push(server);

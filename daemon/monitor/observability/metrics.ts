@@ -28,7 +28,10 @@ export function createMetrics(source: MetricsSource): Registry {
     read: (set: (value: number | undefined, labels?: Labels) => void) => void,
   ): void => {
     new Gauge({
-      ...{ name: `syncer_${name}`, help, labelNames: [...labelNames], registers: [registry] },
+      name: `syncer_${name}`,
+      help,
+      labelNames: [...labelNames],
+      registers: [registry],
       collect() {
         this.reset();
         // Without labels, a reset gauge would report 0.

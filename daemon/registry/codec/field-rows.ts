@@ -39,7 +39,9 @@ export function serviceRowsOf(
 ): FieldRows['serviceRows'] {
   return [
     ...(['domain', 'project', 'environment', 'app', 'name', 'version'] as const).map((field) => ({
-      ...{ field, survival: 'exact' as const, where: key },
+      field,
+      survival: 'exact' as const,
+      where: key,
     })),
     { field: 'serviceId', survival: 'registry', where: `written from ${identity}` },
     ...serviceContentFields.map((field) => ({ field, ...content })),

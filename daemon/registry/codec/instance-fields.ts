@@ -40,7 +40,9 @@ export function healthOfLease(renewalSeconds: number, leaseSeconds: number): Hea
   const times = leaseSeconds / renewalSeconds - 1;
   const isWhole = Number.isInteger(times) && times >= 0;
   return {
-    ...{ mode: 'push', port: 0, url: '' },
+    mode: 'push',
+    port: 0,
+    url: '',
     interval: isWhole ? renewalSeconds : leaseSeconds,
     times: isWhole ? times : 0,
   };

@@ -92,8 +92,12 @@ export function signOf(origin: string): Promise<'answers' | 'gone' | 'silent'> {
     // `OPTIONS *` needs no rights. The certificate does not matter, because nothing secret is sent and no content is
     // read.
     const options: RequestOptions & { rejectUnauthorized: boolean } = {
-      ...{ method: 'OPTIONS', path: '*', hostname: hostname.replace(/^\[|\]$/g, ''), port },
-      ...{ agent: false, rejectUnauthorized: false },
+      method: 'OPTIONS',
+      path: '*',
+      hostname: hostname.replace(/^\[|\]$/g, ''),
+      port,
+      agent: false,
+      rejectUnauthorized: false,
     };
     const request = (protocol === 'https:' ? requestTls : requestPlain)(options);
     const tell = (sign: 'answers' | 'gone' | 'silent'): void => {

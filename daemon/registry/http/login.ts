@@ -122,8 +122,10 @@ export class LoginKeeper {
     }
     const login = { kind: 'token', value: given.token } as const;
     this.#held = {
-      ...{ login, sinceMs: nowMs },
-      ...{ renewAtMs: nowMs + given.renewMs, endsMs: nowMs + given.lastsMs },
+      login,
+      sinceMs: nowMs,
+      renewAtMs: nowMs + given.renewMs,
+      endsMs: nowMs + given.lastsMs,
     };
     return login;
   }

@@ -17,7 +17,9 @@ async function withOneLeft() {
   await once(server, 'listening');
   const cuts: string[] = [];
   const pools = createHttpPools<'read' | 'write'>({
-    ...{ connections: { read: 2, write: 1 }, connectTimeoutMs: 10_000, tls: undefined },
+    connections: { read: 2, write: 1 },
+    connectTimeoutMs: 10_000,
+    tls: undefined,
     cut: (_origin, detail) => cuts.push(detail),
   });
   onTestFinished(async () => {

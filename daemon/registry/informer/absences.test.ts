@@ -26,7 +26,10 @@ function scene(names: readonly string[]) {
     absences.noteLost(open, 'absent', { nowMs, lastWholeMs });
     const calm = { empty: listed.size === 0, lastEmptyMs: undefined, nodesDiffer: false };
     const { gone, matured } = absences.judge(() => ({
-      ...{ ...calm, totalsAgree: true, nowMs, continuity },
+      ...calm,
+      totalsAgree: true,
+      nowMs,
+      continuity,
       ...around,
     }));
     for (const { entry } of gone) {

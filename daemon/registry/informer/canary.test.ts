@@ -20,8 +20,15 @@ const canaryService = {
   properties: stampService({}, 'b'),
 };
 const native = (id: number): Instance => ({
-  ...{ serviceId: 's', instanceId: `i${id}`, endpoints: [], hostName: '', status: 'UP' },
-  ...{ properties: {}, healthCheck: undefined, dataCenterInfo: undefined, version: '' },
+  serviceId: 's',
+  instanceId: `i${id}`,
+  endpoints: [],
+  hostName: '',
+  status: 'UP',
+  properties: {},
+  healthCheck: undefined,
+  dataCenterInfo: undefined,
+  version: '',
 });
 const natives = (count: number): Instance[] => Array.from({ length: count }, (_, id) => native(id));
 const canaries = ['b', 'c', 'd'].map((originCluster) => {
@@ -35,8 +42,11 @@ describe('a feed of complete readings', () => {
     const clock = new VirtualClock();
     const seen = { changes: [] as RegistryChange[], conditions: [] as RegistryCondition[] };
     const feed = createSnapshotFeed({
-      ...{ clock, logger: silentLogger, ownersWaitMs: 60_000 },
-      ...{ address: () => '', again: () => undefined },
+      clock,
+      logger: silentLogger,
+      ownersWaitMs: 60_000,
+      address: () => '',
+      again: () => undefined,
     });
     feed.start(
       {
@@ -50,7 +60,8 @@ describe('a feed of complete readings', () => {
       for (let round = 0; round < 3; round += 1) {
         clock.advance(500);
         feed.seen({
-          ...{ services, instances: [...instances, ...canaries] },
+          services,
+          instances: [...instances, ...canaries],
           registered: ({ instanceId }) => `@${/\d+/.exec(instanceId)?.[0] ?? 99}`,
         });
       }
@@ -98,8 +109,13 @@ it('a view of instances neither counts a canary nor takes it for a witness', () 
           instance,
           identity: () => ({ key: orders }),
           entry: {
-            ...{ ...keptOf(instance), key: instance.instanceId, registered: '1' },
-            ...{ from: undefined, content: undefined, weight: 0, listed: true },
+            ...keptOf(instance),
+            key: instance.instanceId,
+            registered: '1',
+            from: undefined,
+            content: undefined,
+            weight: 0,
+            listed: true,
           },
         })),
       );

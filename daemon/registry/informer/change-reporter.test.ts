@@ -11,7 +11,10 @@ it('neither tells nor logs what fails because it was stopped', () => {
   const logger = { info: log, warn: log, error: log, debug: log } as unknown as Logger;
   const address = (): string => 'http://registry';
   const teller = new ChangeTeller({
-    ...{ ownersWaitMs: 0, clock: new VirtualClock(), logger, address },
+    ownersWaitMs: 0,
+    clock: new VirtualClock(),
+    logger,
+    address,
   });
   const bad: RegistryCondition = { state: 'unknown', reason: 'bad-answer', detail: 'destroyed' };
   teller.start({ changed: () => undefined, condition: ({ state }) => void told.push(state) });

@@ -88,8 +88,12 @@ export class ViewFeed<E extends ListedEntry> extends ChangeTeller {
     if (this.#emptyByLoss) this.#lastEmptyMs = nowMs;
     if (view.listed > 0) this.#neverNamed = false;
     const decided = await this.#removals.decide({
-      ...{ nowMs, lastFullMs, continuity: this.continuity, lastWholeMs: this.#lastWholeMs },
-      ...{ lastEmptyMs: this.#lastEmptyMs, nodesDiffer: this.#parts.nodesDiffer?.() !== undefined },
+      nowMs,
+      lastFullMs,
+      continuity: this.continuity,
+      lastWholeMs: this.#lastWholeMs,
+      lastEmptyMs: this.#lastEmptyMs,
+      nodesDiffer: this.#parts.nodesDiffer?.() !== undefined,
     });
     this.#tell([...gone, ...decided.gone]);
     return decided.trouble;

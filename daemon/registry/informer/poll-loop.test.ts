@@ -52,7 +52,10 @@ describe('round loop', () => {
     const clock = new VirtualClock();
     const reasons: string[] = [];
     const loop = createRoundLoop({
-      ...{ clock, random: evenly, logger: silentLogger, pollMinMs: 100 },
+      clock,
+      random: evenly,
+      logger: silentLogger,
+      pollMinMs: 100,
       round: () => Promise.reject(new Error('no JSON')),
       broke: (detail) => reasons.push(detail),
     });

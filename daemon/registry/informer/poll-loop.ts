@@ -1,6 +1,7 @@
 // Reading rounds one after the other: at an interval that follows their cost, slower after each that
 // failed, sooner when a hint comes, never two at a time.
 
+import { errorMessage } from '../../../proto/error-message.ts';
 import { backoff } from '../../support/backoff.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
@@ -114,7 +115,7 @@ export function createRoundLoop(parts: RoundLoopParts): RoundLoop {
         .catch((error: unknown) => {
           logger.error({ err: error }, 'a reading round broke');
           intervalMs = waits.nextMs();
-          parts.broke?.(error instanceof Error ? error.message : String(error));
+          parts.broke?.(errorMessage(error));
         })
         .finally(() => {
           running = undefined;

@@ -3,8 +3,15 @@ import type { ListedEntry } from './cache.ts';
 import { Removals, type Looked } from './removals.ts';
 
 const entry: ListedEntry = {
-  ...{ key: 'a', serviceId: 'orders', instanceId: 'a', hash: 1, leaseMs: 30_000 },
-  ...{ from: undefined, content: undefined, weight: 0, listed: false },
+  key: 'a',
+  serviceId: 'orders',
+  instanceId: 'a',
+  hash: 1,
+  leaseMs: 30_000,
+  from: undefined,
+  content: undefined,
+  weight: 0,
+  listed: false,
 };
 
 it('stops waiting for the owner of an instance that a server has again after its silence', async () => {

@@ -89,7 +89,10 @@ export class Removals<Entry extends ListedEntry> {
     }: Absence<Entry, Where>): Circumstances | undefined => {
       if (where === 'late') return undefined;
       return {
-        ...{ nowMs, continuity, lastEmptyMs, empty: view.listed === 0 },
+        nowMs,
+        continuity,
+        lastEmptyMs,
+        empty: view.listed === 0,
         totalsAgree: lastFullMs > sinceMs,
         nodesDiffer: nodesDiffer || where === 'elsewhere',
       };

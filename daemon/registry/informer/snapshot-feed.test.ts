@@ -226,7 +226,10 @@ describe('a feed of whole readings', () => {
     const keptBy = (at: string): boolean | undefined => {
       const seen: RegistryChange[] = [];
       const later = createSnapshotFeed({
-        ...{ clock, logger: silentLogger, address: () => 'here', ownersWaitMs: 2_000 },
+        clock,
+        logger: silentLogger,
+        address: () => 'here',
+        ownersWaitMs: 2_000,
         again: () => undefined,
       });
       const observer = {

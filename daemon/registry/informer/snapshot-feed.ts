@@ -167,7 +167,8 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
     return registrationIn(lastSnapshot, instance);
   };
   let noted: { readonly of: Snapshot | undefined; readonly witnesses: readonly string[] } = {
-    ...{ of: undefined, witnesses: [] },
+    of: undefined,
+    witnesses: [],
   };
 
   /** Returns some registrations, for a later run or for after an interruption. */

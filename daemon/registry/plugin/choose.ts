@@ -1,5 +1,6 @@
 // Finds the driver for a name: a built-in one, or an external one with its description.
 
+import { errorMessage } from '../../../proto/error-message.ts';
 import { nearest } from '../../support/nearest.ts';
 import { driverNames, type DriverName } from '../driver-names.ts';
 import type { DriverDescription } from './definition.ts';
@@ -48,7 +49,7 @@ function locate(wanted: string, directory: string): DriverLocation {
       `there is no registry driver '${wanted}'` +
         (near === undefined ? '' : `; the nearest is '${near}'`) +
         ` (there are: ${driverNames.join(', ')}); and as a package or a file: ` +
-        (error instanceof Error ? error.message : String(error)),
+        errorMessage(error),
       { cause: error },
     );
   }

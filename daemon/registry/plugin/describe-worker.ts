@@ -1,6 +1,7 @@
 // Loads a driver's module, and sends its description.
 
 import { workerData, type MessagePort } from 'node:worker_threads';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { loadDefinition } from './load-definition.ts';
 
 const { url, flag, port } = workerData as {
@@ -19,6 +20,6 @@ try {
   const { description } = await loadDefinition(url);
   port.postMessage({ description });
 } catch (error) {
-  port.postMessage({ message: error instanceof Error ? error.message : String(error) });
+  port.postMessage({ message: errorMessage(error) });
 }
 wake();

@@ -2,6 +2,7 @@
 // configuration is checked with it before anything else runs.
 
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { readDescription } from './validation.ts';
 import type { DriverDescription } from './definition.ts';
 import type { DriverLocation } from './locate.ts';
@@ -43,7 +44,7 @@ export function describeDriver(
         : 'it ended its thread while it was loading: a module only exports its driver',
     );
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new Error(`driver '${location.wanted}': ${reason}`, { cause: error });
   } finally {
     port1.close();

@@ -2,6 +2,7 @@
 // that no longer responds.
 
 import { Worker } from 'node:worker_threads';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { redact } from '../../../proto/redact.ts';
 import { withoutSecrets } from './secrets.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
@@ -13,7 +14,13 @@ import type {
   RegistryMemory,
   WriteResult,
 } from '../driver.ts';
-import { firstIssue, messageShape, writeResultShape, type CallName, type Frame } from './validation.ts';
+import {
+  firstIssue,
+  messageShape,
+  writeResultShape,
+  type CallName,
+  type Frame,
+} from './validation.ts';
 import type { PluginLimits } from './limits.ts';
 import type { Order, WorkerSettings } from './commands.ts';
 
@@ -325,5 +332,5 @@ function unreachable(detail: string): WriteResult<never> {
 }
 
 function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return errorMessage(error);
 }

@@ -11,8 +11,14 @@ import type { DriverDescription } from './definition.ts';
 import { createPluginDriver } from './plugin-driver.ts';
 
 const description: DriverDescription = {
-  ...{ api: 1, kind: 'keeps', title: { en: 'Keeps' }, version: '1', options: {}, errors: {} },
-  ...{ content: {}, renewBatchSize: 1 },
+  api: 1,
+  kind: 'keeps',
+  title: { en: 'Keeps' },
+  version: '1',
+  options: {},
+  errors: {},
+  content: {},
+  renewBatchSize: 1,
 };
 const module = `
 const registry = { kind: 'x', address: 'x', version: '1', findings: {} };

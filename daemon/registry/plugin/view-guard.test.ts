@@ -19,7 +19,9 @@ const instanceOf = (id: number): Instance => ({
   version: '',
 });
 const refOf = (id: number) => ({
-  ...{ domain: 'd', project: 'p', serviceId: 's' },
+  domain: 'd',
+  project: 'p',
+  serviceId: 's',
   instanceId: `i${id}`,
 });
 const ids = (count: number): number[] => Array.from({ length: count }, (_, index) => index);

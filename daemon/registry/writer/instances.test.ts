@@ -8,14 +8,25 @@ import { createKeyedLock } from '../../support/keyed-lock.ts';
 import { done } from '../http/write-failure.ts';
 
 const key: ServiceKey = {
-  ...{ domain: 'default', project: 'default', environment: '', app: 'shop' },
-  ...{ name: 'orders', version: '1.0.0' },
+  domain: 'default',
+  project: 'default',
+  environment: '',
+  app: 'shop',
+  name: 'orders',
+  version: '1.0.0',
 };
 const ref = { domain: 'default', project: 'default', serviceId: 'orders', instanceId: 'i' };
 const signal = new AbortController().signal;
 const native: Instance = {
-  ...{ serviceId: 'orders', instanceId: 'i', endpoints: [], hostName: 'h', status: 'UP' },
-  ...{ properties: {}, healthCheck: undefined, dataCenterInfo: undefined, version: '' },
+  serviceId: 'orders',
+  instanceId: 'i',
+  endpoints: [],
+  hostName: 'h',
+  status: 'UP',
+  properties: {},
+  healthCheck: undefined,
+  dataCenterInfo: undefined,
+  version: '',
 };
 
 function copyOf(origin: string, epoch = 1): Instance {

@@ -35,8 +35,13 @@ export function readHeld(id: string, value: Uint8Array): HeldRemoval {
   if (!isWritten(read)) throw new Error('no held removal');
   const { cluster, originServiceId, originInstanceId, heldSinceMs, decision, keepUntilMs } = read;
   return {
-    ...{ id, cluster, originServiceId, originInstanceId, heldSinceMs },
-    ...{ reason: readReason(read.reason), decision },
+    id,
+    cluster,
+    originServiceId,
+    originInstanceId,
+    heldSinceMs,
+    reason: readReason(read.reason),
+    decision,
     ...(keepUntilMs === undefined ? {} : { keepUntilMs }),
   };
 }

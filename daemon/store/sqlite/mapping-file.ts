@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { openSqlite, type Database } from '../../support/sqlite.ts';
 import type { HeldRemoval, Mapping } from '../ports.ts';
@@ -30,7 +31,7 @@ function readFrom<Row>(
     database = openSqlite(file, { readOnly: true, timeoutMs: 2_000 });
     return [...read(database)];
   } catch (thrown) {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = errorMessage(thrown);
     throw new SyncerError('store.unreadable', { file, reason }, thrown);
   } finally {
     database?.close();

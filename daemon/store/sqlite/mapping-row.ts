@@ -33,7 +33,14 @@ export function rowOfMapping(mapping: Mapping): MappingRow {
 export function mappingOfRow(row: MappingRow): Mapping {
   const [cluster, originServiceId, originInstanceId, domain, project, serviceId, instanceId] = row;
   return {
-    ...{ cluster, domain, project, originServiceId, originInstanceId, serviceId, instanceId },
-    ...{ hash: row[7], leaseSeconds: row[8] },
+    cluster,
+    domain,
+    project,
+    originServiceId,
+    originInstanceId,
+    serviceId,
+    instanceId,
+    hash: row[7],
+    leaseSeconds: row[8],
   };
 }

@@ -2,6 +2,7 @@
 // transactions, so that nothing else waits for the disk.
 
 import path from 'node:path';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { backoff } from '../../support/backoff.ts';
 import type { Backoff } from '../../support/backoff.ts';
@@ -257,7 +258,7 @@ class SqliteStore implements Store {
       logger.info({ waiting, auditDropped }, 'state is being saved again');
     } catch (thrown) {
       this.#queue.refused();
-      const reason = thrown instanceof Error ? thrown.message : String(thrown);
+      const reason = errorMessage(thrown);
       if (this.#refusal !== reason) logger.warn({ reason }, 'state cannot be saved');
       this.#refusal = reason;
     }

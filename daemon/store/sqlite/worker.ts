@@ -2,6 +2,7 @@
 // the main thread, both would block everything else.
 
 import { parentPort, workerData } from 'node:worker_threads';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { pragma, sqliteCode, type Database } from '../../support/sqlite.ts';
 import { NewerVersionError } from './migrations.ts';
 import { openDatabase } from './open-database.ts';
@@ -157,6 +158,6 @@ function asFailure(thrown: unknown): Failure {
     return { code: thrown.code, message: thrown.message, parameters: thrown.parameters };
   }
   const code = sqliteCode(thrown) ?? 'unknown';
-  const message = thrown instanceof Error ? thrown.message : String(thrown);
+  const message = errorMessage(thrown);
   return { code, message, parameters: {} };
 }

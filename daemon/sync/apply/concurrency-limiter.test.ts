@@ -46,21 +46,21 @@ async function importInto(model: Model): Promise<Seen> {
       ? () => station.call(1)
       : createBatches(station, writesPerCall, callsUnderWay);
   const queue = new WriteQueue({
-    ...{ clock, random, writesPerCall },
+    clock,
+    random,
+    writesPerCall,
     failed: () => undefined,
     progressed: () => undefined,
   });
   for (let number = 0; number < model.writes; number += 1) {
     queue.put({
-      ...{
-        key: String(number),
-        aim: 'x',
-        cluster: 'b',
-        service: 's',
-        instance: 'i',
-        work: 'put',
-        priority: priorities.add,
-      },
+      key: String(number),
+      aim: 'x',
+      cluster: 'b',
+      service: 's',
+      instance: 'i',
+      work: 'put',
+      priority: priorities.add,
       run: async () => {
         await sleep(clock, networkMs / 2);
         await write();
@@ -149,7 +149,9 @@ describe('WriteBudget', () => {
     const writesPerCall = 127;
     const callMs = (writes: number): number => 3 + 0.05 * writes;
     const { seconds, applicationMs } = await importInto({
-      ...{ sideBySide: 1, writesPerCall, writes: 30_000 },
+      sideBySide: 1,
+      writesPerCall,
+      writes: 30_000,
       serviceMs: (_chance, _nowMs, writes) => callMs(writes),
     });
     // The calls of the application take a part of the time.
@@ -166,7 +168,9 @@ describe('WriteBudget', () => {
     const serviceMs = (_chance: () => number, nowMs: number): number =>
       nowMs >= slow.fromMs && nowMs < slow.toMs ? 40 : 2;
     const { busy, applicationMs } = await importInto({
-      ...{ sideBySide: 8, serviceMs, writes: 40_000 },
+      sideBySide: 8,
+      serviceMs,
+      writes: 40_000,
     });
     expect(busy).toBeGreaterThan(0.95);
     const waited = (fromMs: number, toMs: number): number =>

@@ -1,6 +1,7 @@
 // Sends writes to the registry: in the order of write-lanes.ts, with as much concurrency as the
 // registry can use (concurrency-limiter.ts). Only the last job of a key counts, and each key has its own pace (rate-limiter.ts).
 
+import { errorMessage } from '../../../proto/error-message.ts';
 import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
 import { backoff, type Backoff } from '../../support/backoff.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
@@ -333,7 +334,7 @@ export class WriteQueue {
     try {
       return await job.run(signal);
     } catch (error) {
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = errorMessage(error);
       return { ok: false, failure: { code: 'timeout', retry: true, detail } };
     } finally {
       release();

@@ -5,8 +5,10 @@ import { VirtualClock } from '../../support/virtual-clock.ts';
 import { Shown } from './write-verifier.ts';
 
 const ref: InstanceRef = {
-  ...{ domain: 'default', project: 'default' },
-  ...{ serviceId: 's', instanceId: 'i' },
+  domain: 'default',
+  project: 'default',
+  serviceId: 's',
+  instanceId: 'i',
 };
 const copy = { serviceId: 's', instanceId: 'i' } as Instance;
 const service = { serviceId: 's', name: 'orders' } as Service;

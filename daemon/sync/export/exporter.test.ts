@@ -10,8 +10,14 @@ import { canaryService } from '../measure/canary.ts';
 
 const service: Service = { ...canaryService, serviceId: 's', name: 'orders' };
 const instance: Instance = {
-  ...{ serviceId: 's', instanceId: '1', endpoints: ['rest://10.0.0.1:80'], hostName: 'host' },
-  ...{ status: 'UP', properties: {}, healthCheck: undefined, dataCenterInfo: undefined },
+  serviceId: 's',
+  instanceId: '1',
+  endpoints: ['rest://10.0.0.1:80'],
+  hostName: 'host',
+  status: 'UP',
+  properties: {},
+  healthCheck: undefined,
+  dataCenterInfo: undefined,
   version: '',
 };
 

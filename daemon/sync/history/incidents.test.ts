@@ -15,7 +15,9 @@ function take(incidents: Incidents, story: string): void {
     const [second = '', action = '', cluster = '', times = '×1'] = line.trim().split(/\s+/);
     for (let at = 0; at < Number(times.slice(1)); at++) {
       incidents.take({
-        ...{ timeMs: startMs + Number(second) * 1000, action, service: 'orders' },
+        timeMs: startMs + Number(second) * 1000,
+        action,
+        service: 'orders',
         cluster: cluster === '-' ? '' : cluster,
         instance: `i-${at}`,
         reason: reasons[action] ?? because('written', { revision: 1 }),

@@ -18,12 +18,23 @@ it.each([
   const view = new LocalView();
   const copy = buildCopy(
     {
-      ...{ serviceId: 's', instanceId: 'i', hostName: 'h', status: 'UP', version: '' },
-      ...{ endpoints: [], properties: {}, healthCheck: undefined, dataCenterInfo: undefined },
+      serviceId: 's',
+      instanceId: 'i',
+      hostName: 'h',
+      status: 'UP',
+      version: '',
+      endpoints: [],
+      properties: {},
+      healthCheck: undefined,
+      dataCenterInfo: undefined,
     },
     {
-      ...{ cluster: 'west', endpoints: [], leaseSeconds: 60, quarantined: false },
-      ...{ epoch: 1, localServiceId: 'first' },
+      cluster: 'west',
+      endpoints: [],
+      leaseSeconds: 60,
+      quarantined: false,
+      epoch: 1,
+      localServiceId: 'first',
     },
   );
   for (const step of steps) {

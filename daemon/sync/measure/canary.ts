@@ -316,10 +316,20 @@ export class Canary {
 }
 
 export const canaryService: Service = {
-  ...{ domain: 'default', project: 'default', ...canaryKey },
-  ...{ serviceId: '', alias: '', level: 'BACK', status: 'UP' },
+  domain: 'default',
+  project: 'default',
+  ...canaryKey,
+  serviceId: '',
+  alias: '',
+  level: 'BACK',
+  status: 'UP',
   description: 'ServiceCenter Syncer measures by it how fast changes get to other sites.',
-  ...{ registerBy: '', framework: undefined, properties: {}, tags: {}, schemas: [], paths: [] },
+  registerBy: '',
+  framework: undefined,
+  properties: {},
+  tags: {},
+  schemas: [],
+  paths: [],
 };
 
 /** Returns an instance that nobody can call, hidden from consumers by its status. */

@@ -192,7 +192,15 @@ export class Reach {
     // Puts it last in line.
     this.#failures.delete(copyId);
     this.#failures.set(copyId, {
-      ...{ cluster, keyText, copy, ...failed, tries, sinceMs, lastMs, nextMs, isProven },
+      cluster,
+      keyText,
+      copy,
+      ...failed,
+      tries,
+      sinceMs,
+      lastMs,
+      nextMs,
+      isProven,
     });
     const isNewProof = isProven && !before.isProven;
     if (tries === triesThatCount || isNewProof) this.#options.changed(keyText);

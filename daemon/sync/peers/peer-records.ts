@@ -284,12 +284,10 @@ export class PeerRecords {
 
   #newService(serviceId: string): PeerService {
     const service: PeerService = {
-      ...{
-        serviceId: ownText(serviceId),
-        record: undefined,
-        unproven: false,
-        generation: this.#generation,
-      },
+      serviceId: ownText(serviceId),
+      record: undefined,
+      unproven: false,
+      generation: this.#generation,
       instances: new Map(),
     };
     this.#services.set(service.serviceId, service);

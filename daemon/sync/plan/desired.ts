@@ -15,7 +15,13 @@ import type { Clock } from '../../support/clock.ts';
 import { ownText } from '../../support/compact-strings.ts';
 import { absencePhase, leaseSecondsFor, type AbsencePhase } from '../rules/absence.ts';
 import { losingClaims } from './conflicts.ts';
-import { buildCopy, copyHash, copyInstanceId, endpointKeys, type CopyOptions } from '../rules/copy.ts';
+import {
+  buildCopy,
+  copyHash,
+  copyInstanceId,
+  endpointKeys,
+  type CopyOptions,
+} from '../rules/copy.ts';
 import type { LocalView } from '../local/local-view.ts';
 import { originalOf, type PeerInstance, type PeerService } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
@@ -335,7 +341,10 @@ export class DesiredState {
       }
       const copy = this.#normalise(
         copyOf(contribution, original, {
-          ...{ quarantined, epoch: 0, localServiceId: '', copyId },
+          quarantined,
+          epoch: 0,
+          localServiceId: '',
+          copyId,
           ...this.#lease,
         }),
       );

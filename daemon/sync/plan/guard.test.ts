@@ -105,8 +105,11 @@ it('names the policy whose time has run out', () => {
     fc.property(evidence, (each) => {
       const silent = { ...each, absence: 'expired', wasHeard: true, live: false } as const;
       const { kind, reason } = removalGround({
-        ...{ ...silent, leftOut: undefined, successor: undefined },
-        ...{ takenOver: undefined, removal: undefined },
+        ...silent,
+        leftOut: undefined,
+        successor: undefined,
+        takenOver: undefined,
+        removal: undefined,
       });
       expect(kind).toBe('expired');
       expect(reason).toEqual(because('policy-over', { cluster: 'b', policy: each.policy }));

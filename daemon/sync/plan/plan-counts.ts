@@ -136,8 +136,14 @@ function countPlan(
 
 const noCounts: ReadonlyMap<string, PlanCounts> = new Map();
 const none: PlanCounts = {
-  ...{ pending: 0, pendingSinceMs: Infinity, doubtful: 0, unproven: 0 },
-  ...{ unreadable: 0, excluded: 0, conflicts: 0, unreachable: 0 },
+  pending: 0,
+  pendingSinceMs: Infinity,
+  doubtful: 0,
+  unproven: 0,
+  unreadable: 0,
+  excluded: 0,
+  conflicts: 0,
+  unreachable: 0,
 };
 
 /** Returns how many instances of a peer look different to consumers here. */

@@ -58,7 +58,9 @@ export function planOf(known: Known, keyText: string, desiredState = known.desir
     abandoned: maker?.provesAbsence === true || maker?.isClosed === true,
     ground: (copy, service) =>
       groundOf(copy, service, {
-        ...{ known, desired, desiredState },
+        known,
+        desired,
+        desiredState,
         leftOut: leftOut.get(copy.instance.instanceId),
       }),
   });

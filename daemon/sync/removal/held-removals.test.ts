@@ -11,13 +11,20 @@ it.each([
   'a new leader drops what it found moot as a follower, unless it is kept (%s)',
   (decision, left) => {
     const removal: HeldRemoval = {
-      ...{ id: 'c', cluster: 'b', originServiceId: 's', originInstanceId: 'i' },
-      ...{ heldSinceMs: 1, reason: because('held-settled'), decision: 'waiting' },
+      id: 'c',
+      cluster: 'b',
+      originServiceId: 's',
+      originInstanceId: 'i',
+      heldSinceMs: 1,
+      reason: because('held-settled'),
+      decision: 'waiting',
     };
     const all = new Map([['c', removal]]);
     let notify = (_clusters: ReadonlySet<string>): void => undefined;
     const list = {
-      ...{ all, isOpen: false, delete: (id: string) => all.delete(id) },
+      all,
+      isOpen: false,
+      delete: (id: string) => all.delete(id),
       onChange: (listener: typeof notify) => void (notify = listener),
     };
     const held = new HeldRemovals(new VirtualClock(), () => undefined, {

@@ -129,7 +129,8 @@ export class HeldRemovals {
     by: Person | undefined,
   ): Promise<readonly HeldRemoval[]> {
     const decided = about.map(({ keepUntilMs: _before, ...held }) => ({
-      ...{ ...held, decision },
+      ...held,
+      decision,
       ...(keepUntilMs === undefined ? {} : { keepUntilMs }),
     }));
     const taken = (await this.#list?.decide(decided)) ?? [];

@@ -26,7 +26,8 @@ function* differencesIn(sources: RowSources, { plan, since }: PlanSummary): Iter
   const differs = (kind: DifferenceKind, row: InstanceRow, id: string): Difference => {
     const sinceMs = since.get(id);
     return {
-      ...{ kind, row },
+      kind,
+      row,
       reason:
         kind === 'paused'
           ? because('import-paused', { cluster: row.originCluster })

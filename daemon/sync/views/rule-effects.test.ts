@@ -42,8 +42,11 @@ it('reports who is offered what, per instance if rules select instances', () => 
     { everybody: true, clusters: [], rule: '', services: 'orders,stock', instances: 3 },
     { ...nobody, rule: 'no test machines', services: 'orders,bank', instances: 2 },
     {
-      ...{ everybody: false, clusters: ['partner-a'], rule: 'for partners' },
-      ...{ services: 'bank', instances: 1 },
+      everybody: false,
+      clusters: ['partner-a'],
+      rule: 'for partners',
+      services: 'bank',
+      instances: 1,
     },
     { ...nobody, rule: 'rules.export[2]', services: 'lab', instances: 1 },
   ]);

@@ -41,7 +41,9 @@ export async function runFailoverBench({ quick, signal, say }: BenchContext): Pr
   for (const node of site.places.keys()) await guide.startReplica(site, node);
   const first = site.replicas.values().next().value;
   const far = await startDaemon({
-    ...{ cluster: 'shanghai', registries: [registry.url], join: [first?.gossip ?? ''] },
+    cluster: 'shanghai',
+    registries: [registry.url],
+    join: [first?.gossip ?? ''],
     flags: ['--profile', 'local'],
   });
   stack.defer(async () => {
@@ -120,7 +122,10 @@ export async function runFailoverBench({ quick, signal, say }: BenchContext): Pr
   const [byKill, byFreeze, byStop] = [killed, frozen, stopped].map(timesOf);
   const judged = killed.length >= rounds.full;
   return {
-    ...{ registry: 'lab', quick, rounds: killed.length, resolutionMs: lookMs },
+    registry: 'lab',
+    quick,
+    rounds: killed.length,
+    resolutionMs: lookMs,
     copyMilliseconds: distribution(calm),
     killMilliseconds: byKill,
     killSteps: stepsOf(killed),

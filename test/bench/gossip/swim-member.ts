@@ -22,8 +22,11 @@ const faulty = 2;
  * end before the next probe, which would begin it anew.
  */
 const times = {
-  ...{ interval: 1_000, pingTimeout: 200, pingReqTimeout: 500 },
-  ...{ suspectTimeout: 900, joinTimeout: 10_000 },
+  interval: 1_000,
+  pingTimeout: 200,
+  pingReqTimeout: 500,
+  suspectTimeout: 900,
+  joinTimeout: 10_000,
 };
 const members = new Map<string, Swim>();
 const nowMs = (): number => performance.timeOrigin + performance.now();

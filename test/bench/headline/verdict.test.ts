@@ -2,8 +2,11 @@ import { expect, it } from 'vitest';
 import { judge, type Figure } from './verdict.ts';
 
 const delay: Figure = {
-  ...{ name: 'delay', unit: 'ms', better: 'less' },
-  ...{ samples: [90, 100, 110], limits: [10, 10, 10] },
+  name: 'delay',
+  unit: 'ms',
+  better: 'less',
+  samples: [90, 100, 110],
+  limits: [10, 10, 10],
 };
 
 it('calls a figure worse if it differs from the last accepted one by more than either varies', () => {

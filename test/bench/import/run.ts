@@ -72,7 +72,8 @@ export async function compare(context: BenchContext, instancesPerService: number
   const barePerSecond = instances / bare.seconds;
   const share = daemonPerSecond / barePerSecond;
   return {
-    ...{ places, pinned: placesInWords[places] },
+    places,
+    pinned: placesInWords[places],
     daemon: {
       seconds: round(imported.seconds, 2),
       instancesPerSecond: Math.round(daemonPerSecond),

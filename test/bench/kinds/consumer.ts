@@ -30,8 +30,12 @@ export async function ask(site: KindOfSite, { app, name }: Wanted): Promise<read
       const groupName = app === 'default' ? 'DEFAULT_GROUP' : app;
       // With the instances of all clusters, as the SDK returns them to consumers.
       const query = new URLSearchParams({
-        ...{ namespaceId: 'public', pageNo: '1', pageSize: '50', withInstances: 'true' },
-        ...{ serviceNameParam: name, groupNameParam: groupName },
+        namespaceId: 'public',
+        pageNo: '1',
+        pageSize: '50',
+        withInstances: 'true',
+        serviceNameParam: name,
+        groupNameParam: groupName,
       });
       const found = await get(`${site.url}/v3/admin/ns/service/list?${query.toString()}`);
       return (found.data.pageItems as Json[])

@@ -37,7 +37,9 @@ export async function measureImport(context: BenchContext, kind: KindAtHand) {
     useAllCores();
   }
   return {
-    ...{ kind: kind.kind, services, instances },
+    kind: kind.kind,
+    services,
+    instances,
     runs: found,
     goals: found.map(({ places, shareOfBareLoader }) =>
       goal(
@@ -64,7 +66,8 @@ async function compare(
   const bare = await loadBare(kind, content, concurrency, places);
   const share = bare.seconds / imported.seconds;
   return {
-    ...{ places, pinned: placesInWords[places] },
+    places,
+    pinned: placesInWords[places],
     daemon: {
       seconds: round(imported.seconds, 2),
       instancesPerSecond: Math.round(instances / imported.seconds),
@@ -143,7 +146,8 @@ async function importByDaemon(
     seconds,
     content,
     inFlight: distribution(inFlight),
-    ...{ cpuMs, registryCpuMs },
+    cpuMs,
+    registryCpuMs,
     rssPeakMb: round(memoryMb(pid).peak),
   };
 }
@@ -159,7 +163,8 @@ async function loadBare(kind: KindAtHand, content: Load, concurrency: number, pl
   const seconds = (performance.now() - startMs) / 1_000;
   const { user, system } = process.cpuUsage(startCpu);
   return {
-    ...{ seconds, cpuMs: (user + system) / 1_000 },
+    seconds,
+    cpuMs: (user + system) / 1_000,
     registryCpuMs: childrenMs([]) - registryStartMs,
   };
 }

@@ -44,8 +44,11 @@ export async function measurePairs(context: BenchContext, kinds: readonly KindAt
   for (const [index, site] of sites.entries()) {
     for (let number = 0; number < standing; number += 1) {
       const id = await site.register({
-        ...{ name: `standing-${number % 20}`, host: `10.${200 + index}.0.${number + 1}` },
-        ...{ port: 8_080, properties: {}, leaseSeconds: 3_600 },
+        name: `standing-${number % 20}`,
+        host: `10.${200 + index}.0.${number + 1}`,
+        port: 8_080,
+        properties: {},
+        leaseSeconds: 3_600,
       });
       // Nobody renews it, so that the registry has nothing else to do.
       site.natives.abandon(id);
@@ -70,7 +73,9 @@ export async function measurePairs(context: BenchContext, kinds: readonly KindAt
         const all = distribution(allOf(times));
         const registries = distribution(own(from)).p50 + distribution(own(to)).p50;
         return {
-          ...{ from, to, milliseconds: all },
+          from,
+          to,
+          milliseconds: all,
           ...Object.fromEntries([...(times ?? [])].map(([how, ms]) => [how, distribution(ms)])),
           registriesOwnMs: round(registries),
           ourShareMs: round(all.p50 - registries),
@@ -113,8 +118,10 @@ async function measureFrom(
         switch (how) {
           case 'register':
             ids[number] = await origin.register({
-              ...{ name, host: `10.${100 + index}.0.${number + 1}` },
-              ...{ port: 8_080, properties: { mark } },
+              name,
+              host: `10.${100 + index}.0.${number + 1}`,
+              port: 8_080,
+              properties: { mark },
             });
             return;
           case 'change':

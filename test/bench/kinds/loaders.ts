@@ -102,8 +102,13 @@ export function madeUpLoad(kind: Kind, services: number, perService: number): Lo
     case 'eureka': {
       // Uses the calls between servers of a cluster, because single registrations would take minutes.
       const all = made.map(({ name, ip, metadata }) => ({
-        ...{ instanceId: `${ip}:${name}:8080`, hostName: ip, app: name.toUpperCase() },
-        ...{ ipAddr: ip, status: 'UP', vipAddress: name, metadata },
+        instanceId: `${ip}:${name}:8080`,
+        hostName: ip,
+        app: name.toUpperCase(),
+        ipAddr: ip,
+        status: 'UP',
+        vipAddress: name,
+        metadata,
         port: { $: 8_080, '@enabled': 'true' },
         leaseInfo: { renewalIntervalInSecs: 30, durationInSecs: 36_000 },
         dataCenterInfo: {
@@ -120,11 +125,18 @@ export function madeUpLoad(kind: Kind, services: number, perService: number): Lo
         'preserved.ip.delete.timeout': '36000000',
       };
       return {
-        ...{ first: [], instances, perCall: 1 },
+        first: [],
+        instances,
+        perCall: 1,
         calls: made.map(({ name, ip, metadata }) =>
           nacosCall({
-            ...{ serviceName: name, groupName: 'DEFAULT_GROUP', ip, port: 8_080 },
-            ...{ clusterName: 'DEFAULT', weight: 1, metadata: { ...metadata, ...lease } },
+            serviceName: name,
+            groupName: 'DEFAULT_GROUP',
+            ip,
+            port: 8_080,
+            clusterName: 'DEFAULT',
+            weight: 1,
+            metadata: { ...metadata, ...lease },
           }),
         ),
       };
@@ -133,7 +145,11 @@ export function madeUpLoad(kind: Kind, services: number, perService: number): Lo
       return consulLoad(
         'made-up-host',
         made.map(({ name, ip, metadata }) => ({
-          ...{ ID: `${name}-${ip}`, Service: name, Address: ip, Port: 8_080, Meta: metadata },
+          ID: `${name}-${ip}`,
+          Service: name,
+          Address: ip,
+          Port: 8_080,
+          Meta: metadata,
         })),
       );
     case 'servicecenter':
@@ -162,8 +178,12 @@ function eurekaCall(raw: Json): Call {
 function eurekaReplication(instances: readonly Json[]): Call {
   const lastDirtyTimestamp = Date.now();
   const replicationList = instances.map((instanceInfo) => ({
-    ...{ appName: instanceInfo.app as string, id: instanceInfo.instanceId as string },
-    ...{ action: 'Register', status: 'UP', lastDirtyTimestamp, instanceInfo },
+    appName: instanceInfo.app as string,
+    id: instanceInfo.instanceId as string,
+    action: 'Register',
+    status: 'UP',
+    lastDirtyTimestamp,
+    instanceInfo,
   }));
   const body = JSON.stringify({ replicationList });
   return { method: 'POST', path: '/peerreplication/batch/', type: json, body };
@@ -171,9 +191,13 @@ function eurekaReplication(instances: readonly Json[]): Call {
 
 function nacosCall(raw: Json): Call {
   const body = new URLSearchParams({
-    ...{ serviceName: raw.serviceName as string, groupName: raw.groupName as string },
-    ...{ ip: raw.ip as string, port: String(raw.port), weight: String(raw.weight) },
-    ...{ clusterName: raw.clusterName as string, ephemeral: 'true' },
+    serviceName: raw.serviceName as string,
+    groupName: raw.groupName as string,
+    ip: raw.ip as string,
+    port: String(raw.port),
+    weight: String(raw.weight),
+    clusterName: raw.clusterName as string,
+    ephemeral: 'true',
     metadata: JSON.stringify(raw.metadata),
   }).toString();
   return { method: 'POST', path: '/v3/client/ns/instance', type: form, body };
@@ -191,7 +215,8 @@ function consulLoad(node: string, services: readonly Json[]): Load {
       .slice(at, at + inTransaction)
       .map(({ ID, Service, Address, Port, Tags, Meta }) => ({
         Service: {
-          ...{ Verb: 'cas', Node: node },
+          Verb: 'cas',
+          Node: node,
           Service: { ID, Service, Address, Port, Tags, Meta, Weights, ModifyIndex: 0 },
         },
       }));

@@ -40,7 +40,10 @@ export async function measureStanding(context: BenchContext, kind: KindAtHand) {
   );
   const { registry } = await daemon.state();
   return {
-    ...{ kind: kind.kind, instances: content.instances, readSeconds, cost },
+    kind: kind.kind,
+    instances: content.instances,
+    readSeconds,
+    cost,
     readingRound: { roundMs: registry?.roundMs, intervalMs: registry?.intervalMs },
   };
 }

@@ -50,7 +50,10 @@ export async function measureReplicas(
   const start = async (node: string): Promise<MeasuredDaemon> =>
     stack.use(
       await startMeasuredDaemon(context, {
-        ...{ cluster: 'beijing', node, registries: [registry.url], join: [generated.gossip] },
+        cluster: 'beijing',
+        node,
+        registries: [registry.url],
+        join: [generated.gossip],
         dataDir: path.join(root, node),
         flags: ['--mode', 'cluster', '--cluster-port', String(await freePort())],
       }),

@@ -58,12 +58,10 @@ export async function runMappingBench(context: BenchContext): Promise<object> {
   const replicas = await measureReplicas(context, services, count / services);
   const [bareRate, ourRate, coldSeconds] = [bare, ours, cold].map((list) => distribution(list));
   return {
-    ...{
-      quick,
-      mappings: count,
-      keysPerTransaction: 2 * mappingsPerCommit,
-      transactionsAtOnce: batchesAtOnce,
-    },
+    quick,
+    mappings: count,
+    keysPerTransaction: 2 * mappingsPerCommit,
+    transactionsAtOnce: batchesAtOnce,
     bareMappingsPerSecond: bareRate,
     mappingsPerSecond: ourRate,
     coldStartSeconds: coldSeconds,

@@ -50,7 +50,8 @@ export async function writeBare(
       {
         key: Buffer.from(guard.key),
         result: 'Equal' as const,
-        ...{ target: 'Create' as const, create_revision: guard.createdRevision },
+        target: 'Create' as const,
+        create_revision: guard.createdRevision,
       },
     ];
     const next = transactions.values();
@@ -120,9 +121,14 @@ export function madeMapping(turn: number, number: number): Mapping {
   const hex = (salt: number): string =>
     `${turn}${salt}${number.toString(16).padStart(8, '0')}`.padEnd(32, '0123456789abcdef');
   return {
-    ...{ cluster: 'shanghai', domain: 'default', project: 'default' },
+    cluster: 'shanghai',
+    domain: 'default',
+    project: 'default',
     originServiceId: hex(1 + (number % 7)).slice(0, 32),
-    ...{ originInstanceId: hex(8), serviceId: hex(2), instanceId: hex(9) },
-    ...{ hash: number * 7_919 + 1, leaseSeconds: 120 },
+    originInstanceId: hex(8),
+    serviceId: hex(2),
+    instanceId: hex(9),
+    hash: number * 7_919 + 1,
+    leaseSeconds: 120,
   };
 }

@@ -58,7 +58,11 @@ export async function runMeasuringBench(context: BenchContext): Promise<object> 
     }
     return stack.use(
       await startMeasuredDaemon(context, {
-        ...{ cluster, registries: [registry.url], host: host.address, wrap: host.wrap, env },
+        cluster,
+        registries: [registry.url],
+        host: host.address,
+        wrap: host.wrap,
+        env,
         ...(join.length === 0 ? {} : { join }),
       }),
     );

@@ -131,7 +131,12 @@ export class ModelEtcd {
       revoke: (lease) => ask(() => this.#end(lease)),
       watch: (prefix, fromRevision, listener) => {
         const watch: Watch = {
-          ...{ prefix, process, link, listener, next: fromRevision, isOver: false },
+          prefix,
+          process,
+          link,
+          listener,
+          next: fromRevision,
+          isOver: false,
           silentSinceMs: undefined,
         };
         const begin = (): void => {

@@ -123,7 +123,8 @@ export function stampedCopy(id: string, version: number, epoch: number): Instanc
 
 function readCopy({ instanceId, properties }: Instance): ModelCopy {
   return {
-    ...{ id: instanceId, version: Number(properties.version) },
+    id: instanceId,
+    version: Number(properties.version),
     epoch: Number(properties[stampKeys.epoch]),
   };
 }

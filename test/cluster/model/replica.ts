@@ -82,7 +82,11 @@ export class ModelReplica {
     this.held.use(list, () => undefined);
     const client = etcd.client(node, process, etcdLink);
     this.leadership = new Leadership({
-      ...{ node, etcd: client, probe: parts.probe, clock: process, logger: silentLogger },
+      node,
+      etcd: client,
+      probe: parts.probe,
+      clock: process,
+      logger: silentLogger,
       able: () => this.#view !== undefined && this.#reaches(),
       newestEpoch: () => Math.max(0, ...[...(this.#view ?? [])].map(([, { epoch }]) => epoch)),
       suspects: (leader) => leader.node !== node && parts.suspects(leader.node),
@@ -257,8 +261,14 @@ export class ModelReplica {
 /** The mapping of a copy in the model. */
 export function mappingOf(id: string, version: number): Mapping {
   return {
-    ...{ cluster: 'east', domain: 'default', project: 'default' },
-    ...{ originServiceId: 's', originInstanceId: id, serviceId: 'copy-s', instanceId: id },
-    ...{ hash: version, leaseSeconds: 120 },
+    cluster: 'east',
+    domain: 'default',
+    project: 'default',
+    originServiceId: 's',
+    originInstanceId: id,
+    serviceId: 'copy-s',
+    instanceId: id,
+    hash: version,
+    leaseSeconds: 120,
   };
 }

@@ -2,7 +2,11 @@
 
 import { SyncerError } from '../../../proto/errors.ts';
 import { leaderKey } from '../../../daemon/ha/keys.ts';
-import type { IncomingQuery, QueryOptions, QueryOutcome } from '../../../daemon/mesh/gossip/pool.ts';
+import type {
+  IncomingQuery,
+  QueryOptions,
+  QueryOutcome,
+} from '../../../daemon/mesh/gossip/pool.ts';
 import { factsPrefix, originalKey, originalPrefix } from '../../../daemon/store/etcd/mapping.ts';
 import { readMappingSnapshot } from '../../../daemon/store/etcd/snapshot.ts';
 import type { HeldRemoval, Mapping } from '../../../daemon/store/ports.ts';
@@ -71,7 +75,11 @@ export class Site {
     });
     this.registry.removes = (node, id) => this.questions.removes(node, id);
     this.places = names.map((node) => ({
-      ...{ node, disk: new MemoryDisk(), peersCut: false, wallOffsetMs: 0, replica: undefined },
+      node,
+      disk: new MemoryDisk(),
+      peersCut: false,
+      wallOffsetMs: 0,
+      replica: undefined,
       etcdLink: { isCut: false, travelMs: 4, watchesHang: false },
       registryLink: { isCut: false, travelMs: quickMs },
       answers: new Map<string, Answer>(),
@@ -116,8 +124,15 @@ export class Site {
     const { disk, etcdLink, registryLink } = place;
     this.questions.forget(node);
     place.replica = await ModelReplica.start({
-      ...{ node, clock: this.clock, random: this.#random, etcd: this.etcd },
-      ...{ registry: this.registry, questions: this.questions, etcdLink, registryLink, disk },
+      node,
+      clock: this.clock,
+      random: this.#random,
+      etcd: this.etcd,
+      registry: this.registry,
+      questions: this.questions,
+      etcdLink,
+      registryLink,
+      disk,
       others: () => names.filter((one) => one !== node && this.#hears(node, one)),
       suspects: (leader) => !this.#hears(node, leader),
       probe: (leader) => this.#probe(node, leader),

@@ -74,7 +74,10 @@ async function tryBuiltIn({ kind, title, open }: ReportedKind): Promise<Trial> {
       version: string;
     };
     const description = {
-      ...{ kind, version, api: driverApi, icon: undefined },
+      kind,
+      version,
+      api: driverApi,
+      icon: undefined,
       title: { en: title(server) },
     };
     return { description, results };

@@ -9,8 +9,11 @@ export const driver = animal('drops-half', (behaves) => ({
         services: [],
         instances: [],
         removedInstances: herd.instances.slice(0, 12).map(({ serviceId, instanceId }) => ({
-          ...{ domain: 'default', project: 'default', proof: 'tombstone' as const },
-          ...{ serviceId, instanceId },
+          domain: 'default',
+          project: 'default',
+          proof: 'tombstone' as const,
+          serviceId,
+          instanceId,
         })),
         removedServices: [],
         seenAtMs: Date.now(),

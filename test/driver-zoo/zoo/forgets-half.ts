@@ -9,7 +9,9 @@ export const driver = animal('forgets', (_behaves, environment) => ({
   start(observer, memory) {
     const { clock, logger } = environment;
     const feed = createSnapshotFeed({
-      ...{ clock, logger, ownersWaitMs: 100 },
+      clock,
+      logger,
+      ownersWaitMs: 100,
       address: () => 'memory:zoo',
       again: () => undefined,
     });

@@ -9,8 +9,11 @@ export const driver = animal('garbage', (behaves) => ({
         services: [],
         instances: [{ ...herd.instances[0], instanceId: 7 } as never],
         removedInstances: herd.instances.map(({ serviceId, instanceId }) => ({
-          ...{ domain: 'default', project: 'default', proof: 'tombstone' as const },
-          ...{ serviceId, instanceId },
+          domain: 'default',
+          project: 'default',
+          proof: 'tombstone' as const,
+          serviceId,
+          instanceId,
         })),
         removedServices: [],
         seenAtMs: Date.now(),

@@ -58,7 +58,8 @@ beforeAll(async () => {
   undo.push(() => guide.stop());
   [site, farSite] = guide.sites as [ReplicaSite, ReplicaSite];
   const far = await startDaemon({
-    ...{ cluster: farSite.cluster, registries: [farSite.registry.url] },
+    cluster: farSite.cluster,
+    registries: [farSite.registry.url],
     ...(network === undefined ? {} : { host: network.ownAddress }),
     flags: ['--profile', 'local'],
   });

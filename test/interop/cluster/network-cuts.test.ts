@@ -41,7 +41,9 @@ async function startAll(withEtcd: boolean): Promise<void> {
   etcd = withEtcd ? await startHostEtcd(etcdHost()) : undefined;
   undo.push(() => etcd?.stop());
   far = await startDaemon({
-    ...{ cluster: farSite.cluster, registries: [farSite.registry.url], host: network.ownAddress },
+    cluster: farSite.cluster,
+    registries: [farSite.registry.url],
+    host: network.ownAddress,
     flags: ['--profile', 'local'],
   });
   undo.push(() => far.stop());

@@ -78,7 +78,8 @@ describe('one replica of three', () => {
     const [here, there] = guide.sites as [ReplicaSite, ReplicaSite];
     site = here;
     far = await startDaemon({
-      ...{ cluster: there.cluster, registries: [there.registry.url] },
+      cluster: there.cluster,
+      registries: [there.registry.url],
       flags: ['--profile', 'local'],
     });
     undo.push(() => far.stop());

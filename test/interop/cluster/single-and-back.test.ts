@@ -32,8 +32,12 @@ let alone: TestDaemon;
 async function startAlone(): Promise<TestDaemon> {
   const place = site.places.get('syncer011')!;
   return startDaemon({
-    ...{ cluster: site.cluster, node: 'syncer011', registries: [site.registry.url] },
-    ...{ dataDir: place.dataDir, gossipPort: place.gossip, rpcPort: place.rpc },
+    cluster: site.cluster,
+    node: 'syncer011',
+    registries: [site.registry.url],
+    dataDir: place.dataDir,
+    gossipPort: place.gossip,
+    rpcPort: place.rpc,
     join: [far.gossip],
     flags: ['--profile', 'local'],
   });
@@ -91,7 +95,8 @@ describe('a site on the way to a cluster and back', () => {
     [site, farSite] = guide.sites as [ReplicaSite, ReplicaSite];
     etcd = await startLoneEtcd(`${site.places.get('syncer011')!.dataDir}-etcd`);
     far = await startDaemon({
-      ...{ cluster: farSite.cluster, registries: [farSite.registry.url] },
+      cluster: farSite.cluster,
+      registries: [farSite.registry.url],
       flags: ['--profile', 'local'],
     });
     const service = await farSite.applications.service({ serviceName: 'many' });

@@ -246,14 +246,17 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     const consul = await server();
     const at = (Address: string) =>
       call(consul.url, 'PUT', '/catalog/register', {
-        ...{ Node: 'host', Address },
+        Node: 'host',
+        Address,
         Service: { ID: 'billing', Service: 'billing', Port: 80 },
       });
     await at('10.0.0.1');
     const observed = driverAt(consul.url);
     const ref = {
-      ...{ domain: 'default', project: 'default' },
-      ...{ serviceId: 'billing', instanceId: 'billing@host' },
+      domain: 'default',
+      project: 'default',
+      serviceId: 'billing',
+      instanceId: 'billing@host',
     };
     await observed.until(() => observed.instance(ref), limitMs);
     await at('10.0.0.2');
@@ -289,7 +292,9 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     const application = { ID: 'billing', Name: 'billing', Port: 80, Meta };
     await call(first.url, 'PUT', '/agent/service/register', application);
     const observed = driverAt(first.url, {
-      ...{ addresses: [first.url, second.url], auditMs: 1_000, ownersWaitMs: 1_000 },
+      addresses: [first.url, second.url],
+      auditMs: 1_000,
+      ownersWaitMs: 1_000,
     });
     await observed.until(() => observed.changes.flatMap(({ instances }) => instances)[0], limitMs);
     await observed.untilCondition('differing-nodes', limitMs);

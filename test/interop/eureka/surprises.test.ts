@@ -172,12 +172,18 @@ describe.skipIf(missing !== '')(`a real Eureka's surprises${missing}`, () => {
     const app = `${url}/apps/${name}`;
     // The earlier version registered copies without a port as UP at 0.0.0.0:7001.
     const { status } = await register(app, {
-      ...{ instanceId: copy.instanceId, app: name, hostName: '0.0.0.0', ipAddr: '0.0.0.0' },
-      ...{ status: 'UP', vipAddress: service.name, secureVipAddress: service.name },
+      instanceId: copy.instanceId,
+      app: name,
+      hostName: '0.0.0.0',
+      ipAddr: '0.0.0.0',
+      status: 'UP',
+      vipAddress: service.name,
+      secureVipAddress: service.name,
       port: { $: 7001, '@enabled': 'false' },
       metadata: {
         ...copy.properties,
-        ...{ 'syncer-app': service.app, 'syncer-version': service.version },
+        'syncer-app': service.app,
+        'syncer-version': service.version,
         'syncer-environment': service.environment,
         'syncer-model': '1',
         'syncer-host': copy.hostName,
@@ -225,13 +231,19 @@ describe.skipIf(missing !== '')(`a real Eureka's surprises${missing}`, () => {
     const { url } = await server();
     for (const at of [1, 2]) {
       const dataCenterInfo = {
-        ...{ '@class': 'com.netflix.appinfo.AmazonInfo', name: 'Amazon' },
+        '@class': 'com.netflix.appinfo.AmazonInfo',
+        name: 'Amazon',
         // Without `ami-id`, the dashboard breaks off.
         metadata: { 'instance-id': `i-${at}` },
       };
       const registered = await register(`${url}/apps/PAY`, {
-        ...{ app: 'PAY', vipAddress: 'pay', hostName: 'pay.example.com', ipAddr: `10.42.0.${at}` },
-        ...{ status: 'UP', port: { $: 8_000 + at, '@enabled': 'true' }, dataCenterInfo },
+        app: 'PAY',
+        vipAddress: 'pay',
+        hostName: 'pay.example.com',
+        ipAddr: `10.42.0.${at}`,
+        status: 'UP',
+        port: { $: 8_000 + at, '@enabled': 'true' },
+        dataCenterInfo,
       });
       expect(registered.status).toBe(204);
     }
@@ -256,8 +268,13 @@ describe.skipIf(missing !== '')(`a real Eureka's surprises${missing}`, () => {
     const app = service.name.toUpperCase();
     // nacos-sync registers its copies like this.
     const instance = {
-      ...{ instanceId: `10.7.0.4:${app}:80`, app, ipAddr: '10.7.0.4', hostName: '10.7.0.4' },
-      ...{ status: 'UP', port: { $: 80, '@enabled': 'true' }, vipAddress: app },
+      instanceId: `10.7.0.4:${app}:80`,
+      app,
+      ipAddr: '10.7.0.4',
+      hostName: '10.7.0.4',
+      status: 'UP',
+      port: { $: 80, '@enabled': 'true' },
+      vipAddress: app,
       metadata: { syncSource: 'NACOS', sourceClusterId: 'c1', destClusterId: 'c2' },
     };
     const registered = await register(`${url}/apps/${app}`, instance);

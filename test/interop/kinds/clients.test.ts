@@ -133,7 +133,9 @@ describe.skipIf(skipped !== '')(`consumers of each kind${skipped}`, () => {
     const client: JavaClient = await startJavaClient(site('servicecenter').url);
     try {
       const consumerId = await client.registerService({
-        ...{ appId: 'default', serviceName: 'consumer', version: '1.0.0' },
+        appId: 'default',
+        serviceName: 'consumer',
+        version: '1.0.0',
       });
       for (const kind of foreign('servicecenter')) {
         const { name, host } = providers[kind];

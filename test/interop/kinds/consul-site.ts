@@ -76,7 +76,12 @@ function application(base: string, node: string, wish: NativeWish): Native {
     },
     register: ({ 'consul-tags': tags = '[]', ...Meta }) =>
       call('service/register', {
-        ...{ ID, Name: name, Address: host, Port: port, Meta, Checks },
+        ID,
+        Name: name,
+        Address: host,
+        Port: port,
+        Meta,
+        Checks,
         Tags: JSON.parse(tags) as string[],
       }),
     ...(Checks.length === 0 ? {} : { renew: () => call(`check/pass/service:${ID}`) }),

@@ -57,8 +57,13 @@ function application(base: string, wish: NativeWish): Native {
     register: (metadata) =>
       call('POST', path, 204, {
         instance: {
-          ...{ instanceId, hostName: host, app, ipAddr: host, status: 'UP' },
-          ...{ vipAddress: name, secureVipAddress: name },
+          instanceId,
+          hostName: host,
+          app,
+          ipAddr: host,
+          status: 'UP',
+          vipAddress: name,
+          secureVipAddress: name,
           port: { $: port, '@enabled': 'true' },
           securePort: { $: port + 1, '@enabled': 'true' },
           leaseInfo: {

@@ -49,8 +49,12 @@ function application(base: string, wish: NativeWish): Native {
         };
   const form = (more: Readonly<Record<string, string>>): URLSearchParams =>
     new URLSearchParams({
-      ...{ serviceName: name, groupName: 'DEFAULT_GROUP', ip: host, port: String(port) },
-      ...{ ephemeral: 'true', ...more },
+      serviceName: name,
+      groupName: 'DEFAULT_GROUP',
+      ip: host,
+      port: String(port),
+      ephemeral: 'true',
+      ...more,
     });
   const call = async (method: 'POST' | 'DELETE', body: URLSearchParams): Promise<void> => {
     const url = `${base}/v3/client/ns/instance`;

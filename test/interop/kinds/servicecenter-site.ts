@@ -62,10 +62,14 @@ export function serviceCenterApplications(url: string): Applications {
     async register({ name, host, port, version = '1.0.0', properties, leaseSeconds }) {
       const serviceId = await applications.service({
         ...richService,
-        ...{ serviceName: name, appId: 'shop', version, alias: `${richService.alias}-${name}` },
+        serviceName: name,
+        appId: 'shop',
+        version,
+        alias: `${richService.alias}-${name}`,
       });
       const instanceId = await applications.instance(serviceId, {
-        ...{ hostName: 'machine-1', properties },
+        hostName: 'machine-1',
+        properties,
         endpoints: [`rest://${host}:${port}?sslEnabled=false`, `highway://${host}:${port + 1}`],
         dataCenterInfo: { name: 'dc', region: 'r1', availableZone: 'az1' },
         ...(leaseSeconds === undefined

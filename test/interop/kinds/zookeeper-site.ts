@@ -62,7 +62,8 @@ function application(address: string, wish: NativeWish): Native {
   /** Opens a connection for each call. Between calls, only the session keeps the node. */
   const connect = async <T>(work: (client: ZooKeeperClient) => Promise<T>): Promise<T> => {
     const client = new ZooKeeperClient({
-      ...{ servers: address, sessionTimeoutMs: leaseSeconds * 1_000 },
+      servers: address,
+      sessionTimeoutMs: leaseSeconds * 1_000,
       ...(session === undefined ? {} : { session }),
     });
     try {
@@ -86,8 +87,11 @@ function application(address: string, wish: NativeWish): Native {
   };
   return {
     found: {
-      ...{ serviceId: version === undefined ? name : `${name}:${version}`, instanceId },
-      ...{ endpoints: [`rest://${host}:${port}`], hostName: host, status: 'UP' },
+      serviceId: version === undefined ? name : `${name}:${version}`,
+      instanceId,
+      endpoints: [`rest://${host}:${port}`],
+      hostName: host,
+      status: 'UP',
       properties: { ...wish.properties, ...(version === undefined ? {} : { version }) },
       dataCenterInfo: undefined,
     },

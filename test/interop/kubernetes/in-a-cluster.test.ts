@@ -125,8 +125,11 @@ describe.skipIf(skipped !== '')(`a pod${skipped}`, () => {
     const south = await startDaemon({ cluster: 'south', registries: [center.url] });
     undo.push(() => south.stop());
     const north = await startDaemon({
-      ...{ cluster: 'north', registries: [usualAddress], join: [south.gossip] },
-      ...{ flags: ['--sc-plugin', 'kubernetes'], env: { KUBECONFIG: kubeconfig } },
+      cluster: 'north',
+      registries: [usualAddress],
+      join: [south.gossip],
+      flags: ['--sc-plugin', 'kubernetes'],
+      env: { KUBECONFIG: kubeconfig },
     });
     undo.push(() => north.stop());
   }, startLimitMs);

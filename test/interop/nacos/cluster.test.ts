@@ -41,7 +41,8 @@ describe.skipIf(missing !== '')(`a cluster of two Nacos servers${missing}`, () =
 
   beforeAll(async () => {
     servers = await startNacosCluster(2, {
-      ...{ auth: true, asShipped: true },
+      auth: true,
+      asShipped: true,
       properties: [`--nacos.naming.client.expired.time=${silenceSeconds * 1_000}`],
     });
     // For some seconds after the election of a leader, servers refuse calls.
@@ -67,7 +68,9 @@ describe.skipIf(missing !== '')(`a cluster of two Nacos servers${missing}`, () =
     runDriver(nacosDriver, {
       addresses: servers.map(({ url }) => url),
       credentials: { name: 'syncer', password },
-      ...{ namespace: 'dev', longestSilenceSeconds: silenceSeconds, ...options },
+      namespace: 'dev',
+      longestSilenceSeconds: silenceSeconds,
+      ...options,
     });
   /** Returns how many instances consumers find at each server. */
   const consumed = async (): Promise<readonly number[]> =>
@@ -125,7 +128,10 @@ describe.skipIf(missing !== '')(`a cluster of two Nacos servers${missing}`, () =
       );
 
       const refs = copies.map(({ instanceId }) => ({
-        ...{ domain: 'default', project: 'default', serviceId: 'orders', instanceId },
+        domain: 'default',
+        project: 'default',
+        serviceId: 'orders',
+        instanceId,
       }));
       await observed.until(
         () => (refs.every((ref) => observed.instance(ref) !== undefined) ? true : undefined),

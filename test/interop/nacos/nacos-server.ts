@@ -77,7 +77,9 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
   const start = async (again: boolean, left = starts): Promise<void> => {
     try {
       await startOnce({
-        ...{ command: serverCommand('nacos', port, ...properties), env, givesWay: again },
+        command: serverCommand('nacos', port, ...properties),
+        env,
+        givesWay: again,
         // The script only asks below the usual path.
         ...(contextPath === '/nacos' ? {} : { isReady: () => isReady(url()) }),
       });
@@ -90,7 +92,9 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
 
   await start(false);
   return {
-    ...{ ...server, url: url(), port },
+    ...server,
+    url: url(),
+    port,
     async restart() {
       await stop();
       await start(true);

@@ -92,7 +92,10 @@ describe.skipIf(missing !== '')(`a real Nacos's surprises${missing}`, () => {
     await expect.poll(hosts, { timeout: limitMs }).toEqual([]);
     // A starting server of a cluster does this.
     await post({
-      ...{ namespaceId: namespace, serviceName: service.name, ip, port: String(port) },
+      namespaceId: namespace,
+      serviceName: service.name,
+      ip,
+      port: String(port),
       metadata: JSON.stringify(metadata),
     });
     await expect.poll(hosts, { timeout: limitMs }).toHaveLength(1);

@@ -26,11 +26,9 @@ const begin = async (settings: ServiceCenterSettings) => {
   const original = sampleInstance();
   const copy = () =>
     driver.normalise({
-      ...{
-        ...original,
-        serviceId,
-        properties: stampInstance(original.properties, stamp, undefined),
-      },
+      ...original,
+      serviceId,
+      properties: stampInstance(original.properties, stamp, undefined),
       healthCheck: { mode: 'push', port: 0, interval: 50, times: 3, url: '' },
     });
   const ref = { ...service, serviceId, instanceId: original.instanceId };
@@ -43,7 +41,8 @@ it(
   async ({ skip }) => {
     if (missing !== undefined) skip(missing);
     const { observed, service, copy, ref } = await begin({
-      ...{ env: { INSTANCE_TTL: '4' }, instance: { ttl: 4 } },
+      env: { INSTANCE_TTL: '4' },
+      instance: { ttl: 4 },
     });
     const put = async () => value(await observed.driver.putInstance(service, copy(), signal));
     await put();

@@ -81,8 +81,13 @@ function applicationsAt(server: ApiServer): Applications & { close(): void } {
     const heard = (): void => void ends.set(slice, performance.now() + leaseSeconds * 1_000);
     return {
       found: {
-        ...{ serviceId: name, instanceId: slice, hostName: host, status: 'UP', properties },
-        ...{ endpoints: [`rest://${host}:${port}`], dataCenterInfo: undefined },
+        serviceId: name,
+        instanceId: slice,
+        hostName: host,
+        status: 'UP',
+        properties,
+        endpoints: [`rest://${host}:${port}`],
+        dataCenterInfo: undefined,
       },
       async register(annotations) {
         await server
@@ -95,10 +100,12 @@ function applicationsAt(server: ApiServer): Applications & { close(): void } {
           });
         const body = {
           metadata: {
-            ...{ name: slice, annotations },
+            name: slice,
+            annotations,
             labels: { 'kubernetes.io/service-name': name },
           },
-          ...{ addressType: 'IPv4', ports: [{ name: 'http', port }] },
+          addressType: 'IPv4',
+          ports: [{ name: 'http', port }],
           endpoints: [{ addresses: [host], conditions: { ready: true } }],
         };
         heard();
@@ -135,9 +142,14 @@ function applicationsAt(server: ApiServer): Applications & { close(): void } {
 /** Returns the instances as kube-proxy and DNS see them. */
 function instancesIn({ metadata, ports, endpoints }: Slice): RegistryContent['instances'] {
   return (endpoints ?? []).map(({ addresses: [host = ''], conditions }) => ({
-    ...{ serviceId: '', instanceId: metadata.name, hostName: host, revision: '' },
+    serviceId: '',
+    instanceId: metadata.name,
+    hostName: host,
+    revision: '',
     endpoints: (ports ?? []).map(({ port }) => `rest://${host}:${port}`),
     status: conditions?.ready === false ? 'DOWN' : 'UP',
-    ...{ properties: {}, healthCheck: {}, dataCenterInfo: undefined },
+    properties: {},
+    healthCheck: {},
+    dataCenterInfo: undefined,
   }));
 }

@@ -51,7 +51,10 @@ export async function beginLife(
     const [host = '', port = ''] = own.split(':');
     const id = await insist(() =>
       applications.register({
-        ...{ name: service, host, port: Number(port), leaseSeconds },
+        name: service,
+        host,
+        port: Number(port),
+        leaseSeconds,
         properties: { build: String(last) },
       }),
     );

@@ -122,8 +122,13 @@ it.skipIf(missing.length > 0)(
       const own = gossip.get(site)?.split(':')[1];
       await keepLog(site);
       const daemon = await startDaemon({
-        ...{ cluster: site.kind, registries: site.addresses, dataDir, env: site.env },
-        ...{ flags: site.flags, join: others, program },
+        cluster: site.kind,
+        registries: site.addresses,
+        dataDir,
+        env: site.env,
+        flags: site.flags,
+        join: others,
+        program,
         ...(own === undefined ? {} : { gossipPort: Number(own) }),
       });
       daemons.set(site, daemon);

@@ -22,7 +22,8 @@ describe.skipIf(skipped !== '')(`an ensemble${skipped}`, () => {
       await Promise.all(servers.map((each) => each.close()));
     });
     const registry = {
-      ...{ cluster: 'north', pollMinMs: 100 },
+      cluster: 'north',
+      pollMinMs: 100,
       addresses: servers.map(({ address }) => `http://${address}`),
     };
     const environment = { clock: systemClock, random: systemRandom, logger: silentLogger };

@@ -14,8 +14,12 @@ import type {
 } from '../../../daemon/model/records.ts';
 
 const notMeasured = {
-  ...{ windowSeconds: 300, samples: 0, p50Ms: undefined, p99Ms: undefined },
-  ...{ worstMs: undefined, lastSampleMs: undefined },
+  windowSeconds: 300,
+  samples: 0,
+  p50Ms: undefined,
+  p99Ms: undefined,
+  worstMs: undefined,
+  lastSampleMs: undefined,
 };
 
 export class MemoryImport implements ImportSink {

@@ -142,8 +142,12 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
     },
     lives(origin, address) {
       lives.set(address, {
-        ...{ origin, state: 'alive', sinceMs: options.nowMs() },
-        ...{ shownBy: new Set(), missedBy: new Set(), listedBy: new Set() },
+        origin,
+        state: 'alive',
+        sinceMs: options.nowMs(),
+        shownBy: new Set(),
+        missedBy: new Set(),
+        listedBy: new Set(),
       });
     },
     ends(address, how) {

@@ -53,8 +53,14 @@ async function read(client: ZooKeeperClient): Promise<RegistryContent> {
       impliedService({ serviceId, key, content: undefined, originCluster: undefined }),
     );
     instances.push({
-      ...{ serviceId, instanceId: json.id, hostName: json.address, status: 'UP', properties },
-      ...{ endpoints: [`rest://${json.address}:${json.port}`], healthCheck: {}, revision },
+      serviceId,
+      instanceId: json.id,
+      hostName: json.address,
+      status: 'UP',
+      properties,
+      endpoints: [`rest://${json.address}:${json.port}`],
+      healthCheck: {},
+      revision,
       dataCenterInfo: undefined,
     });
   }

@@ -3,7 +3,11 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listInstances, findInstance } from '../../../daemon/api/control/instance-list.ts';
-import { viewInstance, viewInstanceDetail, viewService } from '../../../daemon/api/control/row-view.ts';
+import {
+  viewInstance,
+  viewInstanceDetail,
+  viewService,
+} from '../../../daemon/api/control/row-view.ts';
 import { listServices } from '../../../daemon/api/control/service-list.ts';
 import type { InstanceFilter, InstanceRow } from '../../../daemon/sync/types.ts';
 import { suggest } from '../../../daemon/api/control/suggest.ts';
@@ -108,8 +112,12 @@ export function createFakeDaemon({
 
   const handlers: DaemonHandlers = {
     version: async () => ({
-      ...{ version: '0.1.0', apiMin: 1, apiMax: 1, compatible: true },
-      ...{ runtime: 'node v24.21.0', pid: 4_242 },
+      version: '0.1.0',
+      apiMin: 1,
+      apiMax: 1,
+      compatible: true,
+      runtime: 'node v24.21.0',
+      pid: 4_242,
       startedMs: startMs - 7_320_000,
       dataDirectory: '/var/lib/syncer',
       user: 'syncer',
@@ -152,14 +160,21 @@ export function createFakeDaemon({
     plan: async () => ({
       items: held.map((removal) => planItem(rows, removal)),
       unchanged: rows.length - held.length,
-      ...{ leftOut: [], idleRules: [], offers: [], problems: [] },
+      leftOut: [],
+      idleRules: [],
+      offers: [],
+      problems: [],
     }),
     differences: async ({ cluster }) => {
       const gone = held.filter((removal) => removal.cluster === cluster);
       const differences = gone.map((removal) => ({
-        ...{ kind: 'held', cluster, service: planItem(rows, removal).service },
-        ...{ instanceId: removal.id, originInstanceId: removal.originInstanceId },
-        ...{ endpoints: ['rest://10.0.0.7:8080'], reason: removal.reason },
+        kind: 'held',
+        cluster,
+        service: planItem(rows, removal).service,
+        instanceId: removal.id,
+        originInstanceId: removal.originInstanceId,
+        endpoints: ['rest://10.0.0.7:8080'],
+        reason: removal.reason,
         sinceMs: removal.heldSinceMs,
       }));
       return { nowMs: now(), sites: [], differences, total: differences.length, proposals: [] };

@@ -34,8 +34,11 @@ export function createFakePool(scenario: Scenario, standing: 'open' | 'closed'):
       return { pool, invitations: finish ? [] : invitations, restarts: false };
     },
     keys: async () => ({
-      ...{ asked: 3, answered: 3, errors: {} },
-      ...{ keys: { '5d41402a': 3 }, primaryKeys: { '5d41402a': 3 } },
+      asked: 3,
+      answered: 3,
+      errors: {},
+      keys: { '5d41402a': 3 },
+      primaryKeys: { '5d41402a': 3 },
     }),
   };
   return { view: () => pool, handlers };

@@ -6,6 +6,7 @@ import { stat } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join, normalize } from 'node:path';
+import { errorMessage } from '../../../proto/error-message.ts';
 import {
   daemonContract,
   desktopContract,
@@ -138,7 +139,7 @@ function failureOf(error: unknown): RemoteFailure {
       message: error.message,
     };
   }
-  const detail = error instanceof Error ? error.message : String(error);
+  const detail = errorMessage(error);
   return { code: 'internal.bug', parameters: { detail }, message: detail };
 }
 

@@ -115,11 +115,18 @@ export function makeState(
 function waitSince(startMs: number) {
   const sinceMs = startMs - 25_000;
   const values = {
-    ...{ known: 'counted', instances: 12, services: 1, since: { elapsedSinceMs: sinceMs } },
-    ...{ ends: 'then', left: { remainingUntilMs: startMs + 95_000 } },
+    known: 'counted',
+    instances: 12,
+    services: 1,
+    since: { elapsedSinceMs: sinceMs },
+    ends: 'then',
+    left: { remainingUntilMs: startMs + 95_000 },
   };
   const condition: Condition = {
-    ...{ code: 'registry-waiting-for-owners', severity: 'warning', subject: '', sinceMs },
+    code: 'registry-waiting-for-owners',
+    severity: 'warning',
+    subject: '',
+    sinceMs,
     text: textOf('errors.registry.waiting-for-owners.text', values),
     remedy: textOf('errors.registry.waiting-for-owners.remedy'),
     incident: [],
@@ -188,7 +195,9 @@ function lagOf(medianMs: number | undefined, nowMs: number): Lag {
     p50Ms: medianMs,
     p99Ms: medianMs * 2.6,
     worstMs: medianMs * 3.7,
-    ...{ p50ErrorMs: 4, p99ErrorMs: 9, worstErrorMs: 20 },
+    p50ErrorMs: 4,
+    p99ErrorMs: 9,
+    worstErrorMs: 20,
     lastSampleMs: nowMs - 1_900,
   };
 }

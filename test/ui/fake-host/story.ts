@@ -27,7 +27,10 @@ function makeOutages(nowMs: number): readonly Activity[] {
   return [
     { ...about, timeMs: nowMs - 36_000, action: 'silent', cluster: 'guangzhou', reason: silent },
     {
-      ...{ ...about, timeMs: nowMs - 3_400_000, action: 'heard', cluster: 'lab-1' },
+      ...about,
+      timeMs: nowMs - 3_400_000,
+      action: 'heard',
+      cluster: 'lab-1',
       reason: textOf('reason.heard-again'),
     },
     { ...about, timeMs: nowMs - 3_480_000, action: 'silent', cluster: 'lab-1', reason: silent },
@@ -92,7 +95,11 @@ export function makeDiagnostics(scenario: Scenario): readonly DiagnosticResult[]
     text: DiagnosticResult['text'],
     durationMs: number,
   ): DiagnosticResult => ({
-    ...{ id, status: 'ok', text, remedy: undefined, durationMs },
+    id,
+    status: 'ok',
+    text,
+    remedy: undefined,
+    durationMs,
   });
   return [
     ok('data-directory', textOf('doctor.text.data-directory', { directory }), 1),
@@ -128,7 +135,9 @@ export function makeDiagnostics(scenario: Scenario): readonly DiagnosticResult[]
     ok(
       'registry',
       textOf('doctor.text.registry', {
-        ...{ address: 'http://127.0.0.1:30100', version: '2.3.0', measured: 'yes' },
+        address: 'http://127.0.0.1:30100',
+        version: '2.3.0',
+        measured: 'yes',
         took: { durationMs: 12 },
       }),
       14,

@@ -47,9 +47,11 @@ function* knownServices(rows: readonly InstanceRow[]): Iterable<KnownService> {
 function statusOf({ registry, figures, peers }: State): SyncStatus {
   const { address = '', kind = '', sinceMs = 0, findings = {} } = registry ?? {};
   return {
-    ...{ cluster: ownCluster, pausedAll: figures?.pausedAll },
+    cluster: ownCluster,
+    pausedAll: figures?.pausedAll,
     registry: { address, kind, findings },
-    ...{ condition: { state: 'answering' }, conditionSinceMs: sinceMs },
+    condition: { state: 'answering' },
+    conditionSinceMs: sinceMs,
     queue: { waiting: figures?.queueWaiting, inFlight: 0 },
     peers: peers?.peers.map((peer) => ({ ...peer, isWhole: peer.link === 'connected' })),
   } as unknown as SyncStatus;

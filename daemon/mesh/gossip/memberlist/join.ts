@@ -1,5 +1,6 @@
 // Joins a pool. Every address is tried once, several at a time.
 
+import { errorMessage } from '../../../../proto/error-message.ts';
 import type { JoinFailure, JoinResult } from '../pool.ts';
 import type { Address } from '../transport/transport.ts';
 import type { Core } from './core.ts';
@@ -31,7 +32,7 @@ export async function joinAll(core: Core, addresses: readonly string[]): Promise
         targets.push({ address, to: { host: plainHost(host), port: parsed.port } });
       }
     } catch (error) {
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = errorMessage(error);
       failures.push({ address, reason: 'unreachable', detail });
     }
   }

@@ -1,6 +1,7 @@
 // Both sides exchange their whole state over a stream (serf.md §6). This happens when a member
 // joins, and regularly with a random member to repair what gossip missed.
 
+import { errorMessage } from '../../../../proto/error-message.ts';
 import type { Address, Stream } from '../transport/transport.ts';
 import type { Envelope } from '../wire/datagram.ts';
 import {
@@ -91,7 +92,7 @@ export class AnswerError extends Error {
   readonly beginning: Uint8Array;
 
   constructor(cause: unknown, beginning: Uint8Array, sendError: unknown) {
-    super(cause instanceof Error ? cause.message : String(cause), { cause: cause ?? sendError });
+    super(errorMessage(cause), { cause: cause ?? sendError });
     this.beginning = beginning;
   }
 }

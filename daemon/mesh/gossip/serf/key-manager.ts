@@ -1,6 +1,7 @@
 // Changes the keys of the whole pool while it runs. A query tells every member, and each of them
 // answers (serf.md §8 "Internal queries").
 
+import { errorMessage } from '../../../../proto/error-message.ts';
 import type { Keyring } from '../memberlist/keyring.ts';
 import type { KeyOperation, KeyOutcome } from '../pool.ts';
 import { decodeKey, encodeKey, writeKeyringFile } from './keyring-file.ts';
@@ -77,7 +78,7 @@ export class KeyManager {
       await this.#change(operation, readRequest(payload));
       return keyResponse.encode({ result: true, message: '', keys: undefined });
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       return keyResponse.encode({ result: false, message: message.slice(0, 200), keys: undefined });
     }
   }

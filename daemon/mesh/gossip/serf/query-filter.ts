@@ -2,6 +2,7 @@
 // raw").
 
 import { RE2JS } from 're2js';
+import { errorMessage } from '../../../../proto/error-message.ts';
 import { decodeValue, encodeValue } from '../wire/table.ts';
 import { WireError } from '../wire/wire-error.ts';
 import { filterType, nodeFilter, tagFilter } from './messages.ts';
@@ -49,7 +50,7 @@ export function encodeFilters(
       compile(expr);
     } catch (error) {
       throw new QueryFilterError(
-        `the filter of tag "${tag}" is no RE2 expression: ${error instanceof Error ? error.message : String(error)}`,
+        `the filter of tag "${tag}" is no RE2 expression: ${errorMessage(error)}`,
       );
     }
     filters.push(withType(filterType.tag, tagFilter.encodeBody({ expr, tag })));

@@ -2,6 +2,7 @@
 // its pool again after a crash (serf.md §8 "Snapshot file").
 
 import { open, readFile, rename, rm, writeFile, type FileHandle } from 'node:fs/promises';
+import { errorMessage } from '../../../../proto/error-message.ts';
 import type { Clock, Timer } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import { isPlainName } from './node-name.ts';
@@ -135,9 +136,7 @@ export class Snapshot {
       return { snapshot: new Snapshot(options, handle, size, found), found };
     } catch (error) {
       if (error instanceof SnapshotError) throw error;
-      throw new SnapshotError(
-        `the snapshot ${file} cannot be used: ${error instanceof Error ? error.message : String(error)}`,
-      );
+      throw new SnapshotError(`the snapshot ${file} cannot be used: ${errorMessage(error)}`);
     }
   }
 

@@ -1,6 +1,7 @@
 // Checks the etcd of cluster mode. A running daemon reports its state. Without a daemon, the check
 // asks the configured etcd, or looks for the program that each replica would run.
 
+import { errorMessage } from '../../../../proto/error-message.ts';
 import { errorMessageKeys, SyncerError } from '../../../../proto/errors.ts';
 import { fail, ok, skipped, warn } from '../check.ts';
 import type { Check, CheckFinding, EtcdSeen } from '../check.ts';
@@ -25,7 +26,7 @@ export const etcd: Check = {
         ]);
         return fail(text, remedy, Object.fromEntries(values) as Record<string, string>);
       }
-      const detail = thrown instanceof Error ? thrown.message : String(thrown);
+      const detail = errorMessage(thrown);
       return fail('doctor.text.etcd-silent', 'doctor.remedy.etcd', { place: wanted.place, detail });
     }
   },

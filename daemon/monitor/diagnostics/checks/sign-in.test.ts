@@ -20,7 +20,8 @@ it.each([
   const { clientId, secret } = client;
   const settings = { issuer: provider.issuer, clientId, secret, viewers: ['*'], ...more };
   const { config, problems } = loadConfig({
-    ...{ flags: { config: 'syncer.yaml' }, environment: {} },
+    flags: { config: 'syncer.yaml' },
+    environment: {},
     readFile: () => JSON.stringify({ ui: { bind: '127.0.0.1:30180', ...page, signIn: settings } }),
     machine: { hostname: 'host', stateRoot: '/state' },
   });

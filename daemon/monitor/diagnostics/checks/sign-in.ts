@@ -20,7 +20,9 @@ export const signIn: Check = {
       if (offset.durationMs < toleranceMs) return ok('doctor.text.sign-in', { issuer });
       const direction = clockOffsetMs > 0 ? 'behind' : 'ahead';
       return warn('doctor.text.sign-in-clock', 'doctor.remedy.clock', {
-        ...{ issuer, offset, direction },
+        issuer,
+        offset,
+        direction,
       });
     } catch (error) {
       if (!(error instanceof SyncerError)) throw error;

@@ -1,6 +1,7 @@
 // Checks that the store accepts writes and that its file is intact.
 
 import { statSync } from 'node:fs';
+import { errorMessage } from '../../../../proto/error-message.ts';
 import { openSqlite, pragma, sqliteCode, type Database } from '../../../support/sqlite.ts';
 import { fail, ok, skipped, type Check, type CheckFinding } from '../check.ts';
 
@@ -49,7 +50,7 @@ function quickCheck(file: string): CheckFinding {
     const result = String(pragma(database, 'quick_check(1)'));
     return result === 'ok' ? ok('doctor.text.store', { file }) : broken(result);
   } catch (error) {
-    const detail = error instanceof Error ? error.message : String(error);
+    const detail = errorMessage(error);
     return obstacles.test(sqliteCode(error) ?? '')
       ? skipped('doctor.text.store-unreadable', { file, detail })
       : broken(detail);

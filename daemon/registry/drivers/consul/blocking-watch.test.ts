@@ -7,7 +7,10 @@ it('notices at once that a snapshot was restored, which ends a query with its ol
   const asked: number[] = [];
   const resets: string[] = [];
   const watch = createBlockingWatch<undefined>({
-    ...{ clock: systemClock, random: systemRandom, entries: () => 0, changed: () => undefined },
+    clock: systemClock,
+    random: systemRandom,
+    entries: () => 0,
+    changed: () => undefined,
     async query({ index, signal }) {
       asked.push(index);
       if (index > 0) await sleep(systemClock, asked.length === 2 ? 50 : 60_000, signal);

@@ -8,8 +8,17 @@ import type { ConsulInstance, Standing } from './wire.ts';
 
 function instance(name: string, id: string, modifyIndex: number): ConsulInstance {
   return {
-    ...{ node: 'host', nodeAddress: '10.0.0.1', datacenter: 'dc1', zone: '' },
-    ...{ id, name, kind: '', address: '10.0.0.2', port: 80, tags: [], meta: {} },
+    node: 'host',
+    nodeAddress: '10.0.0.1',
+    datacenter: 'dc1',
+    zone: '',
+    id,
+    name,
+    kind: '',
+    address: '10.0.0.2',
+    port: 80,
+    tags: [],
+    meta: {},
     weights: { passing: 1, warning: 1 },
     checks: [],
     modifyIndex,
@@ -47,7 +56,10 @@ function world() {
         return { ok: true, value: newest };
       },
     },
-    ...{ mirror, clock, logger: silentLogger, parallel: 2 },
+    mirror,
+    clock,
+    logger: silentLogger,
+    parallel: 2,
     names: () => new Set(listed.keys()),
     async read(names) {
       for (const name of [...names].sort()) {

@@ -272,8 +272,15 @@ describe('a service id', () => {
 });
 
 const blank: Instance = {
-  ...{ serviceId: '', instanceId: '', endpoints: [], hostName: '', status: 'UP', version: '' },
-  ...{ properties: {}, healthCheck: undefined, dataCenterInfo: undefined },
+  serviceId: '',
+  instanceId: '',
+  endpoints: [],
+  hostName: '',
+  status: 'UP',
+  version: '',
+  properties: {},
+  healthCheck: undefined,
+  dataCenterInfo: undefined,
 };
 
 const ordersKey = {

@@ -66,7 +66,9 @@ function standingOf({ endpoints, properties, status }: Instance) {
   const { tags, weights } = nativeFieldsFrom(properties);
   return {
     ...(place ?? nowhere),
-    ...{ tags, weights, checked: tags.some((tag) => tag.startsWith(routeTag)) },
+    tags,
+    weights,
+    checked: tags.some((tag) => tag.startsWith(routeTag)),
     status: place === undefined && status === 'UP' ? 'OUTOFSERVICE' : status,
   } as const;
 }
@@ -126,7 +128,8 @@ export function encodeInstance(
     port,
     // Without these pairs, a property `version` would be read as the version of the service.
     meta: pairsOf(properties, { ...own, ...versionMetadata(identity, properties) }),
-    ...{ status, checked },
+    status,
+    checked,
   };
 }
 

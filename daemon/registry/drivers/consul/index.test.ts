@@ -43,9 +43,14 @@ interface Fake {
 
 async function fakeConsul(): Promise<{ readonly fake: Fake; readonly url: string }> {
   const fake: Fake = {
-    ...{ index: 10, ids: ['a', 'b'], ofNacosSync: [], address: '10.0.0.1', nodesIndex: 5 },
+    index: 10,
+    ids: ['a', 'b'],
+    ofNacosSync: [],
+    address: '10.0.0.1',
+    nodesIndex: 5,
     more: {},
-    ...{ headers: {}, instead: () => false },
+    headers: {},
+    instead: () => false,
   };
   const indexOf = (path: string): number =>
     path === '/v1/catalog/nodes' ? fake.nodesIndex : fake.index;
@@ -67,7 +72,10 @@ async function fakeConsul(): Promise<{ readonly fake: Fake; readonly url: string
       Node: { Node: 'host', Address: fake.address, Datacenter: 'dc1' },
       Service: {
         // Look-ups ignore case.
-        ...{ ID, Service: ID === 'LOUD' ? 'ORDERS' : 'orders', Port: 80, ModifyIndex: fake.index },
+        ID,
+        Service: ID === 'LOUD' ? 'ORDERS' : 'orders',
+        Port: 80,
+        ModifyIndex: fake.index,
         Tags: fake.ofNacosSync.includes(ID) ? ['syncSource=NACOS', 'sourceClusterId=c1'] : [],
       },
       Checks: [],

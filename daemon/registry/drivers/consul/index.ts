@@ -56,7 +56,9 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   const audit = createAudit(api, settings, clock);
   const reader: Reader = createReader({
     ...environment,
-    ...{ api, mirror, settings },
+    api,
+    mirror,
+    settings,
     address: () => http.address,
     audit: () => audit.look(),
     nodesDiffer: () => audit.nodesDiffer,
@@ -80,7 +82,13 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   const catalogue = createServiceCatalogue(mirror);
   const lock = createKeyedLock();
   const instances = createInstanceWriter({
-    ...{ api, mirror, catalogue, lock, transactions, node, sweeper },
+    api,
+    mirror,
+    catalogue,
+    lock,
+    transactions,
+    node,
+    sweeper,
     ownWrites: createOwnWrites(mirror),
     wrote: (name) => reader.wrote(name),
     isAnswering: () => reader.answering,
@@ -120,7 +128,11 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       carried: (_copy, _service, content) => contentTextOf(content),
     }),
     ...createServiceWriter({
-      ...{ api, mirror, catalogue, lock, node },
+      api,
+      mirror,
+      catalogue,
+      lock,
+      node,
       rewriteInstance: instances.rewriteInstance,
     }),
     ...instances,

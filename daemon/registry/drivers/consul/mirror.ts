@@ -180,7 +180,12 @@ function* readingsOf(decoded: ReturnType<typeof decodeAll>): Iterable<Listed<Ent
     const stamp = stampIn(from);
     const entry: Entry = {
       ...keptOf(instance),
-      ...{ key, node, id, name, modifyIndex, stamp },
+      key,
+      node,
+      id,
+      name,
+      modifyIndex,
+      stamp,
       from: stamp?.originCluster,
       registered: from.registered,
       content: textIn(meta, contentKeys.service),

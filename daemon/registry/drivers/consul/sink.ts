@@ -80,7 +80,11 @@ export function createInstanceWriter(parts: InstanceWriterParts): RewritingWrite
       const { serviceId, instanceId } = instance;
       if (instanceId !== ref.instanceId || serviceId !== ref.serviceId) return [];
       const standing: Standing = {
-        ...{ node: from.node, id: from.id, name: from.name, serviceId, instanceId },
+        node: from.node,
+        id: from.id,
+        name: from.name,
+        serviceId,
+        instanceId,
         hash: hash52(contentText(instance)),
         content: textIn(from.meta, contentKeys.service),
         stamp: stampIn(from),

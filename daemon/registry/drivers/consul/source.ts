@@ -63,7 +63,9 @@ export function createReader(parts: ReaderParts): Reader {
   const finder = new ChangeFinder(mirror);
   const sameData = new SameData();
   const feed = new ViewFeed<Entry>({
-    ...{ ...settings, ...parts, view: mirror },
+    ...settings,
+    ...parts,
+    view: mirror,
     // Reads the services of these entries again, from the leader.
     async look(entries) {
       let trouble = await readServices(new Set(entries.map(({ name }) => name)), true);
@@ -152,7 +154,11 @@ export function createReader(parts: ReaderParts): Reader {
     });
 
   const suspects: Suspects = createSuspects({
-    ...{ api, mirror, clock, logger, parallel },
+    api,
+    mirror,
+    clock,
+    logger,
+    parallel,
     names: () => finder.all(),
     read: (changed) => readServices(changed, false),
     // Report the certain changes first, because the search may take long.

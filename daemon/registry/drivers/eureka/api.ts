@@ -122,7 +122,11 @@ export function createApi(http: HttpClient, preferIpAddress = false): EurekaApi 
 
     cancel: (app, id, signal, address) =>
       found({
-        ...{ method: 'DELETE', path: pathOf(app, id), use: 'write', signal, expects: 'text' },
+        method: 'DELETE',
+        path: pathOf(app, id),
+        use: 'write',
+        signal,
+        expects: 'text',
         ...(address === undefined ? {} : { address }),
       }),
 

@@ -45,7 +45,9 @@ export interface HttpClient {
 const starting: Trouble = {
   kind: 'failed',
   failure: {
-    ...{ code: 'unreachable', interrupts: true, sent: false },
+    code: 'unreachable',
+    interrupts: true,
+    sent: false,
     detail:
       'the server refuses its lists and answers otherwise: it has started without its peers, and waits up to five minutes for applications',
   },
@@ -57,7 +59,8 @@ export function createHttpClient(
   events: FailoverEvents,
 ): HttpClient {
   const http = createRegistryHttp<Call['use'], EurekaAddress>({
-    ...{ settings, events },
+    settings,
+    events,
     connections: { read: readConnections, write: settings.writeConnections, about: 1 },
     // The dashboard breaks off if an instance at Amazon has no `ami-id`. That is no interruption.
     aside: 'about',
@@ -101,7 +104,10 @@ export function createHttpClient(
     if (call.method !== 'GET' || !/^\/apps(\/(?!delta\b)[^/?]+)?(\?|$)/.test(call.path))
       return false;
     const status = await send(address, {
-      ...{ method: 'GET', path: '/status', use: 'about', expects: 'text' },
+      method: 'GET',
+      path: '/status',
+      use: 'about',
+      expects: 'text',
     });
     return status.kind === 'ok';
   };

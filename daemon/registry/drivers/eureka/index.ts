@@ -47,7 +47,9 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   const others = () => settings.addresses.filter((address) => address !== http.address);
   const reader: Reader = createReader({
     ...environment,
-    ...{ api, mirror, settings },
+    api,
+    mirror,
+    settings,
     address: () => http.address.shown,
     others,
   });
@@ -108,7 +110,12 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     }),
     ...createServiceWriter({ api, mirror, catalogue, lock }),
     ...createInstanceWriter({
-      ...{ api, mirror, catalogue, lock, pacer, leftBehind },
+      api,
+      mirror,
+      catalogue,
+      lock,
+      pacer,
+      leftBehind,
       nowMs: () => clock.nowMs(),
       isWhole: () => feed.whole,
       wrote: (app, id, lastDirty) => watch.wrote(app, id, lastDirty),

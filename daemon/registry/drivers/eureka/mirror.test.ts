@@ -7,8 +7,11 @@ const renewedMs = 1_700_000_000_000;
 /** A list with one instance. `endedMs` is the end of its lease, or 0 while it is valid. */
 function listing(actionType: string, endedMs: number): Listing {
   const leaseInfo = {
-    ...{ renewalIntervalInSecs: 30, durationInSecs: 90, registrationTimestamp: renewedMs },
-    ...{ lastRenewalTimestamp: renewedMs, evictionTimestamp: endedMs },
+    renewalIntervalInSecs: 30,
+    durationInSecs: 90,
+    registrationTimestamp: renewedMs,
+    lastRenewalTimestamp: renewedMs,
+    evictionTimestamp: endedMs,
   };
   const instance = { instanceId: 'a', app: 'ORDERS', hostName: 'h', status: 'UP' };
   const application = [{ name: 'ORDERS', instance: [{ ...instance, actionType, leaseInfo }] }];

@@ -58,7 +58,9 @@ export function createReader(parts: ReaderParts): Reader {
   const region = createOwnRegion(api, settings.auditMs, clock, logger);
   const watch = createServerWatch(api, settings, clock, logger);
   const feed = new ViewFeed<Entry>({
-    ...{ ...settings, ...parts, view: mirror },
+    ...settings,
+    ...parts,
+    view: mirror,
     look: createSecondLook({
       ...parts,
       isCommonAddress: () => settings.addresses.length === 1 && watch.mayHavePeers,
@@ -162,7 +164,8 @@ export function createReader(parts: ReaderParts): Reader {
   };
 
   return {
-    ...{ feed, watch },
+    feed,
+    watch,
     start: (given, memory) => feed.start(given, memory),
     async stop() {
       feed.stop();

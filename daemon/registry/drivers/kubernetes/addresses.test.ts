@@ -6,7 +6,9 @@ import { portsFor, portsProperty, servicePortsOf } from './ports.ts';
 it('calls pods with two addresses at the one that their Service prefers, whichever slice changed last', () => {
   const slice = (addressType: string, address: string, ready = true) =>
     sliceShape.parse({
-      ...{ metadata: { name: addressType }, addressType, ports: [{ name: 'http', port: 80 }] },
+      metadata: { name: addressType },
+      addressType,
+      ports: [{ name: 'http', port: 80 }],
       endpoints: [{ addresses: [address], conditions: { ready }, targetRef: { name: 'web-1' } }],
     });
   const slices = [slice('IPv6', 'fd00::1'), slice('IPv4', '10.1.0.1', false)];
@@ -25,18 +27,24 @@ it('offers only one of the two addresses that a load balancer or a node has for 
   const found = (ipFamilies: readonly string[], status: object) => {
     const ports = [{ port: 80, nodePort: 30_080 }];
     const service = serviceShape.parse({
-      ...{ metadata: { name: 'web' }, spec: { ipFamilies, ports }, status },
+      metadata: { name: 'web' },
+      spec: { ipFamilies, ports },
+      status,
     });
     const slice = sliceShape.parse({
-      ...{ metadata: { name: 'web-1' }, addressType: 'IPv4', ports: [] },
+      metadata: { name: 'web-1' },
+      addressType: 'IPv4',
+      ports: [],
       endpoints: [{ addresses: ['10.1.0.1'], nodeName: 'one' }],
     });
     const addresses = ['192.0.2.1', '2001:db8::1'].map((address) => ({
-      ...{ type: 'InternalIP', address },
+      type: 'InternalIP',
+      address,
     }));
     const node = nodeShape.parse({ metadata: { name: 'one' }, status: { addresses } });
     return outsideInstances(service, [slice], {
-      ...{ way: 'auto', nodeAddress: 'external' },
+      way: 'auto',
+      nodeAddress: 'external',
       nodes: () => new Map([['/one', node]]),
       ingresses: () => undefined,
     }).flatMap(({ endpoints }) => endpoints);

@@ -2,6 +2,7 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { Agent, ProxyAgent, type Dispatcher } from 'undici';
+import { errorMessage } from '../../../../proto/error-message.ts';
 import { redact } from '../../../../proto/redact.ts';
 import { sleep, systemClock } from '../../../support/clock.ts';
 import { classifyError } from '../../http/call-failure.ts';
@@ -83,7 +84,7 @@ export function createClient(
     try {
       return { ok: true, value: await logins.now() };
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       return { ok: false, trouble: { kind: 'refused', status: 401, code: 'Login', message } };
     }
   };

@@ -2,6 +2,7 @@
 // service account of the pod.
 
 import { existsSync, readFileSync } from 'node:fs';
+import { errorMessage } from '../../../../proto/error-message.ts';
 import { bracketed } from '../../../support/address.ts';
 import type { RegistryAccess } from '../../access.ts';
 import { WrongSetting } from '../../invalid-setting.ts';
@@ -59,7 +60,7 @@ function foundContext(
     if (process.env.KUBECONFIG === undefined && isPod) return ownPod(host, port);
     if (files.length > 0) return readKubeconfig(files, context);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new WrongSetting('kubeconfig', reason, { is: 'usable', reason });
   }
   throw new Error(

@@ -6,6 +6,7 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { readFileSync } from 'node:fs';
 import { LineCounter, parseDocument } from 'yaml';
 import * as z from 'zod';
+import { errorMessage } from '../../../../proto/error-message.ts';
 import { decodeText } from '../../../../proto/decode-text.ts';
 import { nearest } from '../../../support/nearest.ts';
 import { yamlCause } from '../../../support/yaml-cause.ts';
@@ -181,7 +182,7 @@ function readOne(file: string) {
   try {
     content = withoutEmpty(parseYaml(decodeText(readFileSync(file), file))) ?? {};
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new Error(`the kubeconfig ${file} cannot be read: ${reason}`, { cause: error });
   }
   const checked = fileShape.safeParse(content);

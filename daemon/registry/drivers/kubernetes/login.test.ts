@@ -181,8 +181,8 @@ it('trusts the authorities of the system, like kubectl, if the kubeconfig names 
   const file = write('config', usual);
   const isTrustedIn = (context: string): boolean =>
     trustsSystemAfter(`
-      const { createLogins } = await import('./daemon/registry/kubernetes/login.ts');
-      const { readKubeconfig } = await import('./daemon/registry/kubernetes/kubeconfig.ts');
+      const { createLogins } = await import('./daemon/registry/drivers/kubernetes/login.ts');
+      const { readKubeconfig } = await import('./daemon/registry/drivers/kubernetes/kubeconfig.ts');
       await createLogins(readKubeconfig([${JSON.stringify(file)}], '${context}'), () => 0).now();`);
   expect(isTrustedIn('production')).toBe(false);
   expect(isTrustedIn('testing')).toBe(true);

@@ -10,7 +10,9 @@ import { createResourceWatch, type ResourceWatch } from './resource-watch.ts';
 const slice = (name: string, resourceVersion: number, uid = name): SliceObject =>
   sliceShape.parse({
     metadata: { name, namespace: 'apps', uid, resourceVersion: String(resourceVersion) },
-    ...{ addressType: 'IPv4', ports: [], endpoints: [] },
+    addressType: 'IPv4',
+    ports: [],
+    endpoints: [],
   });
 
 let watch: ResourceWatch<SliceObject> | undefined;
@@ -29,7 +31,10 @@ function listing() {
         new Promise((resolve) => signal.addEventListener('abort', () => resolve(undefined))),
       close: async () => undefined,
     },
-    ...{ clock: systemClock, random: systemRandom, path: '/slices', shape: sliceShape },
+    clock: systemClock,
+    random: systemRandom,
+    path: '/slices',
+    shape: sliceShape,
     changed: (key, object) => {
       if (object === undefined) gone.push(key);
     },

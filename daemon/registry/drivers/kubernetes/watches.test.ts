@@ -22,7 +22,8 @@ beforeEach(async () => {
   const registry = {
     addresses: [`http://127.0.0.1:${server.port}`],
     credentials: { token: server.token },
-    ...{ cluster: 'north', pollMinMs: 50 },
+    cluster: 'north',
+    pollMinMs: 50,
   };
   const options = { address: 'pod', everyMs: 50, requestTimeoutMs: 1_000, ownersWaitMs: 1 };
   const parts = { clock: systemClock, random: systemRandom, logger: silentLogger };
@@ -38,7 +39,8 @@ afterEach(async () => {
 function putPods(count: number): void {
   server.put('endpointslices', {
     metadata: {
-      ...{ name: 'web-x7k2p', namespace: 'shop' },
+      name: 'web-x7k2p',
+      namespace: 'shop',
       labels: { 'kubernetes.io/service-name': 'web' },
     },
     addressType: 'IPv4',

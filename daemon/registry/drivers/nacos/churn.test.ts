@@ -29,14 +29,20 @@ function setUp(listed: readonly NacosInstance[]) {
   const held = ({ intervalMs }: NacosInstance) => ({ intervalMs });
   const api = {
     service: answer('list', () => listed),
-    ...{ renew: answer('renew', held), claim: answer('claim', held) },
+    renew: answer('renew', held),
+    claim: answer('claim', held),
     deregister: answer('deregister', () => undefined),
   } as unknown as NacosApi;
   const recent = createRecentWrites(clock);
   const { background, term } = fenced();
   const book = createAddressBook({
-    ...{ api, recent, clock, background, lock: createKeyedLock() },
-    ...{ mirror: { hasNativeAt: () => false }, heard: () => undefined },
+    api,
+    recent,
+    clock,
+    background,
+    lock: createKeyedLock(),
+    mirror: { hasNativeAt: () => false },
+    heard: () => undefined,
   });
   const finish = (work: Promise<unknown>) => Promise.all([work, clock.advanceAsync(10_000)]);
   return { book, recent, calls, term, finish };

@@ -36,7 +36,9 @@ export interface HttpClient {
 
 /** A call that 2.x has, and that needs no rights. */
 const greeting: Call = {
-  ...{ method: 'GET', path: '/v1/ns/operator/metrics', use: 'read' },
+  method: 'GET',
+  path: '/v1/ns/operator/metrics',
+  use: 'read',
   form: new URLSearchParams(),
 };
 
@@ -49,7 +51,8 @@ export function createHttpClient(
   events: FailoverEvents,
 ): HttpClient {
   const http = createRegistryHttp<Call['use'], NacosAddress>({
-    ...{ settings, events },
+    settings,
+    events,
     connections: { read: readConnections, write: settings.writeConnections },
   });
 
@@ -88,7 +91,9 @@ export function createHttpClient(
     if (token !== undefined) headers.accessToken = token;
     const form = call.form.toString();
     const request = {
-      ...{ method, headers, body: inQuery ? undefined : form },
+      method,
+      headers,
+      body: inQuery ? undefined : form,
       path: basePath + call.path + (inQuery ? `?${form}` : ''),
     };
     return http.send(address, use, request, { signal, silence }, async (answer) =>

@@ -32,8 +32,12 @@ describe.each([2, 3, 3.2] as const)('a cluster of two Nacos %d servers', (versio
   it('replaces copies of an earlier syncer without a gap', async () => {
     const { cluster, driver, answering, told } = await site({ servers: 2, version });
     const metadata = JSON.stringify({
-      ...{ sy: 'copy-1', 'sy-from': 'sc|s|i1|1', 'sy-h': 'h', 'sy-l': 'push,0,30,3,' },
-      ...{ 'preserved.heart.beat.timeout': '120000', 'preserved.ip.delete.timeout': '120000' },
+      sy: 'copy-1',
+      'sy-from': 'sc|s|i1|1',
+      'sy-h': 'h',
+      'sy-l': 'push,0,30,3,',
+      'preserved.heart.beat.timeout': '120000',
+      'preserved.ip.delete.timeout': '120000',
     });
     const form = { serviceName: 'orders', groupName: 'DEFAULT_GROUP', ip: '10.0.0.1', port: '80' };
     const body = new URLSearchParams({ ...form, clusterName: 'syncer-sc', weight: '1', metadata });

@@ -74,7 +74,9 @@ export const dialect3: Dialect = {
   }),
   uncover: (edited, namespace) => ({
     call: {
-      ...{ method: 'DELETE', path: '/v3/admin/ns/instance/metadata/batch', use: 'write' },
+      method: 'DELETE',
+      path: '/v3/admin/ns/instance/metadata/batch',
+      use: 'write',
       form: new URLSearchParams({ ...editedForm(edited, namespace), groupName: edited.group }),
     },
     decode: (body) => void decodeData(body),
@@ -117,7 +119,9 @@ export const dialect2: Dialect = {
   state: () => ({ call: read('/v1/console/server/state', {}), decode: stateIn }),
   uncover: (edited, namespace) => ({
     call: {
-      ...{ method: 'DELETE', path: '/v1/ns/instance/metadata/batch', use: 'write' },
+      method: 'DELETE',
+      path: '/v1/ns/instance/metadata/batch',
+      use: 'write',
       form: new URLSearchParams({
         ...editedForm(edited, namespace),
         serviceName: `${edited.group}@@${edited.name}`,
@@ -130,7 +134,9 @@ export const dialect2: Dialect = {
 function editedForm(edited: NacosInstance, namespace: string): Record<string, string> {
   const { name, ip, port, cluster, metadata } = edited;
   return {
-    ...{ namespaceId: namespace, serviceName: name, consistencyType: 'ephemeral' },
+    namespaceId: namespace,
+    serviceName: name,
+    consistencyType: 'ephemeral',
     instances: JSON.stringify([{ ip, port, clusterName: cluster, ephemeral: true }]),
     metadata: JSON.stringify(Object.fromEntries(Object.keys(metadata).map((key) => [key, '']))),
   };

@@ -85,8 +85,13 @@ export interface FakeCluster {
 type Store = Map<string, Map<string, Registered>>;
 
 const usual = {
-  ...{ namespace: 'public', group: 'DEFAULT_GROUP', port: 80, cluster: 'DEFAULT' },
-  ...{ weight: 1, enabled: true, metadata: {} },
+  namespace: 'public',
+  group: 'DEFAULT_GROUP',
+  port: 80,
+  cluster: 'DEFAULT',
+  weight: 1,
+  enabled: true,
+  metadata: {},
 };
 const missing = Symbol('no such call');
 
@@ -141,7 +146,8 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
     }
     if (path === '/v3/admin/core/namespace/list' || path === '/v1/console/namespaces') {
       const list = Object.entries({ public: 'public', ...namespaces }).map(([name, id]) => ({
-        ...{ namespace: id, namespaceShowName: name },
+        namespace: id,
+        namespaceShowName: name,
       }));
       return { code: 0, data: list };
     }
@@ -176,8 +182,12 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
       return ok;
     }
     const said = (from: Readonly<Record<string, unknown>>): Registered => ({
-      ...{ namespace, group: text('groupName'), name: text('serviceName') },
-      ...{ ip: text('ip'), port: Number(text('port')), enabled: text('enabled') !== 'false' },
+      namespace,
+      group: text('groupName'),
+      name: text('serviceName'),
+      ip: text('ip'),
+      port: Number(text('port')),
+      enabled: text('enabled') !== 'false',
       cluster: String(from.clusterName ?? from.cluster),
       weight: Number(from.weight),
       metadata: (typeof from.metadata === 'string'
@@ -312,7 +322,10 @@ function listing(
       const hosts = instances.map((each) => {
         const { enabled, weight, metadata } = editedAt(each) ?? each;
         return {
-          ...{ ...each, clusterName: each.cluster, enabled, weight },
+          ...each,
+          clusterName: each.cluster,
+          enabled,
+          weight,
           metadata: { ...each.metadata, ...metadata },
         };
       });

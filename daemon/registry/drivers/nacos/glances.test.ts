@@ -23,9 +23,15 @@ it.each(['pushed', 'only counted'])(
         },
         service: () => Promise.resolve({ ok: true, value: [] }),
       },
-      ...{ settings: { projects: ['default'] }, clock, random: seededRandom(1) },
-      ...{ logger: silentLogger, enough: () => true, alone: (work) => work() },
-      ...{ seen: async () => void (seen += 1), looked: () => undefined, readAll: () => undefined },
+      settings: { projects: ['default'] },
+      clock,
+      random: seededRandom(1),
+      logger: silentLogger,
+      enough: () => true,
+      alone: (work) => work(),
+      seen: async () => void (seen += 1),
+      looked: () => undefined,
+      readAll: () => undefined,
     });
     onTestFinished(() => glances.stop());
     answerMs = 2_900;

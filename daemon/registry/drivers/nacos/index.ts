@@ -60,7 +60,10 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   });
   const reader: Reader = createReader({
     ...environment,
-    ...{ api, mirror, push, settings },
+    api,
+    mirror,
+    push,
+    settings,
     address: () => http.address.shown,
     others: () => settings.addresses.filter((address) => address !== http.address),
     stray: (copy) => leftBehind.found(copy),
@@ -73,7 +76,11 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   const readAgain = ({ project, group, name }: ServicePlace): void =>
     reader.changed({ project, group, name });
   const book = createAddressBook({
-    ...{ ...environment, api, mirror, recent, lock },
+    ...environment,
+    api,
+    mirror,
+    recent,
+    lock,
     heard(copy) {
       if (mirror.doubt(copy)) readAgain(copy);
       if (settings.addresses.length > 1) leftBehind.removed(copy);
@@ -121,7 +128,12 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     }),
     ...createServiceWriter({ book, mirror, catalogue, lock, projects }),
     ...createInstanceWriter({
-      ...{ api, mirror, book, recent, catalogue, lock },
+      api,
+      mirror,
+      book,
+      recent,
+      catalogue,
+      lock,
       isWhole: () => feed.whole,
     }),
   };

@@ -128,7 +128,10 @@ function* readingsOf(
     const kept = keptOf(instance);
     const content = from.metadata[contentKeys.service];
     const entry: Entry = {
-      ...{ ...kept, key, content, listed },
+      ...kept,
+      key,
+      content,
+      listed,
       place: { project: from.project, group: from.group, name: from.name },
       address: { ip: from.ip, port: from.port },
       leaseMs: Math.max(kept.leaseMs, from.leaseMs),

@@ -30,7 +30,9 @@ async function world(options: FakeClusterOptions = {}) {
   nacos.connect({ name: 'billing', ip: '10.0.0.2' });
   const driver = runInProcess(nacosDriver)(
     {
-      ...{ addresses: nacos.urls, pushSubscriptions: 10, pollMinMs: 50 },
+      addresses: nacos.urls,
+      pushSubscriptions: 10,
+      pollMinMs: 50,
       pushPortOffset: pushing.port - Number(new URL(nacos.urls[0] ?? '').port),
     },
     { clock: systemClock, random: seededRandom(1), logger: silentLogger },

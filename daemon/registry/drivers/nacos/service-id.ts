@@ -32,7 +32,9 @@ const ids = createServiceIds<Pick<Identity, 'place'>>({
   keys: identityKeys,
   // A group corresponds to an app.
   usualKeyAt: ({ place: { project, group, name } }) => ({
-    ...{ ...usualKey, project, name },
+    ...usualKey,
+    project,
+    name,
     app: group === defaultGroup ? usualKey.app : group,
   }),
   textsOf: ({ place: { project, group, name } }) => [

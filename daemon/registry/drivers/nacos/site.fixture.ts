@@ -16,20 +16,33 @@ export const limit = { timeout: 20_000 };
 export const never = new AbortController().signal;
 
 export const orders: ServiceKey = {
-  ...{ domain: 'default', project: 'default', environment: '', app: 'default' },
-  ...{ name: 'orders', version: '0.0.1' },
+  domain: 'default',
+  project: 'default',
+  environment: '',
+  app: 'default',
+  name: 'orders',
+  version: '0.0.1',
 };
 export const refOf = ({ instanceId }: Instance): InstanceRef => ({
-  ...{ domain: 'default', project: 'default', serviceId: 'orders', instanceId },
+  domain: 'default',
+  project: 'default',
+  serviceId: 'orders',
+  instanceId,
 });
 
 export function copyOf(id: number, change: Partial<Instance> = {}): Instance {
   const stamp = { originCluster: 'sc', originService: 's', originInstance: `i${id}`, epoch: 1 };
   return {
-    ...{ serviceId: 'orders', instanceId: `copy-${id}`, hostName: 'h', status: 'UP', version: '' },
+    serviceId: 'orders',
+    instanceId: `copy-${id}`,
+    hostName: 'h',
+    status: 'UP',
+    version: '',
     endpoints: [`rest://10.0.0.${id}:80`],
     properties: stampInstance({}, stamp, undefined),
-    ...{ healthCheck: undefined, dataCenterInfo: undefined, ...change },
+    healthCheck: undefined,
+    dataCenterInfo: undefined,
+    ...change,
   };
 }
 

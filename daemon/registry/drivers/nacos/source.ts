@@ -73,13 +73,17 @@ export function createReader(parts: ReaderParts): Reader {
   const now = (): number => clock.monotonicMs();
   const isCommonAddress = (): boolean => isOfCluster && settings.addresses.length === 1;
   const secondLook = createSecondLook({
-    ...{ ...parts, isCommonAddress },
+    ...parts,
+    isCommonAddress,
     found: (instances) => feed.took(mirror.applyUnlisted(instances)),
   });
   const lock = createKeyedLock();
   const alone = (work: () => Promise<void>): Promise<void> => lock.run('reading', work);
   const feed = new ViewFeed<Entry>({
-    ...{ ...settings, ...parts, view: mirror, look: secondLook.look },
+    ...settings,
+    ...parts,
+    view: mirror,
+    look: secondLook.look,
     round: () => alone(round),
     servicesChanged: () => push.want(mirror.places()),
   });
@@ -146,7 +150,8 @@ export function createReader(parts: ReaderParts): Reader {
   };
 
   const glances = createGlances({
-    ...{ ...parts, servers },
+    ...parts,
+    servers,
     enough: glancesDo,
     readAll() {
       // Many changes at once, for example an import, must not cost the registry more than polling.

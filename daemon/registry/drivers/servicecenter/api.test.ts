@@ -9,7 +9,9 @@ import { createInstanceWriter } from './sink.ts';
 const tenant = { domain: 'default', project: 'default' };
 const { signal } = new AbortController();
 const unscoped: Answer = {
-  ...{ kind: 'refused', status: 401, code: '401201' },
+  kind: 'refused',
+  status: 401,
+  code: '401201',
   message: 'Request unauthorized: no valid resouce scope',
 };
 

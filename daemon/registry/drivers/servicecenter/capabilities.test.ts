@@ -13,7 +13,9 @@ const tenant = { domain: 'default', project: 'default' };
 const { signal } = new AbortController();
 const ok = (body: unknown): Answer => ({ kind: 'ok', status: 200, body, summary: '' });
 const refused = (status: number, code: string): Answer => ({
-  ...{ kind: 'refused', status, code },
+  kind: 'refused',
+  status,
+  code,
   message: '',
 });
 
@@ -77,8 +79,13 @@ it('recognises a 2.x by an account that may use only some services', async () =>
 it('does not replace a copy again and again because the server raises its health check', async () => {
   const stamp = { originCluster: 'west', originService: 's', originInstance: 'i', epoch: 1 };
   const copy: Instance = {
-    ...{ serviceId: 's', instanceId: 'i', endpoints: ['rest://10.0.0.1:80'], hostName: 'host' },
-    ...{ status: 'UP', version: '1.0.0', dataCenterInfo: undefined },
+    serviceId: 's',
+    instanceId: 'i',
+    endpoints: ['rest://10.0.0.1:80'],
+    hostName: 'host',
+    status: 'UP',
+    version: '1.0.0',
+    dataCenterInfo: undefined,
     properties: stampInstance({}, stamp, undefined),
     healthCheck: { mode: 'push', port: 0, interval: 10, times: 3, url: '' },
   };
@@ -88,12 +95,16 @@ it('does not replace a copy again and again because the server raises its health
     const server = await capabilitiesFor(settings);
     const { api, writes } = serverOf(settings, { ...copy, healthCheck: raised });
     const writer = createInstanceWriter({
-      ...{ api, nowMs: () => 0, server: () => server, isUnknown: () => false },
+      api,
+      nowMs: () => 0,
+      server: () => server,
+      isUnknown: () => false,
       habits: createHabits(
         () => server,
         () => 0,
       ),
-      ...{ registered: () => undefined, takenOut: () => undefined },
+      registered: () => undefined,
+      takenOut: () => undefined,
     });
     expect(await writer.putInstance(key, copy, signal)).toEqual({ ok: true, value: undefined });
     return writes;

@@ -69,7 +69,8 @@ export function createHttpClient(
   events: FailoverEvents,
 ): HttpClient {
   const http = createRegistryHttp<Call['use'], string>({
-    ...{ settings, events },
+    settings,
+    events,
     connections: { read: readConnections, write: settings.writeConnections },
   });
   /** The last answers to repeated calls, as they were received, by domain, address and path. */

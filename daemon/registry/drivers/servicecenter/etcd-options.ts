@@ -2,6 +2,7 @@
 // sooner, but nothing depends on it: if it is unavailable, the driver logs that and continues
 // without it.
 
+import { errorMessage } from '../../../../proto/error-message.ts';
 import type { EtcdAccess } from '../../../support/etcd/client.ts';
 import { readRenewable } from '../../../support/renewed-certificates.ts';
 import type { DriverOption } from '../../plugin/definition.ts';
@@ -102,7 +103,7 @@ function pemOf(name: string, file: string | undefined): string | undefined {
   try {
     return readRenewable(file);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new WrongSetting(name, `${file} cannot be read: ${reason}`, {
       is: 'readable',
       file,

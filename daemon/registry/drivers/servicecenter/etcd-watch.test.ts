@@ -15,7 +15,10 @@ async function setUp() {
   const listeners = new Map<string, EtcdWatchListener>();
   const revisions: number[] = [];
   const watcher = createEtcdWatcher({
-    ...{ clock, logger: silentLogger, random: { next: () => 0.5 }, tenants: [tenant] },
+    clock,
+    logger: silentLogger,
+    random: { next: () => 0.5 },
+    tenants: [tenant],
     access: { endpoints: ['http://127.0.0.1:1'] },
     changed: (_tenant, serviceId) => told.push(serviceId),
     started: () => (starts += 1),

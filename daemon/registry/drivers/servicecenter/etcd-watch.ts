@@ -3,6 +3,7 @@
 // So an etcd that is unavailable, was restored or belongs to another registry only costs time.
 
 import { createHash } from 'node:crypto';
+import { errorMessage } from '../../../../proto/error-message.ts';
 import { backoff } from '../../../support/backoff.ts';
 import type { Clock, Timer } from '../../../support/clock.ts';
 import type { EtcdAccess, EtcdClient } from '../../../support/etcd/client.ts';
@@ -154,7 +155,7 @@ export function createEtcdWatcher(parts: EtcdWatcherParts): EtcdWatcher {
           'this etcd lacks what the registry has: it is another one’s, and is not followed';
         say('other', { serviceId }, text);
       } catch (error) {
-        if (watches === compared) ended(error instanceof Error ? error.message : String(error));
+        if (watches === compared) ended(errorMessage(error));
       }
     },
     get standing() {

@@ -43,7 +43,9 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
   const reader: Reader = createReader(api, settings, environment, () => http.address, habits);
   const made = createMadeServices();
   const instances = createInstanceWriter({
-    ...{ api, habits, nowMs },
+    api,
+    habits,
+    nowMs,
     server: () => reader.capabilities,
     isUnknown(tenant, serviceId, instanceId) {
       if (!reader.knows(tenant, serviceId)) return made.isFirst(tenant, serviceId, instanceId);
@@ -57,7 +59,10 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
     },
   });
   const services = createServiceWriter({
-    ...{ api, logger, made, server: () => reader.capabilities },
+    api,
+    logger,
+    made,
+    server: () => reader.capabilities,
     written: (ref) => reader.written(ref, ref.serviceId),
     takenOut: (ref) => reader.takenOut(ref, ref.serviceId),
   });

@@ -11,7 +11,9 @@ import { createReader } from './source.ts';
 
 const ok = (body: unknown): Answer => ({ kind: 'ok', status: 200, body, summary: '' });
 const refused = (status: number, code: string): Answer => ({
-  ...{ kind: 'refused', status, code },
+  kind: 'refused',
+  status,
+  code,
   message: '',
 });
 
@@ -45,7 +47,8 @@ function start(memory?: RegistryMemory, domains = ['default']) {
         services: { service: { serviceName: string } }[];
       };
       const updated = names.map(({ service: { serviceName: serviceId } }, index) => ({
-        ...{ index, rev: content.rev },
+        index,
+        rev: content.rev,
         instances: [{ serviceId, instanceId: '1', properties: content }],
       }));
       return ok({ services: { updated } });

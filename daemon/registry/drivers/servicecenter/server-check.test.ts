@@ -52,7 +52,9 @@ it('reports that two addresses differ in the same service twice', async () => {
 
 it('names tenants that have services and are not read', async () => {
   const service = (path: string, serviceName: string) => ({
-    ...{ key: `/cse-sr/ms/files/${path}/s1`, rev: 1, value: { serviceName } },
+    key: `/cse-sr/ms/files/${path}/s1`,
+    rev: 1,
+    value: { serviceName },
   });
   const dump = {
     services: [

@@ -5,8 +5,14 @@ import type { Capabilities } from './capabilities.ts';
 import { createHabits } from './server-defaults.ts';
 
 const native: Instance = {
-  ...{ serviceId: 's', instanceId: 'i', endpoints: ['rest://10.0.0.1:80'], hostName: 'host' },
-  ...{ status: 'UP', properties: { weight: '5' }, version: '1.0', dataCenterInfo: undefined },
+  serviceId: 's',
+  instanceId: 'i',
+  endpoints: ['rest://10.0.0.1:80'],
+  hostName: 'host',
+  status: 'UP',
+  properties: { weight: '5' },
+  version: '1.0',
+  dataCenterInfo: undefined,
   healthCheck: { mode: 'push', port: 0, interval: 50, times: 3, url: '' },
 };
 const stamp = { originCluster: 'west', originService: 's', originInstance: 'i', epoch: 1 };

@@ -1,7 +1,10 @@
 // Replaces a copy at a registry that takes a registration for a heartbeat of the lease that it has just ended.
 
 import { expect, it } from 'vitest';
-import { sampleInstance, sampleService } from '../../../driver-kit/conformance/native-application.ts';
+import {
+  sampleInstance,
+  sampleService,
+} from '../../../driver-kit/conformance/native-application.ts';
 import type { Instance } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import { codes, createApi } from './api.ts';
@@ -39,8 +42,11 @@ async function replace(ignored: number, tries = 1, ofRemoval: object = { kind: '
   const writer = createInstanceWriter({
     api,
     habits: { renewed: nothing, normalise: (instance: Instance) => instance },
-    ...{ nowMs: () => 0, server: nothing, isUnknown: () => false },
-    ...{ registered: nothing, takenOut: nothing },
+    nowMs: () => 0,
+    server: nothing,
+    isUnknown: () => false,
+    registered: nothing,
+    takenOut: nothing,
   } as unknown as InstanceWriterParts);
   const moved = { ...copy, hostName: 'moved' };
   const put = () => writer.putInstance(sampleService(), moved, new AbortController().signal);
@@ -85,7 +91,8 @@ it('leaves the connections for reads to the feed while it removes a copy', async
   };
   const writer = createInstanceWriter({
     api: createApi({ call } as HttpClient),
-    ...{ nowMs: () => 0, takenOut: () => undefined },
+    nowMs: () => 0,
+    takenOut: () => undefined,
   } as unknown as InstanceWriterParts);
   const ref = { domain: 'default', project: 'default', serviceId: 's', instanceId: 'copy' };
   await writer.removeInstance(ref, 'south', new AbortController().signal);

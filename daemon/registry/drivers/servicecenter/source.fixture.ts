@@ -185,7 +185,10 @@ export class Scene {
       status: string,
       rev: number,
     ): unknown => ({
-      ...{ serviceId, instanceId, status, endpoints: [`rest://127.0.0.1:${serviceId.slice(1)}`] },
+      serviceId,
+      instanceId,
+      status,
+      endpoints: [`rest://127.0.0.1:${serviceId.slice(1)}`],
       healthCheck: { mode: 'push', interval: 30, times: 3 },
       properties:
         this.#by === 'copies'

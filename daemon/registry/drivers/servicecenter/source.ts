@@ -129,7 +129,10 @@ export function createReader(
   const etcd =
     settings.etcdAccess &&
     createEtcdFollower({
-      ...{ ...parts, access: settings.etcdAccess, tenants, settings },
+      ...parts,
+      access: settings.etcdAccess,
+      tenants,
+      settings,
       started: () => loop.wake(),
       look: (tenant, services) =>
         inTurn(async () => {
@@ -316,7 +319,9 @@ export function createReader(
     broke: (detail) => failed(badAnswer(detail)),
   });
   const timetable = createTimetable({
-    ...{ loop, now, pollMinMs: settings.pollMinMs },
+    loop,
+    now,
+    pollMinMs: settings.pollMinMs,
     names: () => readers.reduce((sum, { view }) => sum + view.names.size, 0),
     livelyNames: (most) =>
       readers.reduce((sum, reader) => sum + reader.livelyNames(now(), most), 0),

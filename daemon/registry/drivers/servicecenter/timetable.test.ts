@@ -32,7 +32,10 @@ async function read(site: Site) {
     return sleep(clock, count * nameMs + moreMs);
   };
   const loop = createRoundLoop({
-    ...{ clock, random: seededRandom(1), logger: silentLogger, pollMinMs },
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
+    pollMinMs,
     async round() {
       const due = timetable.due();
       if (due.glance) {
@@ -57,7 +60,10 @@ async function read(site: Site) {
     },
   });
   const timetable = createTimetable({
-    ...{ loop, pollMinMs, now: () => clock.monotonicMs(), names: () => names },
+    loop,
+    pollMinMs,
+    now: () => clock.monotonicMs(),
+    names: () => names,
     livelyNames: (most) => Math.min(most, lively),
     isWatched: () => site.isWatched === true,
   });

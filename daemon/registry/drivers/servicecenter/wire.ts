@@ -135,7 +135,11 @@ export function encodeLargeInstance(key: ServiceKey, instance: Instance, stamp: 
   const { environment, app, name, version } = key;
   return JSON.stringify({
     service: {
-      ...{ serviceId: instance.serviceId, environment, appId: app, serviceName: name, version },
+      serviceId: instance.serviceId,
+      environment,
+      appId: app,
+      serviceName: name,
+      version,
       properties: stamp,
     },
     instances: [instanceJson(instance)],

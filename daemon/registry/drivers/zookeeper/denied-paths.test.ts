@@ -65,7 +65,10 @@ describe('a node of another user', () => {
     const { wouldHold } = createContents(roots);
     const lackAfter = (...exported: readonly string[]): string | undefined => {
       const refusals = createRefusals({
-        ...{ tree: syncer.tree, wouldHold, logger: silentLogger, rights: 'rights' },
+        tree: syncer.tree,
+        wouldHold,
+        logger: silentLogger,
+        rights: 'rights',
       });
       refusals.start(exported);
       return refusals.lackIn(syncer.view.snapshot)?.detail;

@@ -146,7 +146,8 @@ describe('a Dubbo provider', () => {
     };
     const revision = copy.payload.metadata['dubbo.metadata.revision'] ?? '';
     expect(JSON.parse(memory.text(`/dubbo/metadata/shop-orders/${revision}`))).toMatchObject({
-      ...{ app: 'shop-orders', revision },
+      app: 'shop-orders',
+      revision,
       services: {
         [`${orderApi}:1.0.0:dubbo`]: { name: orderApi, path: orderApi, protocol: 'dubbo' },
       },

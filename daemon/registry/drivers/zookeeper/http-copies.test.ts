@@ -30,7 +30,9 @@ describe('an application that is called over HTTP', () => {
     expect(await syncer.put(plain, restInstance)).toMatchObject({ ok: true });
     expect(memory.below('/servicecomb/registry')).toEqual([]);
     expect(JSON.parse(memory.text('/services/stock/syncer-copy-c1'))).toMatchObject({
-      ...{ address: '10.9.0.1', port: 8443, sslPort: 8443 },
+      address: '10.9.0.1',
+      port: 8443,
+      sslPort: 8443,
       payload: { metadata: { zone: 'z2', instance_status: 'OUT_OF_SERVICE' } },
     });
     const { instances } = syncer.view.snapshot;

@@ -172,7 +172,15 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     },
   });
   const parts = {
-    ...{ ...environment, tree, view, roots, store, projector, keeper, lock, failed },
+    ...environment,
+    tree,
+    view,
+    roots,
+    store,
+    projector,
+    keeper,
+    lock,
+    failed,
     sweeper: () => sweeper,
   };
   const caretaker = createCaretaker(parts);

@@ -7,9 +7,18 @@ import type { Instance, Service } from '../../../model/service.ts';
 
 const texts = z.record(z.string(), z.string());
 const serviceShape = z.object({
-  ...{ domain: z.string(), project: z.string(), environment: z.string(), app: z.string() },
-  ...{ name: z.string(), version: z.string(), serviceId: z.string(), alias: z.string() },
-  ...{ description: z.string(), level: z.string(), status: z.string(), registerBy: z.string() },
+  domain: z.string(),
+  project: z.string(),
+  environment: z.string(),
+  app: z.string(),
+  name: z.string(),
+  version: z.string(),
+  serviceId: z.string(),
+  alias: z.string(),
+  description: z.string(),
+  level: z.string(),
+  status: z.string(),
+  registerBy: z.string(),
   framework: z.object({ name: z.string(), version: z.string() }).optional(),
   properties: texts,
   tags: texts,

@@ -20,7 +20,9 @@ import { View } from './view.ts';
 
 export const never = new AbortController().signal;
 export const roots = {
-  ...{ own: '/servicecenter-syncer', dubbo: '/dubbo', services: '/services' },
+  own: '/servicecenter-syncer',
+  dubbo: '/dubbo',
+  services: '/services',
   chassis: '/servicecomb/registry',
 };
 export const orderApi = 'com.example.shop.OrderApi';
@@ -44,22 +46,40 @@ export function syncerAt(memory: Memory, wanted: readonly LayoutName[] = []) {
   memory.connected = () => tree.reconnected();
   const store = createStore({ client: memory, tree, roots, user: undefined });
   const projector = createProjector({
-    ...{ tree, roots, wanted, view, nowMs: () => wall.ms },
+    tree,
+    roots,
+    wanted,
+    view,
+    nowMs: () => wall.ms,
   });
   const keeper = createKeeper({
-    ...{ path: `${roots.own}/keeper`, tree, client: memory, store },
+    path: `${roots.own}/keeper`,
+    tree,
+    client: memory,
+    store,
   });
   const background = new BackgroundWrites();
   const parts = {
-    ...{ tree, view, roots, store, projector, keeper, lock: createKeyedLock() },
-    ...{ clock, logger: silentLogger, background },
+    tree,
+    view,
+    roots,
+    store,
+    projector,
+    keeper,
+    lock: createKeyedLock(),
+    clock,
+    logger: silentLogger,
+    background,
     sweeper: () => ({ kept: () => undefined }),
     failed: (error: unknown) => failureOf(error, 'rights'),
   };
   const caretaker = createCaretaker(parts);
   const writer = { ...createServiceWriter(parts), ...createCopyWriter(parts) };
   return {
-    ...{ view, tree, wall, background },
+    view,
+    tree,
+    wall,
+    background,
     ...writer,
     /** Registers a copy like the engine. */
     async put(service: Service, instance: Instance) {
@@ -84,33 +104,66 @@ export const url = (port: number, parameters = ''): string =>
 export const providers = `/dubbo/${orderApi}/providers`;
 export const dubboInstance = (port: number): string =>
   JSON.stringify({
-    ...{ name: 'shop-orders', id: `10.0.0.5:${port}`, address: '10.0.0.5', port, sslPort: null },
+    name: 'shop-orders',
+    id: `10.0.0.5:${port}`,
+    address: '10.0.0.5',
+    port,
+    sslPort: null,
     payload: {
       '@class': 'org.apache.dubbo.registry.zookeeper.ZookeeperInstance',
       metadata: { 'dubbo.endpoints': JSON.stringify([{ port, protocol: 'dubbo' }]) },
     },
-    ...{ registrationTimeUTC: 1_797_610_772_910, serviceType: 'DYNAMIC', uriSpec: null },
+    registrationTimeUTC: 1_797_610_772_910,
+    serviceType: 'DYNAMIC',
+    uriSpec: null,
   });
 export const springInstance = JSON.stringify({
-  ...{ name: 'stock', id: '6a156682', address: '10.0.0.6', port: 8080, sslPort: null },
+  name: 'stock',
+  id: '6a156682',
+  address: '10.0.0.6',
+  port: 8080,
+  sslPort: null,
   payload: {
     '@class': 'org.springframework.cloud.zookeeper.discovery.ZookeeperInstance',
-    ...{ id: 'stock', name: 'stock', metadata: { zone: 'z1', instance_status: 'UP' } },
+    id: 'stock',
+    name: 'stock',
+    metadata: { zone: 'z1', instance_status: 'UP' },
   },
-  ...{ registrationTimeUTC: 1_797_611_375_421, serviceType: 'DYNAMIC' },
+  registrationTimeUTC: 1_797_611_375_421,
+  serviceType: 'DYNAMIC',
 });
 export const chassisInstance = JSON.stringify({
-  ...{ name: 'd', id: '1', address: '10.0.0.7', port: null, sslPort: null },
+  name: 'd',
+  id: '1',
+  address: '10.0.0.7',
+  port: null,
+  sslPort: null,
   payload: {
     '@class': 'org.apache.servicecomb.registry.zookeeper.ZookeeperInstance',
-    ...{ application: 'default', serviceName: 'd', endpoints: ['rest://10.0.0.7:8080'] },
+    application: 'default',
+    serviceName: 'd',
+    endpoints: ['rest://10.0.0.7:8080'],
   },
 });
 
 export const plain: Service = {
-  ...{ domain: 'default', project: 'default', environment: '', app: 'default', name: 'stock' },
-  ...{ version: '1.0.0', serviceId: '', alias: '', description: '', level: 'BACK', status: 'UP' },
-  ...{ registerBy: '', framework: undefined, properties: {}, tags: {}, schemas: [], paths: [] },
+  domain: 'default',
+  project: 'default',
+  environment: '',
+  app: 'default',
+  name: 'stock',
+  version: '1.0.0',
+  serviceId: '',
+  alias: '',
+  description: '',
+  level: 'BACK',
+  status: 'UP',
+  registerBy: '',
+  framework: undefined,
+  properties: {},
+  tags: {},
+  schemas: [],
+  paths: [],
 };
 const copyOf = (original: Instance, serviceId: string): Instance => {
   const origin = { originCluster: 'b', originService: 's', originInstance: 'i', epoch: 1 };
@@ -118,7 +171,13 @@ const copyOf = (original: Instance, serviceId: string): Instance => {
   return { ...original, serviceId, instanceId: 'c1', properties };
 };
 export const restInstance: Instance = {
-  ...{ serviceId: '', instanceId: 'i', endpoints: ['rest://10.9.0.1:8443?sslEnabled=true'] },
-  ...{ hostName: 'h', status: 'OUTOFSERVICE', properties: { zone: 'z2' }, version: '1.0.0' },
-  ...{ healthCheck: undefined, dataCenterInfo: undefined },
+  serviceId: '',
+  instanceId: 'i',
+  endpoints: ['rest://10.9.0.1:8443?sslEnabled=true'],
+  hostName: 'h',
+  status: 'OUTOFSERVICE',
+  properties: { zone: 'z2' },
+  version: '1.0.0',
+  healthCheck: undefined,
+  dataCenterInfo: undefined,
 };

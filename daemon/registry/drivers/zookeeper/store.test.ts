@@ -12,7 +12,9 @@ it('creates nothing that other users need and could not read', async () => {
   const storeFor = (...names: readonly string[]) => {
     memory.rights = names.map((name) => ({ ...user, id: `${name}:x` }));
     return createStore({
-      ...{ client: memory, user: 'syncer', roots: { own: '/syncer', dubbo: '/dubbo' } },
+      client: memory,
+      user: 'syncer',
+      roots: { own: '/syncer', dubbo: '/dubbo' },
       tree: {
         get: (path) => (memory.paths.includes(path) ? ({} as never) : undefined),
         isOld: false,

@@ -50,7 +50,9 @@ export async function atServiceCenter(url: string, name: string): Promise<Applic
   const appId = 'default';
   const serviceId = await client.registerService({ serviceName: name, appId, version: '1.0.0' });
   const instanceId = await client.register({
-    ...{ serviceId, hostName: 'machine-1', status: 'UP' },
+    serviceId,
+    hostName: 'machine-1',
+    status: 'UP',
     endpoints: [`rest://${host}:${server.port}`],
     healthCheck: { mode: 'push', interval: 30, times: 3 },
   });
@@ -152,7 +154,8 @@ export async function atKubernetes(server: ApiServer, name: string): Promise<App
   });
   await server.call('POST', slices, {
     metadata: { name: `${name}-1`, labels: { 'kubernetes.io/service-name': name } },
-    ...{ addressType: 'IPv4', ports },
+    addressType: 'IPv4',
+    ports,
     endpoints: [{ addresses: [host], conditions: { ready: true } }],
   });
   return application;
@@ -182,7 +185,8 @@ export async function answerWith(name: string): Promise<Answering> {
   const server = createServer((_request, answer) => answer.end(name)).listen(0, host);
   await once(server, 'listening');
   return {
-    ...{ host: host ?? '', port: (server.address() as AddressInfo).port },
+    host: host ?? '',
+    port: (server.address() as AddressInfo).port,
     async close() {
       server.closeAllConnections();
       await new Promise((resolve) => server.close(resolve));

@@ -2,6 +2,7 @@
 // A push is only a hint. HTTP calls show whether an instance exists (README.md, "Push").
 
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
+import { errorMessage } from '../../../../../proto/error-message.ts';
 import { backoff } from '../../../../support/backoff.ts';
 import { sleep, type Clock } from '../../../../support/clock.ts';
 import type { Logger } from '../../../../support/logger.ts';
@@ -230,5 +231,5 @@ function credentialsFor({ origin }: NacosAddress, tls: NacosSettings['tls']): Ch
 }
 
 function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return errorMessage(error);
 }

@@ -43,7 +43,14 @@ export function writeCurator(draft: CuratorDraft): string {
   const { name, id, address, port: plain, sslPort, payload, uriSpec } = draft;
   // A real time would make equal copies differ.
   return JSON.stringify({
-    ...{ name, id, address, port: plain, sslPort, payload },
-    ...{ registrationTimeUTC: 0, serviceType: 'DYNAMIC', uriSpec },
+    name,
+    id,
+    address,
+    port: plain,
+    sslPort,
+    payload,
+    registrationTimeUTC: 0,
+    serviceType: 'DYNAMIC',
+    uriSpec,
   });
 }

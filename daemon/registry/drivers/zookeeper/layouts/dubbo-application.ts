@@ -52,7 +52,9 @@ export function writeDubboApplication(url: DubboUrl, app: string, id: string): A
     name,
     ...(group === '' ? {} : { group }),
     ...(version === '' ? {} : { version }),
-    ...{ protocol, path, params },
+    protocol,
+    path,
+    params,
   };
   const services = { [key]: service };
   const revision = `syncer-${hash('sha1', JSON.stringify([app, services]), 'hex').slice(0, 16)}`;
@@ -60,10 +62,16 @@ export function writeDubboApplication(url: DubboUrl, app: string, id: string): A
     revision,
     metadata: JSON.stringify({ app, revision, services }),
     data: writeCurator({
-      ...{ name: app, id, address: host, port, sslPort: null, uriSpec: null },
+      name: app,
+      id,
+      address: host,
+      port,
+      sslPort: null,
+      uriSpec: null,
       payload: {
         '@class': dubboClass,
-        ...{ id, name: app },
+        id,
+        name: app,
         metadata: {
           'dubbo.endpoints': JSON.stringify([{ port, protocol }]),
           'dubbo.metadata.revision': revision,

@@ -42,7 +42,10 @@ export function parseUrl(name: string): DubboUrl | undefined {
     return at > 0 ? [[pair.slice(0, at), pair.slice(at + 1)] as const] : [];
   });
   return {
-    ...{ protocol, host: host.replace(/^\[|\]$/g, ''), port: Number(port), path },
+    protocol,
+    host: host.replace(/^\[|\]$/g, ''),
+    port: Number(port),
+    path,
     parameters: Object.fromEntries(pairs),
   };
 }
@@ -83,7 +86,9 @@ export function readProvider(url: DubboUrl, interfaceName: string): Native | und
         ...rest,
         interface: interfaceName,
         side: 'provider',
-        ...{ category, protocol, path },
+        category,
+        protocol,
+        path,
       },
       healthCheck: undefined,
       dataCenterInfo: undefined,
@@ -108,7 +113,9 @@ export function urlOf(copy: Instance, nowMs: number): DubboUrl | undefined {
     ([key, value]) => /^[^&=?#\s]+$/.test(key) && /^[^&?#]*$/.test(value),
   );
   return {
-    ...{ protocol, host, port },
+    protocol,
+    host,
+    port,
     path: path ?? interfaceName,
     parameters: {
       ...Object.fromEntries(own),

@@ -85,11 +85,20 @@ export function writeChassis(copy: Instance, service: Service, id: string): stri
   );
   const length = contracts.reduce((sum, [, contract]) => sum + Buffer.byteLength(contract), 0);
   return writeCurator({
-    ...{ name, id, address: copy.hostName || '0.0.0.0', port: null, sslPort: null, uriSpec: null },
+    name,
+    id,
+    address: copy.hostName || '0.0.0.0',
+    port: null,
+    sslPort: null,
+    uriSpec: null,
     payload: {
       '@class': chassisClass,
-      ...{ serviceId: null, instanceId: id, environment: service.environment || noEnvironment },
-      ...{ application: app, serviceName: name, alias: alias || null },
+      serviceId: null,
+      instanceId: id,
+      environment: service.environment || noEnvironment,
+      application: app,
+      serviceName: name,
+      alias: alias || null,
       // Consumers compare the versions of all instances, and fail for those of applications, too, if
       // one is no version for them.
       version: fitVersion(version),

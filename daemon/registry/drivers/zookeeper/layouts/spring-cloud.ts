@@ -44,7 +44,11 @@ export function writeSpring(copy: Instance, name: string, id: string): string | 
   const { host: address, port, secure } = dial;
   const metadata = { ...copy.properties, [statusKey]: statusWords[copy.status] };
   return writeCurator({
-    ...{ name, id, address, port, sslPort: secure ? port : null },
+    name,
+    id,
+    address,
+    port,
+    sslPort: secure ? port : null,
     payload: { '@class': springClass, id: name, name, metadata },
     uriSpec: {
       parts: [
