@@ -1,0 +1,64 @@
+// Which folder of the daemon may import which. eslint.config.js enforces it for the source; daemon/README.md explains it.
+
+import path from 'node:path';
+
+/** All folders, from the top. A folder may import only those after it. A subfolder that is not listed belongs to its parent. */
+export const layers = [
+  'cli',
+  'lab',
+  'app',
+  ...['api/web', 'api/control', 'api/auth'],
+  ...['diagnostics', 'notify', 'observability', 'health', 'explain'].map((name) => `monitor/${name}`),
+  ...['ha/migrate', 'ha', 'ha/election', 'ha/failure-detector', 'ha/etcd-member', 'ha/keys.ts'],
+  ...['mesh', 'mesh/trust', 'mesh/membership', 'mesh/replication', 'mesh/gossip'],
+  ...['config/live', 'config'],
+  ...['sync', 'sync/views', 'sync/apply', 'sync/measure', 'sync/removal', 'sync/plan'],
+  ...['sync/history', 'sync/export', 'sync/peers', 'sync/local', 'sync/rules', 'sync/types.ts'],
+  ...['driver-kit/examples', 'driver-kit/template', 'driver-kit'],
+  ...['registry/catalog', 'registry/drivers', 'registry/plugin', 'registry/assemble.ts'],
+  ...['registry/writer', 'registry/informer', 'registry/http', 'registry/codec', 'registry'],
+  ...['store/etcd', 'store/sqlite', 'store'],
+  'model',
+  'support',
+];
+
+/** Folders that may import even less: only what begins with one of these paths, and `support`. */
+const narrower: Readonly<Record<string, readonly string[]>> = {
+  // A registry of its own, which must not share a fault with the product that it tests.
+  lab: [],
+  'monitor/explain': ['sync', 'registry', 'store', 'model'],
+  'mesh/trust': ['mesh/replication', 'mesh/gossip'],
+  'mesh/membership': ['mesh/gossip', 'model'],
+  'mesh/replication': ['model'],
+  // Usable without the rest of the product.
+  'mesh/gossip': [],
+  // A driver only speaks its protocol: it reaches the informer and the writer through `assembleDriver` alone.
+  'registry/drivers': [
+    ...['assemble.ts', 'driver.ts', 'result.ts', 'plugin/definition.ts', 'http', 'codec'].map((name) => `registry/${name}`),
+    'model',
+  ],
+};
+
+const isWithin = (file: string, folder: string): boolean => file === folder || file.startsWith(`${folder}/`);
+
+/** Returns the entry of `layers` that a path below daemon/ belongs to. */
+export function layerOf(file: string): string | undefined {
+  return layers.filter((layer) => isWithin(file, layer)).sort((a, b) => b.length - a.length)[0];
+}
+
+/** Returns why a file must not import another one, or `undefined` if it may. Paths are below daemon/, with slashes. */
+export function importViolation(importer: string, imported: string): string | undefined {
+  const [from, to] = [layerOf(importer), layerOf(imported)];
+  if (from === undefined) {
+    return path.posix.dirname(importer) === '.' ? undefined : 'Add this folder to build/import-zones.ts.';
+  }
+  if (from === 'registry/drivers' && to === from) {
+    return importer.split('/')[2] === imported.split('/')[2] ? undefined : 'A driver must not import another driver.';
+  }
+  if (to === from || to === 'support') return undefined;
+  if (to === undefined || layers.indexOf(to) < layers.indexOf(from)) return `${from} is below ${to ?? imported}.`;
+  if (to === 'lab' && from !== 'cli') return 'Only the command line may import the lab.';
+  const allowed = narrower[from];
+  if (allowed === undefined || allowed.some((each) => isWithin(imported, each))) return undefined;
+  return `${from} may import only ${[...allowed, 'support'].join(', ')}.`;
+}
