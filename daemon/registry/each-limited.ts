@@ -1,6 +1,6 @@
 // Work on many items, some at a time.
 
-import type { Trouble } from './result.ts';
+import type { RegistryError } from './result.ts';
 
 /** Calls `work` for each item, at most `limit` at a time; rejects with the first error. */
 export async function eachLimited<T>(
@@ -19,9 +19,9 @@ export async function eachLimited<T>(
 export async function untilTrouble<T>(
   items: readonly T[],
   limit: number,
-  work: (item: T) => Promise<Trouble | undefined>,
-): Promise<Trouble | undefined> {
-  let trouble: Trouble | undefined;
+  work: (item: T) => Promise<RegistryError | undefined>,
+): Promise<RegistryError | undefined> {
+  let trouble: RegistryError | undefined;
   await eachLimited(items, limit, async (item) => {
     const found = trouble === undefined ? await work(item) : undefined;
     if (found !== undefined) trouble = found;

@@ -5,7 +5,7 @@ import { setImmediate as endOfTurn } from 'node:timers/promises';
 import { exchange, type ExchangeAnswer, type ExchangeRequest } from './exchange.ts';
 import { createFailover, type Failover, type FailoverEvents } from './failover.ts';
 import { createHttpPools, type HttpPoolsOptions } from './pools.ts';
-import type { Trouble } from '../result.ts';
+import type { RegistryError } from '../result.ts';
 
 export interface RegistryHttpOptions<Use extends string, Address> {
   readonly settings: {
@@ -34,7 +34,7 @@ export interface RegistryHttp<Use extends string, Address> extends Failover<Addr
     request: ExchangeRequest,
     how: Sending,
     read: (answer: ExchangeAnswer) => R | Promise<R>,
-  ): Promise<R | Trouble>;
+  ): Promise<R | RegistryError>;
   close(): Promise<void>;
 }
 

@@ -7,7 +7,7 @@ import { classifyError } from './call-failure.ts';
 import { exchange } from './exchange.ts';
 import { createFailover } from './failover.ts';
 import { createHttpPools } from './pools.ts';
-import type { Trouble } from '../result.ts';
+import type { RegistryError } from '../result.ts';
 
 const limitMs = 10_000;
 /** A program that listens and takes no more than one or two connections that it did not look at yet. */
@@ -75,9 +75,9 @@ describe('two addresses of one registry', () => {
           const pool = pools.to(address, 'any');
           const { status } = await exchange(pool, request, limitMs, undefined, silence);
           if (status === 200) return { kind: 'ok', from: address } as const;
-          return { kind: 'refused', status, code: '', message: '' } satisfies Trouble;
+          return { kind: 'refused', status, code: '', message: '' } satisfies RegistryError;
         } catch (error) {
-          return { kind: 'failed', failure: classifyError(error) } satisfies Trouble;
+          return { kind: 'failed', failure: classifyError(error) } satisfies RegistryError;
         }
       };
       const answer = await failover.ask(use, send, only);

@@ -2,7 +2,7 @@
 // reached or is silent. The one that answers is in use from then on.
 
 import { signOf, watchHost, type HostWatch } from './host-probe.ts';
-import { isAway, type Trouble } from '../result.ts';
+import { isAway, type RegistryError } from '../result.ts';
 
 export interface FailoverEvents {
   /** A connection was refused or cut, or another address answers now. */
@@ -19,11 +19,11 @@ export interface Failover<A> {
    * turns out to be silent: pass it to `exchange`, which then stops. With `only`, no other address is tried, but the
    * call ends early if that host is silent and another one answers.
    */
-  ask<R extends { readonly kind: 'ok' } | Trouble>(
+  ask<R extends { readonly kind: 'ok' } | RegistryError>(
     use: 'read' | 'write' | 'watch',
     send: (address: A, silence?: AbortSignal) => Promise<R>,
     only?: A,
-  ): Promise<R | Trouble>;
+  ): Promise<R | RegistryError>;
 }
 
 /** Returns the failover over `addresses`, of which `first` is in use; `shown` names one for people. */
@@ -91,7 +91,7 @@ export function createFailover<A extends string | { readonly origin: string }>(
 /** A write that was perhaps done is not sent again elsewhere; its caller decides by a fresh read. */
 function mayAskAnother(
   use: 'read' | 'write' | 'watch',
-  answer: { readonly kind: 'ok' } | Trouble,
+  answer: { readonly kind: 'ok' } | RegistryError,
 ): boolean {
   if (answer.kind !== 'failed') return isOut(answer, use === 'write' ? [503] : undefined);
   return answer.failure.code === 'unreachable' && (use !== 'write' || !answer.failure.sent);
@@ -99,7 +99,7 @@ function mayAskAnother(
 
 /** A proxy without the server behind it, or a server that is only starting. */
 function isOut(
-  answer: { readonly kind: 'ok' } | Trouble,
+  answer: { readonly kind: 'ok' } | RegistryError,
   statuses: readonly number[] = [502, 503, 504],
 ): boolean {
   return answer.kind === 'refused' && statuses.includes(answer.status);

@@ -6,7 +6,7 @@ import { request as requestTls } from 'node:https';
 import { errors } from 'undici';
 import { systemClock } from '../../support/clock.ts';
 import { classifyError } from './call-failure.ts';
-import type { Trouble } from '../result.ts';
+import type { RegistryError } from '../result.ts';
 
 /** After this long without any answer, the host is asked whether it lives. A lower value asks busy hosts more often. */
 const quietMs = 500;
@@ -22,11 +22,11 @@ export interface HostWatch {
    * Returns what `send` gives, or a failure as soon as the host is found to be silent. The signal that `send` gets
    * is aborted right before, so that nothing is sent any more and `send` can say whether anything was.
    */
-  attend<R extends { readonly kind: 'ok' } | Trouble>(
+  attend<R extends { readonly kind: 'ok' } | RegistryError>(
     send: (silence: AbortSignal) => Promise<R>,
-  ): Promise<R | Trouble>;
+  ): Promise<R | RegistryError>;
   /** The failure to expect from a call now. `undefined` if the host answers, or if that is unknown. */
-  readonly silence: Trouble | undefined;
+  readonly silence: RegistryError | undefined;
 }
 
 /**
@@ -38,11 +38,11 @@ export function watchHost<A>(
   instead: () => Promise<A | undefined>,
   leave: (next: A) => void,
 ): HostWatch {
-  const waiting = new Set<(given: Trouble) => void>();
+  const waiting = new Set<(given: RegistryError) => void>();
   let silence = new AbortController();
   let isWatched = false;
   let heardMs = 0;
-  let last: { readonly atMs: number; readonly given: Trouble } | undefined;
+  let last: { readonly atMs: number; readonly given: RegistryError } | undefined;
 
   const watch = async (): Promise<void> => {
     isWatched = true;

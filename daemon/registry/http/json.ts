@@ -1,7 +1,7 @@
 // Answers that are JSON: read, or refused as a whole with the place that is wrong.
 
 import type { StringMap } from '../../model/service.ts';
-import { badAnswer, type Outcome } from '../result.ts';
+import { badAnswer, type Result } from '../result.ts';
 
 /** Thrown for a JSON answer with wrong content. `message` names the place. */
 export class AnswerError extends Error {
@@ -11,12 +11,12 @@ export class AnswerError extends Error {
 export type Json = Readonly<Record<string, unknown>>;
 
 /** Returns the result of `decode`, or a bad answer if it throws an `AnswerError`. `call` is named in the message. */
-export function decoded<T>(decode: () => T, call = ''): Outcome<T> {
+export function decoded<T>(decode: () => T, call = ''): Result<T> {
   try {
     return { ok: true, value: decode() };
   } catch (error) {
     if (!(error instanceof AnswerError)) throw error;
-    return { ok: false, trouble: badAnswer(`${call === '' ? '' : `${call}: `}${error.message}`) };
+    return { ok: false, error: badAnswer(`${call === '' ? '' : `${call}: `}${error.message}`) };
   }
 }
 

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { askAllBehind, readConnections } from './load-balancer.ts';
-import { badAnswer, type Outcome } from '../result.ts';
+import { badAnswer, type Result } from '../result.ts';
 
 const failure = { ok: false, trouble: badAnswer('cut off') } as const;
 
 /** Searches for `true`. `answer` gets the number of the call. */
 async function search(answer: (call: number) => boolean | undefined) {
   let calls = 0;
-  const ask = (): Promise<Outcome<boolean>> => {
+  const ask = (): Promise<Result<boolean>> => {
     const value = answer(calls++);
     return Promise.resolve(value === undefined ? failure : { ok: true, value });
   };

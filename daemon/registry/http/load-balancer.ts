@@ -1,7 +1,7 @@
 // Behind the common address of a cluster, such as a load balancer, any server may answer. If they do not share their
 // data, one answer without an instance proves nothing.
 
-import type { Outcome } from '../result.ts';
+import type { Result } from '../result.ts';
 
 /**
  * Connections for reads, per address. A search uses all of them, because some load balancers choose a server for each
@@ -16,9 +16,9 @@ const turns = 5;
  * answers, or the trouble of a turn without any.
  */
 export async function askAllBehind<T>(
-  ask: () => Promise<Outcome<T>>,
+  ask: () => Promise<Result<T>>,
   isEnough: (answers: readonly T[]) => boolean,
-): Promise<Outcome<readonly T[]>> {
+): Promise<Result<readonly T[]>> {
   const answers: T[] = [];
   for (let turn = 1; turn <= turns && !isEnough(answers); turn += 1) {
     const outcomes = await Promise.all(Array.from({ length: readConnections }, () => ask()));

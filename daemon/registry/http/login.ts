@@ -2,12 +2,12 @@
 // it pauses, because registries count refused logins against the machine.
 
 import { readFile } from 'node:fs/promises';
-import type { Trouble } from '../result.ts';
+import type { RegistryError } from '../result.ts';
 
 export type Login =
   /** `undefined`: none is needed. */
   | { readonly kind: 'token'; readonly value: string | undefined }
-  | { readonly kind: 'trouble'; readonly trouble: Trouble };
+  | { readonly kind: 'trouble'; readonly trouble: RegistryError };
 
 /** What a login came to. */
 export type LoggedIn =
@@ -18,7 +18,7 @@ export type LoggedIn =
       readonly lastsMs: number;
     }
   /** `pauseMs`: none is tried sooner. */
-  | { readonly trouble: Trouble; readonly pauseMs: number };
+  | { readonly trouble: RegistryError; readonly pauseMs: number };
 
 /** A token file is read again after this time, because others renew it. */
 const fileMs = 60_000;
@@ -84,7 +84,7 @@ export class LoginKeeper {
     send: (token: string | undefined) => Promise<A>,
     isRefused: (answer: A) => boolean,
     lacksRights: (answer: A) => boolean = () => false,
-  ): Promise<A | Trouble> {
+  ): Promise<A | RegistryError> {
     const login = await this.get();
     if (login.kind === 'trouble') return login.trouble;
     const answer = await send(login.value);

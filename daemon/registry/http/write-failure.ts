@@ -2,7 +2,7 @@
 // check these first.
 
 import type { WriteFailure, WriteResult } from '../driver.ts';
-import type { Trouble } from '../result.ts';
+import type { RegistryError } from '../result.ts';
 
 /** A write that did not happen. */
 export interface Failed {
@@ -13,7 +13,7 @@ export interface Failed {
 export const done: WriteResult<void> = { ok: true, value: undefined };
 
 /** Returns the failure of a call; its detail names what was tried. */
-export function failedBy(trouble: Trouble, what: string): Failed {
+export function failedBy(trouble: RegistryError, what: string): Failed {
   return failedAs(codeOf(trouble), detailOf(trouble, what));
 }
 
@@ -36,12 +36,12 @@ export const tooLarge = (detail: string): Failed => failedAs('too-large', detail
 export const conflict = (detail: string): Failed => failedAs('conflict', detail);
 
 /** Returns the words for a trouble: what was tried, and what came of it. */
-export function detailOf(trouble: Trouble, what: string): string {
+export function detailOf(trouble: RegistryError, what: string): string {
   if (trouble.kind === 'failed') return `${what}: ${trouble.failure.detail}`;
   return `${what}: HTTP ${trouble.status} ${trouble.code} ${trouble.message}`.trim();
 }
 
-function codeOf(trouble: Trouble): WriteFailure['code'] {
+function codeOf(trouble: RegistryError): WriteFailure['code'] {
   if (trouble.kind === 'failed') {
     const { code } = trouble.failure;
     return code === 'bad-answer' ? 'server-error' : code;

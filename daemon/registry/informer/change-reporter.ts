@@ -13,7 +13,7 @@ import type {
 import { conditionTeller } from './condition-reporter.ts';
 import { conditionOf, type Held } from './condition.ts';
 import { NewsTimes } from './change-times.ts';
-import type { Trouble } from '../result.ts';
+import type { RegistryError } from '../result.ts';
 import { newerThanKept } from './markers.ts';
 import { answered, interrupted, isSuspiciousLoss, kept, unseen, type Continuity } from './trust.ts';
 
@@ -140,7 +140,7 @@ export class ChangeTeller {
   /** Tells the condition that comes out of everything that a reading showed. */
   tellCondition(shown: {
     /** What kept the reading from being whole. */
-    readonly trouble?: Trouble | undefined;
+    readonly trouble?: RegistryError | undefined;
     /** How addresses differ. */
     readonly nodesDiffer?: string | undefined;
     /** Removals that wait for more proof. */

@@ -2,7 +2,7 @@
 
 import type { Clock } from '../../support/clock.ts';
 import type { Lack, RegistryCondition, UnknownReason } from '../driver.ts';
-import type { Trouble } from '../result.ts';
+import type { RegistryError } from '../result.ts';
 
 /** Why a removal has to wait, and until when. */
 export interface Hold {
@@ -33,7 +33,7 @@ function longestOf<H extends Hold>([first, ...rest]: readonly H[]): H | undefine
 export interface RoundFacts {
   readonly clock: Clock;
   /** What kept the round from being complete. */
-  readonly trouble: Trouble | undefined;
+  readonly trouble: RegistryError | undefined;
   /** How other addresses differ; `undefined`: they do not. */
   readonly nodesDiffer: string | undefined;
   readonly held: readonly Held[];
@@ -69,7 +69,7 @@ export function conditionOf(facts: RoundFacts): RegistryCondition {
 }
 
 /** Returns the condition that a call without a good answer means; never "gone" (§12, rule 4). */
-export function conditionOfTrouble(trouble: Trouble): RegistryCondition {
+export function conditionOfTrouble(trouble: RegistryError): RegistryCondition {
   if (trouble.kind === 'failed') {
     const { code, detail } = trouble.failure;
     return unknown(code === 'bad-answer' ? 'bad-answer' : 'unreachable', detail);

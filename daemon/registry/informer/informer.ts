@@ -8,7 +8,7 @@ import { ChangeTeller, type ChangeTellerParts } from './change-reporter.ts';
 import type { Applied, ListedEntry, ListedView } from './cache.ts';
 import { Removals, type Look } from './removals.ts';
 import { createRoundLoop, type RoundLoop } from './poll-loop.ts';
-import { badAnswer, type Trouble } from '../result.ts';
+import { badAnswer, type RegistryError } from '../result.ts';
 import { settleMs } from './trust.ts';
 
 export interface ViewFeedParts<E extends ListedEntry> extends ChangeTellerParts {
@@ -23,7 +23,7 @@ export interface ViewFeedParts<E extends ListedEntry> extends ChangeTellerParts 
   /** Reads, and says `took`, `settle`, and `readWhole` or `failed`. */
   round(): Promise<void>;
   /** Called after an incomplete round. The driver must not assume that anything was read. */
-  failed?(trouble: Trouble): void;
+  failed?(trouble: RegistryError): void;
   /** How addresses differ; `undefined`: they do not. */
   nodesDiffer?(): string | undefined;
   /** A service came, changed or went. */
@@ -81,7 +81,10 @@ export class ViewFeed<E extends ListedEntry> extends ChangeTeller {
    * Reports changes and removals. `lastFullMs` is when the last full reading began. `gone` needs no more proof. Returns
    * the trouble that prevented a decision about the rest, if any.
    */
-  async settle(lastFullMs: number, gone: readonly Gone<E>[] = []): Promise<Trouble | undefined> {
+  async settle(
+    lastFullMs: number,
+    gone: readonly Gone<E>[] = [],
+  ): Promise<RegistryError | undefined> {
     const { clock, view } = this.#parts;
     const nowMs = clock.monotonicMs();
     this.#emptyByLoss = view.listed === 0 && (this.#emptyByLoss || this.#mayHaveLostAll());
@@ -110,7 +113,7 @@ export class ViewFeed<E extends ListedEntry> extends ChangeTeller {
   }
 
   /** Call this after an incomplete round. Whatever it did read is reported. */
-  failed(trouble: Trouble): void {
+  failed(trouble: RegistryError): void {
     this.publish();
     this.#parts.failed?.(trouble);
     this.loop.failed();
@@ -118,7 +121,7 @@ export class ViewFeed<E extends ListedEntry> extends ChangeTeller {
   }
 
   /** Tells the condition that comes out of everything. `trouble`: what kept a reading from being whole. */
-  judge(trouble?: Trouble): void {
+  judge(trouble?: RegistryError): void {
     const held = this.#removals.held();
     this.tellCondition({
       trouble,

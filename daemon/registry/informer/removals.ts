@@ -5,7 +5,7 @@
 import type { ListedEntry } from './cache.ts';
 import { Absences, type Absence, type Gone } from './absences.ts';
 import { heldTogether, type Held } from './condition.ts';
-import type { Trouble } from '../result.ts';
+import type { RegistryError } from '../result.ts';
 import type { Circumstances } from './trust.ts';
 
 /** Instances that some server still has are looked up again after this time. A higher value costs the servers less. */
@@ -19,7 +19,7 @@ export interface Looked<Entry> {
   readonly elsewhere?: readonly Entry[];
   /** The server in use has them, and its list is older than that. */
   readonly late?: readonly Entry[];
-  readonly trouble?: Trouble | undefined;
+  readonly trouble?: RegistryError | undefined;
 }
 
 /**
@@ -66,7 +66,7 @@ export class Removals<Entry extends ListedEntry> {
   /** Confirms and judges all that is missing from the view. Nothing is removed from it here. */
   async decide(around: Surroundings): Promise<{
     readonly gone: readonly Gone<Entry>[];
-    readonly trouble: Trouble | undefined;
+    readonly trouble: RegistryError | undefined;
   }> {
     const { nowMs, continuity, lastWholeMs, lastEmptyMs, lastFullMs, nodesDiffer } = around;
     const view = this.#view;

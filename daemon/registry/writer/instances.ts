@@ -12,7 +12,7 @@ import { readInstanceStamp, type InstanceStamp } from '../../model/stamp.ts';
 import type { InstanceRef, RegistryDriver, WriteResult } from '../driver.ts';
 import type { KeyedLock } from '../../support/keyed-lock.ts';
 import { refusalOfEpoch, refusalOfOwner, stampOf, type RefusalWords } from './ownership.ts';
-import type { Outcome, Trouble } from '../result.ts';
+import type { Result, RegistryError } from '../result.ts';
 import { done, failedAs, failedBy, type Failed } from '../http/write-failure.ts';
 
 export type CopyWriter = Pick<
@@ -59,7 +59,7 @@ export interface CopyCalls<Identity extends { readonly key: ServiceKey | undefin
     identity: Identity,
     purpose: Purpose,
     signal: AbortSignal,
-  ): Promise<Outcome<There | undefined | readonly There[]>>;
+  ): Promise<Result<There | undefined | readonly There[]>>;
   stampIn(there: There): InstanceStamp | undefined;
   /** The texts of refusals, for copies that are not ours and for those of a newer writer. */
   readonly words?: RefusalWords;
@@ -86,9 +86,9 @@ export interface CopyCalls<Identity extends { readonly key: ServiceKey | undefin
     ref: InstanceRef,
     identity: Identity,
     signal: AbortSignal,
-  ): Promise<Outcome<Instance | undefined>>;
+  ): Promise<Result<Instance | undefined>>;
   /** What a trouble means for a write, where the registry has words of its own. */
-  readonly failedBy?: (trouble: Trouble, aim: string) => Failed;
+  readonly failedBy?: (trouble: RegistryError, aim: string) => Failed;
   /** It was written or renewed just now; `leaseMs`: `undefined` where only its renewal was asked for. */
   kept?(ref: InstanceRef, leaseMs: number | undefined): void;
   /** A renewal has shown that it is gone. */
@@ -119,7 +119,7 @@ export function createCopyWriter<Identity extends { readonly key: ServiceKey | u
     for (let attempt = 0; attempt < mostAttempts; attempt += 1) {
       const again = attempt > 0;
       const found = await calls.find(ref, identity, { to, again }, signal);
-      if (!found.ok) return failed(found.trouble, `read ${ref.instanceId}`);
+      if (!found.ok) return failed(found.error, `read ${ref.instanceId}`);
       // The term may have ended meanwhile, and not every kind passes the signal on.
       signal.throwIfAborted();
       const isSure = again || calls.remembers !== true;
@@ -183,7 +183,7 @@ export function createCopyWriter<Identity extends { readonly key: ServiceKey | u
       if (identity === undefined || key === undefined) return done;
       return calls.lock.run(calls.lockOf(identity, ref), async () => {
         const read = await calls.read(ref, identity, signal);
-        if (!read.ok) return failed(read.trouble, `read ${ref.instanceId}`);
+        if (!read.ok) return failed(read.error, `read ${ref.instanceId}`);
         const copy = read.value;
         const isCopy = copy !== undefined && readInstanceStamp(copy.properties) !== undefined;
         return isCopy ? put(ref, identity, key, copy, signal) : done;
@@ -232,7 +232,7 @@ export function createCopyWriter<Identity extends { readonly key: ServiceKey | u
         return { ok: true, value: undefined };
       }
       const read = await calls.read(ref, identity, signal);
-      if (!read.ok) return failed(read.trouble, `read ${ref.instanceId}`);
+      if (!read.ok) return failed(read.error, `read ${ref.instanceId}`);
       // Another service may have an instance of this id.
       return { ok: true, value: read.value?.serviceId === ref.serviceId ? read.value : undefined };
     },

@@ -6,7 +6,7 @@ import type { Logger } from '../../support/logger.ts';
 import type { InstanceRef } from '../driver.ts';
 import type { BackgroundPermit, BackgroundWrites } from './background-writes.ts';
 import { instanceKey } from '../codec/instance-fields.ts';
-import type { Outcome } from '../result.ts';
+import type { Result } from '../result.ts';
 
 /** Time between two looks at the leases. A higher value costs less and lets copies stay that much longer. */
 const beatMs = 2_000;
@@ -35,7 +35,7 @@ export interface LeaseSweeperParts<Copy extends Leased> {
   /** The registry answers, and its view is whole. */
   isAnswering(): boolean;
   /** No other process has written or renewed since this one. */
-  isKeeper(signal: AbortSignal): Promise<Outcome<boolean>>;
+  isKeeper(signal: AbortSignal): Promise<Result<boolean>>;
   /** Removes those copies that have not changed since `copies` returned them. Returns how many. */
   remove(copies: readonly Copy[], signal: AbortSignal): Promise<number>;
 }

@@ -3,7 +3,7 @@
 
 import type { StringMap } from '../../../model/service.ts';
 import { decoded } from '../../http/json.ts';
-import type { Outcome, Trouble } from '../../result.ts';
+import type { Result, RegistryError } from '../../result.ts';
 import type { Answer, Call, HttpClient } from './client.ts';
 import type { ConsulSettings } from './options.ts';
 import {
@@ -47,16 +47,16 @@ export type Transacted =
 
 export interface ConsulApi {
   /** Returns the names of all services, each with its tags as one text. */
-  names(blocking?: Blocking): Promise<Outcome<Indexed<ReadonlyMap<string, string>>>>;
+  names(blocking?: Blocking): Promise<Result<Indexed<ReadonlyMap<string, string>>>>;
   /** Returns the same, read from the leader. */
-  freshNames(): Promise<Outcome<Indexed<ReadonlyMap<string, string>>>>;
+  freshNames(): Promise<Result<Indexed<ReadonlyMap<string, string>>>>;
   /** Returns the checks that do not pass, of all services and nodes. */
-  failingChecks(blocking?: Blocking): Promise<Outcome<Indexed<readonly ConsulCheck[]>>>;
+  failingChecks(blocking?: Blocking): Promise<Result<Indexed<readonly ConsulCheck[]>>>;
   /**
    * Returns only the index of all nodes. It changes with the address of a node, which changes no
    * service.
    */
-  nodes(blocking: Blocking): Promise<Outcome<Indexed<void>>>;
+  nodes(blocking: Blocking): Promise<Result<Indexed<void>>>;
   /**
    * Returns all instances of a service, or those that match `filter`. An unknown service has none.
    * Consul's look-ups ignore case, so a query for `Orders` also finds `ORDERS`, which is left out. If
@@ -69,27 +69,27 @@ export interface ConsulApi {
       readonly consistent?: boolean;
       readonly signal?: AbortSignal;
     },
-  ): Promise<Outcome<Indexed<readonly ConsulInstance[]>>>;
+  ): Promise<Result<Indexed<readonly ConsulInstance[]>>>;
   /** Returns the index of a service. It grows only when one of its instances changes. */
-  serviceIndex(name: string): Promise<Outcome<number>>;
+  serviceIndex(name: string): Promise<Result<number>>;
   /**
    * Returns a summary of all instances in one answer, from the call that Consul's own page of nodes
    * uses. That call is undocumented, so it may only decide what to read.
    */
-  standings(): Promise<Outcome<Indexed<readonly Standing[]>>>;
+  standings(): Promise<Result<Indexed<readonly Standing[]>>>;
   /** Succeeds if the server answers and has a leader. */
-  alive(): Promise<Outcome<void>>;
+  alive(): Promise<Result<void>>;
   /** Returns the servers of the Consul behind this address, as `host:port`. */
-  servers(address: string): Promise<Outcome<readonly string[]>>;
-  agent(): Promise<Outcome<{ readonly version: string; readonly datacenter: string }>>;
+  servers(address: string): Promise<Result<readonly string[]>>;
+  agent(): Promise<Result<{ readonly version: string; readonly datacenter: string }>>;
   /** Returns `off` if this Consul has no access control. An unknown token is an error. */
-  token(): Promise<Outcome<'valid' | 'off'>>;
+  token(): Promise<Result<'valid' | 'off'>>;
   /** Returns the metadata of a node, or `undefined` if there is no node of this name. */
-  nodeMeta(node: string, signal: AbortSignal): Promise<Outcome<StringMap | undefined>>;
+  nodeMeta(node: string, signal: AbortSignal): Promise<Result<StringMap | undefined>>;
   /** Returns an operation in the format for `transact`. */
   readonly encode: (operation: Operation) => OperationText;
   /** Carries out all of the operations, or none. */
-  transact(operations: readonly OperationText[], signal: AbortSignal): Promise<Outcome<Transacted>>;
+  transact(operations: readonly OperationText[], signal: AbortSignal): Promise<Result<Transacted>>;
 }
 
 /** Matches no instance, for calls that only need the index in the headers. */
@@ -127,20 +127,20 @@ export function createApi(
     });
     if (answer.kind === 'ok') return { ok: true, value: 'valid' };
     const off = answer.kind === 'refused' && /ACL support disabled/i.test(answer.message);
-    return off ? { ok: true, value: 'off' } : { ok: false, trouble: answer };
+    return off ? { ok: true, value: 'off' } : { ok: false, error: answer };
   };
   const read = async <T>(
     call: Omit<Call, 'method'>,
     decode: (body: unknown, translates: boolean) => T,
-  ): Promise<Outcome<Indexed<T>>> => {
+  ): Promise<Result<Indexed<T>>> => {
     const answer = await http.call({ method: 'GET', ...call });
-    if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+    if (answer.kind !== 'ok') return { ok: false, error: answer };
     const trouble = unseen(answer);
-    if (trouble !== undefined) return { ok: false, trouble };
+    if (trouble !== undefined) return { ok: false, error: trouble };
     if (settings.credentials === undefined && answer.facts.deniesByDefault) {
       // The default policy is in the configuration even if access control is off.
       const token = await ownToken();
-      if (!token.ok || token.value !== 'off') return { ok: false, trouble: tokenWanted };
+      if (!token.ok || token.value !== 'off') return { ok: false, error: tokenWanted };
     }
     const { index, translates } = answer.facts;
     return decoded(() => ({ index, value: decode(answer.body, translates) }), call.path);
@@ -188,7 +188,7 @@ export function createApi(
         (body, translates) =>
           decodeInstances(body, translates).filter((instance) => instance.name === name),
       );
-      const isHidden = !answer.ok && isUnaskable(name, answer.trouble);
+      const isHidden = !answer.ok && isUnaskable(name, answer.error);
       return isHidden ? { ok: true, value: { index: 0, value: [] } } : answer;
     },
 
@@ -206,22 +206,22 @@ export function createApi(
         path: url('/v1/status/leader'),
         use: 'read',
       });
-      if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+      if (answer.kind !== 'ok') return { ok: false, error: answer };
       return typeof answer.body === 'string' && answer.body !== ''
         ? { ok: true, value: undefined }
-        : { ok: false, trouble: noLeader };
+        : { ok: false, error: noLeader };
     },
 
     async servers(address) {
       const path = url('/v1/status/peers');
       const answer = await http.call({ method: 'GET', path, use: 'read', address });
-      if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+      if (answer.kind !== 'ok') return { ok: false, error: answer };
       return decoded(() => decodeServers(answer.body), path);
     },
 
     async agent() {
       const answer = await http.call({ method: 'GET', path: '/v1/agent/self', use: 'read' });
-      if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+      if (answer.kind !== 'ok') return { ok: false, error: answer };
       return decoded(() => decodeAgent(answer.body), '/v1/agent/self');
     },
 
@@ -251,7 +251,7 @@ export function createApi(
       if (answer.kind === 'ok') {
         return decoded(() => ({ done: true, ...decodeTransaction(answer.body) }), '/v1/txn');
       }
-      if (answer.kind === 'failed' || answer.status !== 409) return { ok: false, trouble: answer };
+      if (answer.kind === 'failed' || answer.status !== 409) return { ok: false, error: answer };
       return decoded(() => ({ done: false, ...decodeTransaction(answer.message) }), '/v1/txn');
     },
   };
@@ -269,21 +269,21 @@ export const printable = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]*$/u;
  * Returns true if Consul refused a path because of this name. Its catalog accepts any name, but then
  * no consumer can ask for it, nor can we.
  */
-function isUnaskable(name: string, trouble: Trouble): boolean {
+function isUnaskable(name: string, trouble: RegistryError): boolean {
   if (trouble.kind !== 'refused') return false;
   if (trouble.status === 400) return !printable.test(name);
   // It redirects to a path without empty parts and dots. Before 1.19, escaping does not help.
   return [301, 307].includes(trouble.status) && /(^|\/)\.{0,2}(\/|$)/.test(name);
 }
 
-const noLeader: Trouble = {
+const noLeader: RegistryError = {
   kind: 'refused',
   status: 500,
   code: '',
   message: 'No cluster leader',
 };
 
-function unseen({ facts }: Extract<Answer, { readonly kind: 'ok' }>): Trouble | undefined {
+function unseen({ facts }: Extract<Answer, { readonly kind: 'ok' }>): RegistryError | undefined {
   if (facts.filtered) {
     return refusal('the answer is filtered: the token may not read every service and node');
   }
@@ -291,7 +291,7 @@ function unseen({ facts }: Extract<Answer, { readonly kind: 'ok' }>): Trouble | 
 }
 
 /** Returns the trouble of a token that may not see everything. */
-export function refusal(message: string): Trouble {
+export function refusal(message: string): RegistryError {
   return { kind: 'refused', status: 403, code: '', message };
 }
 

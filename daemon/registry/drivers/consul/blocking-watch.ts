@@ -4,7 +4,7 @@
 import { backoff } from '../../../support/backoff.ts';
 import { sleep, type Clock } from '../../../support/clock.ts';
 import type { Random } from '../../../support/random.ts';
-import type { Outcome, Trouble } from '../../result.ts';
+import type { Result, RegistryError } from '../../result.ts';
 import type { Blocking, Indexed } from './api.ts';
 
 /** The last answer. */
@@ -19,13 +19,13 @@ export interface BlockingWatch<T> {
   /** `undefined` before the first answer. */
   readonly last: Watched<T> | undefined;
   /** Why the last query failed, or `undefined` if it succeeded. */
-  readonly trouble: Trouble | undefined;
+  readonly trouble: RegistryError | undefined;
 }
 
 export interface BlockingWatchParts<T> {
   readonly clock: Clock;
   readonly random: Random;
-  query(blocking: Blocking): Promise<Outcome<Indexed<T>>>;
+  query(blocking: Blocking): Promise<Result<Indexed<T>>>;
   /** Returns the number of entries in a value. */
   entries(value: T): number;
   /**
@@ -53,7 +53,7 @@ export function createBlockingWatch<T>(parts: BlockingWatchParts<T>): BlockingWa
   const stopping = new AbortController();
   const waits = backoff({ initialMs: 100, maxMs: 5_000, factor: 1.6 }, parts.random);
   let last: Watched<T> | undefined;
-  let trouble: Trouble | undefined;
+  let trouble: RegistryError | undefined;
   let running: Promise<void> | undefined;
 
   const run = async (signal: AbortSignal): Promise<void> => {
@@ -62,7 +62,7 @@ export function createBlockingWatch<T>(parts: BlockingWatchParts<T>): BlockingWa
     while (!signal.aborted) {
       const answer = await parts.query({ index, signal });
       if (!answer.ok) {
-        trouble = answer.trouble;
+        trouble = answer.error;
         // A change may have been lost with the connection, so the next query does not wait.
         index = 0;
         parts.changed(pauseMs);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../../support/logger.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
-import { badAnswer, type Trouble } from '../../result.ts';
+import { badAnswer, type RegistryError } from '../../result.ts';
 import { Mirror } from './mirror.ts';
 import { createSuspects } from './change-detector.ts';
 import type { ConsulInstance, Standing } from './wire.ts';
@@ -37,7 +37,10 @@ function world() {
   );
   for (const [name, instances] of listed) mirror.apply(name, 5, instances, false);
   const asked: string[] = [];
-  const fake: { index: number; trouble: Trouble | undefined } = { index: 5, trouble: undefined };
+  const fake: { index: number; trouble: RegistryError | undefined } = {
+    index: 5,
+    trouble: undefined,
+  };
   /** How long the next summaries take. */
   const delaysMs: number[] = [];
   const woken: number[] = [];
@@ -46,7 +49,7 @@ function world() {
       async standings() {
         asked.push('all');
         clock.advance(delaysMs.shift() ?? 0);
-        if (fake.trouble !== undefined) return { ok: false, trouble: fake.trouble };
+        if (fake.trouble !== undefined) return { ok: false, error: fake.trouble };
         const value: readonly Standing[] = [...listed.values()].flat();
         return { ok: true, value: { index: fake.index, value } };
       },

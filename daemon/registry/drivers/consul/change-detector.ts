@@ -6,7 +6,7 @@ import type { Clock, Timer } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import { Cost } from '../../informer/cost.ts';
 import { untilTrouble } from '../../each-limited.ts';
-import type { Trouble } from '../../result.ts';
+import type { RegistryError } from '../../result.ts';
 import type { ConsulApi } from './api.ts';
 import { takeCensus } from './catalog-summary.ts';
 import type { Mirror } from './mirror.ts';
@@ -43,7 +43,7 @@ export interface Suspects {
   /** Call this after everything was read. */
   clear(): void;
   /** Finds and reads what changed, if a search is due. Otherwise `wake` is called when it is. */
-  search(): Promise<Trouble | undefined>;
+  search(): Promise<RegistryError | undefined>;
   stop(): void;
   /** Whether there may be changes that were not found yet. */
   readonly searching: boolean;
@@ -60,7 +60,7 @@ export interface SuspectsParts {
   readonly parallel: number;
   /** Returns every name that may have changed. */
   names(): ReadonlySet<string>;
-  read(names: ReadonlySet<string>): Promise<Trouble | undefined>;
+  read(names: ReadonlySet<string>): Promise<RegistryError | undefined>;
   /** Called before each search. */
   begins(): void;
   wake(): void;
@@ -97,7 +97,7 @@ export function createSuspects(parts: SuspectsParts): Suspects {
   const byCensus = (): boolean => now() >= refusedUntilMs && mirror.size <= censusInstances;
 
   /** Searches with the summary of all instances. */
-  const census = async (): Promise<Trouble | undefined> => {
+  const census = async (): Promise<RegistryError | undefined> => {
     const answer = await api.standings();
     if (answer.ok) {
       const found = takeCensus(answer.value.value);
@@ -108,7 +108,7 @@ export function createSuspects(parts: SuspectsParts): Suspects {
       all.doubt = answer.value.index < shownBy;
       return parts.read(changed);
     }
-    const { trouble } = answer;
+    const { error: trouble } = answer;
     if (trouble.kind === 'failed' && trouble.failure.code === 'unreachable') return trouble;
     const detail = trouble.kind === 'failed' ? trouble.failure.detail : trouble.message;
     logger.info(
@@ -122,20 +122,20 @@ export function createSuspects(parts: SuspectsParts): Suspects {
   };
 
   /** Searches with the index of each service. */
-  const sweep = async ({ takes }: Search): Promise<Trouble | undefined> => {
+  const sweep = async ({ takes }: Search): Promise<RegistryError | undefined> => {
     const changed = new Set<string>();
     const names = [...parts.names()].filter(takes);
     const trouble = await untilTrouble(names, parts.parallel, async (name) => {
       const isSmall = mirror.sizeOf(name) <= smallService;
       const index = isSmall ? undefined : await api.serviceIndex(name);
-      if (index?.ok === false) return index.trouble;
+      if (index?.ok === false) return index.error;
       if (index?.value !== mirror.indexOf(name)) changed.add(name);
       return undefined;
     });
     return trouble ?? parts.read(changed);
   };
 
-  const tried = async (each: Search): Promise<Trouble | undefined> => {
+  const tried = async (each: Search): Promise<RegistryError | undefined> => {
     if (!each.doubt || now() < each.dueMs) return undefined;
     parts.begins();
     each.doubt = false;

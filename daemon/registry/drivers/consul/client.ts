@@ -5,7 +5,7 @@ import type { ExchangeAnswer } from '../../http/exchange.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
 import { LoginKeeper, tokenIn } from '../../http/login.ts';
 import { createRegistryHttp } from '../../http/client.ts';
-import { badAnswer, type Trouble } from '../../result.ts';
+import { badAnswer, type RegistryError } from '../../result.ts';
 import type { ConsulSettings } from './options.ts';
 
 export interface Call {
@@ -41,7 +41,7 @@ interface AnswerFacts {
 
 export type Answer =
   /** Status 2xx. `body` is parsed JSON. */
-  { readonly kind: 'ok'; readonly body: unknown; readonly facts: AnswerFacts } | Trouble;
+  { readonly kind: 'ok'; readonly body: unknown; readonly facts: AnswerFacts } | RegistryError;
 
 export interface HttpClient {
   /** The address in use. */

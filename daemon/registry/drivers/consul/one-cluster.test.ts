@@ -1,15 +1,13 @@
 import { expect, it } from 'vitest';
 import { createOneCluster } from './one-cluster.ts';
-import { badAnswer, type Outcome } from '../../result.ts';
+import { badAnswer, type Result } from '../../result.ts';
 
 /** The servers by address. An address that does not answer is missing. */
 function world(servers: Record<string, readonly string[]>) {
   const api = {
-    servers: async (address: string): Promise<Outcome<readonly string[]>> => {
+    servers: async (address: string): Promise<Result<readonly string[]>> => {
       const value = servers[address];
-      return value === undefined
-        ? { ok: false, trouble: badAnswer('silent') }
-        : { ok: true, value };
+      return value === undefined ? { ok: false, error: badAnswer('silent') } : { ok: true, value };
     },
   };
   return createOneCluster(api, ['a', 'b']);

@@ -2,7 +2,7 @@
 // process that manages their leases: the one that renewed or wrote last (README.md, "Leases").
 
 import { randomUUID } from 'node:crypto';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import type { ConsulApi } from './api.ts';
 import type { ConsulSettings } from './options.ts';
 import type { Operation } from './transaction-wire.ts';
@@ -21,9 +21,9 @@ export interface OwnNode {
    */
   readonly operation: Operation;
   /** Returns true if no other process has written or renewed there since this one. */
-  isKept(signal: AbortSignal): Promise<Outcome<boolean>>;
+  isKept(signal: AbortSignal): Promise<Result<boolean>>;
   /** Makes this process the keeper, if it is not yet. */
-  claim(transactions: Transactions, signal: AbortSignal): Promise<Outcome<void>>;
+  claim(transactions: Transactions, signal: AbortSignal): Promise<Result<void>>;
 }
 
 export function createOwnNode(

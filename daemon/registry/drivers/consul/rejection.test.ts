@@ -1,10 +1,10 @@
 // Error texts as a Consul 1.22.5 returned them.
 
 import { describe, expect, it } from 'vitest';
-import type { Trouble } from '../../result.ts';
+import type { RegistryError } from '../../result.ts';
 import { consulFailure, refusalOf } from './rejection.ts';
 
-function refused(status: number, message: string): Trouble {
+function refused(status: number, message: string): RegistryError {
   return { kind: 'refused', status, code: '', message };
 }
 

@@ -1,7 +1,7 @@
 // Consul refuses most requests with status 500 and a text, whether the request is wrong or the
 // server has a problem (consul.md, "Errors"). The text shows which one it is.
 
-import type { Trouble } from '../../result.ts';
+import type { RegistryError } from '../../result.ts';
 import { conflict, failedAs, failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
 
 /** Consul's texts are cut to this length, because they repeat what was sent. */
@@ -24,7 +24,7 @@ export function refusalOf(what: string, aim: string): Failed | 'overtaken' {
 }
 
 /** Converts an error to the failure of a write. For status 409 and 500, the text decides. */
-export function consulFailure(trouble: Trouble, aim: string): Failed {
+export function consulFailure(trouble: RegistryError, aim: string): Failed {
   if (trouble.kind === 'failed') return failedBy(trouble, aim);
   const { status, message } = trouble;
   if (status === 413) return tooLarge(`${aim}: ${cut(message)}`);

@@ -2,14 +2,14 @@
 // Consul answers with empty lists if it may see nothing (consul.md, "ACL").
 
 import type { Clock } from '../../../support/clock.ts';
-import { isAway, type Trouble } from '../../result.ts';
+import { isAway, type RegistryError } from '../../result.ts';
 import type { ConsulApi } from './api.ts';
 import { createOneCluster } from './one-cluster.ts';
 import type { ConsulSettings } from './options.ts';
 
 export interface Audit {
   /** Runs the checks if they are due. Returns why a reading may be incomplete. */
-  look(): Promise<Trouble | undefined>;
+  look(): Promise<RegistryError | undefined>;
   /** The next reading checks again, because another agent may answer now. */
   expire(): void;
   readonly version: string;
@@ -38,7 +38,7 @@ export function createAudit(
         const token = await api.token();
         if (!token.ok) {
           access = 'the token is refused';
-          return token.trouble;
+          return token.error;
         }
         access = token.value === 'off' ? 'off' : 'the token is valid';
       }
@@ -46,7 +46,7 @@ export function createAudit(
       const self = await api.agent();
       if (self.ok) agent = self.value;
       // If it did not answer, its datacenter would stay unknown for the whole interval.
-      if (self.ok || !isAway(self.trouble)) nextMs = nowMs + settings.auditMs;
+      if (self.ok || !isAway(self.error)) nextMs = nowMs + settings.auditMs;
       // Not awaited, because an address that does not answer would delay the reading.
       void cluster.look();
       return undefined;

@@ -51,10 +51,10 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
       const aim = `look for service ${serviceId}`;
       const all = await names();
       signal.throwIfAborted();
-      if (!all.ok) return consulFailure(all.trouble, aim);
+      if (!all.ok) return consulFailure(all.error, aim);
       if (!all.value.value.has(identity.name)) return { ok: true, value: [] };
       const list = await api.service(identity.name, { consistent: true, signal });
-      if (!list.ok) return consulFailure(list.trouble, aim);
+      if (!list.ok) return consulFailure(list.error, aim);
       const found = list.value.value.filter((each) => serviceIdIn(each) === serviceId);
       return { ok: true, value: found };
     },

@@ -14,7 +14,7 @@ import { contentText } from '../../codec/instance-fields.ts';
 import type { KeyedLock } from '../../../support/keyed-lock.ts';
 import type { LeaseSweeper } from '../../writer/lease-sweeper.ts';
 import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import { done, notOurs, tooLarge, type Failed } from '../../http/write-failure.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { quoted, type ConsulApi } from './api.ts';
@@ -72,7 +72,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): RewritingWrite
     { name }: Identity,
     ref: InstanceRef,
     signal: AbortSignal,
-  ): Promise<Outcome<{ readonly instance: Instance; readonly standing: Standing } | undefined>> => {
+  ): Promise<Result<{ readonly instance: Instance; readonly standing: Standing } | undefined>> => {
     const answer = await api.service(name, { filter: filterFor(ref), consistent: true, signal });
     if (!answer.ok) return answer;
     const all = answer.value.value.flatMap((from) => {
@@ -131,7 +131,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): RewritingWrite
           there.hash === hash52(contentText(normaliseInstance(copy)));
         if (isSame) return done;
         const written = await transactions.submit(operations.at(there?.modifyIndex ?? 0), signal);
-        if (!written.ok) return consulFailure(written.trouble, aim);
+        if (!written.ok) return consulFailure(written.error, aim);
         if (!written.value.done) return refusalOf(written.value.what, aim);
         const index = written.value.found.get(entryIdOf(copy.serviceId, copy.instanceId)) ?? 0;
         ownWrites.wrote(copy, index);
@@ -145,7 +145,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): RewritingWrite
     async remove(there, ref, signal) {
       const aim = `remove ${ref.instanceId}`;
       const removed = await transactions.submit([api.encode(deletion(there))], signal);
-      if (!removed.ok) return consulFailure(removed.trouble, aim);
+      if (!removed.ok) return consulFailure(removed.error, aim);
       if (!removed.value.done) return refusalOf(removed.value.what, aim);
       ownWrites.removed(ref, there.modifyIndex);
       parts.wrote(there.name);
@@ -157,13 +157,13 @@ export function createInstanceWriter(parts: InstanceWriterParts): RewritingWrite
         api.encode({ kind: 'get-service', node: node.name, id: entryIdOf(serviceId, instanceId) }),
       );
       const refused = await transactions.ask(operations, signal);
-      if (!refused.ok) return consulFailure(refused.trouble, 'renew');
+      if (!refused.ok) return consulFailure(refused.error, 'renew');
       const message = [...refused.value.values()].find((what) => !what.includes("doesn't exist"));
       if (message !== undefined) {
         return consulFailure({ kind: 'refused', status: 409, code: '', message }, 'renew');
       }
       const claimed = await node.claim(transactions, signal);
-      if (!claimed.ok) return consulFailure(claimed.trouble, 'renew');
+      if (!claimed.ok) return consulFailure(claimed.error, 'renew');
       return { ok: true, value: refs.filter((_, at) => refused.value.has(at)) };
     },
 

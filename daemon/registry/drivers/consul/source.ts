@@ -5,7 +5,7 @@ import type { Clock } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import type { Random } from '../../../support/random.ts';
 import { untilTrouble } from '../../each-limited.ts';
-import type { Trouble } from '../../result.ts';
+import type { RegistryError } from '../../result.ts';
 import { ViewFeed } from '../../informer/informer.ts';
 import type { RegistryMemory, RegistryObserver } from '../../driver.ts';
 import { refusal, type ConsulApi } from './api.ts';
@@ -51,7 +51,7 @@ export interface ReaderParts {
   /** Returns the address in use, for people. */
   address(): string;
   /** Checks the token and the server if that is due. Returns why the view may be incomplete. */
-  audit(): Promise<Trouble | undefined>;
+  audit(): Promise<RegistryError | undefined>;
   /** Returns which addresses differ, or `undefined` if none do. */
   nodesDiffer(): string | undefined;
 }
@@ -71,7 +71,7 @@ export function createReader(parts: ReaderParts): Reader {
       let trouble = await readServices(new Set(entries.map(({ name }) => name)), true);
       if (trouble === undefined && entries.length > 0 && sawServers) {
         const servers = await readServers(true);
-        if (!servers.ok) trouble = servers.trouble;
+        if (!servers.ok) trouble = servers.error;
       }
       const absent =
         trouble === undefined ? entries.filter((each) => mirror.entry(each)?.listed !== true) : [];
@@ -93,7 +93,7 @@ export function createReader(parts: ReaderParts): Reader {
   let readAfter: number | undefined;
   let resets = 0;
   let lastFullMs = -Infinity;
-  let lastTrouble: Trouble | undefined;
+  let lastTrouble: RegistryError | undefined;
   const watchParts = {
     clock,
     random: parts.random,
@@ -139,10 +139,10 @@ export function createReader(parts: ReaderParts): Reader {
   const readServices = (
     names: ReadonlySet<string>,
     consistent: boolean,
-  ): Promise<Trouble | undefined> =>
+  ): Promise<RegistryError | undefined> =>
     untilTrouble([...names], parallel, async (name) => {
       const answer = await api.service(name, { consistent });
-      if (!answer.ok) return answer.trouble;
+      if (!answer.ok) return answer.error;
       const { index, value } = answer.value;
       // This reading may be ahead of the blocking queries.
       const wasRestored = readAfter === interruptions && index < mirror.indexOf(name);
@@ -175,13 +175,13 @@ export function createReader(parts: ReaderParts): Reader {
     const servers = await api.service(ownService, { consistent });
     if (!servers.ok) return servers;
     const isListed = servers.value.value.length > 0;
-    if (sawServers && !isListed) return { ok: false, trouble: hidden };
+    if (sawServers && !isListed) return { ok: false, error: hidden };
     sawServers = isListed;
     return servers;
   };
 
   /** Updates the mirror to what Consul lists, or returns why that failed. */
-  const read = async (): Promise<Trouble | undefined> => {
+  const read = async (): Promise<RegistryError | undefined> => {
     const beganMs = now();
     const suspiciousMs = feed.suspiciousSinceMs;
     const seen = interruptions;
@@ -193,9 +193,9 @@ export function createReader(parts: ReaderParts): Reader {
     // removed long ago (consul.md, "Reads"). So the leader is asked after an interruption.
     const afterGap = readAfter !== seen;
     const names = await latest(full, namesWatch, () => (afterGap ? api.freshNames() : api.names()));
-    if (!names.ok) return names.trouble;
+    if (!names.ok) return names.error;
     const checks = await latest(full, checksWatch, () => api.failingChecks());
-    if (!checks.ok) return checks.trouble;
+    if (!checks.ok) return checks.error;
     const { changed, doubt } = finder.compare(names.value, checks.value.value);
     const nodes = nodesWatch.last?.index ?? nodesIndex;
     const moved = nodes !== nodesIndex;
@@ -203,7 +203,7 @@ export function createReader(parts: ReaderParts): Reader {
     if (full) {
       suspects.clear();
       const servers = await readServers(afterGap);
-      if (!servers.ok) return servers.trouble;
+      if (!servers.ok) return servers.error;
       const trouble = await readServices(finder.all(), afterGap);
       if (trouble !== undefined) return trouble;
       // After an interruption during this reading, another full one is necessary.
@@ -226,7 +226,7 @@ export function createReader(parts: ReaderParts): Reader {
   const round = async (): Promise<void> => {
     const beganMs = now();
     const alive = await api.alive();
-    const unread = alive.ok ? ((await parts.audit()) ?? (await read())) : alive.trouble;
+    const unread = alive.ok ? ((await parts.audit()) ?? (await read())) : alive.error;
     const readMs = now() - beganMs;
     const trouble = unread ?? (await feed.settle(lastFullMs));
     if (trouble !== undefined) {
@@ -283,7 +283,7 @@ const hidden = refusal(
  */
 async function latest<T, F>(
   fresh: boolean,
-  watch: { readonly last: T | undefined; readonly trouble: Trouble | undefined },
+  watch: { readonly last: T | undefined; readonly trouble: RegistryError | undefined },
   read: () => Promise<{ ok: true; value: T } | F>,
 ): Promise<{ ok: true; value: T } | F> {
   if (!fresh && watch.last !== undefined && watch.trouble === undefined) {

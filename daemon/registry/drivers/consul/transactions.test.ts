@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import type { Transacted } from './api.ts';
 import type { OperationText } from './transaction-wire.ts';
 import { createTransactions } from './transactions.ts';
@@ -15,7 +15,7 @@ function consul(refuses: (id: string) => string | undefined = () => undefined) {
   const sent: (readonly OperationText[])[] = [];
   const transactions = createTransactions(
     {
-      transact(operations): Promise<Outcome<Transacted>> {
+      transact(operations): Promise<Result<Transacted>> {
         sent.push(operations);
         const errors = new Map<number, string>();
         for (const [at, each] of operations.entries()) {

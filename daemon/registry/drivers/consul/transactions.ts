@@ -3,7 +3,7 @@
 // transaction completely or not at all. If it refuses some parts, their callers get the error, and
 // the rest is sent again.
 
-import type { Outcome, Trouble } from '../../result.ts';
+import type { Result, RegistryError } from '../../result.ts';
 import type { ConsulApi } from './api.ts';
 import type { OperationText } from './transaction-wire.ts';
 
@@ -30,12 +30,12 @@ type Submitted =
 
 export interface Transactions {
   /** Carries out these operations together or not at all. Rejects only if `signal` is aborted. */
-  submit(operations: readonly OperationText[], signal: AbortSignal): Promise<Outcome<Submitted>>;
+  submit(operations: readonly OperationText[], signal: AbortSignal): Promise<Result<Submitted>>;
   /** Sends any number of reads. Returns Consul's text for each refused one, by its position. */
   ask(
     operations: readonly OperationText[],
     signal: AbortSignal,
-  ): Promise<Outcome<ReadonlyMap<number, string>>>;
+  ): Promise<Result<ReadonlyMap<number, string>>>;
   /** Aborts running transactions. */
   stop(): void;
 }
@@ -44,7 +44,7 @@ interface Group {
   readonly operations: readonly OperationText[];
   readonly bytes: number;
   readonly signal: AbortSignal;
-  readonly settle: (outcome: Outcome<Submitted>) => void;
+  readonly settle: (outcome: Result<Submitted>) => void;
 }
 
 /** Each transaction begins with the operation `first`, which writes the node. */
@@ -97,9 +97,9 @@ export function createTransactions(
     const operations = [first, ...batch.flatMap((group) => group.operations)];
     const outcome = await api
       .transact(operations, stopping.signal)
-      .catch((): Outcome<never> => ({ ok: false, trouble: stopped }));
+      .catch((): Result<never> => ({ ok: false, error: stopped }));
     if (!outcome.ok) {
-      lower(limits, outcome.trouble);
+      lower(limits, outcome.error);
       const count = operations.length;
       const bytes = batch.reduce((sum, group) => sum + group.bytes, 0);
       // The batch was combined before the limit was known, so it is sent again in smaller ones.
@@ -161,7 +161,7 @@ export function createTransactions(
         const some = operations.slice(at, at + limits.operations);
         const answer = await api.transact(some, signal);
         if (!answer.ok) {
-          lower(limits, answer.trouble);
+          lower(limits, answer.error);
           if (some.length > limits.operations) continue;
           return answer;
         }
@@ -176,7 +176,7 @@ export function createTransactions(
 }
 
 /** Lowers the limits to those that a refusal names. */
-function lower(limits: { operations: number; bytes: number }, trouble: Trouble): void {
+function lower(limits: { operations: number; bytes: number }, trouble: RegistryError): void {
   if (trouble.kind !== 'refused' || trouble.status !== 413) return;
   const { message } = trouble;
   const operations = Number(/operations \(\d+ > (\d+)\)/.exec(message)?.[1] ?? Infinity);
@@ -185,7 +185,7 @@ function lower(limits: { operations: number; bytes: number }, trouble: Trouble):
   limits.bytes = Math.min(limits.bytes, bytes);
 }
 
-const stopped: Trouble = {
+const stopped: RegistryError = {
   kind: 'failed',
   failure: { code: 'unreachable', interrupts: false, sent: true, detail: 'the driver stops' },
 };

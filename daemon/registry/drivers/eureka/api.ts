@@ -2,7 +2,7 @@
 
 import type { EurekaAddress } from './options.ts';
 import { decoded } from '../../http/json.ts';
-import type { Outcome, Trouble } from '../../result.ts';
+import type { Result, RegistryError } from '../../result.ts';
 import type { Call, HttpClient } from './client.ts';
 import { contentKeys } from '../../codec/metadata-keys.ts';
 import {
@@ -16,12 +16,12 @@ import {
 
 export interface EurekaApi {
   /** Returns everything. `onlyOwn` leaves out what the server knows of other regions. */
-  all(onlyOwn?: boolean): Promise<Outcome<Listing>>;
+  all(onlyOwn?: boolean): Promise<Result<Listing>>;
   /**
    * Returns the changes of the last three minutes, or `undefined` if the server has no deltas, at
    * present or at all.
    */
-  delta(onlyOwn?: boolean): Promise<Outcome<Listing | undefined>>;
+  delta(onlyOwn?: boolean): Promise<Result<Listing | undefined>>;
   /**
    * The server does not cache this answer. Returns `undefined` for 404, which is also the answer
    * for an expired lease that is still listed.
@@ -30,24 +30,24 @@ export interface EurekaApi {
     app: string,
     id: string,
     how?: { readonly signal?: AbortSignal; readonly address?: EurekaAddress },
-  ): Promise<Outcome<EurekaInstance | undefined>>;
+  ): Promise<Result<EurekaInstance | undefined>>;
   /** The server caches this answer, usually for 30 s. */
   application(
     app: string,
     how?: { readonly signal?: AbortSignal; readonly address?: EurekaAddress },
-  ): Promise<Outcome<readonly EurekaInstance[]>>;
-  register(instance: EurekaInstance, signal: AbortSignal): Promise<Outcome<void>>;
+  ): Promise<Result<readonly EurekaInstance[]>>;
+  register(instance: EurekaInstance, signal: AbortSignal): Promise<Result<void>>;
   /** Returns `false` if the server does not know the instance. */
-  renew(app: string, id: string, signal: AbortSignal): Promise<Outcome<boolean>>;
+  renew(app: string, id: string, signal: AbortSignal): Promise<Result<boolean>>;
   /** Returns `false` if the server did not know the instance. */
   cancel(
     app: string,
     id: string,
     signal: AbortSignal,
     address?: EurekaAddress,
-  ): Promise<Outcome<boolean>>;
+  ): Promise<Result<boolean>>;
   /** Sets the status if a registration cannot, and removes an operator's override. */
-  setStatus(instance: EurekaInstance, signal: AbortSignal): Promise<Outcome<void>>;
+  setStatus(instance: EurekaInstance, signal: AbortSignal): Promise<Result<void>>;
   /** Returns what the server reports about itself. Missing facts are `undefined`. */
   state(): Promise<ServerState>;
 }
@@ -75,16 +75,16 @@ export function createApi(http: HttpClient, preferIpAddress = false): EurekaApi 
     const { hash, entries } = decodeListing(body);
     return { hash, entries: entries.map((each) => ({ ...each, instance: placed(each.instance) })) };
   };
-  const read = async <T>(call: Call, decode: (body: unknown) => T): Promise<Outcome<T>> => {
+  const read = async <T>(call: Call, decode: (body: unknown) => T): Promise<Result<T>> => {
     const answer = await http.call(call);
-    if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+    if (answer.kind !== 'ok') return { ok: false, error: answer };
     return decoded(() => decode(answer.body), `GET ${call.path}`);
   };
-  const found = async (call: Call): Promise<Outcome<boolean>> => {
+  const found = async (call: Call): Promise<Result<boolean>> => {
     const answer = await http.call(call);
     if (answer.kind === 'ok') return { ok: true, value: true };
     if (isNotFound(answer)) return { ok: true, value: false };
-    return { ok: false, trouble: answer };
+    return { ok: false, error: answer };
   };
 
   return {
@@ -94,21 +94,21 @@ export function createApi(http: HttpClient, preferIpAddress = false): EurekaApi 
     async delta(onlyOwn = false) {
       const path = `/apps/delta${onlyOwn ? noOtherRegion : ''}`;
       const listing = await read({ method: 'GET', path, use: 'read' }, listingIn);
-      if (listing.ok || listing.trouble.kind !== 'refused') return listing;
-      const { status } = listing.trouble;
+      if (listing.ok || listing.error.kind !== 'refused') return listing;
+      const { status } = listing.error;
       return status === 403 || status === 404 ? { ok: true, value: undefined } : listing;
     },
 
     async instance(app, id, how = {}) {
       const call: Call = { method: 'GET', path: pathOf(app, id), use: 'read', ...how };
       const answer = await read(call, (body) => placed(decodeSingle(body)));
-      return !answer.ok && isNotFound(answer.trouble) ? { ok: true, value: undefined } : answer;
+      return !answer.ok && isNotFound(answer.error) ? { ok: true, value: undefined } : answer;
     },
 
     async application(app, how = {}) {
       const call: Call = { method: 'GET', path: pathOf(app), use: 'read', ...how };
       const answer = await read(call, (body) => decodeApplication(body).map(placed));
-      return !answer.ok && isNotFound(answer.trouble) ? { ok: true, value: [] } : answer;
+      return !answer.ok && isNotFound(answer.error) ? { ok: true, value: [] } : answer;
     },
 
     async register(instance, signal) {
@@ -168,11 +168,11 @@ export function isUnreachableId(id: string): boolean {
  * Returns true if the server may have refused a call only because of the id. With Spring Security, it
  * does so in all calls but a registration (`StrictHttpFirewall`).
  */
-export function isAboutId(trouble: Trouble, id: string): boolean {
+export function isAboutId(trouble: RegistryError, id: string): boolean {
   return trouble.kind === 'refused' && /[%;]/.test(id);
 }
 
-function isNotFound(trouble: Trouble): boolean {
+function isNotFound(trouble: RegistryError): boolean {
   return trouble.kind === 'refused' && trouble.status === 404;
 }
 

@@ -5,7 +5,7 @@ import { readConnections } from '../../http/load-balancer.ts';
 import { textOf, type ExchangeAnswer } from '../../http/exchange.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
 import { createRegistryHttp } from '../../http/client.ts';
-import { badAnswer, type Trouble } from '../../result.ts';
+import { badAnswer, type RegistryError } from '../../result.ts';
 import type { EurekaAddress, EurekaSettings } from './options.ts';
 
 export interface Call {
@@ -32,7 +32,7 @@ type Answer =
    */
   | { readonly kind: 'ok'; readonly status: number; readonly body: unknown }
   /** Eureka has no error codes of its own, so `code` is always empty if it refuses a call. */
-  | Trouble;
+  | RegistryError;
 
 export interface HttpClient {
   /** The server in use. */
@@ -42,7 +42,7 @@ export interface HttpClient {
   close(): Promise<void>;
 }
 
-const starting: Trouble = {
+const starting: RegistryError = {
   kind: 'failed',
   failure: {
     code: 'unreachable',

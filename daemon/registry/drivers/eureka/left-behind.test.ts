@@ -29,7 +29,7 @@ beforeEach(() => {
     api: {
       async instance(_app, id) {
         asked.push(id);
-        if (there === undefined) return { ok: false, trouble: badAnswer('away') };
+        if (there === undefined) return { ok: false, error: badAnswer('away') };
         return { ok: true, value: there.get(id) };
       },
       async cancel(_app, id) {

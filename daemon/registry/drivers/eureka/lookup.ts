@@ -5,7 +5,7 @@ import { askAllBehind } from '../../http/load-balancer.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import type { Look } from '../../informer/removals.ts';
-import type { Outcome, Trouble } from '../../result.ts';
+import type { Result, RegistryError } from '../../result.ts';
 import { isAboutId, isUnreachableId, type EurekaApi } from './api.ts';
 import type { Entry } from './mirror.ts';
 import type { EurekaAddress } from './options.ts';
@@ -31,9 +31,9 @@ export function createSecondLook(parts: SecondLookParts): Look<Entry> {
   const find = async (
     { app, instanceId: id }: Entry,
     how: { readonly address?: EurekaAddress } = {},
-  ): Promise<Outcome<EurekaInstance | undefined>> => {
+  ): Promise<Result<EurekaInstance | undefined>> => {
     const single = isUnreachableId(id) ? undefined : await api.instance(app, id, how);
-    const isUseless = single === undefined || (!single.ok && isAboutId(single.trouble, id));
+    const isUseless = single === undefined || (!single.ok && isAboutId(single.error, id));
     const answer = isUseless ? await api.application(app, how) : single;
     if (!answer.ok) return answer;
     // If nacos-sync has overwritten a native, the native is gone.
@@ -47,10 +47,10 @@ export function createSecondLook(parts: SecondLookParts): Look<Entry> {
     const elsewhere: Entry[] = [];
     const late: Entry[] = [];
     const present: EurekaInstance[] = [];
-    let trouble: Trouble | undefined;
+    let trouble: RegistryError | undefined;
     let inVain = 0;
     /** A server that has restarted may lack applications until their next renewal. A copy is simply written again. */
-    const search = async (entry: Entry): Promise<Outcome<EurekaInstance | undefined>> => {
+    const search = async (entry: Entry): Promise<Result<EurekaInstance | undefined>> => {
       const here = await find(entry);
       if (!here.ok || here.value !== undefined) return here;
       const isDoubtful = entry.from === undefined && entry.deregistered !== true;
@@ -67,7 +67,7 @@ export function createSecondLook(parts: SecondLookParts): Look<Entry> {
     await eachLimited(entries, parallel, async (entry) => {
       const here = await search(entry);
       if (!here.ok) {
-        trouble = here.trouble;
+        trouble = here.error;
         return;
       }
       if (here.value !== undefined) {

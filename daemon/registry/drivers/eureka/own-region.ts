@@ -6,13 +6,13 @@
 import type { Clock } from '../../../support/clock.ts';
 import { hash52 } from '../../../support/hash.ts';
 import type { Logger } from '../../../support/logger.ts';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import type { EurekaApi } from './api.ts';
 import type { DeltaEntry, EurekaInstance, Listing } from './wire.ts';
 
 export interface OwnRegion {
   /** Returns everything in the server's own region. */
-  all(): Promise<Outcome<Whole>>;
+  all(): Promise<Result<Whole>>;
   delta: EurekaApi['delta'];
   /** Call this if another server may answer from now on. */
   forget(): void;

@@ -39,7 +39,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
     async instancesOf(identity, signal) {
       const serviceId = serviceIdOf(identity);
       const list = await api.application(identity.app, { signal });
-      if (!list.ok) return failedBy(list.trouble, `look for service ${serviceId}`);
+      if (!list.ok) return failedBy(list.error, `look for service ${serviceId}`);
       return { ok: true, value: list.value.filter((each) => serviceIdIn(each) === serviceId) };
     },
 
@@ -50,7 +50,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
         lock.run(`${app}/${id}`, async () => {
           if (isUnreachableId(id)) return undefined;
           const found = await api.instance(app, id, { signal });
-          if (!found.ok) return found.trouble;
+          if (!found.ok) return found.error;
           const there = found.value;
           if (there === undefined || !isCopy(there)) return undefined;
           if (there.metadata[contentKeys.service] === text) return undefined;
@@ -58,7 +58,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
           const metadata = text === undefined ? rest : { ...rest, [contentKeys.service]: text };
           const next = { ...there, metadata, lastDirty: there.lastDirty + 1 };
           const written = await api.register(next, signal);
-          return written.ok ? undefined : written.trouble;
+          return written.ok ? undefined : written.error;
         }),
       );
       return trouble === undefined ? done : failedBy(trouble, `change service ${serviceId}`);

@@ -7,7 +7,7 @@ import { untilTrouble } from '../../each-limited.ts';
 import type { KeyedLock } from '../../../support/keyed-lock.ts';
 import { stampOf } from '../../writer/ownership.ts';
 import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import { done, failedAs, failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
 import { isUnreachableId, type EurekaApi } from './api.ts';
@@ -65,10 +65,10 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     const refusal = refusalOfHostName(copy) ?? refusalOfSize(registration);
     if (refusal !== undefined) return refusal;
     const written = await api.register(registration, signal);
-    if (!written.ok) return failedBy(written.trouble, `register ${copy.instanceId}`);
+    if (!written.ok) return failedBy(written.error, `register ${copy.instanceId}`);
     if (there !== undefined && keepsItsStatus(there, registration)) {
       const set = await api.setStatus(registration, signal);
-      if (!set.ok) return failedBy(set.trouble, `set the status of ${copy.instanceId}`);
+      if (!set.ok) return failedBy(set.error, `set the status of ${copy.instanceId}`);
     }
     parts.wrote(registration.app, registration.id, lastDirty);
     return done;
@@ -113,7 +113,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
         if (isSame) {
           // The content is the same, so only the lease needs a renewal.
           const renewed = await api.renew(identity.app, id, signal);
-          if (!renewed.ok) return failedBy(renewed.trouble, `renew ${id}`);
+          if (!renewed.ok) return failedBy(renewed.error, `renew ${id}`);
           if (renewed.value) return done;
         }
         return write(copy, identity, there, signal);
@@ -123,12 +123,12 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     async remove({ app, id, metadata }, _ref, signal) {
       epoch = Math.max(epoch, readInstanceStamp(metadata)?.epoch ?? 0);
       const cancelled = await api.cancel(app, id, signal);
-      return cancelled.ok ? done : failedBy(cancelled.trouble, `remove ${id}`);
+      return cancelled.ok ? done : failedBy(cancelled.error, `remove ${id}`);
     },
 
     async renew(refs, signal) {
       const missing = await renewAll(api, refs, signal);
-      return missing.ok ? missing : failedBy(missing.trouble, 'renew');
+      return missing.ok ? missing : failedBy(missing.error, 'renew');
     },
 
     async read({ instanceId }, { app }, signal) {
@@ -155,17 +155,17 @@ export async function renewAll(
   api: EurekaApi,
   refs: readonly InstanceRef[],
   signal: AbortSignal,
-): Promise<Outcome<readonly InstanceRef[]>> {
+): Promise<Result<readonly InstanceRef[]>> {
   const missing: InstanceRef[] = [];
   const trouble = await untilTrouble(refs, renewParallel, async (ref) => {
     const app = parseServiceId(ref.serviceId)?.app;
     const isKnown = app !== undefined && !isUnreachableId(ref.instanceId);
     const renewed = isKnown ? await api.renew(app, ref.instanceId, signal) : undefined;
-    if (renewed?.ok === false) return renewed.trouble;
+    if (renewed?.ok === false) return renewed.error;
     if (renewed?.value !== true) missing.push(ref);
     return undefined;
   });
-  return trouble === undefined ? { ok: true, value: missing } : { ok: false, trouble };
+  return trouble === undefined ? { ok: true, value: missing } : { ok: false, error: trouble };
 }
 
 function refusalOfSize(registration: EurekaInstance): Failed | undefined {

@@ -7,7 +7,7 @@ import type { Random } from '../../../support/random.ts';
 import type { Gone } from '../../informer/absences.ts';
 import { Cost } from '../../informer/cost.ts';
 import { instanceKey } from '../../codec/instance-fields.ts';
-import { badAnswer, type Trouble } from '../../result.ts';
+import { badAnswer, type RegistryError } from '../../result.ts';
 import { ViewFeed } from '../../informer/informer.ts';
 import type { RegistryMemory, RegistryObserver } from '../../driver.ts';
 import type { EurekaApi } from './api.ts';
@@ -88,11 +88,11 @@ export function createReader(parts: ReaderParts): Reader {
    * Reads everything. An answer that does not match its own hash is incomplete, and is ignored as a
    * whole.
    */
-  const readAll = async (): Promise<Trouble | undefined> => {
+  const readAll = async (): Promise<RegistryError | undefined> => {
     const beganMs = now();
     fullTriedAtMs = beganMs;
     const listing = await region.all();
-    if (!listing.ok) return listing.trouble;
+    if (!listing.ok) return listing.error;
     const { entries, hash, others } = listing.value;
     const found = hashOfListing(listing.value);
     if (found !== hash) {
@@ -121,7 +121,7 @@ export function createReader(parts: ReaderParts): Reader {
   };
 
   /** Updates the mirror to what the server lists, or returns why that failed. */
-  const read = async (): Promise<Trouble | undefined> => {
+  const read = async (): Promise<RegistryError | undefined> => {
     const nowMs = now();
     const suspiciousMs = feed.suspiciousSinceMs;
     const fullDue =
@@ -132,7 +132,7 @@ export function createReader(parts: ReaderParts): Reader {
       (suspiciousMs !== undefined && lastFullMs <= suspiciousMs);
     if (!fullDue) {
       const delta = await region.delta();
-      if (!delta.ok) return delta.trouble;
+      if (!delta.ok) return delta.error;
       if (delta.value === undefined) {
         deltasFromMs = nowMs + settings.auditMs;
         logger.info({}, 'this Eureka gives no deltas: everything is read each round');

@@ -8,7 +8,7 @@ import { sleep, systemClock } from '../../../support/clock.ts';
 import { classifyError } from '../../http/call-failure.ts';
 import { credentialsOf } from '../../http/credentials.ts';
 import { exchange, type ExchangeRequest } from '../../http/exchange.ts';
-import { badAnswer, type Outcome, type Trouble } from '../../result.ts';
+import { badAnswer, type Result, type RegistryError } from '../../result.ts';
 import type { KubeContext } from './kubeconfig.ts';
 import type { Login, Logins } from './login.ts';
 
@@ -41,9 +41,9 @@ export interface Client {
     path: string,
     body?: object,
     signal?: AbortSignal,
-  ): Promise<Outcome<unknown>>;
+  ): Promise<Result<unknown>>;
   /** A GET that does not wait for other calls, to check whether the server answers. */
-  ask(path: string): Promise<Outcome<unknown>>;
+  ask(path: string): Promise<Result<unknown>>;
   /**
    * Passes each line of a watch to `event` as JSON, until the watch ends. Returns `undefined` if it
    * ended normally.
@@ -52,7 +52,7 @@ export interface Client {
     path: string,
     event: (value: unknown) => void,
     signal: AbortSignal,
-  ): Promise<Trouble | undefined>;
+  ): Promise<RegistryError | undefined>;
   close(): Promise<void>;
 }
 
@@ -80,12 +80,12 @@ export function createClient(
     };
     return open;
   };
-  const loggedIn = async (): Promise<Outcome<Login>> => {
+  const loggedIn = async (): Promise<Result<Login>> => {
     try {
       return { ok: true, value: await logins.now() };
     } catch (error) {
       const message = errorMessage(error);
-      return { ok: false, trouble: { kind: 'refused', status: 401, code: 'Login', message } };
+      return { ok: false, error: { kind: 'refused', status: 401, code: 'Login', message } };
     }
   };
   /** Returns whether to repeat a refused call, after the pause that the server has asked for. */
@@ -103,14 +103,17 @@ export function createClient(
     await sleep(systemClock, 1_000 * seconds, signal);
     return true;
   };
-  const failed = (error: unknown): Trouble => ({ kind: 'failed', failure: classifyError(error) });
+  const failed = (error: unknown): RegistryError => ({
+    kind: 'failed',
+    failure: classifyError(error),
+  });
   const exchanged = async (
     use: 'calls' | 'watches',
     method: ExchangeRequest['method'],
     path: string,
     body: object | undefined,
     signal: AbortSignal | undefined,
-  ): Promise<Outcome<unknown>> => {
+  ): Promise<Result<unknown>> => {
     for (let tries = 1; ; tries += 1) {
       const login = await loggedIn();
       signal?.throwIfAborted();
@@ -132,14 +135,14 @@ export function createClient(
         answer = await exchange(withOrigin(dispatcher, origin), request, timeoutMs, signal);
       } catch (error) {
         signal?.throwIfAborted();
-        return { ok: false, trouble: failed(error) };
+        return { ok: false, error: failed(error) };
       }
       if (await isWorthAnother(answer.status, answer.headers, tries, signal)) continue;
       const text = answer.body.toString('utf8');
-      if (answer.status >= 300) return { ok: false, trouble: refusalIn(answer.status, text) };
+      if (answer.status >= 300) return { ok: false, error: refusalIn(answer.status, text) };
       const value = parsed(text);
       return value === undefined
-        ? { ok: false, trouble: badAnswer(`${path} gave no JSON: ${text.slice(0, 100)}`) }
+        ? { ok: false, error: badAnswer(`${path} gave no JSON: ${text.slice(0, 100)}`) }
         : { ok: true, value };
     }
   };
@@ -148,9 +151,9 @@ export function createClient(
     event: (value: unknown) => void,
     signal: AbortSignal,
     tries: number,
-  ): Promise<Trouble | 'again' | undefined> => {
+  ): Promise<RegistryError | 'again' | undefined> => {
     const login = await loggedIn();
-    if (!login.ok) return login.trouble;
+    if (!login.ok) return login.error;
     const silence = new AbortController();
     const quiet = (): NodeJS.Timeout =>
       setTimeout(() => {
@@ -216,7 +219,7 @@ export function createClient(
     ask: (path) => exchanged('watches', 'GET', path, undefined, undefined),
 
     async watch(path, event, signal) {
-      let ended: Trouble | 'again' | undefined = 'again';
+      let ended: RegistryError | 'again' | undefined = 'again';
       for (let tries = 1; ended === 'again'; tries += 1) {
         ended = await watched(path, event, signal, tries);
       }
@@ -260,7 +263,7 @@ function defined<Given extends object>(given: Given): Partial<Given> {
 }
 
 /** Returns the refusal in a `Status` object. A proxy may answer with another text. */
-export function refusalIn(status: number, text: string): Trouble {
+export function refusalIn(status: number, text: string): RegistryError {
   const said = parsed(text) as { reason?: unknown; message?: unknown } | undefined;
   return {
     kind: 'refused',

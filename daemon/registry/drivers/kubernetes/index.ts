@@ -62,7 +62,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     stands.touched(place),
   );
   const life = createSignOfLife(client, settings, clock, (outcome) => {
-    if (!outcome.ok) logger.warn({}, detailOf(outcome.trouble, 'the sign of life'));
+    if (!outcome.ok) logger.warn({}, detailOf(outcome.error, 'the sign of life'));
   });
   const sweeper = createLeaseSweeper<LeasedSlice>({
     *copies() {

@@ -5,7 +5,7 @@
 
 import type { Timer } from '../../../support/clock.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import { failedAs, failedBy, type Failed } from '../../http/write-failure.ts';
 import type { WriteResult } from '../../driver.ts';
 import type { BuiltInEnvironment } from '../../plugin/definition.ts';
@@ -92,7 +92,7 @@ export function createStands(
   const pathOf = (kind: 'services' | 'endpoints', { namespace, name }: Place): string =>
     `/api/v1/namespaces/${namespace}/${kind}/${name}`;
 
-  const take = (answer: Outcome<unknown>, place: Place): ServiceObject | undefined => {
+  const take = (answer: Result<unknown>, place: Place): ServiceObject | undefined => {
     const read = answer.ok ? serviceShape.safeParse(answer.value) : undefined;
     if (read?.success !== true) return undefined;
     reader().services(place.namespace)?.wrote(read.data);
@@ -102,7 +102,7 @@ export function createStands(
     identity: Identity,
     ports: readonly NamedPort[],
     signal: AbortSignal,
-  ): Promise<Outcome<unknown>> => {
+  ): Promise<Result<unknown>> => {
     const { namespace, name } = identity.place;
     const { version: _, ...family } = identityAnnotations(identity);
     return client.call(
@@ -299,7 +299,7 @@ export function createStands(
         if (made !== undefined) return judged(made);
         let answer = await make(identity, ports, signal);
         const isTaken =
-          !answer.ok && answer.trouble.kind === 'refused' && answer.trouble.status === 409;
+          !answer.ok && answer.error.kind === 'refused' && answer.error.status === 409;
         if (isTaken) answer = await client.call('GET', pathOf('services', place));
         if (!answer.ok) return writeFailed(answer, `making the Service ${key}`);
         const service = take(answer, place);
@@ -377,7 +377,7 @@ function subsetsOf(copies: readonly SliceObject[]): readonly object[] {
 
 /** Returns the failure of a write. A full quota is answered like a missing right. */
 export function writeFailed(
-  { trouble }: Outcome<unknown> & { readonly ok: false },
+  { error: trouble }: Result<unknown> & { readonly ok: false },
   aim: string,
 ): Failed {
   const failed = failedBy(trouble, aim);
@@ -386,6 +386,6 @@ export function writeFailed(
 }
 
 /** Returns whether the API server answered that the object does not exist. */
-export function isMissing(outcome: Outcome<unknown>): boolean {
-  return !outcome.ok && outcome.trouble.kind === 'refused' && outcome.trouble.status === 404;
+export function isMissing(outcome: Result<unknown>): boolean {
+  return !outcome.ok && outcome.error.kind === 'refused' && outcome.error.status === 404;
 }

@@ -4,7 +4,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import type { Clock } from '../../../support/clock.ts';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import type { Client } from './client.ts';
 import { owner } from './wire.ts';
 import type { Settings } from './settings.ts';
@@ -19,7 +19,7 @@ export interface SignOfLife {
   /** Call this when this process writes or renews copies. */
   active(): void;
   /** Returns whether no other process has done so since. */
-  isKept(signal: AbortSignal): Promise<Outcome<boolean>>;
+  isKept(signal: AbortSignal): Promise<Result<boolean>>;
 }
 
 interface LeaseObject {
@@ -31,7 +31,7 @@ export function createSignOfLife(
   client: Client,
   { latinSite, home }: Pick<Settings, 'latinSite' | 'home'>,
   clock: Clock,
-  failed: (outcome: Outcome<unknown>) => void,
+  failed: (outcome: Result<unknown>) => void,
 ): SignOfLife {
   const holderIdentity = `${hostname()}-${randomUUID().slice(0, 8)}`;
   const folder = `/apis/coordination.k8s.io/v1/namespaces/${home}/leases`;
@@ -54,7 +54,7 @@ export function createSignOfLife(
         : found;
     // Another process wrote it meanwhile. The one that continues to write copies will renew it
     // again.
-    const isOvertaken = !said.ok && said.trouble.kind === 'refused' && said.trouble.status === 409;
+    const isOvertaken = !said.ok && said.error.kind === 'refused' && said.error.status === 409;
     if (!said.ok && !isOvertaken) failed(said);
   };
   return {

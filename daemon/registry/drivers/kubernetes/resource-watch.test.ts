@@ -3,7 +3,7 @@
 import { afterEach, expect, it } from 'vitest';
 import { systemClock } from '../../../support/clock.ts';
 import { systemRandom } from '../../../support/random.ts';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import { sliceShape, type SliceObject } from './wire.ts';
 import { createResourceWatch, type ResourceWatch } from './resource-watch.ts';
 
@@ -21,7 +21,7 @@ afterEach(() => watch?.stop());
 /** Starts a watch. Its first list is not answered until `answer` is called. */
 function listing() {
   const gone: string[] = [];
-  const answered = Promise.withResolvers<Outcome<unknown>>();
+  const answered = Promise.withResolvers<Result<unknown>>();
   const made = createResourceWatch<SliceObject>({
     client: {
       call: () => answered.promise,

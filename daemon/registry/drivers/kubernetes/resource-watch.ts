@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { backoff } from '../../../support/backoff.ts';
 import { sleep, type Clock } from '../../../support/clock.ts';
 import type { Random } from '../../../support/random.ts';
-import { badAnswer, type Outcome, type Trouble } from '../../result.ts';
+import { badAnswer, type Result, type RegistryError } from '../../result.ts';
 import { refusalIn, type Client } from './client.ts';
 import { placeText } from './wire.ts';
 
@@ -39,11 +39,11 @@ export interface ResourceWatchParts<T extends Named> {
    * `/api/v1/services`, or the same with a namespace. A function if the cluster has to be asked for
    * the path.
    */
-  readonly path: string | (() => Promise<Outcome<string>>);
+  readonly path: string | (() => Promise<Result<string>>);
   readonly shape: z.ZodType<T>;
   /** Called when an object was added or changed, or with `undefined` when it was removed. */
   changed(key: string, object: T | undefined): void;
-  /** Called when `whole` or `trouble` may have changed. */
+  /** Called when `whole` or `error` may have changed. */
   turned(): void;
 }
 
@@ -55,7 +55,7 @@ export interface ResourceWatch<T extends Named> {
   /** How often everything was read. Until the next time, the server reports every change. */
   readonly lists: number;
   /** Why the objects may be outdated. `undefined` if they are current. */
-  readonly trouble: Trouble | undefined;
+  readonly trouble: RegistryError | undefined;
   /** Adds the result of our own write, before the watch reports it. */
   wrote(object: T): void;
   /** Drops an object that we removed, before the watch reports it. */
@@ -86,7 +86,7 @@ export function createResourceWatch<T extends Named>(
   /** The version from which the watch continues. `undefined` if everything has to be listed. */
   let version: string | undefined;
   let lists = 0;
-  let trouble: Trouble | undefined;
+  let trouble: RegistryError | undefined;
   let running: Promise<void> | undefined;
 
   const put = (object: T): void => {
@@ -100,16 +100,16 @@ export function createResourceWatch<T extends Named>(
   const drop = (key: string): void => {
     if (objects.delete(key)) parts.changed(key, undefined);
   };
-  const become = (next: Trouble | undefined): void => {
+  const become = (next: RegistryError | undefined): void => {
     trouble = next;
     parts.turned();
   };
 
   /** Lists all objects. Returns why that failed, if it did. An incomplete list is ignored. */
-  const list = async (): Promise<Trouble | undefined> => {
+  const list = async (): Promise<RegistryError | undefined> => {
     if (typeof parts.path !== 'string') {
       const found = await parts.path();
-      if (!found.ok) return found.trouble;
+      if (!found.ok) return found.error;
       path = found.value;
     }
     const found = new Map<string, T>();
@@ -121,8 +121,8 @@ export function createResourceWatch<T extends Named>(
       if (!answer.ok) {
         // All pages show the same moment, which is too long ago by now. So start again with the
         // first page.
-        const isOld = answer.trouble.kind === 'refused' && answer.trouble.status === 410;
-        if (!isOld || next === '') return answer.trouble;
+        const isOld = answer.error.kind === 'refused' && answer.error.status === 410;
+        if (!isOld || next === '') return answer.error;
         next = '';
         found.clear();
         continue;
@@ -159,8 +159,8 @@ export function createResourceWatch<T extends Named>(
     return undefined;
   };
 
-  const follow = async (from: string): Promise<Trouble | undefined> => {
-    let refusal: Trouble | undefined;
+  const follow = async (from: string): Promise<RegistryError | undefined> => {
+    let refusal: RegistryError | undefined;
     const query = `?watch=1&allowWatchBookmarks=true&timeoutSeconds=${watchSeconds}&resourceVersion=${from}`;
     const ended = await client.watch(
       path + query,

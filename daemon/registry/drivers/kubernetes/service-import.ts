@@ -2,7 +2,7 @@
 // ServiceImport, so that pods find applications of other sites as
 // `orders.apps.svc.clusterset.local`, too.
 
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import type { Client } from './client.ts';
 import { manager, owner, placeText, type ServiceObject } from './wire.ts';
 
@@ -11,7 +11,7 @@ const group = '/apis/multicluster.x-k8s.io';
 const againMs = 300_000;
 
 /** Returns the path of the API in the version that this cluster prefers. */
-export async function findMultiCluster(client: Client): Promise<Outcome<string>> {
+export async function findMultiCluster(client: Client): Promise<Result<string>> {
   const found = await client.call('GET', group);
   if (!found.ok) return found;
   const { preferredVersion } = found.value as {

@@ -97,9 +97,9 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
         client.call('GET', `${folder}?labelSelector=${selector}`, undefined, signal),
       ]);
       signal.throwIfAborted();
-      if (!slices.ok) return failedBy(slices.trouble, `look for service ${serviceId}`);
+      if (!slices.ok) return failedBy(slices.error, `look for service ${serviceId}`);
       if (!object.ok && !isMissing(object)) {
-        return failedBy(object.trouble, `look for service ${serviceId}`);
+        return failedBy(object.error, `look for service ${serviceId}`);
       }
       const { items } = slices.value as { readonly items?: readonly unknown[] | null };
       const found: Found[] = (items ?? []).flatMap((item) => {

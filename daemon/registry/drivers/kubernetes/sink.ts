@@ -15,7 +15,7 @@ import { instanceKey } from '../../codec/instance-fields.ts';
 import type { KeyedLock } from '../../../support/keyed-lock.ts';
 import type { LeaseSweeper } from '../../writer/lease-sweeper.ts';
 import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import { done, failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
 import type { Client } from './client.ts';
@@ -75,7 +75,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
     identity: Identity,
     instanceId: string,
     signal?: AbortSignal,
-  ): Promise<Outcome<SliceObject | undefined>> => {
+  ): Promise<Result<SliceObject | undefined>> => {
     const path = `${folderOf(identity)}/${sliceNameOf(identity, instanceId)}`;
     const found = await client.call('GET', path, undefined, signal);
     if (isMissing(found)) return { ok: true, value: undefined };
@@ -102,7 +102,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
     body: SliceBody,
     there: SliceObject | undefined,
     signal: AbortSignal,
-  ): Promise<Outcome<unknown>> => {
+  ): Promise<Result<unknown>> => {
     const folder = folderOf(identity);
     if (there === undefined) return client.call('POST', folder, body, signal);
     const { resourceVersion } = there.metadata;
@@ -111,7 +111,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
   };
 
   /** Removes a slice. The server refuses this if the slice has changed since it was read. */
-  const remove = async (slice: SliceObject, signal?: AbortSignal): Promise<Outcome<unknown>> => {
+  const remove = async (slice: SliceObject, signal?: AbortSignal): Promise<Result<unknown>> => {
     const { namespace, name, uid, resourceVersion } = slice.metadata;
     const path = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices/${name}`;
     const answer = await client.call(
@@ -129,7 +129,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
     { place }: Identity,
     ref: InstanceRef,
     signal: AbortSignal,
-  ): Promise<Outcome<Instance | undefined>> => {
+  ): Promise<Result<Instance | undefined>> => {
     const { namespace, name } = place;
     const selector = encodeURIComponent(`kubernetes.io/service-name=${name}`);
     const [service, slices] = await Promise.all([
@@ -242,7 +242,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
       const removed = await remove(slice, signal);
       signal.throwIfAborted();
       if (removed.ok) return done;
-      return isConflict(removed) ? 'overtaken' : failedBy(removed.trouble, `remove ${instanceId}`);
+      return isConflict(removed) ? 'overtaken' : failedBy(removed.error, `remove ${instanceId}`);
     },
 
     async renew(refs, signal) {
@@ -250,7 +250,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
         const [scope = ''] = settings.scopes;
         const path = `/apis/discovery.k8s.io/v1${scope}/endpointslices?limit=1`;
         const answer = await client.call('GET', path, undefined, signal);
-        if (!answer.ok) return failedBy(answer.trouble, 'renew');
+        if (!answer.ok) return failedBy(answer.error, 'renew');
       }
       stands.begin();
       life.active();
@@ -307,6 +307,6 @@ function refusalOfSize(copy: Instance): Failed | undefined {
   return tooLarge(`${copy.instanceId} takes ${bytes} bytes; a slice may take ${longestCopy}`);
 }
 
-function isConflict(outcome: Outcome<unknown>): boolean {
-  return !outcome.ok && outcome.trouble.kind === 'refused' && outcome.trouble.status === 409;
+function isConflict(outcome: Result<unknown>): boolean {
+  return !outcome.ok && outcome.error.kind === 'refused' && outcome.error.status === 409;
 }

@@ -2,7 +2,7 @@
 // check whether the server still answers, because a watch is silent both if nothing happens and if
 // the server is gone.
 
-import { isAway, type Outcome, type Trouble } from '../../result.ts';
+import { isAway, type Result, type RegistryError } from '../../result.ts';
 import { conditionOfTrouble } from '../../informer/condition.ts';
 import { createRoundLoop, type RoundLoop } from '../../informer/poll-loop.ts';
 import { createSnapshotFeed, type ReadingTrouble } from '../../informer/snapshot-feed.ts';
@@ -75,7 +75,7 @@ export function createReader(
   let unreachable: readonly string[] = [];
   let lastCallMs = -Infinity;
   let listsSeen = 0;
-  let pinged: Trouble | undefined;
+  let pinged: RegistryError | undefined;
   let nodeWatch: Pick<ResourceWatch<NodeObject>, 'trouble'> | undefined;
   /** The instances that the last run exported, until the first reading. */
   let exported: readonly string[] = [];
@@ -182,7 +182,7 @@ export function createReader(
     ownersWaitMs: settings.options.ownersWaitMs,
     again: () => loop.wake(),
   });
-  const fail = (trouble: Trouble): void => {
+  const fail = (trouble: RegistryError): void => {
     answers = false;
     feed.failed(readingTroubleOf(trouble, environment));
   };
@@ -190,7 +190,7 @@ export function createReader(
    * Reads one object. The duration shows the load of the server, and the answer shows that its
    * store works too.
    */
-  const ask = async (): Promise<Outcome<unknown>> => {
+  const ask = async (): Promise<Result<unknown>> => {
     const [part = ''] = settings.scopes;
     const answer = await client.ask(`/api/v1${part}/services?limit=1`);
     // From the answer on, or each round would wait for a slow server again.
@@ -234,7 +234,7 @@ export function createReader(
       const beganMs = clock.monotonicMs();
       if (pinged !== undefined || beganMs - lastCallMs >= settings.options.everyMs / 2) {
         const answer = await ask();
-        pinged = answer.ok ? undefined : answer.trouble;
+        pinged = answer.ok ? undefined : answer.error;
         if (answer.ok && (version === 'unknown' || !answers)) await askVersion();
       }
       const askedMs = clock.monotonicMs();
@@ -293,7 +293,10 @@ export function createReader(
 }
 
 /** Converts the trouble of a call to that of a reading, with a solution if there is one. */
-function readingTroubleOf(trouble: Trouble, { errorText }: PluginEnvironment): ReadingTrouble {
+function readingTroubleOf(
+  trouble: RegistryError,
+  { errorText }: PluginEnvironment,
+): ReadingTrouble {
   const condition = conditionOfTrouble(trouble);
   if (condition.state === 'answering') throw new Error('a trouble is no answer');
   const { reason } = condition;

@@ -6,7 +6,7 @@
 import { sleep, type Clock } from '../../../support/clock.ts';
 import type { BackgroundWrites } from '../../writer/background-writes.ts';
 import type { KeyedLock } from '../../../support/keyed-lock.ts';
-import type { Outcome, Trouble } from '../../result.ts';
+import type { Result, RegistryError } from '../../result.ts';
 import {
   conflict,
   done,
@@ -48,13 +48,13 @@ interface Settlement {
 
 export interface AddressBook {
   /** Returns the instances of the service: the server's list, updated with our recent writes. */
-  list(place: ServicePlace, signal: AbortSignal): Promise<Outcome<readonly NacosInstance[]>>;
+  list(place: ServicePlace, signal: AbortSignal): Promise<Result<readonly NacosInstance[]>>;
   /** Returns only the server's list, as soon as it contains our writes of the copies `ids`. */
   shown(
     place: ServicePlace,
     ids: ReadonlySet<string>,
     signal: AbortSignal,
-  ): Promise<Outcome<readonly NacosInstance[]>>;
+  ): Promise<Result<readonly NacosInstance[]>>;
   /**
    * Registers a copy at its own address, or aside if that is taken, and removes it from its
    * previous address.
@@ -130,7 +130,7 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     signal: AbortSignal,
   ): Promise<WriteResult<void>> => {
     const written = await api.register(instance, signal);
-    if (!written.ok) return registrationFailed(written.trouble, `register ${idOf(instance)}`);
+    if (!written.ok) return registrationFailed(written.error, `register ${idOf(instance)}`);
     recent.registered(instance);
     return done;
   };
@@ -140,7 +140,7 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     signal: AbortSignal,
   ): Promise<WriteResult<void>> => {
     const removed = await api.deregister(instance, signal);
-    if (!removed.ok) return failedBy(removed.trouble, `remove ${idOf(instance)}`);
+    if (!removed.ok) return failedBy(removed.error, `remove ${idOf(instance)}`);
     recent.removed(instance);
     clock.after(heardMs, () => {
       // Skip copies that were written again meanwhile.
@@ -161,7 +161,7 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
   const renew = async (
     copy: NacosInstance,
     signal: AbortSignal,
-  ): Promise<Outcome<Held | undefined>> => {
+  ): Promise<Result<Held | undefined>> => {
     const held = await api.renew(copy, signal);
     if (!held.ok || held.value === undefined || held.value.intervalMs !== undefined) return held;
     for (;;) {
@@ -193,7 +193,7 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
       // remove it.
       held = await api.claim(copy, signal);
     }
-    if (!held.ok) return failedBy(held.trouble, `look for ${idOf(copy)}`);
+    if (!held.ok) return failedBy(held.error, `look for ${idOf(copy)}`);
     strangerSince.delete(keyOf(copy));
     // An application has the address now, so the copy no longer exists.
     if (!isMarked(held.value, copy.intervalMs)) return done;
@@ -228,7 +228,7 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     const held = await (claims
       ? api.claim(wanted, signal)
       : renew(isThere ? there : wanted, signal));
-    if (!held.ok) return registrationFailed(held.trouble, `register ${idOf(wanted)}`);
+    if (!held.ok) return registrationFailed(held.error, `register ${idOf(wanted)}`);
     if (held.value !== undefined) {
       const isOurs = isThere
         ? isMarked(held.value, there.intervalMs)
@@ -255,7 +255,7 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     signal: AbortSignal,
   ): Promise<WriteResult<boolean>> => {
     const all = await list(wanted, signal);
-    if (!all.ok) return failedBy(all.trouble, `read ${wanted.name}`);
+    if (!all.ok) return failedBy(all.error, `read ${wanted.name}`);
     const copy = all.value.find(
       (each) => sameAddress(each, wanted) && isCopy(each) && idOf(each) === idOf(wanted),
     );
@@ -271,7 +271,7 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     const registered = occupied.value ? done : await register(written, signal);
     if (!registered.ok || there === undefined || sameAddress(there, written)) return registered;
     const all = await list(there, signal);
-    if (!all.ok) return failedBy(all.trouble, `read ${there.name}`);
+    if (!all.ok) return failedBy(all.error, `read ${there.name}`);
     // `occupy` may have removed it already, because an application has the same address.
     const stands = all.value.some((each) => sameAddress(each, there) && idOf(each) === idOf(there));
     return stands ? vacate(there, all.value, signal) : done;
@@ -303,7 +303,7 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
 
     async advance(place, id, asking) {
       const all = await list(place, asking);
-      if (!all.ok) return failedBy(all.trouble, `read ${place.name}`);
+      if (!all.ok) return failedBy(all.error, `read ${place.name}`);
       const there = all.value.find((each) => idOf(each) === id);
       if (there === undefined || !standsAside(there)) return done;
       const move = async (signal: AbortSignal): Promise<WriteResult<void>> => {
@@ -354,7 +354,7 @@ function isHeir(each: NacosInstance, copy: NacosInstance): boolean {
 }
 
 /** Copies must be able to expire, so a service with persistent instances refuses them. */
-function registrationFailed(trouble: Trouble, what: string): Failed {
+function registrationFailed(trouble: RegistryError, what: string): Failed {
   if (trouble.kind === 'refused') {
     const { message } = trouble;
     if (message.includes("can't register ephemeral instance"))

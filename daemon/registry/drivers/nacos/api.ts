@@ -1,7 +1,7 @@
 // The calls that the driver makes to a Nacos server, in the API of its version.
 
 import { decoded } from '../../http/json.ts';
-import { badAnswer, type Outcome, type Trouble } from '../../result.ts';
+import { badAnswer, type Result, type RegistryError } from '../../result.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import {
   dialect2,
@@ -27,33 +27,33 @@ type How = Pick<Call, 'signal' | 'address'>;
 
 export interface NacosApi {
   /** Returns all instances in the namespace of a project. */
-  all(project: string, how?: How): Promise<Outcome<readonly NacosInstance[]>>;
+  all(project: string, how?: How): Promise<Result<readonly NacosInstance[]>>;
   /**
    * Returns the number of instances of each service in the namespace of a project. This costs the
    * server little.
    */
-  counts(project: string, how?: How): Promise<Outcome<readonly ServiceCount[]>>;
+  counts(project: string, how?: How): Promise<Result<readonly ServiceCount[]>>;
   /**
    * Returns the instances of one service as the server lists them, half a second late (README.md,
    * "Reading"). Instances that nacos-sync wrote are omitted, because they may have the same ids as
    * their originals.
    */
-  service(place: ServicePlace, how?: How): Promise<Outcome<readonly NacosInstance[]>>;
+  service(place: ServicePlace, how?: How): Promise<Result<readonly NacosInstance[]>>;
   /** Registers an instance, and replaces any other at its address. */
-  register(instance: NacosInstance, signal: AbortSignal): Promise<Outcome<void>>;
+  register(instance: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
   /** Registers an instance if its address is free. Returns what is registered there afterwards. */
-  claim(instance: NacosInstance, signal: AbortSignal): Promise<Outcome<Held>>;
+  claim(instance: NacosInstance, signal: AbortSignal): Promise<Result<Held>>;
   /** Renews the registration at this address. Returns `undefined` if there is none. */
-  renew(target: ServicePlace & Address, signal: AbortSignal): Promise<Outcome<Held | undefined>>;
+  renew(target: ServicePlace & Address, signal: AbortSignal): Promise<Result<Held | undefined>>;
   /** Removes the registration at this address, whoever wrote it over HTTP. */
-  deregister(target: ServicePlace & Address, signal: AbortSignal): Promise<Outcome<void>>;
+  deregister(target: ServicePlace & Address, signal: AbortSignal): Promise<Result<void>>;
   /**
    * Call this if `renew` has shown that somebody else has the address of this copy, or nobody.
    * Returns whether an operator's edit makes them look like the copy in all lists.
    */
   isEdited(copy: NacosInstance, signal: AbortSignal): Promise<boolean>;
   /** Removes the metadata that an operator has edited at this address, and that hides any other. */
-  uncover(edited: NacosInstance, signal: AbortSignal): Promise<Outcome<void>>;
+  uncover(edited: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
   /** Returns what the server reports about itself, or `undefined` if it reports nothing. */
   state(): Promise<ServerState | undefined>;
 }
@@ -73,23 +73,23 @@ export function createApi(
   const namespaceOf = (project: string): string =>
     project === 'default' ? settings.namespace : project;
 
-  const send = async <T>(question: Question<T>, how: How = {}): Promise<Outcome<T>> => {
+  const send = async <T>(question: Question<T>, how: How = {}): Promise<Result<T>> => {
     const { call } = question;
     const answer = await http.call({ ...call, ...how });
-    if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+    if (answer.kind !== 'ok') return { ok: false, error: answer };
     return decoded(() => question.decode(answer.body), `${call.method} ${call.path}`);
   };
 
   const reads = createTongue<Dialect>([dialect3, dialect2]);
   const writes = createTongue<Writes>([writes1, writes3]);
-  const ask = <T>(question: (words: Dialect) => Question<T>, how?: How): Promise<Outcome<T>> =>
+  const ask = <T>(question: (words: Dialect) => Question<T>, how?: How): Promise<Result<T>> =>
     reads.speak((words) => send(question(words), how));
 
   const write = async <T>(
     { forwarded }: Writes,
     question: Question<T>,
     signal: AbortSignal,
-  ): Promise<Outcome<T>> => {
+  ): Promise<Result<T>> => {
     if (forwarded) return send(question, { signal });
     const elsewhere = async (address: NacosAddress): Promise<void> => {
       const limited = AbortSignal.any([signal, AbortSignal.timeout(othersTimeoutMs)]);
@@ -107,9 +107,9 @@ export function createApi(
     { name, group }: Pick<PageQuery, 'name' | 'group'>,
     question: (words: Dialect, query: PageQuery) => Question<Page<T>>,
     how?: How,
-  ): Promise<Outcome<readonly T[]>> => {
+  ): Promise<Result<readonly T[]>> => {
     const namespace = namespaceOf(project);
-    let trouble: Trouble = badAnswer('no page was read');
+    let trouble: RegistryError = badAnswer('no page was read');
     for (let reading = 0; reading < readings; reading += 1) {
       const services = new Set<string>();
       const items: T[] = [];
@@ -130,7 +130,7 @@ export function createApi(
           `${services.size} services, the server counts ${[...totals].join(', then ')}`,
       );
     }
-    return { ok: false, trouble };
+    return { ok: false, error: trouble };
   };
 
   const known = new Set(['public']);
@@ -160,7 +160,7 @@ export function createApi(
       // Applications can use a namespace that nobody has created, or that the server has lost.
       if (read.value.length > 0) known.add(namespaceOf(project));
       const problem = await namespaceProblem(namespaceOf(project));
-      return problem === undefined ? read : { ok: false, trouble: badAnswer(problem) };
+      return problem === undefined ? read : { ok: false, error: badAnswer(problem) };
     },
     counts: (project, how) =>
       pages(project, allServices, (words, query) => words.counts(query), how),
@@ -181,7 +181,7 @@ export function createApi(
         write(words, words.register(instance, namespaceOf(instance.project)), signal),
       ),
     claim: (instance, signal) =>
-      writes.speak(async (words): Promise<Outcome<Held>> => {
+      writes.speak(async (words): Promise<Result<Held>> => {
         const namespace = namespaceOf(instance.project);
         const claimed = words.claim(instance, namespace);
         const there = await write(words, claimed ?? words.renew(instance, namespace), signal);
@@ -200,7 +200,7 @@ export function createApi(
       ),
 
     async isEdited(copy, signal) {
-      const said = await writes.speak(async (words): Promise<Outcome<boolean>> => {
+      const said = await writes.speak(async (words): Promise<Result<boolean>> => {
         const question = words.isEdited(copy, namespaceOf(copy.project));
         return question === undefined ? { ok: true, value: false } : send(question, { signal });
       });
@@ -223,7 +223,7 @@ const allServices = { name: '', group: '' } as const;
 
 interface Tongue<W> {
   readonly current: W;
-  speak<T>(say: (words: W) => Promise<Outcome<T>>): Promise<Outcome<T>>;
+  speak<T>(say: (words: W) => Promise<Result<T>>): Promise<Result<T>>;
 }
 
 /**
@@ -239,15 +239,15 @@ function createTongue<W>(versions: readonly [W, W]): Tongue<W> {
     async speak(say) {
       const [first, second] = [current, other];
       const answer = await say(first);
-      if (answer.ok || !isMissing(answer.trouble)) return answer;
+      if (answer.ok || !isMissing(answer.error)) return answer;
       const next = await say(second);
       if (next.ok) [current, other] = [second, first];
-      return !next.ok && isMissing(next.trouble) ? noneHere(answer.trouble) : next;
+      return !next.ok && isMissing(next.error) ? noneHere(answer.error) : next;
     },
   };
 }
 
-function noneHere(trouble: Trouble): { readonly ok: false; readonly trouble: Trouble } {
+function noneHere(trouble: RegistryError): { readonly ok: false; readonly trouble: RegistryError } {
   const message =
     'no Nacos answers here; give the address of the server, not of its console (8848 and 8080 as a rule), ' +
     'with its context path';
@@ -258,7 +258,7 @@ function noneHere(trouble: Trouble): { readonly ok: false; readonly trouble: Tro
  * Returns whether the server lacks the call. 3.x answers 410 if it is disabled, and 501 if it is a
  * call of `/v1` that 3.x never had.
  */
-function isMissing(trouble: Trouble): boolean {
+function isMissing(trouble: RegistryError): boolean {
   return trouble.kind === 'refused' && [404, 410, 501].includes(trouble.status);
 }
 

@@ -4,7 +4,7 @@ import { readConnections } from '../../http/load-balancer.ts';
 import { textOf } from '../../http/exchange.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
 import { createRegistryHttp } from '../../http/client.ts';
-import { badAnswer, type Trouble } from '../../result.ts';
+import { badAnswer, type RegistryError } from '../../result.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import { createTokenKeeper } from './login.ts';
 
@@ -22,7 +22,7 @@ export interface Call {
 }
 
 /** The result of a call. `body` is parsed JSON. */
-export type Answer = { readonly kind: 'ok'; readonly body: unknown } | Trouble;
+export type Answer = { readonly kind: 'ok'; readonly body: unknown } | RegistryError;
 
 export interface HttpClient {
   /** The server in use. */

@@ -2,7 +2,7 @@
 // log in.
 
 import { LoginKeeper, type LoggedIn, type Login } from '../../http/login.ts';
-import { badAnswer, type Trouble } from '../../result.ts';
+import { badAnswer, type RegistryError } from '../../result.ts';
 import type { Answer } from './client.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 
@@ -79,7 +79,7 @@ export function createTokenKeeper(
  * A 3.1.0 server answers a wrong password with 500, and a 2.2.4 server answers without an HTTP
  * status. To an unknown user, the first answers 403 and the second 500.
  */
-function troubleIn(answer: Answer, name: string): Trouble {
+function troubleIn(answer: Answer, name: string): RegistryError {
   const what = `login of '${name}' (registry.credentials; a wrong password is answered so too)`;
   if (answer.kind === 'ok') return badAnswer('a login that gives no accessToken');
   if (answer.kind === 'refused') return { ...answer, message: `${what}: ${answer.message}` };

@@ -7,7 +7,7 @@ import { askAllBehind } from '../../http/load-balancer.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { instanceKey } from '../../codec/instance-fields.ts';
 import type { Look } from '../../informer/removals.ts';
-import type { Outcome, Trouble } from '../../result.ts';
+import type { Result, RegistryError } from '../../result.ts';
 import type { InstanceRef } from '../../driver.ts';
 import type { NacosApi } from './api.ts';
 import { idOf } from './codec.ts';
@@ -56,7 +56,7 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
   const list = async (
     place: ServicePlace,
     how: { readonly address?: NacosAddress } = {},
-  ): Promise<Outcome<ReadonlyMap<string, NacosInstance>>> => {
+  ): Promise<Result<ReadonlyMap<string, NacosInstance>>> => {
     const listed = await api.service(place, how);
     if (!listed.ok) return listed;
     const own = withoutShadowed(listed.value).map((each) => [idOf(each), each] as const);
@@ -69,14 +69,14 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
     const elsewhere: Entry[] = [];
     const patchy: Entry[] = [];
     const present: NacosInstance[] = [];
-    let trouble: Trouble | undefined;
+    let trouble: RegistryError | undefined;
     const services = Map.groupBy(entries, ({ place }) => JSON.stringify(place));
     await eachLimited([...services.values()], parallel, async (members) => {
       const place = members[0]?.place;
       if (place === undefined) return;
       const here = await list(place);
       if (!here.ok) {
-        trouble = here.trouble;
+        trouble = here.error;
         return;
       }
       const missing = members.filter(({ instanceId }) => {
@@ -97,7 +97,7 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
         (all) => sought.every(({ instanceId }) => all.some((each) => each.has(instanceId))),
       );
       if (!lists.ok) {
-        trouble = lists.trouble;
+        trouble = lists.error;
         return;
       }
       for (const entry of missing) {

@@ -47,7 +47,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
     async instancesOf(identity, signal) {
       const serviceId = serviceIdOf(identity);
       const list = await book.list(identity.place, signal);
-      if (!list.ok) return failedBy(list.trouble, `look for service ${serviceId}`);
+      if (!list.ok) return failedBy(list.error, `look for service ${serviceId}`);
       return { ok: true, value: list.value.filter((each) => serviceIdIn(each) === serviceId) };
     },
 
@@ -61,7 +61,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
           // `putInstance` may have changed it meanwhile.
           const list = await book.list(each, signal);
           if (!list.ok) {
-            failed = failedBy(list.trouble, `read service ${serviceId}`);
+            failed = failedBy(list.error, `read service ${serviceId}`);
             return;
           }
           const there = list.value.find((other) => idOf(other) === idOf(each));
@@ -74,7 +74,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
       if (failed !== undefined) return failed;
       // Wait until readers see the change.
       const shown = await book.shown(identity.place, new Set(instances.map(idOf)), signal);
-      return shown.ok ? done : failedBy(shown.trouble, `read service ${serviceId}`);
+      return shown.ok ? done : failedBy(shown.error, `read service ${serviceId}`);
     },
   });
 }

@@ -5,7 +5,7 @@ import { createCopyWriter, refusalOfHostName, type CopyWriter } from '../../writ
 import { eachLimited } from '../../each-limited.ts';
 import type { KeyedLock } from '../../../support/keyed-lock.ts';
 import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
-import type { Trouble } from '../../result.ts';
+import type { RegistryError } from '../../result.ts';
 import { failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { isMarked, type AddressBook } from './address-book.ts';
@@ -86,7 +86,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
 
     async renew(refs, signal) {
       const missing: InstanceRef[] = [];
-      let trouble: Trouble | undefined;
+      let trouble: RegistryError | undefined;
       await eachLimited(refs, renewParallel, async (ref) => {
         // Stop only if the server itself does not answer. If it reports a failure for one copy, the
         // others still have to be renewed.
@@ -98,7 +98,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
           return;
         }
         const renewed = await api.renew(target, signal);
-        if (!renewed.ok) trouble = renewed.trouble;
+        if (!renewed.ok) trouble = renewed.error;
         // An application has the address now, or the copy was written before copies had marks.
         else if (!isMarked(renewed.value, target.intervalMs)) missing.push(ref);
         // This only tries to get the copy's own address. Failures are reported when the copy is

@@ -6,7 +6,7 @@ import type { Logger } from '../../../support/logger.ts';
 import type { Random } from '../../../support/random.ts';
 import type { Applied } from '../../informer/cache.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import type { Outcome, Trouble } from '../../result.ts';
+import type { Result, RegistryError } from '../../result.ts';
 import { settleMs } from '../../informer/trust.ts';
 import { ViewFeed } from '../../informer/informer.ts';
 import type { RegistryMemory, RegistryObserver } from '../../driver.ts';
@@ -110,7 +110,7 @@ export function createReader(parts: ReaderParts): Reader {
     changed: (place) => glances.changed(place),
   });
 
-  const readAll = async (): Promise<Outcome<readonly NacosInstance[]>> => {
+  const readAll = async (): Promise<Result<readonly NacosInstance[]>> => {
     const all: NacosInstance[] = [];
     for (const project of settings.projects) {
       const read = await servers.all(project);
@@ -127,7 +127,7 @@ export function createReader(parts: ReaderParts): Reader {
     const beganMs = now();
     const read = await readAll();
     const readMs = now() - beganMs;
-    const trouble = read.ok ? await take(mirror.applyAll(read.value), beganMs) : read.trouble;
+    const trouble = read.ok ? await take(mirror.applyAll(read.value), beganMs) : read.error;
     if (trouble !== undefined) {
       feed.failed(trouble);
       return;
@@ -174,7 +174,7 @@ export function createReader(parts: ReaderParts): Reader {
    * Reports the changes of a reading and the proven removals. Returns the trouble that prevented a
    * decision, if any.
    */
-  const take = async (applied: Applied, lastFullMs: number): Promise<Trouble | undefined> => {
+  const take = async (applied: Applied, lastFullMs: number): Promise<RegistryError | undefined> => {
     // Several servers may share one address, and some may not know a recent change yet.
     if (isOfCluster) secondLook.noteNews(applied.instances);
     feed.took(applied);

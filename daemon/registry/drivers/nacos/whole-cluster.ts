@@ -2,7 +2,7 @@
 // with `/v2` or `/v3` may be listed only by the server that it has called, for as long as it runs (README.md, "Clusters").
 
 import type { Clock, Timer } from '../../../support/clock.ts';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import type { NacosApi } from './api.ts';
 import { isCopy, keyOf } from './codec.ts';
 import type { NacosAddress } from './options.ts';
@@ -64,14 +64,14 @@ export class WholeCluster {
     return new Set(all.filter(([, { sinceMs }]) => sinceMs <= beforeMs).map(([key]) => key)).size;
   }
 
-  all(project: string): Promise<Outcome<readonly NacosInstance[]>> {
+  all(project: string): Promise<Result<readonly NacosInstance[]>> {
     return this.#instances(
       (how) => this.#parts.api.all(project, how),
       (instance) => instance.project === project,
     );
   }
 
-  service(place: ServicePlace): Promise<Outcome<readonly NacosInstance[]>> {
+  service(place: ServicePlace): Promise<Result<readonly NacosInstance[]>> {
     return this.#instances(
       (how) => this.#parts.api.service(place, how),
       (instance) => placeText(instance) === placeText(place),
@@ -79,7 +79,7 @@ export class WholeCluster {
   }
 
   /** The text of a count changes with the count of any server, and if one of them goes or comes. */
-  async counts(project: string): Promise<Outcome<readonly ServiceCount[]>> {
+  async counts(project: string): Promise<Result<readonly ServiceCount[]>> {
     const { own, others } = await this.#ask((how) => this.#parts.api.counts(project, how));
     if (!own.ok) return own;
     const counts = new Map<string, ServiceCount>();
@@ -100,7 +100,7 @@ export class WholeCluster {
   async #instances(
     read: Read<NacosInstance>,
     covers: (instance: NacosInstance) => boolean,
-  ): Promise<Outcome<readonly NacosInstance[]>> {
+  ): Promise<Result<readonly NacosInstance[]>> {
     const { own, others } = await this.#ask(read);
     if (!own.ok || others.length === 0) return own;
     const nowMs = this.#parts.clock.monotonicMs();
@@ -218,4 +218,4 @@ export class WholeCluster {
   }
 }
 
-type Read<T> = (how?: { readonly address: NacosAddress }) => Promise<Outcome<readonly T[]>>;
+type Read<T> = (how?: { readonly address: NacosAddress }) => Promise<Result<readonly T[]>>;

@@ -3,7 +3,7 @@
 
 import type { Instance, Schema, StringMap } from '../../../model/service.ts';
 import { AnswerError, decoded, listIn, objectOf } from '../../http/json.ts';
-import type { Outcome, Trouble } from '../../result.ts';
+import type { Result, RegistryError } from '../../result.ts';
 import { createSharedRead } from '../../../support/single-flight.ts';
 import { findBodies, type AskedName } from './find-bodies.ts';
 import { isUnscoped, type Answer, type Call, type HttpClient } from './client.ts';
@@ -41,9 +41,9 @@ export const codes = {
 } as const;
 
 export interface ServiceCenterApi {
-  version(address?: string): Promise<Outcome<unknown>>;
+  version(address?: string): Promise<Result<unknown>>;
   /** Bypasses the cache, because properties and schema ids may be damaged there (§10). */
-  listServices(tenant: Tenant, address?: string): Promise<Outcome<readonly ListedService[]>>;
+  listServices(tenant: Tenant, address?: string): Promise<Result<readonly ListedService[]>>;
   /**
    * The same for repeated lists. With `isKnown`, returns `undefined` if the list is the same as the
    * last one.
@@ -51,13 +51,13 @@ export interface ServiceCenterApi {
   listAgain(
     tenant: Tenant,
     isKnown: boolean,
-  ): Promise<Outcome<readonly ListedService[] | undefined>>;
+  ): Promise<Result<readonly ListedService[] | undefined>>;
   service(
     tenant: Tenant,
     serviceId: string,
     noCache: boolean,
     signal?: AbortSignal,
-  ): Promise<Outcome<ListedService | undefined>>;
+  ): Promise<Result<ListedService | undefined>>;
   /**
    * Returns the items in the order of `names`. With `rev: '0'`, the server returns everything and
    * bypasses its cache (§7).
@@ -66,7 +66,7 @@ export interface ServiceCenterApi {
     tenant: Tenant,
     names: readonly AskedName[],
     noCache: boolean,
-  ): Promise<Outcome<readonly FoundItem[]>>;
+  ): Promise<Result<readonly FoundItem[]>>;
   /**
    * Returns the instances of one service, bypassing the cache, or `undefined` if the service does
    * not exist.
@@ -75,7 +75,7 @@ export interface ServiceCenterApi {
     tenant: Tenant,
     serviceId: string,
     signal?: AbortSignal,
-  ): Promise<Outcome<Instance[] | undefined>>;
+  ): Promise<Result<Instance[] | undefined>>;
   /** Returns the instance with exactly this id, bypassing the cache. */
   instance(
     tenant: Tenant,
@@ -83,21 +83,21 @@ export interface ServiceCenterApi {
     instanceId: string,
     signal?: AbortSignal,
     use?: Call['use'],
-  ): Promise<Outcome<Instance | undefined>>;
-  tags(tenant: Tenant, serviceId: string, signal?: AbortSignal): Promise<Outcome<StringMap>>;
+  ): Promise<Result<Instance | undefined>>;
+  tags(tenant: Tenant, serviceId: string, signal?: AbortSignal): Promise<Result<StringMap>>;
   schemas(
     tenant: Tenant,
     serviceId: string,
     ids: readonly string[],
     signal?: AbortSignal,
-  ): Promise<Outcome<Schema[]>>;
+  ): Promise<Result<Schema[]>>;
   /** Returns the registry's own totals of this tenant. This call is harmless (§10). */
   statistics(
     tenant: Tenant,
     address?: string,
-  ): Promise<Outcome<{ readonly services: number; readonly instances: number }>>;
+  ): Promise<Result<{ readonly services: number; readonly instances: number }>>;
   /** Returns the `cache` part of the dump, with all domains and projects. */
-  dump(): Promise<Outcome<Readonly<Record<string, unknown>>>>;
+  dump(): Promise<Result<Readonly<Record<string, unknown>>>>;
   /** Sends any call below `/v4/{project}`. `path` begins with `/`. */
   raw(
     tenant: Tenant,
@@ -110,8 +110,8 @@ export interface ServiceCenterApi {
 
 export function createApi(http: HttpClient): ServiceCenterApi {
   /** By tenant. A reading of all services is for everybody who needs it at the same time. */
-  const lists = new Map<string, () => Promise<Outcome<readonly ListedService[]>>>();
-  const listNow = ({ domain, project }: Tenant): Promise<Outcome<readonly ListedService[]>> => {
+  const lists = new Map<string, () => Promise<Result<readonly ListedService[]>>>();
+  const listNow = ({ domain, project }: Tenant): Promise<Result<readonly ListedService[]>> => {
     const key = JSON.stringify([domain, project]);
     const read = lists.get(key) ?? createSharedRead(() => api.listServices({ domain, project }));
     lists.set(key, read);
@@ -131,7 +131,7 @@ export function createApi(http: HttpClient): ServiceCenterApi {
     if (!isUnscoped(answer) || id === undefined) return answer;
     // The server says the same if it could not look, so the list decides.
     const list = await listNow(tenant);
-    if (!list.ok) return list.trouble;
+    if (!list.ok) return list.error;
     return list.value.some(({ serviceId }) => serviceId === decodeURIComponent(id))
       ? { ...answer, status: 500 }
       : { ...answer, status: 400, code: codes.serviceGone };
@@ -232,13 +232,13 @@ export function createApi(http: HttpClient): ServiceCenterApi {
 }
 
 /** Returns whether the registry refused the call with this code. */
-export function isRefusal(answer: Answer | Trouble, code: string): boolean {
+export function isRefusal(answer: Answer | RegistryError, code: string): boolean {
   return answer.kind === 'refused' && answer.code === code;
 }
 
 /** Decodes a successful answer. If its shape is wrong, the trouble is `bad-answer`. */
-export function outcome<T>(answer: Answer, decode: (body: unknown) => T): Outcome<T> {
-  if (answer.kind !== 'ok') return { ok: false, trouble: answer };
+export function outcome<T>(answer: Answer, decode: (body: unknown) => T): Result<T> {
+  if (answer.kind !== 'ok') return { ok: false, error: answer };
   return decoded(() => decode(answer.body));
 }
 

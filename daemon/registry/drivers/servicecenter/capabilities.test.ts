@@ -40,7 +40,7 @@ function serverOf(settings: object | undefined, there?: Instance) {
 
 async function capabilitiesFor(settings: object | undefined): Promise<Capabilities> {
   const found = await findCapabilities(serverOf(settings).api, tenant);
-  if (!found.ok) throw new Error(JSON.stringify(found.trouble));
+  if (!found.ok) throw new Error(JSON.stringify(found.error));
   return found.value;
 }
 

@@ -1,7 +1,7 @@
 // Finds out what kind of server answers (servicecenter.md §3, §15).
 
 import { objectOf } from '../../http/json.ts';
-import { badAnswer, type Outcome } from '../../result.ts';
+import { badAnswer, type Result } from '../../result.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
 import type { HealthFloor } from './content.ts';
 import { isUnscoped } from './client.ts';
@@ -41,7 +41,7 @@ const nobody = 'syncer-probe-of-nobody';
 export async function findCapabilities(
   api: ServiceCenterApi,
   tenant: Tenant,
-): Promise<Outcome<Capabilities>> {
+): Promise<Result<Capabilities>> {
   const version = await api.version();
   if (!version.ok) return version;
   const body = objectOf(version.value, 'version');
@@ -51,7 +51,7 @@ export async function findCapabilities(
   const find = await api.raw(tenant, 'POST', '/registry/instances/action?type=query', '{}');
   if (find.kind === 'refused' && [404, 405].includes(find.status)) {
     const detail = 'ServiceCenter 1.0 and 1.1 are not supported: update it to 1.2 or later';
-    return { ok: false, trouble: badAnswer(detail) };
+    return { ok: false, error: badAnswer(detail) };
   }
   const batchHeartbeat = await probeHeartbeat(api, tenant);
   const findWithoutVersion = await probeFind(api, tenant);

@@ -5,7 +5,7 @@
 import { textOf, type ExchangeAnswer } from '../../http/exchange.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
 import { createRegistryHttp } from '../../http/client.ts';
-import { badAnswer, type Trouble } from '../../result.ts';
+import { badAnswer, type RegistryError } from '../../result.ts';
 import type { ServiceCenterSettings } from './options.ts';
 import { createTokenKeeper } from './login.ts';
 
@@ -43,7 +43,7 @@ export type Answer =
       readonly isSame?: boolean;
     }
   /** The code of a refusal is ServiceCenter's `errorCode`, or empty if there is none. */
-  | Trouble;
+  | RegistryError;
 
 export interface HttpClient {
   /** The address in use. */

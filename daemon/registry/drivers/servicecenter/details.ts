@@ -4,7 +4,7 @@
 
 import type { Service, StringMap } from '../../../model/service.ts';
 import { listIn, objectOf } from '../../http/json.ts';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
 import type { Tenant } from './options.ts';
 import type { TenantView } from './tenant-view.ts';
@@ -18,7 +18,7 @@ export async function readDetails(
   tenant: Tenant,
   service: Pick<ListedService, 'serviceId' | 'schemaIds'>,
   signal?: AbortSignal,
-): Promise<Outcome<Details>> {
+): Promise<Result<Details>> {
   const tags = await api.tags(tenant, service.serviceId, signal);
   if (!tags.ok) return tags;
   if (service.schemaIds.length === 0) return { ok: true, value: { tags: tags.value, schemas: [] } };

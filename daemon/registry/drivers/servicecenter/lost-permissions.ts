@@ -2,7 +2,7 @@
 // omits them from its list, as if they were deleted.
 
 import { untilTrouble } from '../../each-limited.ts';
-import { badAnswer, type Trouble } from '../../result.ts';
+import { badAnswer, type RegistryError } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
 import type { TenantView } from './tenant-view.ts';
 
@@ -15,7 +15,7 @@ export interface LostRights {
   /**
    * Call this after all services were listed. Returns why one may be missing although it exists.
    */
-  check(): Promise<Trouble | undefined>;
+  check(): Promise<RegistryError | undefined>;
 }
 
 export function createLostRights(
@@ -35,7 +35,7 @@ export function createLostRights(
       return untilTrouble([...left], parallel, async (serviceId) => {
         for (const { tenant } of views) {
           const read = await api.service(tenant, serviceId, true);
-          if (!read.ok) return read.trouble;
+          if (!read.ok) return read.error;
           // The right has come back since the list was read.
           if (read.value !== undefined) return badAnswer(`a list without service ${serviceId}`);
         }

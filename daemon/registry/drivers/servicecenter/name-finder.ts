@@ -5,7 +5,7 @@ import { isCanary } from '../../../model/canary.ts';
 import type { Instance } from '../../../model/service.ts';
 import { decoded } from '../../http/json.ts';
 import { inBatches } from '../../../support/batches.ts';
-import { badAnswer, type Trouble } from '../../result.ts';
+import { badAnswer, type RegistryError } from '../../result.ts';
 import type { InstanceRef, Span } from '../../driver.ts';
 import type { ServiceCenterApi } from './api.ts';
 import { createContentBudget } from './content-budget.ts';
@@ -39,7 +39,7 @@ export interface FindContext {
 }
 
 export interface Found {
-  readonly trouble: Trouble | undefined;
+  readonly trouble: RegistryError | undefined;
   /** Whether the list has to be read, because names or services differ. */
   readonly unexplained: boolean;
   /**
@@ -99,13 +99,13 @@ export function createNameFinder(
     span: Span,
     context: FindContext,
     opened: Set<string>,
-  ): Trouble | { readonly unknownServices: readonly string[] } => {
+  ): RegistryError | { readonly unknownServices: readonly string[] } => {
     const isKnown = entry.rev !== '0' || entry.instances.size > 0;
     if (isKnown) budget.spend(item.instances.length, span.fromMs);
     const applied = decoded(() => view.applyFound(entry, item.instances, item.rev, span.fromMs));
     if (!applied.ok) {
       entry.rev = '0';
-      return applied.trouble;
+      return applied.error;
     }
     const { changed, newCopies, missing: left, unknownServices } = applied.value;
     for (const instance of changed) {
@@ -159,13 +159,13 @@ export function createNameFinder(
       const read = new Map<NameEntry, number>();
       let unexplained = false;
       let nameMs: number | undefined;
-      const failed = (trouble: Trouble): Found => ({ trouble, unexplained, nameMs, read });
+      const failed = (trouble: RegistryError): Found => ({ trouble, unexplained, nameMs, read });
       for (const chunk of withLively(entries, context.mostBetween)) {
         const askedMs = now();
         const asked = context.cacheOff ? chunk.map(({ key }) => ({ key, rev: '0' })) : chunk;
         const found = await api.batchFind(view.tenant, asked, context.cacheOff);
         const answeredMs = now();
-        if (!found.ok) return failed(found.trouble);
+        if (!found.ok) return failed(found.error);
         if (asked[0]?.rev !== '0') {
           nameMs = Math.min(nameMs ?? Infinity, (answeredMs - askedMs) / asked.length);
         }

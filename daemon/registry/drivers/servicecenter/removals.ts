@@ -10,7 +10,7 @@ import { heldTogether, type Held } from '../../informer/condition.ts';
 import { eachLimited } from '../../each-limited.ts';
 import type { LeaseHabits } from './server-defaults.ts';
 import { instanceKey } from '../../codec/instance-fields.ts';
-import type { Trouble } from '../../result.ts';
+import type { RegistryError } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
 import type { NameEntry, TenantView } from './tenant-view.ts';
 import { copyWaitMs, type Circumstances } from '../../informer/trust.ts';
@@ -50,10 +50,10 @@ export interface Removals {
    * Confirms and judges all absences, and removes from the view what is gone. Returns the removals,
    * and the troubles that prevented decisions.
    */
-  decide(around: Circumstances): Promise<{ removed: Removed; troubles: readonly Trouble[] }>;
+  decide(around: Circumstances): Promise<{ removed: Removed; troubles: readonly RegistryError[] }>;
   held(): Held | undefined;
   /** Why a service is missing although it may exist: the syncer's account may no longer read it. */
-  readonly lack: Trouble | undefined;
+  readonly lack: RegistryError | undefined;
 }
 
 interface Entry<R> extends Leaver {
@@ -71,7 +71,7 @@ export function createRemovals(
   let newInstances = new Map<string, InstanceRef>();
   let newServices: readonly ServiceRef[] = [];
   /** Services that the account may no longer read, and when that was last seen. */
-  const refused = new Map<string, { readonly atMs: number; readonly trouble: Trouble }>();
+  const refused = new Map<string, { readonly atMs: number; readonly trouble: RegistryError }>();
   /** Our own removals and their times, until a reading lacks the entry. */
   const ours = new Map<string, number>();
 
@@ -85,7 +85,7 @@ export function createRemovals(
   /** Returns those `refs` that a reading past the cache does not contain either. */
   const confirmed = async (
     refs: readonly InstanceRef[],
-    troubles: Trouble[],
+    troubles: RegistryError[],
   ): Promise<InstanceRef[]> => {
     const absent: InstanceRef[] = [];
     const byService = Map.groupBy(refs, ({ serviceId }) => serviceId);
@@ -96,7 +96,7 @@ export function createRemovals(
       }
       const list = await api.instances(view.tenant, serviceId);
       if (!list.ok) {
-        if (!view.unreadable.has(serviceId)) troubles.push(list.trouble);
+        if (!view.unreadable.has(serviceId)) troubles.push(list.error);
         reread(view, serviceId);
         return;
       }
@@ -111,7 +111,7 @@ export function createRemovals(
 
   const confirmedServices = async (
     refs: readonly ServiceRef[],
-    troubles: Trouble[],
+    troubles: RegistryError[],
     nowMs: number,
   ): Promise<ServiceRef[]> => {
     const absent: ServiceRef[] = [];
@@ -119,12 +119,12 @@ export function createRemovals(
       const { serviceId } = ref;
       if (nowMs < (refused.get(serviceId)?.atMs ?? -Infinity) + refusedAgainMs) return;
       const read = await api.service(view.tenant, serviceId, true);
-      if (!read.ok && read.trouble.kind === 'refused' && read.trouble.status === 403) {
-        refused.set(serviceId, { atMs: nowMs, trouble: read.trouble });
+      if (!read.ok && read.error.kind === 'refused' && read.error.status === 403) {
+        refused.set(serviceId, { atMs: nowMs, trouble: read.error });
         return;
       }
       if (!read.ok) {
-        troubles.push(read.trouble);
+        troubles.push(read.error);
         return;
       }
       refused.delete(serviceId);
@@ -193,7 +193,7 @@ export function createRemovals(
     },
 
     async decide(around) {
-      const troubles: Trouble[] = [];
+      const troubles: RegistryError[] = [];
       const absentInstances = await confirmed([...newInstances.values()], troubles);
       const absentServices = await confirmedServices(newServices, troubles, around.nowMs);
       newInstances = new Map();

@@ -14,7 +14,7 @@ async function difference(listed: (answer: number, address?: string) => readonly
   const api: Pick<ServiceCenterApi, 'dump' | 'listServices' | 'statistics'> = {
     dump: async () => ({
       ok: false,
-      trouble: { kind: 'refused', status: 404, code: '', message: '' },
+      error: { kind: 'refused', status: 404, code: '', message: '' },
     }),
     listServices: async (_tenant, address) => ({
       ok: true,
@@ -81,7 +81,7 @@ it('uses a dump as soon as it can: rights may change, and so may the server', as
   let taken = 0;
   let answer: Awaited<ReturnType<ServiceCenterApi['dump']>> = {
     ok: false,
-    trouble: { kind: 'refused', status: 403, code: '403205', message: '' },
+    error: { kind: 'refused', status: 403, code: '403205', message: '' },
   };
   const dump = async () => {
     asked += 1;

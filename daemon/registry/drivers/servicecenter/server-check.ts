@@ -72,8 +72,8 @@ export function createAudit(
     dumpMs = dumpedAtMs - startMs;
     if (!dump.ok) {
       // We have no administrator rights, or this release has no dump. The sweep works without it.
-      if (dump.trouble.kind === 'refused' && dump.trouble.status < 500) {
-        unusable = `refused: HTTP ${dump.trouble.status} ${dump.trouble.code}`.trim();
+      if (dump.error.kind === 'refused' && dump.error.status < 500) {
+        unusable = `refused: HTTP ${dump.error.status} ${dump.error.code}`.trim();
       }
       return;
     }

@@ -24,7 +24,7 @@ export async function writeTags(
 ): Promise<WriteResult<void>> {
   const what = `write tags of service ${there.name}`;
   const now = await api.tags(there, there.serviceId, signal);
-  if (!now.ok) return failedBy(now.trouble, what);
+  if (!now.ok) return failedBy(now.error, what);
   if (equalMaps(now.value, tags)) return done;
   const answer = await api.raw(
     there,
@@ -51,7 +51,7 @@ export async function writeSchemas(
 ): Promise<WriteResult<'written' | 'remake'>> {
   const what = `write schemas of service ${there.name}`;
   const read = await api.schemas(there, there.serviceId, there.schemaIds, signal);
-  if (!read.ok) return failedBy(read.trouble, what);
+  if (!read.ok) return failedBy(read.error, what);
   const present = new Map(read.value.map((schema) => [schema.id, schema]));
   const differing = wanted.filter((schema) => !equalSchemas(present.get(schema.id), schema));
   const surplus = read.value.filter(({ id }) => !wanted.some((schema) => schema.id === id));

@@ -23,7 +23,7 @@ export async function putServiceProperties(
   const bytes = Buffer.byteLength(body);
   if (bytes > limit) return tooLarge(`${what}: ${bytes} bytes, the registry takes ${limit}`);
   const cached = await api.service(there, there.serviceId, false, signal);
-  if (!cached.ok) return failedBy(cached.trouble, what);
+  if (!cached.ok) return failedBy(cached.error, what);
   if (cached.value !== undefined && cached.value.schemaIds.length < there.schemaIds.length) {
     return failedAs(
       'server-error',

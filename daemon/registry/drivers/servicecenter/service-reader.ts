@@ -5,7 +5,7 @@
 import { isCanaryService } from '../../../model/canary.ts';
 import type { Service } from '../../../model/service.ts';
 import { eachLimited, untilTrouble } from '../../each-limited.ts';
-import type { Trouble } from '../../result.ts';
+import type { RegistryError } from '../../result.ts';
 import type { ServiceRef } from '../../driver.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
 import { differingDetails, readDetails, type Details, type DumpedTenant } from './details.ts';
@@ -23,11 +23,11 @@ export interface ServiceReader {
   /** Call this with the ids of the services that the last run exported. */
   remember(exported: ReadonlySet<string>): void;
   /** Lists the services, and reads the details of those that are new or have changed. */
-  list(): Promise<Trouble | undefined>;
+  list(): Promise<RegistryError | undefined>;
   /** Reads details again if they may have changed, and those of the next `sweep` services. */
-  refresh(sweep: number): Promise<Trouble | undefined>;
+  refresh(sweep: number): Promise<RegistryError | undefined>;
   /** Reads these services, bypassing the cache. If that fails, `refresh` reads them later. */
-  read(serviceIds: Iterable<string>): Promise<Trouble | undefined>;
+  read(serviceIds: Iterable<string>): Promise<RegistryError | undefined>;
   /** Call this when the tags or schemas of a service may have changed. */
   changed(serviceId: string): void;
   /** Compares the services with a dump. `refresh` then reads those that differ. */
@@ -72,7 +72,11 @@ export function createServiceReader(
   };
 
   /** Goes on without the details of one service, unless the trouble concerns the whole registry. */
-  const skip = (listed: ListedService, trouble: Trouble, askedMs: number): Trouble | undefined => {
+  const skip = (
+    listed: ListedService,
+    trouble: RegistryError,
+    askedMs: number,
+  ): RegistryError | undefined => {
     if (!mayBeOfOneService(trouble)) return trouble;
     // What the first view lacks counts as gone, so that waits for all attempts.
     if (!view.unreadable.failed(listed, trouble, now()) && !isWhole) return trouble;
@@ -88,11 +92,11 @@ export function createServiceReader(
     askedMs: number,
     /** The entries of the view from which `services` were made, if they are not from a new list. */
     before?: ReadonlyMap<ListedService, KnownService>,
-  ): Promise<Trouble | undefined> =>
+  ): Promise<RegistryError | undefined> =>
     untilTrouble(services, parallel, async (listed) => {
       const details = await readDetails(api, tenant, listed);
-      if (!details.ok && !isRefusal(details.trouble, codes.serviceGone)) {
-        return skip(listed, details.trouble, askedMs);
+      if (!details.ok && !isRefusal(details.error, codes.serviceGone)) {
+        return skip(listed, details.error, askedMs);
       }
       view.unreadable.succeeded(listed.serviceId);
       // The service was removed after the list was read. The next list shows that.
@@ -112,7 +116,7 @@ export function createServiceReader(
     async list() {
       const askedMs = now();
       const list = await api.listAgain(tenant, isListed);
-      if (!list.ok) return list.trouble;
+      if (!list.ok) return list.error;
       if (list.value === undefined) view.listedAgain(askedMs);
       else empty = list.value.every(isCanaryService);
       if (empty) lastEmptyMs = now();

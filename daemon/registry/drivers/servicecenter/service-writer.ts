@@ -12,7 +12,7 @@ import type { Logger } from '../../../support/logger.ts';
 import type { EnsuredService, ServiceRef, WriteResult } from '../../driver.ts';
 import type { ServiceWriter } from '../../writer/services.ts';
 import { objectOf } from '../../http/json.ts';
-import type { Outcome } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import { codes, isRefusal, outcome, type ServiceCenterApi } from './api.ts';
 import type { Capabilities } from './capabilities.ts';
 import { equalMaps } from './content.ts';
@@ -47,7 +47,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
   const find = async (
     key: ServiceKey,
     signal: AbortSignal,
-  ): Promise<Outcome<ListedService | undefined>> => {
+  ): Promise<Result<ListedService | undefined>> => {
     // Try the default id first. This is only one call, and cannot find another service by its
     // alias.
     const usual = await api.service(key, defaultServiceId(key), true, signal);
@@ -89,9 +89,9 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
     const body = encodeService(service, alias, stampService(service.properties, originCluster));
     const answer = await api.raw(service, 'POST', '/registry/microservices', body, signal);
     const id = outcome(answer, (value) => String(objectOf(value, 'created').serviceId));
-    if (!id.ok) return failedBy(id.trouble, what);
+    if (!id.ok) return failedBy(id.error, what);
     const made = await api.service(service, id.value, true, signal);
-    if (!made.ok) return failedBy(made.trouble, what);
+    if (!made.ok) return failedBy(made.error, what);
     if (made.value === undefined || !sameKey(made.value, service)) {
       // The server answers 200 with the id of the service that has this alias. It has created
       // nothing (§4).
@@ -143,7 +143,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
   ): Promise<WriteResult<void>> => {
     const what = `replace the schemas of service ${there.name}`;
     const list = await api.instances(there, there.serviceId, signal);
-    if (!list.ok) return failedBy(list.trouble, what);
+    if (!list.ok) return failedBy(list.error, what);
     const copies = list.value ?? [];
     if (copies.some(({ properties }) => readInstanceStamp(properties) === undefined)) {
       return conflict(`${what}: an application has registered in it`);
@@ -170,7 +170,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
     signal: AbortSignal,
   ): Promise<WriteResult<ListedService | undefined>> => {
     const read = await api.service(tenant, serviceId, true, signal);
-    if (!read.ok) return failedBy(read.trouble, `read service ${serviceId}`);
+    if (!read.ok) return failedBy(read.error, `read service ${serviceId}`);
     if (read.value === undefined) return { ok: true, value: undefined };
     if (read.value.serviceId !== serviceId) {
       return notOurs(`asked for service ${serviceId}, ${read.value.serviceId} came`);
@@ -182,7 +182,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
     ensureService: (service, originCluster, signal) =>
       lock.run(serviceKeyText(service), async () => {
         const found = await find(service, signal);
-        if (!found.ok) return failedBy(found.trouble, `look for service ${service.name}`);
+        if (!found.ok) return failedBy(found.error, `look for service ${service.name}`);
         if (found.value === undefined) {
           return create(service, originCluster, service.alias, signal);
         }
@@ -194,7 +194,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
     updateService: (service, originCluster, signal) =>
       lock.run(serviceKeyText(service), async () => {
         const found = await find(service, signal);
-        if (!found.ok) return failedBy(found.trouble, `look for service ${service.name}`);
+        if (!found.ok) return failedBy(found.error, `look for service ${service.name}`);
         const there = found.value;
         if (there === undefined) {
           return failedAs(

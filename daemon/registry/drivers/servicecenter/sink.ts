@@ -137,7 +137,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
       const sent = await send(key, copy, signal, encoded);
       if (!sent.ok || !justRemoved.has(copy.instanceId)) return sent;
       const found = await lookUp(key, copy, signal);
-      if (!found.ok) return failedBy(found.trouble, `read ${copy.instanceId}`);
+      if (!found.ok) return failedBy(found.error, `read ${copy.instanceId}`);
       if (found.value !== undefined) return done;
     }
     return failedAs('server-error', `register ${copy.instanceId}: accepted, but not stored`);
@@ -217,7 +217,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     const byService = Map.groupBy(suspects, ({ serviceId }) => serviceId);
     const trouble = await untilTrouble([...byService], listsParallel, async ([serviceId, refs]) => {
       const list = await api.instances(tenant, serviceId, signal);
-      if (!list.ok) return list.trouble;
+      if (!list.ok) return list.error;
       const there = new Set(list.value?.map(({ instanceId }) => instanceId));
       missing.push(...refs.filter(({ instanceId }) => !there.has(instanceId)));
       return undefined;
@@ -247,7 +247,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
       return renewed.ok ? { ok: true, value: [...gone, ...renewed.value] } : renewed;
     }
     const suspects = outcome(answer, (renewed) => erroredOf(renewed, refs));
-    if (!suspects.ok) return failedBy(suspects.trouble, `renew ${refs.length} leases`);
+    if (!suspects.ok) return failedBy(suspects.error, `renew ${refs.length} leases`);
     for (const { instanceId } of refs) parts.habits.renewed(instanceId);
     if (suspects.value.length === 0) return { ok: true, value: [] };
     return findMissing(tenant, suspects.value, signal);

@@ -241,7 +241,7 @@ export class Scene {
       },
       dump: async () => ({
         ok: false,
-        trouble: { kind: 'refused', status: 403, code: '403001', message: 'no rights' },
+        error: { kind: 'refused', status: 403, code: '403001', message: 'no rights' },
       }),
       raw: async () => ({ kind: 'ok', status: 200, body: undefined, summary: '' }),
     };

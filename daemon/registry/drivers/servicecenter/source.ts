@@ -4,7 +4,7 @@
 import type { Instance } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
 import type { RegistryMemory, RegistryObserver, Span } from '../../driver.ts';
-import { badAnswer, isAway, type Trouble } from '../../result.ts';
+import { badAnswer, isAway, type RegistryError } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
 import { createAudit } from './server-check.ts';
 import { findCapabilities, type Capabilities } from './capabilities.ts';
@@ -74,7 +74,7 @@ export function createReader(
     api,
   );
   /** Why services that the last run exported may be missing although they exist. */
-  let lack: Trouble | undefined;
+  let lack: RegistryError | undefined;
   const readerOf = (tenant: Tenant): TenantReader | undefined =>
     readers.find(({ view }) => sameTenant(view.tenant, tenant));
 
@@ -160,7 +160,7 @@ export function createReader(
         tenants[0] ?? { domain: 'default', project: 'default' },
       );
       if (!found.ok) {
-        failed(found.trouble);
+        failed(found.error);
         return;
       }
       if (capabilities?.version !== found.value.version) {
@@ -177,7 +177,7 @@ export function createReader(
     }
     const listDue = !teller.whole || timetable.isListDue();
     const sweep = sweepCount();
-    let trouble: Trouble | undefined;
+    let trouble: RegistryError | undefined;
     let findMs = 0;
     let costMs: number | undefined;
     let listMs: number | undefined;
@@ -268,7 +268,7 @@ export function createReader(
   /** Reports the changes. The first report waits until all tenants were read completely. */
   const publish = (
     changes: readonly TenantRound['change'][],
-    trouble: Trouble | undefined,
+    trouble: RegistryError | undefined,
   ): void => {
     for (const change of changes) pending.push(change);
     if (!teller.whole && trouble !== undefined) return;
@@ -281,7 +281,7 @@ export function createReader(
     });
   };
 
-  const judge = (trouble?: Trouble): void =>
+  const judge = (trouble?: RegistryError): void =>
     teller.tellCondition({
       trouble,
       nodesDiffer: audit.nodesDiffer,
@@ -296,7 +296,7 @@ export function createReader(
     revisionsForgotten = true;
   };
 
-  const failed = (trouble: Trouble): void => {
+  const failed = (trouble: RegistryError): void => {
     timetable.failed();
     // Another server may answer at this address next time, or its database may be back with older data.
     if (trouble.kind === 'failed' || trouble.status >= 500) interrupted();

@@ -3,7 +3,7 @@
 
 import type { Held } from '../../informer/condition.ts';
 import { instanceKey } from '../../codec/instance-fields.ts';
-import type { Trouble } from '../../result.ts';
+import type { RegistryError } from '../../result.ts';
 import type { Circumstances, Continuity } from '../../informer/trust.ts';
 import { hasKeptNewest } from '../../informer/markers.ts';
 import type { RegistryChange } from '../../driver.ts';
@@ -30,7 +30,7 @@ export interface RoundContext extends Omit<FindContext, 'answered'> {
 export interface TenantRound {
   /** The changes that were not reported during the round. */
   readonly change: Omit<RegistryChange, 'seenAtMs'>;
-  readonly trouble: Trouble | undefined;
+  readonly trouble: RegistryError | undefined;
   /** How long the finds took, including waiting. */
   readonly findMs: number;
   /**
@@ -81,7 +81,7 @@ export interface TenantReader {
   takeDump(cache: Readonly<Record<string, unknown>>): void;
   held(): Held | undefined;
   /** Why a service is missing although it may exist. */
-  readonly lack: Trouble | undefined;
+  readonly lack: RegistryError | undefined;
   readonly emptyFromStart: boolean;
 }
 
@@ -217,9 +217,9 @@ export function createTenantReader(
     view,
     remember: (exported) => services.remember(exported),
     async round(context, listDue) {
-      let trouble: Trouble | undefined;
+      let trouble: RegistryError | undefined;
       let listMs: number | undefined;
-      const list = async (): Promise<Trouble | undefined> => {
+      const list = async (): Promise<RegistryError | undefined> => {
         const listedAtMs = now();
         const listTrouble = await services.list();
         listMs = now() - listedAtMs;

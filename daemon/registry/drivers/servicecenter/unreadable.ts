@@ -1,7 +1,7 @@
 // The services whose tags or schemas cannot be read although the registry lists them. Each is named and tried again,
 // and the rest of the registry is synchronised as usual.
 
-import type { Trouble } from '../../result.ts';
+import type { RegistryError } from '../../result.ts';
 import type { ListedService } from './wire.ts';
 
 /** A server error may pass, so it counts only after this many attempts in a row. */
@@ -17,7 +17,7 @@ interface Failure {
 }
 
 /** Whether a failed call may be due to the service that it names, and not to the registry or our account. */
-export function mayBeOfOneService(trouble: Trouble): boolean {
+export function mayBeOfOneService(trouble: RegistryError): boolean {
   return trouble.kind === 'refused'
     ? [400, 404, 500].includes(trouble.status)
     : trouble.failure.code === 'bad-answer';
@@ -27,7 +27,7 @@ export class UnreadableServices {
   readonly #failures = new Map<string, Failure>();
 
   /** Notes a failed reading. Returns false if the cause may still pass by itself. */
-  failed(listed: ListedService, trouble: Trouble, atMs: number): boolean {
+  failed(listed: ListedService, trouble: RegistryError, atMs: number): boolean {
     const isFinal = trouble.kind === 'refused' && trouble.status === 400;
     const count = isFinal ? attempts : (this.#failures.get(listed.serviceId)?.count ?? 0) + 1;
     const cause =

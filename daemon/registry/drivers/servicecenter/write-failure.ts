@@ -2,7 +2,7 @@
 // Everything else is the same for all registries.
 
 import { failedAs, failedBy as failedByAnswer, type Failed } from '../../http/write-failure.ts';
-import type { Trouble } from '../../result.ts';
+import type { RegistryError } from '../../result.ts';
 import { codes } from './api.ts';
 
 const meanings: Readonly<Record<string, 'quota' | 'service-gone' | 'conflict'>> = {
@@ -14,7 +14,7 @@ const meanings: Readonly<Record<string, 'quota' | 'service-gone' | 'conflict'>> 
 };
 
 /** Returns the failure of a call. Its detail says what was tried. */
-export function failedBy(trouble: Trouble, what: string): Failed {
+export function failedBy(trouble: RegistryError, what: string): Failed {
   const general = failedByAnswer(trouble, what);
   if (trouble.kind === 'failed' || ['too-large', 'rights'].includes(general.failure.code)) {
     return general;
