@@ -10,7 +10,7 @@ import {
   type PageQuery,
   type Question,
   type ServerState,
-} from './dialect.ts';
+} from './read-dialects.ts';
 import type { Call, HttpClient } from './client.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import {
@@ -20,7 +20,7 @@ import {
   type ServiceCount,
   type ServicePlace,
 } from './wire.ts';
-import { writes1, writes3, type Held, type Writes } from './writes.ts';
+import { writes1, writes3, type Held, type Writes } from './write-dialects.ts';
 
 /** Options of a read. */
 type How = Pick<Call, 'signal' | 'address'>;

@@ -5,7 +5,7 @@ import { sleep } from '../../../support/clock.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fenced } from '../../writer/background-writes.fixture.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import { createAddressBook } from './address-book.ts';
+import { createAddressBook } from './registrar.ts';
 import type { NacosApi } from './api.ts';
 import { encodeInstance } from './codec.ts';
 import { createRecentWrites } from './recent-writes.ts';

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { encodeInstance } from './codec.ts';
 import { identityFor } from './service-id.ts';
 import { copyOf, found, limit, never, orders, putAll, refOf, site } from './site.fixture.ts';
-import { usualLagMs } from './whole-cluster.ts';
-import { encodeRegistration } from './writes.ts';
+import { usualLagMs } from './cluster-reader.ts';
+import { encodeRegistration } from './write-dialects.ts';
 
 const many = Array.from({ length: 8 }, (_each, index) => copyOf(index + 1));
 

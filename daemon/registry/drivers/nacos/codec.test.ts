@@ -23,7 +23,7 @@ import { fieldTable, instanceRows, serviceRows } from './field-table.ts';
 import { contentKeys, lengthOf } from './metadata-keys.ts';
 import { identityFor, identityOf, nameProblem, parseServiceId, serviceIdOf } from './service-id.ts';
 import { decodeInstances, type NacosInstance } from './wire.ts';
-import { encodeRegistration } from './writes.ts';
+import { encodeRegistration } from './write-dialects.ts';
 
 const word = fc.string({ unit: 'grapheme', maxLength: 8 });
 const awkwardKey = fc.constantFrom(

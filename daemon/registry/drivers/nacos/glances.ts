@@ -8,7 +8,7 @@ import type { Random } from '../../../support/random.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { createRoundLoop } from '../../informer/poll-loop.ts';
 import type { NacosSettings } from './options.ts';
-import type { WholeCluster } from './whole-cluster.ts';
+import type { WholeCluster } from './cluster-reader.ts';
 import { placeText, type NacosInstance, type ServiceCount, type ServicePlace } from './wire.ts';
 
 /** Shortest time between two counts. With a higher value, new services are found later. */

@@ -9,7 +9,7 @@ import {
   type OptionValues,
   type BuiltInEnvironment,
 } from '../../plugin/definition.ts';
-import { createAddressBook } from './address-book.ts';
+import { createAddressBook } from './registrar.ts';
 import { createApi } from './api.ts';
 import { encodeInstance, normaliseInstance } from './codec.ts';
 import * as fieldRows from './field-table.ts';
@@ -19,7 +19,7 @@ import { createLeftBehind, type LeftBehind } from './left-behind.ts';
 import { contentKeys } from './metadata-keys.ts';
 import { Mirror } from './mirror.ts';
 import { nacos, nacosSettings } from './options.ts';
-import { createPushFeed } from './push/push-feed.ts';
+import { createPushFeed } from './push/subscriptions.ts';
 import { createReader, type Reader } from './source.ts';
 import { createRecentWrites } from './recent-writes.ts';
 import { identityFor } from './service-id.ts';

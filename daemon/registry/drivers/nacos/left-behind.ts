@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../../support/clock.ts';
 import { isWrittenAfter } from '../../writer/ownership.ts';
-import type { AddressBook } from './address-book.ts';
+import type { AddressBook } from './registrar.ts';
 import { keyOf, stampIn } from './codec.ts';
 import type { NacosInstance, ServicePlace } from './wire.ts';
 

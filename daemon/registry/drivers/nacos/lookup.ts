@@ -13,7 +13,7 @@ import type { NacosApi } from './api.ts';
 import { idOf } from './codec.ts';
 import { withoutShadowed, type Entry } from './mirror.ts';
 import type { NacosAddress } from './options.ts';
-import { usualLagMs } from './whole-cluster.ts';
+import { usualLagMs } from './cluster-reader.ts';
 import type { NacosInstance, ServicePlace } from './wire.ts';
 
 /** Services that are looked up in parallel. */

@@ -7,7 +7,7 @@ import { createImpliedServices, type ServiceWriter } from '../../writer/services
 import type { KeyedLock } from '../../../support/keyed-lock.ts';
 import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
 import { done, failedAs, failedBy, type Failed } from '../../http/write-failure.ts';
-import type { AddressBook } from './address-book.ts';
+import type { AddressBook } from './registrar.ts';
 import { idOf, isCopy, withContent } from './codec.ts';
 import { lockOf } from './sink.ts';
 import type { Mirror } from './mirror.ts';

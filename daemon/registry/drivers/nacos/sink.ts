@@ -1,5 +1,5 @@
 // The calls that write copies of instances. registry/writer/instances.ts decides whether a copy may be
-// written, and address-book.ts at which address.
+// written, and registrar.ts at which address.
 
 import { createCopyWriter, refusalOfHostName, type CopyWriter } from '../../writer/instances.ts';
 import { eachLimited } from '../../each-limited.ts';
@@ -8,7 +8,7 @@ import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
 import type { RegistryError } from '../../result.ts';
 import { failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
 import type { InstanceRef } from '../../driver.ts';
-import { isMarked, type AddressBook } from './address-book.ts';
+import { isMarked, type AddressBook } from './registrar.ts';
 import type { NacosApi } from './api.ts';
 import {
   decodeInstance,

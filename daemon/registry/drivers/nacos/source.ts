@@ -15,8 +15,8 @@ import { createGlances, mostWorkMs } from './glances.ts';
 import type { Entry, Mirror } from './mirror.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import { createSecondLook } from './lookup.ts';
-import type { PushFeed } from './push/push-feed.ts';
-import { WholeCluster } from './whole-cluster.ts';
+import type { PushFeed } from './push/subscriptions.ts';
+import { WholeCluster } from './cluster-reader.ts';
 import type { NacosInstance, ServicePlace } from './wire.ts';
 
 /**

@@ -7,7 +7,7 @@ import type { Keeper } from './owner.ts';
 import type { Projector } from './projection.ts';
 import type { Store } from './store.ts';
 import type { Tree } from './tree.ts';
-import type { View } from './view.ts';
+import type { View } from './node-index.ts';
 
 export interface Parts {
   readonly tree: Tree<Content>;

@@ -3,7 +3,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../../support/logger.ts';
 import { createContents } from './content.ts';
-import { Memory } from './memory.fixture.ts';
+import { Memory } from './fake-server.fixture.ts';
 import { createRefusals } from './denied-paths.ts';
 import {
   orderApi,

@@ -4,8 +4,8 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../../model/service.ts';
 import { fenced } from '../../writer/background-writes.fixture.ts';
 import { instanceKey } from '../../codec/instance-fields.ts';
-import { Memory } from './memory.fixture.ts';
-import { createRegistrations } from './registrations.ts';
+import { Memory } from './fake-server.fixture.ts';
+import { createRegistrations } from './creation-ids.ts';
 import {
   dubboInstance,
   never,

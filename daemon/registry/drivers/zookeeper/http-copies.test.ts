@@ -1,7 +1,7 @@
 // Tests where copies are written for consumers of Spring Cloud and java-chassis.
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { Memory } from './memory.fixture.ts';
+import { Memory } from './fake-server.fixture.ts';
 import {
   chassisInstance,
   dubboInstance,

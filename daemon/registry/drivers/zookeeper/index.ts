@@ -23,11 +23,11 @@ import { createKeeper } from './owner.ts';
 import { zookeeper, zookeeperSettings } from './options.ts';
 import { createProjector } from './projection.ts';
 import { createRefusals } from './denied-paths.ts';
-import { createRegistrations } from './registrations.ts';
-import { createServiceWriter } from './service-writer.ts';
+import { createRegistrations } from './creation-ids.ts';
+import { createServiceWriter } from './services.ts';
 import { createStore } from './store.ts';
 import { Tree } from './tree.ts';
-import { View } from './view.ts';
+import { View } from './node-index.ts';
 
 /**
  * Interval of the rounds between changes. Watches report changes at once, so such a round only

@@ -12,7 +12,7 @@ import { writeSpring } from './layouts/spring-cloud.ts';
 import { copyName } from './records.ts';
 import { isNodeName } from './service-id.ts';
 import { join, parentOf, type Tree } from './tree.ts';
-import type { View } from './view.ts';
+import type { View } from './node-index.ts';
 
 /** The names for `registry.options.layouts`. */
 export const layoutNames = ['spring-cloud', 'java-chassis', 'dubbo'] as const;

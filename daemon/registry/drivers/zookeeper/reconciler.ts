@@ -16,7 +16,7 @@ import { isOutdated, isRefused } from './failures.ts';
 import type { Parts } from './context.ts';
 import type { Projected } from './projection.ts';
 import { nodeName } from './records.ts';
-import { dataOf, servicePath } from './service-writer.ts';
+import { dataOf, servicePath } from './services.ts';
 
 /** The checks may use a tenth of the time. */
 const restFactor = 10;

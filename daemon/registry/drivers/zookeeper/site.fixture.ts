@@ -11,12 +11,12 @@ import { createContents, type Content } from './content.ts';
 import { createCopyWriter } from './sink.ts';
 import { failureOf } from './failures.ts';
 import { createKeeper } from './owner.ts';
-import type { Memory } from './memory.fixture.ts';
+import type { Memory } from './fake-server.fixture.ts';
 import { createProjector, type LayoutName } from './projection.ts';
-import { createServiceWriter } from './service-writer.ts';
+import { createServiceWriter } from './services.ts';
 import { createStore } from './store.ts';
 import { Tree } from './tree.ts';
-import { View } from './view.ts';
+import { View } from './node-index.ts';
 
 export const never = new AbortController().signal;
 export const roots = {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Write } from './client/protocol.ts';
-import { Memory } from './memory.fixture.ts';
+import { Memory } from './fake-server.fixture.ts';
 import { createStore } from './store.ts';
 
 it('creates nothing that other users need and could not read', async () => {

@@ -1,7 +1,7 @@
 // Tests how the nodes of applications are found, on old and new servers.
 
 import { beforeEach, expect, it } from 'vitest';
-import { Memory } from './memory.fixture.ts';
+import { Memory } from './fake-server.fixture.ts';
 import { never, plain, providers, springInstance, syncerAt, url } from './site.fixture.ts';
 
 let memory: Memory;

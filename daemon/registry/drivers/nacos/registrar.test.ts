@@ -5,7 +5,7 @@ import { serviceFrom } from '../../codec/service-content.ts';
 import { encodeInstance } from './codec.ts';
 import { identityFor } from './service-id.ts';
 import { copyOf, limit, never, orders, putAll, refOf, site } from './site.fixture.ts';
-import { encodeRegistration } from './writes.ts';
+import { encodeRegistration } from './write-dialects.ts';
 
 describe('an application at the address of a copy', () => {
   it('makes the copy stand aside until it leaves, if it registered over gRPC', async () => {

@@ -31,7 +31,7 @@ import type { Mirror } from './mirror.ts';
 import type { RecentWrites } from './recent-writes.ts';
 import { createServiceLists } from './service-lists.ts';
 import type { NacosInstance, ServicePlace } from './wire.ts';
-import type { Held } from './writes.ts';
+import type { Held } from './write-dialects.ts';
 
 /** A copy to be written. */
 interface Settlement {

@@ -1,5 +1,5 @@
 // The read calls of Nacos 3.x and 2.x, each with a decoder for its answer (nacos.md). The writes
-// are in writes.ts.
+// are in write-dialects.ts.
 
 import { objectOf } from '../../http/json.ts';
 import type { Call } from './client.ts';

@@ -12,7 +12,7 @@ import { trustSystemAuthorities } from '../../../../support/system-ca.ts';
 import { eachLimited } from '../../../each-limited.ts';
 import type { NacosAddress, NacosSettings } from '../options.ts';
 import { placeText, type ServicePlace } from '../wire.ts';
-import { openLink, type Link } from './link.ts';
+import { openLink, type Link } from './connection.ts';
 
 /**
  * Parallel subscription requests. With a higher value, many services are covered sooner after a

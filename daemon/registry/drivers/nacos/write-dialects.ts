@@ -2,7 +2,7 @@
 // its lease and informs the others, so every call has to reach it (README.md, "Clusters").
 
 import { AnswerError, objectOf } from '../../http/json.ts';
-import type { Question } from './dialect.ts';
+import type { Question } from './read-dialects.ts';
 import type { Call } from './client.ts';
 import { decodeData, type Address, type NacosInstance, type ServicePlace } from './wire.ts';
 

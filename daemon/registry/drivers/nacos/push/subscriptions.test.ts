@@ -10,7 +10,7 @@ import { nacosSettings } from '../options.ts';
 import type { ServicePlace } from '../wire.ts';
 import { good, pushOf, startFakeNacos, type FakeNacos } from './fake-nacos.fixture.ts';
 import type { Message } from './envelope.ts';
-import { createPushFeed, type PushFeed } from './push-feed.ts';
+import { createPushFeed, type PushFeed } from './subscriptions.ts';
 
 const limit = { timeout: 20_000 };
 const orders: ServicePlace = { project: 'default', group: 'DEFAULT_GROUP', name: 'orders' };

@@ -7,7 +7,7 @@ import { instanceKey } from '../../codec/instance-fields.ts';
 import type { ZooKeeperClient } from './client/client.ts';
 import type { Node } from './content.ts';
 import { isRefused } from './failures.ts';
-import type { View } from './view.ts';
+import type { View } from './node-index.ts';
 
 /** Nodes to read after each round. A higher value delays the next round more. */
 const perRound = 500;

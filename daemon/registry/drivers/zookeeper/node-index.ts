@@ -35,7 +35,7 @@ export class View {
    * again.
    */
   readonly #created = new WeakMap<Instance, bigint>();
-  /** Natives of which only the names were read, so that this is unknown (registrations.ts). */
+  /** Natives of which only the names were read, so that this is unknown (creation-ids.ts). */
   readonly undated = new Set<Node>();
   #snapshot: { readonly at: number; readonly content: Snapshot } | undefined;
   readonly #tree: () => Pick<Tree<Content>, 'get' | 'children' | 'changes'>;
