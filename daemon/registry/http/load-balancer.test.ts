@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { askAllBehind, readConnections } from './load-balancer.ts';
 import { badAnswer, type Result } from '../result.ts';
 
-const failure = { ok: false, trouble: badAnswer('cut off') } as const;
+const failure = { ok: false, error: badAnswer('cut off') } as const;
 
 /** Searches for `true`. `answer` gets the number of the call. */
 async function search(answer: (call: number) => boolean | undefined) {

@@ -5,7 +5,11 @@
 import type { Instance, Service } from '../../../daemon/model/service.ts';
 import type { InstanceRef, ServiceRef } from '../../../daemon/registry/driver.ts';
 import { createApi, type NacosApi } from '../../../daemon/registry/drivers/nacos/api.ts';
-import { encodeInstance, idOf, sameRegistration } from '../../../daemon/registry/drivers/nacos/codec.ts';
+import {
+  encodeInstance,
+  idOf,
+  sameRegistration,
+} from '../../../daemon/registry/drivers/nacos/codec.ts';
 import { createHttpClient } from '../../../daemon/registry/drivers/nacos/client.ts';
 import { nacosSettings } from '../../../daemon/registry/drivers/nacos/options.ts';
 import {
@@ -56,8 +60,8 @@ export function nacosNative(
   const said = new Map<string, { instance: Instance; service: Service | undefined }>();
   const services = new Map<string, Service>();
 
-  const good = <T>(result: { ok: true; value: T } | { ok: false; trouble: unknown }): T => {
-    if (!result.ok) throw new Error(JSON.stringify(result.trouble));
+  const good = <T>(result: { ok: true; value: T } | { ok: false; error: unknown }): T => {
+    if (!result.ok) throw new Error(JSON.stringify(result.error));
     return result.value;
   };
   const identityIn = ({ serviceId }: Pick<ServiceRef, 'serviceId'>) => {

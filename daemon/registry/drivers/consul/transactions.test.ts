@@ -54,7 +54,7 @@ describe('transactions', () => {
           const message = `Transaction contains too many operations (${operations.length} > 64)`;
           return Promise.resolve(
             operations.length > 64
-              ? { ok: false, trouble: { kind: 'refused', status: 413, code: '', message } }
+              ? { ok: false, error: { kind: 'refused', status: 413, code: '', message } }
               : { ok: true, value: { done: true, found: new Map() } },
           );
         },

@@ -19,7 +19,7 @@ const entryOf = (instanceId: string, more = {}) =>
 it('notices that an instance is gone, although Spring Security refuses calls with its id', async () => {
   const trouble = { kind: 'refused', status: 400, code: '', message: '' } as const;
   const look = lookWith({
-    instance: () => Promise.resolve({ ok: false, trouble }),
+    instance: () => Promise.resolve({ ok: false, error: trouble }),
     application: () => Promise.resolve({ ok: true, value: [] }),
   });
   const entry = entryOf('%COMPUTERNAME%:orders:8080');

@@ -247,11 +247,11 @@ function createTongue<W>(versions: readonly [W, W]): Tongue<W> {
   };
 }
 
-function noneHere(trouble: RegistryError): { readonly ok: false; readonly trouble: RegistryError } {
+function noneHere(trouble: RegistryError): { readonly ok: false; readonly error: RegistryError } {
   const message =
     'no Nacos answers here; give the address of the server, not of its console (8848 and 8080 as a rule), ' +
     'with its context path';
-  return { ok: false, trouble: trouble.kind === 'refused' ? { ...trouble, message } : trouble };
+  return { ok: false, error: trouble.kind === 'refused' ? { ...trouble, message } : trouble };
 }
 
 /**

@@ -50,7 +50,7 @@ it('knows that a service is gone, if the list does not contain it either', async
 it('concludes nothing if the list contains the service', async () => {
   const { api } = strictServer(true);
   expect(await api.service(tenant, 'there', true)).toMatchObject({
-    trouble: { kind: 'refused', status: 500 },
+    error: { kind: 'refused', status: 500 },
   });
 });
 

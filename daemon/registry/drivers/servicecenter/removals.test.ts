@@ -72,7 +72,7 @@ class Scene {
   /** Returns the calls for second readings, which bypass the cache. */
   #api(): ServiceCenterApi {
     const failure = { code: 'timeout', interrupts: false, sent: true, detail: 'late' } as const;
-    const trouble = { ok: false, trouble: { kind: 'failed', failure } } as const;
+    const trouble = { ok: false, error: { kind: 'failed', failure } } as const;
     const instances = async () =>
       this.answers
         ? {
