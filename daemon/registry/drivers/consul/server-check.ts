@@ -4,7 +4,7 @@
 import type { Clock } from '../../../support/clock.ts';
 import { isAway, type RegistryError } from '../../result.ts';
 import type { ConsulApi } from './api.ts';
-import { createOneCluster } from './one-cluster.ts';
+import { createOneCluster } from './cluster-check.ts';
 import type { ConsulSettings } from './options.ts';
 
 export interface Audit {

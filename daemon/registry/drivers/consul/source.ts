@@ -13,7 +13,7 @@ import { createBlockingWatch } from './blocking-watch.ts';
 import { ChangeFinder, ownService } from './change-finder.ts';
 import type { Entry, Mirror } from './mirror.ts';
 import type { ConsulSettings } from './options.ts';
-import { SameData } from './same-data.ts';
+import { SameData } from './continuity-check.ts';
 import { createSuspects, type Suspects } from './change-detector.ts';
 import { isPlain } from './wire.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { SameData } from './same-data.ts';
+import { SameData } from './continuity-check.ts';
 import type { ConsulInstance } from './wire.ts';
 
 const servers = [{ registered: 'server@5' } as ConsulInstance];

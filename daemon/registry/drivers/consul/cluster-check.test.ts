@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createOneCluster } from './one-cluster.ts';
+import { createOneCluster } from './cluster-check.ts';
 import { badAnswer, type Result } from '../../result.ts';
 
 /** The servers by address. An address that does not answer is missing. */
