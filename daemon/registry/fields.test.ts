@@ -60,7 +60,7 @@ const through: Readonly<Record<KindName, (instance: Instance, key: ServiceKey) =
     const place = { namespace: 'apps', name: 'orders' };
     const stand = { address: '10.0.0.1', ports: [], reserve: false };
     const slice = kubernetes.encodeSlice({ place, key }, instance, undefined, stand, 'north');
-    const told = kubernetes.toldBy(sliceShape.parse(slice));
+    const told = kubernetes.decodeSlice(sliceShape.parse(slice));
     if (told === undefined) throw new Error('it tells no instance');
     return told.instance;
   },

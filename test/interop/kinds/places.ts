@@ -3,7 +3,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { usualAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
+import { defaultAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
 import { javaMissing } from '../../support/java-process.ts';
 import { pathFrom } from '../../support/missing.ts';
 import { serviceCenterBinary } from '../../support/servicecenter.ts';
@@ -101,7 +101,7 @@ async function kubernetesPlace(): Promise<Place> {
   const kubeconfig = join(folder, 'config');
   await writeFile(kubeconfig, kubeconfigOf(server.port, 'default'));
   return {
-    address: usualAddress,
+    address: defaultAddress,
     flags: ['--sc-plugin', 'kubernetes'],
     env: { KUBECONFIG: kubeconfig },
     application: (name) => atKubernetes(server, name),

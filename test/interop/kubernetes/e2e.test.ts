@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { usualAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
+import { defaultAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
 import { startApplications, type Applications } from '../../support/application.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { skipNote } from '../../support/missing.ts';
@@ -66,7 +66,7 @@ describe.skipIf(missing !== '')(`a Kubernetes site and a ServiceCenter site${mis
     south = await startDaemon({ cluster: 'south', registries: [center.url] });
     north = await startDaemon({
       cluster: 'north',
-      registries: [usualAddress],
+      registries: [defaultAddress],
       join: [south.gossip],
       flags: ['--sc-plugin', 'kubernetes'],
       env: { KUBECONFIG: kubeconfig },

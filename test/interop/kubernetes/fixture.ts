@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { createDriver } from '../../../daemon/registry/drivers.ts';
-import { usualAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
+import { defaultAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';
@@ -85,7 +85,7 @@ export async function kubernetesFixture(): Promise<RegistryFixture> {
       createDriver(
         'kubernetes',
         {
-          registry: { addresses: [usualAddress], cluster: 'north', pollMinMs: 100 },
+          registry: { addresses: [defaultAddress], cluster: 'north', pollMinMs: 100 },
           options: options(wish),
         },
         { clock: systemClock, random: systemRandom, logger: silentLogger },

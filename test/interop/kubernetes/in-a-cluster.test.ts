@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { usualAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
+import { defaultAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
 import { startApplications, type Applications } from '../../support/application.ts';
 import { startDaemon } from '../../support/daemon.ts';
 import { freePort } from '../../support/free-port.ts';
@@ -126,7 +126,7 @@ describe.skipIf(skipped !== '')(`a pod${skipped}`, () => {
     undo.push(() => south.stop());
     const north = await startDaemon({
       cluster: 'north',
-      registries: [usualAddress],
+      registries: [defaultAddress],
       join: [south.gossip],
       flags: ['--sc-plugin', 'kubernetes'],
       env: { KUBECONFIG: kubeconfig },

@@ -3,8 +3,12 @@
 // controller would.
 
 import { contentTextOf } from '../../../daemon/registry/codec/service-content.ts';
-import { encodeSlice, prefixed, sliceNameOf } from '../../../daemon/registry/drivers/kubernetes/codec.ts';
-import { standingOf } from '../../../daemon/registry/drivers/kubernetes/ports.ts';
+import {
+  encodeSlice,
+  prefixed,
+  sliceNameOf,
+} from '../../../daemon/registry/drivers/kubernetes/codec.ts';
+import { hostAndPortsOf } from '../../../daemon/registry/drivers/kubernetes/ports.ts';
 import {
   asObjectName,
   identityAnnotations,
@@ -66,7 +70,7 @@ export function kubernetesNative(server: ApiServer, namespace: string): Kubernet
 
   const write = async (ref: InstanceRef, instance: Instance): Promise<void> => {
     const identity = identityIn(ref.serviceId);
-    const { host, ports } = standingOf(instance.endpoints);
+    const { host, ports } = hostAndPortsOf(instance.endpoints);
     const stand = { address: host, ports, reserve: false };
     const body = encodeSlice(identity, instance, undefined, stand, undefined);
     // Create the slice again if it has expired or was lost.

@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { usualAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
+import { defaultAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
 import type { RegistryContent } from '../../support/checker/read-registry.ts';
 import { layLine } from '../eureka/cut-line.ts';
 import type { Applications, NativeWish } from '../kinds/kind-of-site.ts';
@@ -40,7 +40,7 @@ export async function kubernetesServer(): Promise<SoakSite> {
   const { close, ...applications } = applicationsAt(server);
   return {
     kind: 'kubernetes',
-    addresses: [usualAddress],
+    addresses: [defaultAddress],
     flags: ['--sc-plugin', 'kubernetes'],
     env: { KUBECONFIG: kubeconfig },
     applications,

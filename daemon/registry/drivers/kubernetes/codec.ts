@@ -33,7 +33,7 @@ import {
 const shape = instanceShape.omit({ serviceId: true, version: true });
 
 /** An instance that is described completely, and its service. */
-export interface Told {
+export interface DecodedSlice {
   readonly identity: Identity;
   readonly instance: Instance;
   /** The content of its service that it carries (`service-content.ts`). */
@@ -42,13 +42,13 @@ export interface Told {
   readonly from: string | undefined;
 }
 
-const decoded = new WeakMap<SliceObject, { readonly told: Told | undefined }>();
+const decoded = new WeakMap<SliceObject, { readonly told: DecodedSlice | undefined }>();
 
 /**
  * Returns the instance that a slice describes completely, or `undefined` if it is an ordinary
  * slice.
  */
-export function toldBy(slice: SliceObject): Told | undefined {
+export function decodeSlice(slice: SliceObject): DecodedSlice | undefined {
   let known = decoded.get(slice);
   if (known === undefined) {
     known = { told: readTold(slice) };
@@ -57,7 +57,7 @@ export function toldBy(slice: SliceObject): Told | undefined {
   return known.told;
 }
 
-function readTold({ metadata }: SliceObject): Told | undefined {
+function readTold({ metadata }: SliceObject): DecodedSlice | undefined {
   const { annotations, labels, namespace } = metadata;
   const text = annotations.instance;
   const name = labels[serviceLabel];

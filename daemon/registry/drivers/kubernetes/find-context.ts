@@ -19,7 +19,7 @@ import {
  * The address of the API server for every pod. If no other address is configured, the kubeconfig or
  * the pod determines the real one.
  */
-export const usualAddress = 'https://kubernetes.default.svc';
+export const defaultAddress = 'https://kubernetes.default.svc';
 /** The folder with the service account of a pod. */
 const account = '/var/run/secrets/kubernetes.io/serviceaccount';
 const podSource = 'the service account of this pod';
@@ -49,8 +49,8 @@ function foundContext(
   try {
     if (file !== undefined) return readKubeconfig([file], context);
     const files = usualKubeconfigs().filter((each) => existsSync(each));
-    const [address = usualAddress] = registry.addresses;
-    if (address !== usualAddress) {
+    const [address = defaultAddress] = registry.addresses;
+    if (address !== defaultAddress) {
       const given = atAddress(address, registry);
       const isOpen = given.token === undefined && given.cert === undefined;
       return (isOpen ? contextOf(given.server, files, context) : undefined) ?? given;

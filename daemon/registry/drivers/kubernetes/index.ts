@@ -8,7 +8,7 @@ import { detailOf } from '../../http/write-failure.ts';
 import type { OptionValues, PluginDriver, BuiltInEnvironment } from '../../plugin/definition.ts';
 import { leaseSecondsOf } from '../../../model/service.ts';
 import { createClient } from './client.ts';
-import { toldBy } from './codec.ts';
+import { decodeSlice } from './codec.ts';
 import { createHostAddresses } from './host-address.ts';
 import { createInstanceWriter } from './sink.ts';
 import { createLogins } from './login.ts';
@@ -68,7 +68,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     *copies() {
       for (const [, { slices }] of reader.view.groups()) {
         for (const slice of slices.values()) {
-          const told = toldBy(slice);
+          const told = decodeSlice(slice);
           if (told?.from === undefined || !settings.isOwn(slice)) continue;
           const { serviceId, instanceId } = told.instance;
           yield { serviceId, instanceId, leaseMs: leaseSecondsOf(told.instance) * 1_000, slice };

@@ -10,7 +10,7 @@ import { failedAs, failedBy, type Failed } from '../../http/write-failure.ts';
 import type { WriteResult } from '../../driver.ts';
 import type { BuiltInEnvironment } from '../../plugin/definition.ts';
 import type { Client } from './client.ts';
-import { isOurs, prefixed, toldBy } from './codec.ts';
+import { isOurs, prefixed, decodeSlice } from './codec.ts';
 import {
   manager,
   owner,
@@ -151,7 +151,7 @@ export function createStands(
       }
     }
     const ports = copies.reduce<readonly NamedPort[]>((joined, slice) => {
-      const copy = toldBy(slice)?.instance;
+      const copy = decodeSlice(slice)?.instance;
       return copy === undefined ? joined : joinPorts(joined, servicePortsOf(copy));
     }, service?.spec.ports ?? []);
     const settled =

@@ -2,7 +2,7 @@
 
 import { ownersWaitMs, requestTimeoutMs } from '../../default-options.ts';
 import { readSettings, type KindDescription } from '../../settings.ts';
-import { usualAddress } from './find-context.ts';
+import { defaultAddress } from './find-context.ts';
 import { settingsFrom, type Settings } from './settings.ts';
 import { addressWays } from './outside-address.ts';
 
@@ -11,7 +11,7 @@ export const kubernetes = {
   title: { en: 'Kubernetes' },
   // The address for every pod. If no other address is given, the kubeconfig determines the real
   // one.
-  address: { usual: usualAddress, path: true },
+  address: { usual: defaultAddress, path: true },
   login: ['token', 'token-file'],
   options: {
     kubeconfig: {

@@ -13,7 +13,7 @@ import type {
   SliceEndpoint,
   SliceObject,
 } from './wire.ts';
-import { portsProperty, standingOf } from './ports.ts';
+import { portsProperty, hostAndPortsOf } from './ports.ts';
 
 /**
  * `auto` uses whatever the Service has for callers outside. Pods are only called if that is
@@ -219,7 +219,7 @@ function instance(
     .sort((left, right) => order(left) - order(right));
   const endpoints = sorted.map((text) => endpointOf(text, secured === 'true'));
   // A copy in another cluster then has the port numbers that callers know.
-  const numbers = standingOf(endpoints).ports.flatMap(({ name, port }) => {
+  const numbers = hostAndPortsOf(endpoints).ports.flatMap(({ name, port }) => {
     const own = sorted.find((text) => text.port === port)?.own?.port;
     return own === undefined ? [] : [`${name}=${own}`];
   });

@@ -31,7 +31,7 @@ const usual: Readonly<Record<string, number>> = { http: 80, https: 443 };
  * Returns the host of an instance, and its ports by name. Endpoints of any other host than the
  * first are ignored.
  */
-export function standingOf(endpoints: readonly string[]): Standing {
+export function hostAndPortsOf(endpoints: readonly string[]): Standing {
   const all = endpoints.flatMap((endpoint) => endpointPartsOf(endpoint) ?? []);
   const host = all[0]?.host;
   const ports: NamedPort[] = [];
@@ -63,7 +63,7 @@ export function servicePortsOf(
       return [name, Number(digits)];
     }),
   );
-  return standingOf(copy.endpoints).ports.map(({ name, port }) => {
+  return hostAndPortsOf(copy.endpoints).ports.map(({ name, port }) => {
     const number = said.get(name) ?? usual[name] ?? port;
     return { name, port: number >= 1 && number <= 65_535 ? number : port };
   });
@@ -97,7 +97,7 @@ export function portsFor(
   service: readonly ServicePort[],
   copy: Pick<Instance, 'endpoints' | 'properties'>,
 ): readonly NamedPort[] {
-  const { ports } = standingOf(copy.endpoints);
+  const { ports } = hostAndPortsOf(copy.endpoints);
   const wanted = service.filter(({ protocol }) => protocol === 'TCP');
   const numbers = servicePortsOf(copy);
   const isFromKubernetes = copy.properties[portsProperty] !== undefined;

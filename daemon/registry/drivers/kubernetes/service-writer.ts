@@ -8,7 +8,7 @@ import type { KeyedLock } from '../../../support/keyed-lock.ts';
 import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
 import { done, failedAs, failedBy, type Failed } from '../../http/write-failure.ts';
 import type { Client } from './client.ts';
-import { isOurs, takesCopies, toldBy } from './codec.ts';
+import { isOurs, takesCopies, decodeSlice } from './codec.ts';
 import type { InstanceWriter } from './sink.ts';
 import { placeText, serviceShape, sliceShape } from './wire.ts';
 import type { Reader } from './source.ts';
@@ -103,7 +103,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
       }
       const { items } = slices.value as { readonly items?: readonly unknown[] | null };
       const found: Found[] = (items ?? []).flatMap((item) => {
-        const told = toldBy(sliceShape.parse(item));
+        const told = decodeSlice(sliceShape.parse(item));
         return told?.instance.serviceId === serviceId ? [told] : [];
       });
       if (object.ok) {

@@ -19,10 +19,17 @@ import type { Result } from '../../result.ts';
 import { done, failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
 import type { Client } from './client.ts';
-import { encodeSlice, isOurs, saysTheSame, sliceNameOf, toldBy, type SliceBody } from './codec.ts';
+import {
+  encodeSlice,
+  isOurs,
+  saysTheSame,
+  sliceNameOf,
+  decodeSlice,
+  type SliceBody,
+} from './codec.ts';
 import type { HostAddresses } from './host-address.ts';
 import { placeText, serviceShape, sliceShape, type SliceObject } from './wire.ts';
-import { isCallable, portsFor, servicePortsOf, standingOf } from './ports.ts';
+import { isCallable, portsFor, servicePortsOf, hostAndPortsOf } from './ports.ts';
 import type { Reader } from './source.ts';
 import { parseServiceId, type Identity } from './service-id.ts';
 import type { Settings } from './settings.ts';
@@ -86,7 +93,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
     copy: Instance,
     signal: AbortSignal,
   ): Promise<WriteResult<SliceBody>> => {
-    const standing = standingOf(copy.endpoints);
+    const standing = hostAndPortsOf(copy.endpoints);
     const service = await stands.at(identity, servicePortsOf(copy), signal);
     if (!service.ok) return service;
     const address = await hosts.of(standing.host, service.value.spec.ipFamilies[0]);
@@ -188,13 +195,13 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
 
   /** Adapts a copy of this site to its Service, or to the current address of its host. */
   const restand = async (slice: SliceObject): Promise<void> => {
-    const told = toldBy(slice);
+    const told = decodeSlice(slice);
     if (told === undefined) return;
     const { identity, instance } = told;
     await lock.run(instanceKey(instance), async () => {
       // Read the copy again, because the engine may have changed or removed it during the wait.
       const now = known(identity, instance.instanceId);
-      const copy = now && toldBy(now);
+      const copy = now && decodeSlice(now);
       if (now === undefined || copy?.from === undefined || !settings.isOwn(now)) return;
       await parts.background.run(
         ({ signal }) => writeOver(identity, copy.instance, now, signal),
@@ -224,7 +231,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
       const instance =
         slice === undefined
           ? reader.view.instance(ref.serviceId, instanceId)
-          : toldBy(slice)?.instance;
+          : decodeSlice(slice)?.instance;
       if (slice === undefined && instance === undefined) return { ok: true, value: undefined };
       // A slice that does not describe an instance belongs to somebody else, so it has no stamp.
       const stamp = readInstanceStamp(instance?.properties ?? {});
@@ -257,7 +264,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
       const missing = refs.filter((ref) => {
         const identity = parseServiceId(ref.serviceId);
         const slice = identity && known(identity, ref.instanceId);
-        const told = slice && toldBy(slice);
+        const told = slice && decodeSlice(slice);
         if (identity === undefined || slice === undefined || told === undefined) return true;
         sweeper.kept(ref, leaseSecondsOf(told.instance) * 1_000);
         follow(identity, told.instance, slice).catch(() => undefined);
@@ -271,13 +278,13 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
       if (!own.ok) return own;
       return own.value === undefined
         ? nativeAt(identity, ref, signal)
-        : { ok: true, value: toldBy(own.value)?.instance };
+        : { ok: true, value: decodeSlice(own.value)?.instance };
     },
   });
 
   /** Updates a copy if the address of its host has changed. */
   const follow = async ({ place }: Identity, copy: Instance, slice: SliceObject): Promise<void> => {
-    const { host } = standingOf(copy.endpoints);
+    const { host } = hostAndPortsOf(copy.endpoints);
     const there = slice.endpoints[0]?.addresses[0];
     if (host === there) return;
     const service = reader.view.group(placeText(place))?.service;

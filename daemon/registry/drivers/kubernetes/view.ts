@@ -4,7 +4,7 @@
 import type { Instance, Service, ServiceKey } from '../../../model/service.ts';
 import { serviceFrom } from '../../codec/service-content.ts';
 import type { Snapshot } from '../../informer/snapshot-feed.ts';
-import { isOurs, nativeService, takesCopies, toldBy, type Told } from './codec.ts';
+import { isOurs, nativeService, takesCopies, decodeSlice, type DecodedSlice } from './codec.ts';
 import { serviceLabel, type ServiceObject, type SliceObject } from './wire.ts';
 import { outsideInstances, type Surroundings } from './outside-address.ts';
 import { familyOf, identityOf, type Place } from './service-id.ts';
@@ -158,10 +158,10 @@ export class View {
 export function makeGroup({ service, slices }: Group, parts: ViewParts): Made {
   const services = new Map<string, Service>();
   const instances: Instance[] = [];
-  const speakers = new Map<string, Told>();
+  const speakers = new Map<string, DecodedSlice>();
   const plain: SliceObject[] = [];
   for (const slice of slices.values()) {
-    const told = toldBy(slice);
+    const told = decodeSlice(slice);
     if (told === undefined) {
       plain.push(slice);
       continue;
@@ -195,7 +195,7 @@ export function makeGroup({ service, slices }: Group, parts: ViewParts): Made {
  * Returns whether `left` is preferred to describe the service. Instances of applications are
  * preferred to copies.
  */
-function speaksBefore(left: Told, right: Told): boolean {
+function speaksBefore(left: DecodedSlice, right: DecodedSlice): boolean {
   if ((left.from === undefined) !== (right.from === undefined)) return left.from === undefined;
   return left.instance.instanceId < right.instance.instanceId;
 }
