@@ -8,7 +8,7 @@ import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { RegistryChange, RegistryCondition, RegistryMemory } from '../driver.ts';
 import { createViewGuard } from '../plugin/view-guard.ts';
-import { keptOf, ListedView, type ListedEntry } from './cache.ts';
+import { keptOf, ListedView, type ListedEntry } from './listed-view.ts';
 import { createSnapshotFeed } from './snapshot-feed.ts';
 
 const tenant = { domain: 'd', project: 'p' };

@@ -9,7 +9,7 @@ import {
   type Applied,
   type Listed,
   type ListedEntry,
-} from '../../informer/cache.ts';
+} from '../../informer/listed-view.ts';
 import { isTaggedByNacosSync } from '../../codec/nacos-sync.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { standingOf } from './catalog-summary.ts';

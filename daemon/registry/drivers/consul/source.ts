@@ -6,7 +6,7 @@ import type { Logger } from '../../../support/logger.ts';
 import type { Random } from '../../../support/random.ts';
 import { untilTrouble } from '../../each-limited.ts';
 import type { RegistryError } from '../../result.ts';
-import { ViewFeed } from '../../informer/informer.ts';
+import { ViewFeed } from '../../informer/view-feed.ts';
 import type { RegistryMemory, RegistryObserver } from '../../driver.ts';
 import { refusal, type ConsulApi } from './api.ts';
 import { createBlockingWatch } from './blocking-watch.ts';

@@ -1,10 +1,10 @@
 // Looks up each missing instance at every server that answers, without any cache.
-// registry/informer/removals.ts decides whether it is gone.
+// registry/informer/view-removals.ts decides whether it is gone.
 
 import { askAllBehind } from '../../http/load-balancer.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
-import type { Look } from '../../informer/removals.ts';
+import type { Look } from '../../informer/view-removals.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import { isAboutId, isUnreachableId, type EurekaApi } from './api.ts';
 import type { Entry } from './mirror.ts';

@@ -7,7 +7,7 @@ import {
   type Applied,
   type Listed,
   type ListedEntry,
-} from '../../informer/cache.ts';
+} from '../../informer/listed-view.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { decodeInstance, identityIn, isCopy } from './codec.ts';

@@ -8,7 +8,7 @@ import type { Gone } from '../../informer/absences.ts';
 import { Cost } from '../../informer/cost.ts';
 import { instanceKey } from '../../codec/instance-fields.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';
-import { ViewFeed } from '../../informer/informer.ts';
+import { ViewFeed } from '../../informer/view-feed.ts';
 import type { RegistryMemory, RegistryObserver } from '../../driver.ts';
 import type { EurekaApi } from './api.ts';
 import { formerRefOf, type Entry, type Mirror } from './mirror.ts';

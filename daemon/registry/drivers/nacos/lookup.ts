@@ -1,4 +1,4 @@
-// Looks up instances that are no longer listed, at every server that answers. registry/informer/removals.ts
+// Looks up instances that are no longer listed, at every server that answers. registry/informer/view-removals.ts
 // decides whether they are gone. This file allows for the delay with which the servers of a cluster
 // learn of a write.
 
@@ -6,7 +6,7 @@ import type { Clock } from '../../../support/clock.ts';
 import { askAllBehind } from '../../http/load-balancer.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { instanceKey } from '../../codec/instance-fields.ts';
-import type { Look } from '../../informer/removals.ts';
+import type { Look } from '../../informer/view-removals.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import type { InstanceRef } from '../../driver.ts';
 import type { NacosApi } from './api.ts';

@@ -7,7 +7,7 @@ import {
   type Applied,
   type Listed,
   type ListedEntry,
-} from '../../informer/cache.ts';
+} from '../../informer/listed-view.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { decodeInstance, idOf, isServing, keyAt, keyOf, stampIn } from './codec.ts';

@@ -4,11 +4,11 @@
 import type { Clock } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import type { Random } from '../../../support/random.ts';
-import type { Applied } from '../../informer/cache.ts';
+import type { Applied } from '../../informer/listed-view.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import { settleMs } from '../../informer/trust.ts';
-import { ViewFeed } from '../../informer/informer.ts';
+import { ViewFeed } from '../../informer/view-feed.ts';
 import type { RegistryMemory, RegistryObserver } from '../../driver.ts';
 import type { NacosApi } from './api.ts';
 import { createGlances, mostWorkMs } from './glances.ts';

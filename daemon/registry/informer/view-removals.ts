@@ -2,7 +2,7 @@
 // more, past all caches. If it is still absent, trust.ts judges it by how the registry has been answering. Each kind
 // provides the lookup.
 
-import type { ListedEntry } from './cache.ts';
+import type { ListedEntry } from './listed-view.ts';
 import { Absences, type Absence, type Gone } from './absences.ts';
 import { heldTogether, type Held } from './condition.ts';
 import type { RegistryError } from '../result.ts';

@@ -1,12 +1,12 @@
 // The change feed of a registry that only knows instances. It runs the rounds, and reports the changes in the view
-// (cache.ts), the proven removals (removals.ts) and the condition. Each kind does its own reading.
+// (listed-view.ts), the proven removals (view-removals.ts) and the condition. Each kind does its own reading.
 
 import type { Random } from '../../support/random.ts';
 import type { RegistryMemory, RegistryObserver } from '../driver.ts';
 import type { Gone } from './absences.ts';
 import { ChangeTeller, type ChangeTellerParts } from './change-reporter.ts';
-import type { Applied, ListedEntry, ListedView } from './cache.ts';
-import { Removals, type Look } from './removals.ts';
+import type { Applied, ListedEntry, ListedView } from './listed-view.ts';
+import { Removals, type Look } from './view-removals.ts';
 import { createRoundLoop, type RoundLoop } from './poll-loop.ts';
 import { badAnswer, type RegistryError } from '../result.ts';
 import { settleMs } from './trust.ts';

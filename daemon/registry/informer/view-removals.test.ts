@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { ListedEntry } from './cache.ts';
-import { Removals, type Looked } from './removals.ts';
+import type { ListedEntry } from './listed-view.ts';
+import { Removals, type Looked } from './view-removals.ts';
 
 const entry: ListedEntry = {
   key: 'a',
