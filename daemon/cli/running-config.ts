@@ -84,7 +84,7 @@ export async function verdictOf(
   edits: readonly ConfigEdit[],
 ): Promise<ConfigVerdict> {
   const changes = changesOf(edits);
-  const { problems, ...rest } = await client.call('validateConfig', { changes }, 60_000);
+  const { problems, ...rest } = await client.call('validateConfig', { changes });
   return { ...rest, problems: mistakesFrom(session, problems) };
 }
 

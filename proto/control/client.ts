@@ -6,35 +6,34 @@ import { SyncerError } from '../errors.ts';
 import type { ControlAddress } from './address.ts';
 import { controlApi } from './api-version.ts';
 import { thisAccount, type Caller } from './caller.ts';
+import {
+  requests,
+  type ControlMethod,
+  type RequestOf,
+  type RequestSpec,
+  type ResponseOf,
+  type StreamMethod,
+} from './requests.ts';
 import { usualTimeoutMs, type Carrier } from './transport.ts';
 import { socketCarrier } from './socket-transport.ts';
 
-type Methods = typeof ControlServiceService;
-
-/** Names of requests with one answer, and of those with a stream of answers. */
-type UnaryName = {
-  [Name in keyof Methods]: Methods[Name]['responseStream'] extends false ? Name : never;
-}[keyof Methods];
-type StreamName = Exclude<keyof Methods, UnaryName>;
-
-type RequestOf<Name extends keyof Methods> = Parameters<Methods[Name]['requestSerialize']>[0];
-type AnswerOf<Name extends keyof Methods> = ReturnType<Methods[Name]['responseDeserialize']>;
+type UnaryMethod = Exclude<ControlMethod, StreamMethod>;
 
 export interface ControlClient {
   /** What the daemon said of itself. */
   readonly daemon: VersionResponse;
-  /** One request and its answer, in `timeoutMs` (10 s). Rejects with `SyncerError`. */
-  call<Name extends UnaryName>(
+  /** One request and its answer, by default within the timeout of requests.ts. Rejects with `SyncerError`. */
+  call<Name extends UnaryMethod>(
     name: Name,
     request: RequestOf<Name>,
     timeoutMs?: number,
-  ): Promise<AnswerOf<Name>>;
+  ): Promise<ResponseOf<Name>>;
   /** One request and its stream of answers, until it ends or `signal` aborts. */
-  stream<Name extends StreamName>(
+  stream<Name extends StreamMethod>(
     name: Name,
     request: RequestOf<Name>,
     signal: AbortSignal,
-  ): AsyncIterable<AnswerOf<Name>>;
+  ): AsyncIterable<ResponseOf<Name>>;
   /** Passes on an encoded request, and its encoded answers. */
   relay(path: string, request: Buffer, signal: AbortSignal): AsyncIterable<Buffer>;
   /** Returns a client on the same connection for another person. */
@@ -97,10 +96,10 @@ export async function connectOver(
 }
 
 function callOn(carrier: Carrier, caller: Caller): ControlClient['call'] {
-  return async <Name extends UnaryName>(
+  return async <Name extends UnaryMethod>(
     name: Name,
     request: RequestOf<Name>,
-    timeoutMs = usualTimeoutMs,
+    timeoutMs = (requests[name] as RequestSpec).timeoutMs?.(request) ?? usualTimeoutMs,
   ) => {
     const { path, requestSerialize, responseDeserialize } = codecOf(name);
     const answer = await carrier.call(path, requestSerialize(request), caller, timeoutMs);
@@ -109,7 +108,7 @@ function callOn(carrier: Carrier, caller: Caller): ControlClient['call'] {
 }
 
 function streamOn(carrier: Carrier, caller: Caller): ControlClient['stream'] {
-  return async function* <Name extends StreamName>(
+  return async function* <Name extends StreamMethod>(
     name: Name,
     request: RequestOf<Name>,
     signal: AbortSignal,
@@ -121,14 +120,14 @@ function streamOn(carrier: Carrier, caller: Caller): ControlClient['stream'] {
   };
 }
 
-interface Codec<Name extends keyof Methods> {
+interface Codec<Name extends ControlMethod> {
   readonly path: string;
   readonly requestSerialize: (request: RequestOf<Name>) => Buffer;
-  readonly responseDeserialize: (bytes: Buffer) => AnswerOf<Name>;
+  readonly responseDeserialize: (bytes: Buffer) => ResponseOf<Name>;
 }
 
 /** The generated definition of a method; one name has one request and one answer type. */
-function codecOf<Name extends keyof Methods>(name: Name): Codec<Name> {
+function codecOf<Name extends ControlMethod>(name: Name): Codec<Name> {
   return ControlServiceService[name] as unknown as Codec<Name>;
 }
 

@@ -1,13 +1,12 @@
 // Answers the `daemon` group of the contract (proto/ipc/contract.ts) through the control API. Both the desktop
 // program and the daemon's web server use it.
 
-import { parametersOf } from '../health.ts';
-import type { DaemonHandlers, ProbeResult } from '../ipc/contract.ts';
 import { SyncerError, type ErrorCode } from '../errors.ts';
-import type { HeldSelection, Person } from '../gen/syncer/control/v1/control.ts';
+import type { Person } from '../gen/syncer/control/v1/control.ts';
+import type { DaemonHandlers } from '../ipc/contract.ts';
 import { collectBundle } from '../support-bundle/collect.ts';
-import { controlApi } from './api-version.ts';
 import type { ControlClient } from './client.ts';
+import { routes, type ControlMethod } from './requests.ts';
 
 /** Keeps a connection to the daemon, and replaces it when it breaks. */
 export interface ControlLink {
@@ -45,13 +44,12 @@ export function controlLink(connect: () => Promise<ControlClient>): ControlLink 
 
 /** Failures after which the connection may be broken. */
 const broken: ReadonlySet<ErrorCode> = new Set(['control.not-running', 'control.no-answer']);
-/** A change of the configuration takes longer, because it checks files and may connect to servers. */
-const configTimeoutMs = 30_000;
-/** A query waits for clusters that are slow to answer. */
-const queryTimeoutMs = 30_000;
 
-/** Each address of an invitation is tried for some seconds. */
-const joinTimeoutMs = 60_000;
+/** The client without the types of the single methods, which requests.ts has already checked. */
+interface UntypedClient {
+  call(method: ControlMethod, request: unknown): Promise<unknown>;
+  stream(method: ControlMethod, request: unknown, signal: AbortSignal): AsyncIterable<unknown>;
+}
 
 /**
  * Returns handlers that use the daemon behind `link`. `version` is the caller's own. The requests are made on behalf of
@@ -66,98 +64,36 @@ export function contractHandlers(
     const client = await link.client();
     return person === undefined ? client : client.as({ person });
   };
-  const call: ControlClient['call'] = async (name, request, timeoutMs) =>
-    dropping(link, async () => (await connected()).call(name, request, timeoutMs));
-  const stream: ControlClient['stream'] = async function* (name, request, signal) {
-    const client = await connected();
-    try {
-      yield* client.stream(name, request, signal);
-    } catch (error) {
-      dropIfBroken(link, error);
-      throw error;
+  const dropIfBroken = (error: unknown): void => {
+    if (error instanceof SyncerError && broken.has(error.code)) link.drop();
+  };
+  const forwarded = routes.map(({ name, method, route, isStream }) => {
+    const requestOf = (body: unknown): unknown => route.toRequest?.(body, version) ?? body;
+    async function call(body: unknown): Promise<unknown> {
+      try {
+        const client = (await connected()) as UntypedClient;
+        const response = await client.call(method, requestOf(body));
+        return route.toResponse === undefined ? response : route.toResponse(response);
+      } catch (error) {
+        dropIfBroken(error);
+        throw error;
+      }
     }
-  };
-  const probe = async (kind: string, address: string): Promise<ProbeResult> => {
-    const { detail, ...found } = await call('probeAddress', { kind, address }, configTimeoutMs);
-    const values = parametersOf(detail, String, 0);
-    return { ...found, detail: values as ProbeResult['detail'] };
-  };
+    async function* stream(body: unknown, signal: AbortSignal): AsyncIterable<unknown> {
+      try {
+        const client = (await connected()) as UntypedClient;
+        yield* client.stream(method, requestOf(body), signal);
+      } catch (error) {
+        dropIfBroken(error);
+        throw error;
+      }
+    }
+    return [name, isStream ? stream : call];
+  });
   return {
-    version: () =>
-      call('getVersion', {
-        clientVersion: version,
-        apiMin: controlApi.min,
-        apiMax: controlApi.max,
-      }),
-    watchState: (request, signal) => stream('watchState', request, signal),
-    topology: () => call('getTopology', {}),
-    services: (request) => call('listServices', request),
-    instances: (request) => call('listInstances', request),
-    instance: (request) => call('getInstance', request),
-    explain: (request) => call('explain', request),
-    why: (request) => call('why', request),
-    suggest: (request) => call('suggest', request),
-    plan: (request) => call('plan', request),
-    differences: (request) => call('listDifferences', request),
-    held: (request) => call('listHeld', request),
-    approve: ({ selection }) => call('approve', selectionMessage(selection)),
-    keep: ({ selection, untilMs }) =>
-      call('keep', { selection: selectionMessage(selection), untilMs }),
-    pause: (request) => call('pause', request),
-    stopWaiting: (request) => call('stopWaiting', request),
-    resume: (request) => call('resume', request),
-    query: (request) => call('query', { ...request, timeoutMs: 0, limit: 0 }, queryTimeoutMs),
-    // Takes long if copies have to be written again with leases that outlast the absence.
-    leave: ({ forMs }) =>
-      call('leave', { forMs }, forMs === undefined ? queryTimeoutMs : 1_800_000),
-    forceLeave: (request) => call('forceLeave', request),
-    invite: () => call('invite', { forMs: undefined, addresses: [] }),
-    joinPool: (request) => call('joinPool', request, joinTimeoutMs),
-    expel: (request) => call('expel', request, joinTimeoutMs),
-    secure: (request) => call('secure', request, queryTimeoutMs),
-    keys: (request) => call('keys', request, queryTimeoutMs),
-    activity: (request) => call('listActivity', request),
-    incidents: (request) => call('listIncidents', request),
-    logs: (request, signal) => stream('streamLogs', { ...request, follow: true }, signal),
-    diagnostics: (request, signal) => stream('runDiagnostics', request, signal),
+    ...(Object.fromEntries(forwarded) as Omit<DaemonHandlers, 'bundle'>),
     async *bundle() {
       yield* await collectBundle(version, connected);
     },
-    config: () => call('getConfig', {}),
-    validateConfig: (request) => call('validateConfig', request, configTimeoutMs),
-    applyConfig: (request) => call('applyConfig', request, configTimeoutMs),
-    rollBackConfig: (request) => call('rollBackConfig', request, configTimeoutMs),
-    whoAmI: () => call('whoAmI', {}),
-    tokens: () => call('listTokens', {}),
-    createToken: (request) => call('createToken', request),
-    withdrawToken: (request) => call('withdrawToken', request),
-    async restart() {
-      await call('restart', {}, configTimeoutMs);
-      return null;
-    },
-    probeRegistry: ({ address }) => probe('registry', address),
-    probeJoin: ({ address }) => probe('join', address),
-    probeListen: ({ address }) => probe('listen', address),
   };
-}
-
-async function dropping<T>(link: ControlLink, ask: () => Promise<T>): Promise<T> {
-  try {
-    return await ask();
-  } catch (error) {
-    dropIfBroken(link, error);
-    throw error;
-  }
-}
-
-function dropIfBroken(link: ControlLink, error: unknown): void {
-  if (error instanceof SyncerError && broken.has(error.code)) link.drop();
-}
-
-type Selection = Parameters<DaemonHandlers['approve']>[0]['selection'];
-
-function selectionMessage(selection: Selection): HeldSelection {
-  if ('ids' in selection) return { which: { $case: 'ids', ids: { ids: selection.ids } } };
-  if ('cluster' in selection) return { which: { $case: 'cluster', cluster: selection.cluster } };
-  return { which: { $case: 'all', all: true } };
 }

@@ -1,6 +1,6 @@
 // Tries an address that a person wants to join, and says what was found there.
 
-import type { ProbeResult } from '../ipc/contract.ts';
+import type { ProbeResult } from './result.ts';
 import { askGossipPort } from './gossip-port.ts';
 
 const usualGossipPort = 30_190;

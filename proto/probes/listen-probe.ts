@@ -1,7 +1,7 @@
 // Tries whether a syncer could listen at an address, by doing so for a moment.
 
 import { createServer } from 'node:net';
-import type { ProbeResult } from '../ipc/contract.ts';
+import type { ProbeResult } from './result.ts';
 
 /** As the errors `listen.*` call it. */
 const reasons: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 // Tries the address of a registry as a person typed it: what answers there, and how fast.
 
 import { request } from 'node:https';
-import type { ProbeResult } from '../ipc/contract.ts';
+import type { ProbeResult } from './result.ts';
 import { withoutOuterBlanks, withPlainScheme, withPlainSigns } from '../typed-text.ts';
 import { askZooKeeper } from './zookeeper-probe.ts';
 

@@ -5,7 +5,7 @@
 
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { ControlMethod } from '../../proto/control/roles.ts';
+  import type { ControlMethod } from '../../proto/control/requests.ts';
   import { access } from '../lib/access.svelte.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
 

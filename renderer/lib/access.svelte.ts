@@ -1,6 +1,7 @@
 // The role of the person using this page, which decides which buttons are shown. The daemon also checks.
 
-import { neededRoles, suffices, type ControlMethod } from '../../proto/control/roles.ts';
+import { requests, type ControlMethod } from '../../proto/control/requests.ts';
+import { suffices } from '../../proto/control/roles.ts';
 import type { Person } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Host } from './host.ts';
 
@@ -17,7 +18,7 @@ class Access {
   }
 
   may(method: ControlMethod): boolean {
-    return suffices(this.person?.role ?? '', neededRoles[method]);
+    return suffices(this.person?.role ?? '', requests[method].role);
   }
 }
 

@@ -1,6 +1,6 @@
 <!-- An answer with one sentence, one button, and the evidence below. -->
 <script lang="ts">
-  import type { ControlMethod } from '../../proto/control/roles.ts';
+  import type { ControlMethod } from '../../proto/control/requests.ts';
   import type { WhyAction, WhyAnswer } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderText } from '../../proto/health.ts';
   import Button from '../components/Button.svelte';

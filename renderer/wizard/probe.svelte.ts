@@ -1,6 +1,6 @@
 // A live check of what is being typed: asked a moment after the last letter, the newest answer wins.
 
-import type { ProbeResult } from '../../proto/ipc/contract.ts';
+import type { ProbeResult } from '../../proto/probes/result.ts';
 
 export type Probing =
   | { readonly state: 'idle' }

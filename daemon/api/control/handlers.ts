@@ -13,7 +13,7 @@ import { because, type Reason } from '../../model/reason.ts';
 import { longestAbsenceMs } from '../../model/records.ts';
 import type { HeldSelection } from '../../sync/types.ts';
 import { textArguments } from '../../../proto/health.ts';
-import type { ProbeResult } from '../../../proto/ipc/contract.ts';
+import type { ProbeResult } from '../../../proto/probes/result.ts';
 import { probeJoin } from '../../../proto/probes/join-probe.ts';
 import { probeListen } from '../../../proto/probes/listen-probe.ts';
 import { probeRegistry } from '../../../proto/probes/registry-probe.ts';

@@ -10,7 +10,8 @@ import { once } from 'node:events';
 import { asSyncerError, SyncerError } from '../../../proto/errors.ts';
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { callerOf, thisAccount } from '../../../proto/control/caller.ts';
-import { neededRoles, suffices, type ControlMethod, type Role } from '../../../proto/control/roles.ts';
+import { requests, type ControlMethod } from '../../../proto/control/requests.ts';
+import { suffices, type Role } from '../../../proto/control/roles.ts';
 import type { Access } from '../auth/auth.ts';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
 import type { ControlBackend } from './ports.ts';
@@ -25,7 +26,7 @@ const maxListLength = 1_000;
 export type InTurn = <Result>(work: () => Result | Promise<Result>) => Promise<Result>;
 
 /**
- * Makes handlers that check the role (`neededRoles`) and log our own bugs. Mistakes of the caller
+ * Makes handlers that check the role (proto/control/requests.ts) and log our own bugs. Mistakes of the caller
  * are only reported to the caller.
  */
 export interface Serve {
@@ -69,7 +70,7 @@ export function createServe(
 
   const admit = (call: Asked): Access => {
     const access = people.accessOf(callerOf(call.metadata) ?? thisAccount());
-    const needed = neededRoles[methodOf(call)];
+    const needed = requests[methodOf(call)].role;
     if (!suffices(access.person.role, needed)) throw refusal(access.person, needed, identity.node);
     if (isReadOnly(call)) checkSize(call.request);
     return access;
@@ -130,7 +131,7 @@ function methodOf(call: Asked): ControlMethod {
 }
 
 function isReadOnly(call: Asked): boolean {
-  return neededRoles[methodOf(call)] === 'viewer';
+  return requests[methodOf(call)].role === 'viewer';
 }
 
 /** Throws for texts and lists that are too long to search for. */

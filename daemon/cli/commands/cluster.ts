@@ -9,9 +9,6 @@ import { stateCell } from '../status-view.ts';
 import { migrateCommand } from './cluster-migrate.ts';
 import { upgradeCommand } from './cluster-upgrade.ts';
 
-/** etcd removes a member only after all others have been connected for some seconds. */
-const changeTimeoutMs = 60_000;
-
 const statusCommand: CommandSpec = {
   name: 'status',
   about: 'cli.about.cluster-status',
@@ -40,7 +37,7 @@ const transferCommand: CommandSpec = {
   exits: ['failure', 'unavailable'],
   async run(session) {
     const client = await session.connect();
-    const outcome = await client.call('transferLeader', {}, changeTimeoutMs);
+    const outcome = await client.call('transferLeader', {});
     if (session.json) session.printJson(outcome);
     else session.line(session.say('cli.say.cluster-transferred', { ...outcome }));
   },
@@ -81,7 +78,7 @@ export const clusterCommand: CommandSpec = {
 
 async function remove(session: Session, node: string, rejoin: boolean): Promise<void> {
   const client = await session.connect();
-  await client.call('removeReplica', { node, rejoin }, changeTimeoutMs);
+  await client.call('removeReplica', { node, rejoin });
   const said = rejoin ? 'cli.say.cluster-replaced' : 'cli.say.cluster-forgotten';
   if (session.json) session.printJson({ node });
   else session.line(session.say(said, { node }));

@@ -177,7 +177,7 @@ export const applyCommand: CommandSpec = {
     const client = await session.connect();
     const { version: expectedVersion, file } = await client.call('getConfig', {});
     const overwrite = given.overwrite === true;
-    const { losses } = await client.call('validateConfig', { changes: [] }, 60_000);
+    const { losses } = await client.call('validateConfig', { changes: [] });
     if (!session.json && losses.length > 0) {
       tellLosses(session, losses);
       if (canAsk(session) && !(await isConfirmed(session))) return exitCodes.ok;

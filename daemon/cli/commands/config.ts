@@ -85,7 +85,7 @@ async function idleRules(
     const address = controlAddress(config.dataDir);
     const client = daemon?.client ?? (await connectControl(address, { version: session.version }));
     try {
-      const plan = await client.call('plan', { rules }, 60_000);
+      const plan = await client.call('plan', { rules });
       return plan.idleRules.map((rule) => session.say('cli.say.idle-rule', { rule }));
     } finally {
       client.close();

@@ -8,8 +8,6 @@ import { textOption, type CommandSpec } from '../command.ts';
 import { readGiven } from '../read-file.ts';
 import type { Session } from '../session.ts';
 
-const keyTimeoutMs = 60_000;
-
 const listCommand: CommandSpec = {
   name: 'list',
   about: 'cli.about.keys-list',
@@ -48,7 +46,7 @@ function changeCommand(name: string, about: MessageKey): CommandSpec {
 
 async function operate(session: Session, operation: string, key: string): Promise<number> {
   const client = await session.connect();
-  const outcome = await client.call('keys', { operation, key }, keyTimeoutMs);
+  const outcome = await client.call('keys', { operation, key });
   const failed = Object.entries(outcome.errors);
   // A member that did not answer still has its old keys, so the rotation is incomplete.
   const code =

@@ -3,12 +3,6 @@
 import { textOption, type CommandSpec } from '../command.ts';
 import { durationFrom } from '../duration.ts';
 
-/** Leaving takes time, because the news has to spread through the pool. */
-const leaveTimeoutMs = 60_000;
-
-/** The leases of many copies may have to be rewritten. */
-const awayTimeoutMs = 30 * 60_000;
-
 export const leaveCommand: CommandSpec = {
   name: 'leave',
   oneDaemon: true,
@@ -21,14 +15,14 @@ export const leaveCommand: CommandSpec = {
     const { say, json } = session;
     const client = await session.connect();
     if (forMs === undefined) {
-      await client.call('leave', {}, leaveTimeoutMs);
+      await client.call('leave', {});
       if (json) session.printJson({ left: true });
       else session.line(say('cli.say.left'));
       return;
     }
     const duration = session.words.duration(forMs);
     if (!json) session.line(say('cli.say.away-lasting', { duration }));
-    const { shortLeases } = await client.call('leave', { forMs }, awayTimeoutMs);
+    const { shortLeases } = await client.call('leave', { forMs });
     if (json) {
       const awayUntilMs = session.nowMs() + forMs;
       session.printJson({ left: true, awayUntilMs, shortLeases });
@@ -48,7 +42,7 @@ export const forceLeaveCommand: CommandSpec = {
   exits: ['notFound'],
   async run(session, [node = ''], options) {
     const client = await session.connect();
-    await client.call('forceLeave', { node, prune: options.prune === true }, leaveTimeoutMs);
+    await client.call('forceLeave', { node, prune: options.prune === true });
     if (session.json) session.printJson({ node });
     else session.line(session.say('cli.say.force-left', { node }));
   },

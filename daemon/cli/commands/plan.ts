@@ -19,7 +19,7 @@ export const planCommand: CommandSpec = {
     const file = textOption(options, 'rules');
     const rules = file === undefined ? undefined : readGiven(file);
     const client = await session.connect();
-    const plan = await client.call('plan', { rules }, 60_000);
+    const plan = await client.call('plan', { rules });
     if (session.json) session.printJson(plan);
     if (plan.problems.length > 0) {
       if (!session.json) sayProblems(session, plan.problems);

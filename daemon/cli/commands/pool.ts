@@ -14,8 +14,6 @@ import { canAsk, isConfirmed } from '../confirm.ts';
 import { tellLosses } from '../losses.ts';
 import type { Session } from '../session.ts';
 
-/** Each address of the invitation is tried for some seconds. */
-const joinTimeoutMs = 60_000;
 /** How long the command waits for the new site to be connected. */
 const connectedWithinMs = 30_000;
 const lookMs = 250;
@@ -64,7 +62,7 @@ export const joinCommand: CommandSpec = {
   async run(session, parts) {
     const { say } = session;
     const client = await session.connect();
-    const { site, sites } = await client.call('joinPool', { code: parts.join(' ') }, joinTimeoutMs);
+    const { site, sites } = await client.call('joinPool', { code: parts.join(' ') });
     if (!session.json) session.line(say('cli.say.joined', { site, sites: sites.join(', ') }));
     const back = await afterRestart(session, client);
     const connected = back === undefined ? [] : await connectedSites(session, back);
@@ -108,7 +106,7 @@ export const expelCommand: CommandSpec = {
       if (removeCopies) tellLosses(session, await copiesOf(client, site));
       if (!(await isConfirmed(session, say('cli.say.expel-ask', { site })))) return;
     }
-    const outcome = await client.call('expel', { site, removeCopies }, joinTimeoutMs);
+    const outcome = await client.call('expel', { site, removeCopies });
     if (session.json) {
       session.printJson({ site, ...outcome });
       return;

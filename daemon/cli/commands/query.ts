@@ -29,7 +29,7 @@ export const queryCommand: CommandSpec = {
       timeoutMs,
       limit: numberOption(options, 'limit', 5_000) ?? 0,
     };
-    const answer = await client.call('query', request, timeoutMs + 60_000);
+    const answer = await client.call('query', request);
     const code = answer.answers.length === 0 ? exitCodes.notFound : exitCodes.ok;
     if (session.json) {
       session.printJson(answer);

@@ -37,7 +37,6 @@ const shownServices = 20;
 const lookMs = 500;
 /** The command gives up after this time without progress. */
 const patienceMs = 30_000;
-const callTimeoutMs = 60_000;
 
 /** Removes the copies of `site`, or all copies if it is empty. */
 async function close(session: Session, site: string, given: OptionValues): Promise<number> {
@@ -45,7 +44,7 @@ async function close(session: Session, site: string, given: OptionValues): Promi
   const what = site === '' ? say('cli.say.closing-all') : site;
   const client = await session.connect();
   const ask = (action: string): Promise<CloseSiteResponse> =>
-    client.call('closeSite', { cluster: site, action }, callTimeoutMs);
+    client.call('closeSite', { cluster: site, action });
   if (given.undo === true) {
     await ask('reopen');
     if (json) session.printJson({ reopened: true });
@@ -105,7 +104,7 @@ async function watch(
 ): Promise<CloseSiteResponse> {
   const { io, json, say } = session;
   const leftNow = (): Promise<CloseSiteResponse> =>
-    client.call('closeSite', { cluster: site, action: 'plan' }, callTimeoutMs);
+    client.call('closeSite', { cluster: site, action: 'plan' });
   let left = await leftNow();
   let progressMs = io.clock.monotonicMs();
   while (left.services.length > 0 && !io.interrupt.aborted) {

@@ -1,0 +1,301 @@
+// Every request of the control API: the role that it needs, its timeout, and its name and schema in the HTTP API, which
+// the page also uses. The permission check, the clients, the contract of the page and the reference follow from this table.
+
+import * as z from 'zod';
+import type { ControlServiceService, HeldSelection } from '../gen/syncer/control/v1/control.ts';
+import { parametersOf } from '../health.ts';
+import type { ProbeResult } from '../probes/result.ts';
+import { controlApi } from './api-version.ts';
+import type { Role } from './roles.ts';
+
+type Methods = typeof ControlServiceService;
+export type ControlMethod = keyof Methods;
+/** The methods that answer with a stream. */
+export type StreamMethod = {
+  [Method in ControlMethod]: Methods[Method]['responseStream'] extends true ? Method : never;
+}[ControlMethod];
+export type RequestOf<Method extends ControlMethod> = Parameters<
+  Methods[Method]['requestSerialize']
+>[0];
+export type ResponseOf<Method extends ControlMethod> = ReturnType<
+  Methods[Method]['responseDeserialize']
+>;
+
+/** One method of the HTTP API. Without `toRequest` and `toResponse`, body and answer are the messages of the RPC. */
+export interface Route<Body = unknown, Request = unknown, Response = unknown> {
+  readonly schema: z.ZodType<Body>;
+  /** `version` is that of the program that forwards the request. */
+  toRequest?(body: Body, version: string): Request;
+  toResponse?(response: Response): unknown;
+}
+
+export interface RequestSpec<Request = unknown, Response = unknown> {
+  /**
+   * A viewer can read everything but secrets. An operator can pause synchronisation and make decisions. An administrator
+   * can change the configuration and the members, read keys, and make the daemon read files or connect to addresses.
+   */
+  readonly role: Role;
+  /** Repeats the .proto for the page, which cannot load gRPC. The compiler checks that both agree. */
+  readonly stream?: boolean;
+  /** How long a client waits for the answer, if that is not the default. */
+  timeoutMs?(request: Request): number;
+  /** By their names in the HTTP API. */
+  readonly routes?: Readonly<
+    Record<string, Route<Request, Request, Response> | MappedRoute<Request, Response>>
+  >;
+}
+
+type MappedRoute<Request, Response> = Route<unknown, Request, Response> &
+  Required<Pick<Route<unknown, Request>, 'toRequest'>>;
+
+const mapped = <Body, Request>(
+  schema: z.ZodType<Body>,
+  toRequest: (body: Body, version: string) => Request,
+) => ({ schema, toRequest });
+const body = <Shape extends z.ZodRawShape>(shape: Shape) => ({ schema: z.strictObject(shape) });
+
+const name = z.string().max(1024);
+const empty = body({});
+const page = z.strictObject({
+  offset: z.int().min(0),
+  limit: z.int().min(1).max(10_000),
+  sortBy: name,
+  descending: z.boolean(),
+});
+const changes = z
+  .array(z.strictObject({ key: name, valueJson: z.string().max(65_536).optional() }))
+  .max(1000);
+const selection = z.union([
+  z.strictObject({ ids: z.array(name).max(100_000) }),
+  z.strictObject({ cluster: name }),
+  z.strictObject({ all: z.literal(true) }),
+]);
+
+function selectionMessage(selected: z.infer<typeof selection>): HeldSelection {
+  if ('ids' in selected) return { which: { $case: 'ids', ids: { ids: selected.ids } } };
+  if ('cluster' in selected) return { which: { $case: 'cluster', cluster: selected.cluster } };
+  return { which: { $case: 'all', all: true } };
+}
+
+const probe = (kind: string) => ({
+  ...mapped(z.strictObject({ address: name }), ({ address }) => ({ kind, address })),
+  toResponse: ({ detail, ...found }: ResponseOf<'probeAddress'>): ProbeResult => ({
+    ...found,
+    detail: parametersOf(detail, String, 0) as ProbeResult['detail'],
+  }),
+});
+
+/** For requests that wait for other machines, read files, or go through all instances. */
+const slow = (): number => 60_000;
+
+export const requests = {
+  getVersion: {
+    role: 'viewer',
+    routes: {
+      version: mapped(empty.schema, (_, clientVersion) => ({
+        clientVersion,
+        apiMin: controlApi.min,
+        apiMax: controlApi.max,
+      })),
+    },
+  },
+  getState: { role: 'viewer' },
+  watchState: {
+    role: 'viewer',
+    stream: true,
+    routes: { watchState: body({ minIntervalMs: z.number().min(0) }) },
+  },
+  getTopology: { role: 'viewer', routes: { topology: empty } },
+
+  listServices: { role: 'viewer', routes: { services: body({ page, text: name, cluster: name }) } },
+  listInstances: {
+    role: 'viewer',
+    routes: { instances: body({ page, text: name, cluster: name, state: name }) },
+  },
+  getInstance: {
+    role: 'viewer',
+    routes: { instance: body({ instanceId: name, serviceId: name }) },
+  },
+  explain: { role: 'viewer', routes: { explain: body({ subject: name }) } },
+  why: { role: 'viewer', routes: { why: body({ subject: name }) } },
+  suggest: { role: 'viewer', routes: { suggest: body({ text: name }) } },
+  plan: {
+    role: 'viewer',
+    timeoutMs: slow,
+    routes: { plan: body({ rules: z.string().max(1_048_576).optional() }) },
+  },
+  listDifferences: {
+    role: 'viewer',
+    routes: {
+      differences: body({
+        cluster: name,
+        except: z.array(name).max(100),
+        limit: z.int().min(0).max(10_000),
+      }),
+    },
+  },
+
+  listHeld: { role: 'viewer', routes: { held: body({ cluster: name }) } },
+  approve: {
+    role: 'operator',
+    routes: {
+      approve: mapped(z.strictObject({ selection }), (given) => selectionMessage(given.selection)),
+    },
+  },
+  keep: {
+    role: 'operator',
+    routes: {
+      keep: mapped(z.strictObject({ selection, untilMs: z.number().optional() }), (given) => ({
+        ...given,
+        selection: selectionMessage(given.selection),
+      })),
+    },
+  },
+  pause: {
+    role: 'operator',
+    routes: { pause: body({ cluster: name, untilMs: z.number().optional() }) },
+  },
+  resume: { role: 'operator', routes: { resume: body({ cluster: name }) } },
+  stopWaiting: { role: 'operator', routes: { stopWaiting: empty } },
+  closeSite: { role: 'administrator', timeoutMs: slow },
+
+  listMembers: { role: 'viewer' },
+  query: {
+    role: 'viewer',
+    timeoutMs: (request) => request.timeoutMs + slow(),
+    routes: {
+      query: mapped(z.strictObject({ service: name, instance: name }), (given) => ({
+        ...given,
+        timeoutMs: 0,
+        limit: 0,
+      })),
+    },
+  },
+  leave: {
+    role: 'administrator',
+    // For a planned absence, all copies may have to be written again with longer leases.
+    timeoutMs: ({ forMs }) => (forMs === undefined ? slow() : 1_800_000),
+    routes: { leave: body({ forMs: z.number().positive().optional() }) },
+  },
+  forceLeave: {
+    role: 'operator',
+    timeoutMs: slow,
+    routes: { forceLeave: body({ node: name, prune: z.boolean() }) },
+  },
+  keys: {
+    role: 'administrator',
+    timeoutMs: slow,
+    routes: { keys: body({ operation: z.enum(['list', 'install', 'use', 'remove']), key: name }) },
+  },
+
+  invite: {
+    role: 'administrator',
+    routes: { invite: mapped(empty.schema, () => ({ addresses: [] })) },
+  },
+  joinPool: { role: 'administrator', timeoutMs: slow, routes: { joinPool: body({ code: name }) } },
+  expel: {
+    role: 'administrator',
+    timeoutMs: slow,
+    routes: { expel: body({ site: name, removeCopies: z.boolean() }) },
+  },
+  secure: {
+    role: 'administrator',
+    timeoutMs: slow,
+    routes: { secure: body({ finish: z.boolean() }) },
+  },
+
+  getCluster: { role: 'viewer' },
+  transferLeader: { role: 'operator', timeoutMs: slow },
+  removeReplica: { role: 'administrator', timeoutMs: slow },
+
+  listActivity: {
+    role: 'viewer',
+    routes: {
+      activity: body({
+        cluster: name,
+        service: name,
+        instance: name,
+        action: name,
+        beforeMs: z.number().optional(),
+        limit: z.int().min(1).max(1000),
+      }),
+    },
+  },
+  listIncidents: {
+    role: 'viewer',
+    routes: {
+      incidents: body({ cluster: name, limit: z.int().min(1).max(1000), troubles: z.boolean() }),
+    },
+  },
+  streamLogs: {
+    role: 'viewer',
+    stream: true,
+    routes: {
+      logs: mapped(
+        z.strictObject({ level: name, part: name, tail: z.int().min(0).max(10_000) }),
+        (given) => ({ ...given, follow: true }),
+      ),
+    },
+  },
+  runDiagnostics: {
+    role: 'viewer',
+    stream: true,
+    routes: { diagnostics: body({ checks: z.array(name).max(100) }) },
+  },
+
+  getConfig: { role: 'viewer', routes: { config: empty } },
+  validateConfig: {
+    role: 'administrator',
+    timeoutMs: slow,
+    routes: { validateConfig: body({ changes }) },
+  },
+  applyConfig: {
+    role: 'administrator',
+    timeoutMs: slow,
+    routes: { applyConfig: body({ expectedVersion: name, changes }) },
+  },
+  rollBackConfig: {
+    role: 'administrator',
+    timeoutMs: slow,
+    routes: { rollBackConfig: body({ expectedVersion: name }) },
+  },
+
+  whoAmI: { role: 'viewer', routes: { whoAmI: empty } },
+  listTokens: { role: 'administrator', routes: { tokens: empty } },
+  createToken: {
+    role: 'administrator',
+    routes: { createToken: body({ name, role: name, forMs: z.number().positive().optional() }) },
+  },
+  withdrawToken: { role: 'administrator', routes: { withdrawToken: body({ name }) } },
+  makeUiLink: { role: 'viewer' },
+
+  shutdown: { role: 'administrator' },
+  restart: {
+    role: 'administrator',
+    timeoutMs: slow,
+    routes: { restart: { ...empty, toResponse: () => null } },
+  },
+  accept: { role: 'administrator' },
+  probeAddress: {
+    role: 'administrator',
+    timeoutMs: slow,
+    routes: {
+      probeRegistry: probe('registry'),
+      probeJoin: probe('join'),
+      probeListen: probe('listen'),
+    },
+  },
+} as const satisfies {
+  [Method in ControlMethod]: RequestSpec<RequestOf<Method>, ResponseOf<Method>> &
+    (Method extends StreamMethod ? { stream: true } : { stream?: never });
+};
+
+/** All methods of the HTTP API, each with its RPC. */
+export const routes = Object.entries<RequestSpec>(requests).flatMap(([method, spec]) =>
+  Object.entries(spec.routes ?? {}).map(([routeName, route]) => ({
+    name: routeName,
+    method: method as ControlMethod,
+    route,
+    isStream: spec.stream === true,
+  })),
+);
