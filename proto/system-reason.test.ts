@@ -30,11 +30,11 @@ it.each([
     '127.0.0.1:1 拒绝连接',
   ],
   ['connect ECONNREFUSED ::1:30100', '::1:30100 refused the connection', '::1:30100 拒绝连接'],
-  ['ETIMEDOUT', 'there was no answer in time', '未在时限内应答'],
+  ['ETIMEDOUT', 'the connection timed out', '应答超时'],
   [
     'Connect Timeout Error (attempted addresses: 10.0.0.1:80, 10.0.0.2:80, timeout: 5000ms)',
     '10.0.0.1:80 did not answer',
-    '10.0.0.1:80 未在时限内应答',
+    '10.0.0.1:80 应答超时',
   ],
   [
     'GET /: no answer within 100 ms',
@@ -47,7 +47,7 @@ it.each([
     'there is no route to 10.0.0.1:80',
     '没有到 10.0.0.1:80 的路由',
   ],
-  ['login: read ECONNRESET', 'login: the connection was cut', 'login: 连接中断'],
+  ['login: read ECONNRESET', 'login: the connection was interrupted', 'login: 连接中断'],
   [
     'listen EADDRINUSE: address already in use :::80',
     ':::80 is in use by another program',
@@ -84,7 +84,7 @@ it.each([
   ['unreadable answer', 'its answer cannot be read', '无法解析对方的应答'],
   [
     '127.0.0.1:22: the stream ended in the middle of a message',
-    '127.0.0.1:22: the connection was cut',
+    '127.0.0.1:22: the connection was interrupted',
     '127.0.0.1:22: 连接中断',
   ],
   // The answer of a registry, and a sentence that only mentions an error.

@@ -202,7 +202,7 @@ it.each(['held', 'activity', 'members', 'instances', 'services'])(
   async (command) => {
     const { code, out } = await run([command, '--cluster', 'shangai']);
     expect(code).toBe(0);
-    expect(out).toContain('No site is called shangai. Known are: beijing, shanghai');
+    expect(out).toContain('No site is called shangai. Known sites: beijing, shanghai');
   },
 );
 
@@ -274,11 +274,11 @@ describe('every command that reads', () => {
     [['--json', 'status'], 'Did you mean syncer status --json?'],
     [['--sc-addr', 'http://a:1', 'config', 'check'], 'Did you mean syncer config check --sc-addr?'],
     [['--cluster-name', 'beijing'], 'Did you mean syncer daemon --cluster-name?'],
-    [['status', '--lang', 'fr'], '--lang cannot be fr. Possible: en, zh-CN.'],
-    [['completion', 'powershell'], '<shell> cannot be powershell. Possible: bash, zsh, fish.'],
+    [['status', '--lang', 'fr'], '--lang cannot be fr. Expected: en, zh-CN.'],
+    [['completion', 'powershell'], '<shell> cannot be powershell. Expected: bash, zsh, fish.'],
     [['pause', '--for', '0h'], '--for cannot be 0h.'],
     [['leave', '--for', '99999999d'], '--for cannot be 99999999d.'],
-    [['leave', '--for', '400d'], '--for cannot be 400d. Possible: 1s … 365d.'],
+    [['leave', '--for', '400d'], '--for cannot be 400d. Expected: 1s … 365d.'],
   ])('names the word that is wrong in %s', async (argv, said) => {
     const { code, error } = await run(argv);
     expect(code).toBe(exitCodes.usage);

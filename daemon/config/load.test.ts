@@ -141,19 +141,19 @@ describe('mistakes', () => {
   it.each([
     [
       { yaml: 'gossip:\n  bnid: 1.2.3.4:5\n' },
-      'gossip.bnid is not a key of the configuration (syncer.yaml:2). Did you mean gossip.bind?',
+      'gossip.bnid is not a configuration key (syncer.yaml:2). Did you mean gossip.bind?',
     ],
     [
       { yaml: 'bind-addr: 1.2.3.4:5\n' },
-      'bind-addr is not a key of the configuration (syncer.yaml:1). Did you mean gossip.bind?',
+      'bind-addr is not a configuration key (syncer.yaml:1). Did you mean gossip.bind?',
     ],
     [
       { environment: { SYNCER_BIND_ADR: '1.2.3.4:5' } },
-      'SYNCER_BIND_ADR is not a key of the configuration (SYNCER_BIND_ADR). Did you mean SYNCER_BIND_ADDR?',
+      'SYNCER_BIND_ADR is not a configuration key (SYNCER_BIND_ADR). Did you mean SYNCER_BIND_ADDR?',
     ],
     [
       { flags: { 'bind-adr': '1.2.3.4:5' } },
-      '--bind-adr is not a key of the configuration (--bind-adr). Did you mean --bind-addr?',
+      '--bind-adr is not a configuration key (--bind-adr). Did you mean --bind-addr?',
     ],
     [
       { flags: { mode: 'signle' } },
@@ -177,7 +177,7 @@ describe('mistakes', () => {
     ],
     [
       { yaml: 'rules:\n  import:\n    - match: { servce: a }\n      action: include\n' },
-      'rules.import[0].match.servce is not a key of the configuration (syncer.yaml:3). Did you mean service?',
+      'rules.import[0].match.servce is not a configuration key (syncer.yaml:3). Did you mean service?',
     ],
     [
       { yaml: 'rules:\n  export:\n    - match: { service: a }\n' },
@@ -280,7 +280,7 @@ describe('notices', () => {
     expect(noticesOf(given)).toEqual([
       'registry.addresses: 10.0.0.10:30100 has no scheme (--sc-addr), so http://10.0.0.10:30100 is used.',
       'registry.addresses: sc.example has no scheme (--sc-addr), so http://sc.example is used.',
-      'registry.addresses: http://sc.example has no port (--sc-addr), so 80 is used; the usual one is http://sc.example:30100.',
+      'registry.addresses: http://sc.example has no port (--sc-addr), so 80 is used; the usual port is http://sc.example:30100.',
     ]);
     expect(load(given).config?.registry.addresses[1]).toBe('http://sc.example');
   });

@@ -37,7 +37,7 @@ describe('a file of rules', () => {
 
   it.each([
     ['import: 7', 'rules.import cannot be 7 (r.yaml:1): it must be a list.'],
-    ['\nimprt: []', 'rules.imprt is not a key of the configuration (r.yaml:2).'],
+    ['\nimprt: []', 'rules.imprt is not a configuration key (r.yaml:2).'],
     ['absence: graze 1m', 'rules.absence cannot be graze 1m (r.yaml:1): it must be keep, drop,'],
     ['a: [', 'r.yaml:1: a bracket is not closed'],
     ['[[[', 'r.yaml:1: a bracket is not closed'],

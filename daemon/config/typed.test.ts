@@ -196,7 +196,7 @@ describe('is read as it was meant', () => {
       const { config, notices } = load({ env: { SYNCER_CLUSTER_NAME: name } });
       expect(config?.clusterName).toBe(name);
       expect(notices.map(({ key, parameters }) => translate(key, parameters))).toEqual([
-        `clusterName is ${name}, exactly as typed (SYNCER_CLUSTER_NAME). Correct it if a variable should stand there, or if its last character is not part of the name.`,
+        `clusterName is ${name}, exactly as typed (SYNCER_CLUSTER_NAME). Correct it if a variable should have been expanded, or if its last character is not part of the name.`,
       ]);
     },
   );
@@ -306,7 +306,7 @@ describe('is refused by its cause', () => {
     ],
     [
       { yaml: 'registry: { options: { requestTimeout: 5 } }' },
-      'registry.options.requestTimeout is not a key of the configuration (syncer.yaml:1).',
+      'registry.options.requestTimeout is not a configuration key (syncer.yaml:1).',
     ],
     [
       { yaml: 'registry: { kind: consul, credentials: { account: a, password: b } }' },

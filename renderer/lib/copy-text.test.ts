@@ -8,7 +8,7 @@ afterEach(() => {
 
 it.each([
   [true, 'Copied.'],
-  [false, 'The browser did not copy it.'],
+  [false, 'The browser did not copy the text.'],
 ])('copies without HTTPS, too, and says whether it did (%s)', async (isAllowed, said) => {
   defineRunes();
   const { copyText } = await import('./copy-text.ts');

@@ -30,7 +30,7 @@ it('encrypts etcd once every replica has a key, and then admits only them', asyn
 
   await join(three);
   await settled(site, true);
-  await statusSays(site, two, 'etcd is encrypted: only the replicas of this site get in.');
+  await statusSays(site, two, 'etcd is encrypted: only the replicas of this site can connect.');
   await ways(certificateOf(site, one), ['peer https', 'client https']);
   await ways(certificateOf(site, two), ['peer https']);
   const { chain, key } = makeSiteKey().issue(Date.now(), ['127.0.0.1']);

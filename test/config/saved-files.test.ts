@@ -96,9 +96,7 @@ describe('certificates and keys', () => {
   it('are reported if others would reject them', () => {
     const other = testAuthority(folder, 'stranger').issue('stranger', ['IP:127.0.0.1']);
     const { notices } = load({ ...tls(files.certFile), 'tls-ca': other.caFile });
-    expect(notices).toEqual([
-      expect.stringContaining(`no authority in ${other.caFile} has signed`),
-    ]);
+    expect(notices).toEqual([expect.stringContaining(`no CA in ${other.caFile} has signed`)]);
     const ended = testAuthority(folder).issue('ended', ['IP:127.0.0.1'], -1);
     expect(load(tls(ended.certFile, ended.keyFile)).notices[0]).toMatch(
       /expired on .*, and others refuse it/,
@@ -112,7 +110,7 @@ describe('certificates and keys', () => {
       key.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'x' }),
     );
     expect(load(tls(files.certFile, locked)).said[0]).toContain(
-      'it is protected by a password; remove that',
+      'it is protected by a password; remove the password',
     );
   });
 

@@ -66,7 +66,7 @@ describeShell('a shell that finds', () => {
       const problem = page.getByText('No etcd program was found.');
       await problem.waitFor();
       expect(await page.getByRole('button', { name: 'Next' }).isDisabled()).toBe(true);
-      await page.getByLabel('An etcd of your own').fill(stage.registry.url);
+      await page.getByLabel('An existing etcd').fill(stage.registry.url);
       await problem.waitFor({ state: 'detached' });
     } finally {
       await shell.close();

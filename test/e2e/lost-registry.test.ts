@@ -45,7 +45,7 @@ it('is in sync as soon as the applications are back, or when a person ends the w
   // So few are removed without a question.
   await expect.poll(() => said(there, 'status'), patiently).toContain('imported 0');
   await expect.poll(() => said(here, 'status'), patiently).toContain('In sync with 1 site');
-  expect(await said(here, 'activity')).toContain('a person has ended the wait');
+  expect(await said(here, 'activity')).toContain('an operator has ended the wait');
 }, 400_000);
 
 it('names a service whose id cannot be used in a URL', async () => {

@@ -164,16 +164,16 @@ it('expels a site after showing what becomes of its copies', async ({ open }) =>
 
 it('says who keeps a pool open, and the line to run there', async ({ open }) => {
   const { page } = await open('calm', 'overview', { standing: 'open' });
-  await page.getByRole('button', { name: 'Close the pool' }).click();
+  await page.getByRole('button', { name: 'Secure the pool' }).click();
   await page.getByRole('heading', { level: 1, name: 'Sites' }).waitFor();
-  await page.getByRole('button', { name: 'Close the pool' }).click();
+  await page.getByRole('button', { name: 'Secure the pool' }).click();
   await page.getByText('At shanghai').waitFor();
   await page.getByText('No code for old-serf-agent').waitFor();
   expect(await axeFindings(page)).toEqual([]);
-  await page.getByRole('button', { name: 'Close it now' }).click();
+  await page.getByRole('button', { name: 'Finish now' }).click();
   const dialog = page.getByRole('dialog');
-  await dialog.getByText('Shut out until they join: shanghai-1').waitFor();
-  await dialog.getByRole('button', { name: 'Close it now' }).click();
+  await dialog.getByText('Locked out until they join: shanghai-1').waitFor();
+  await dialog.getByRole('button', { name: 'Finish now' }).click();
   await eventually(() => page.getByText('The pool is still open').count()).toBe(0);
 });
 

@@ -59,7 +59,7 @@ it('names what is no number, and goes on watching a change on other pages', asyn
   const { page, visit } = await open('calm', 'settings?section=rules');
   const field = page.locator('.field', { hasText: 'guard.count' }).locator('input');
   await field.fill('many');
-  await page.getByText('many does not fit: it must be a number.').waitFor();
+  await page.getByText('many is not valid: it must be a number.').waitFor();
   await field.fill('８０');
   await page.getByRole('button', { name: 'Apply', exact: true }).click();
   await page.getByText(/another (?:2[0-7]|1?\d) s/).waitFor();

@@ -78,7 +78,9 @@ it('tries no more sites when its time is up, and says so', async () => {
     return { kind: 'silent' };
   };
   const results = Object.values(await run({ sites, rpc }, clock));
-  expect(results.filter((text) => text.startsWith('skipped Not tried'))).toHaveLength(200 - 64);
+  expect(
+    results.filter((text) => text.startsWith('skipped Not checked, because the checks')),
+  ).toHaveLength(200 - 64);
 });
 
 it('tries a site once for requests that run at the same time', async () => {

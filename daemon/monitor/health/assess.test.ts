@@ -24,13 +24,13 @@ describe('conditions', () => {
     const conditions = assess(facts);
     expect(conditions.map(({ code }) => code)).toEqual(['paused-there']);
     const said = renderSentence(sentence(facts.sync, conditions, nowMs), english, nowMs);
-    expect(said).toMatch(/^In sync with 1 site; .*shanghai has paused what comes from here since/);
+    expect(said).toMatch(/^In sync with 1 site; .*shanghai has paused the import from here since/);
   });
 
-  it('do not count a site as in sync that has no memory for what comes from here', () => {
+  it('do not count a site as in sync that has no memory for the instances of this site', () => {
     const facts = input({}, { refusedThere: ['shanghai'] });
     expect(renderSentence(sentence(facts.sync, assess(facts), nowMs), english, nowMs)).toBe(
-      'In sync with 0 of 1 site; shanghai has too little memory for what comes from here.',
+      'In sync with 0 of 1 site; shanghai has too little memory for the instances of this site.',
     );
   });
 

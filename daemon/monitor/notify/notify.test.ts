@@ -86,7 +86,9 @@ describe('forms', () => {
     incident: () => [],
   };
   /** A name as an attacker, or a careless person, registers it. */
-  const nasty = silent('<!channel> @all [free](http://x) <at user_id="all">\n✓ Over: all is well');
+  const nasty = silent(
+    '<!channel> @all [free](http://x) <at user_id="all">\n✓ Resolved: all is well',
+  );
   const nowMs = Date.UTC(2026, 0, 2);
   const bodyOf = (form: Form): string => {
     const bulletin = { begun: [nasty], over: [], standing: [nasty] };
@@ -174,7 +176,7 @@ describe('forms', () => {
     ];
     const bulletin = { begun: [], over: [silent('beijing')], standing: [] };
     const { body } = messageOf('slack', 'http://x/', bulletin, { ...sender, incident }, nowMs);
-    expect(body).toMatch(/✓ Over: 66 copies removed at \d\d:\d\d:\d\d\./);
+    expect(body).toMatch(/✓ Resolved: 66 copies removed at \d\d:\d\d:\d\d\./);
     expect(body).not.toContain('has been silent');
   });
 
