@@ -70,6 +70,11 @@ export interface RoundLoopParts {
   broke?(detail: string): void;
 }
 
+/** Returns the interval at which polls of this cost keep to their share of the time. */
+export function intervalFor(costMs: number): number {
+  return Math.min(longestIntervalMs, costMs * intervalFactor);
+}
+
 /** Returns the loop; no round begins before `start`. */
 export function createRoundLoop(parts: RoundLoopParts): RoundLoop {
   const { clock, logger, pollMinMs } = parts;
@@ -144,8 +149,8 @@ export function createRoundLoop(parts: RoundLoopParts): RoundLoop {
       costs.push(costMs);
       if (costs.length > roundsWeighed) costs.shift();
       cost.note(Math.min(mostMs, costMs));
-      const followsMs = (Math.min(mostMs, ...costs) * intervalFactor) / share;
-      intervalMs = Math.max(pollMinMs, shortestMs, Math.min(longestIntervalMs, followsMs));
+      const followsMs = intervalFor(Math.min(mostMs, ...costs) / share);
+      intervalMs = Math.max(pollMinMs, shortestMs, followsMs);
       waits.reset();
     },
     sooner(afterMs) {

@@ -1,0 +1,326 @@
+// Decides when a registry is read, and how much of it, within a share of the server's time:
+// - `all` at the start, on request, and every `fullReadMs`;
+// - `changes` at an interval that follows their cost, and sooner after a hint without a group;
+// - hinted groups at once, and hot groups between two polls.
+// No two reads overlap, so an older answer is never applied after a newer one.
+
+import { errorMessage } from '../../../proto/error-message.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import { createKeyedLock } from '../../support/keyed-lock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { Random } from '../../support/random.ts';
+import { Budget } from './budget.ts';
+import { Cost } from './cost.ts';
+import { createRoundLoop, intervalFor, type RoundLoop } from './poll-loop.ts';
+import { GroupSchedule, type GroupObservation } from './schedule-groups.ts';
+import type { Group, Pacing, Read, Scope, Step } from './schedule-types.ts';
+
+/** Reads of hinted groups may take this part of the time. */
+const hintShare = 0.1;
+/** They only pause once they have taken this much, so that a few changes in a row do not wait. */
+const hintCapacityMs = 100;
+/** A timer may fire this much too early. */
+const timerSlackMs = 2;
+
+/** `tookMs` is the time of the read itself, without the lookups that followed it. */
+export type ReadResult = { readonly ok: true; readonly tookMs: number } | { readonly ok: false };
+
+export interface ScheduleOptions {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** The shortest time between two reads without a hint. */
+  readonly pollMinMs: number;
+  pacing(): Pacing;
+  read(read: Read): Promise<ReadResult>;
+  /** `read` was rejected, which is a bug. Nothing that it should have read is known. */
+  crashed(detail: string): void;
+}
+
+export interface Schedule {
+  /** Begins to read `all` at once. */
+  start(): void;
+  /** Resolves when no read is in progress. */
+  stop(): Promise<void>;
+  /** Something may have changed: the next poll comes soon, at a bounded rate. */
+  wake(): void;
+  /** This group may have changed. */
+  hint(group: Group): void;
+  /** Makes the next poll read `all`. It does not come sooner. */
+  requestAll(): void;
+  /** Whether another cluster waits for changes. True at the start. */
+  setAwaited(awaited: boolean): void;
+  observe(group: Group, seen: GroupObservation): void;
+  /** An application has changed an instance, so a burst of changes may follow. */
+  nativeChanged(): void;
+  /** The cost of the last complete poll. */
+  readonly roundMs: number | undefined;
+  readonly intervalMs: number | undefined;
+}
+
+export function createSchedule(options: ScheduleOptions): Schedule {
+  return new ReadSchedule(options);
+}
+
+type Cause = 'poll' | 'hint' | 'hot';
+
+class ReadSchedule implements Schedule {
+  readonly #options: ScheduleOptions;
+  readonly #loop: RoundLoop;
+  readonly #lock = createKeyedLock();
+  readonly #groups: GroupSchedule;
+  readonly #steps = new Map<Step, { readonly cost: Cost; dueMs: number }>();
+  #awaited = true;
+  #stopped = false;
+  /** Whether the last read succeeded. */
+  #healthy = false;
+  #pollDueMs = -Infinity;
+
+  #allRequested = true;
+  #allStartedAtMs = -Infinity;
+  readonly #allCost = new Cost();
+
+  readonly #hinted = new Set<Group>();
+  readonly #hintBudget = new Budget(hintShare, hintCapacityMs);
+  /** Set from when a read of hinted groups is planned until it has ended. */
+  #hintTimer: Timer | undefined;
+  /** Set while throttled hints wait. A new hint does not wait with them. */
+  #retryTimer: Timer | undefined;
+
+  constructor(options: ScheduleOptions) {
+    const { clock, random, logger, pollMinMs } = options;
+    this.#options = options;
+    this.#groups = new GroupSchedule(pollMinMs);
+    this.#loop = createRoundLoop({
+      clock,
+      random,
+      logger,
+      pollMinMs,
+      round: (woken) => this.#exclusive(() => this.#tick(woken)),
+    });
+  }
+
+  get roundMs(): number | undefined {
+    return this.#loop.roundMs;
+  }
+  get intervalMs(): number | undefined {
+    return this.#loop.intervalMs;
+  }
+
+  start(): void {
+    this.#loop.start();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    this.#hintTimer?.cancel();
+    this.#retryTimer?.cancel();
+    await this.#loop.stop();
+    await this.#exclusive(() => Promise.resolve());
+  }
+
+  wake(): void {
+    this.#loop.wake();
+  }
+
+  hint(group: Group): void {
+    this.#hinted.add(group);
+    this.#planHinted();
+  }
+
+  requestAll(): void {
+    this.#allRequested = true;
+  }
+
+  setAwaited(awaited: boolean): void {
+    const wasSlowed = !this.#awaited && this.#options.pacing().perGroup !== undefined;
+    this.#awaited = awaited;
+    if (awaited && wasSlowed) this.wake();
+  }
+
+  observe(group: Group, seen: GroupObservation): void {
+    const { perGroup } = this.#options.pacing();
+    if (perGroup !== undefined) this.#groups.observe(group, seen, perGroup, this.#now());
+  }
+
+  nativeChanged(): void {
+    this.#groups.nativeChanged(this.#now());
+  }
+
+  #now(): number {
+    return this.#options.clock.monotonicMs();
+  }
+
+  #exclusive(work: () => Promise<void>): Promise<void> {
+    return this.#lock.run('read', () => (this.#stopped ? Promise.resolve() : work()));
+  }
+
+  #isAllDue(): boolean {
+    const { fullReadMs = Infinity } = this.#options.pacing();
+    return this.#allRequested || this.#now() - this.#allStartedAtMs >= fullReadMs;
+  }
+
+  /** Returns the hot groups, unless a watch reports their changes anyway. */
+  #hotGroups(): readonly Group[] {
+    return this.#options.pacing().perGroup?.watched === false ? this.#groups.hot(this.#now()) : [];
+  }
+
+  async #tick(woken: boolean): Promise<void> {
+    const mustPoll = woken || !this.#healthy || this.#isAllDue();
+    const isPollDue = mustPoll || this.#now() >= this.#pollDueMs - timerSlackMs;
+    const groups = this.#options.pacing().perGroup?.groups ?? 0;
+    // Hot groups also go before a poll, if its answer takes much longer than theirs.
+    const hot = mustPoll || (isPollDue && groups <= this.#groups.maxHot) ? [] : this.#hotGroups();
+    if (hot.length > 0 && !(await this.#read(new Set(hot), 'hot')).ok) return;
+    if (isPollDue && !(await this.#poll())) return;
+
+    const { pollMinMs } = this.#options;
+    const restMs = this.#pollDueMs - this.#now();
+    // A poll that follows soon shows just as much as a read of the hot groups.
+    const isHotNext = restMs > pollMinMs * 1.5 && this.#hotGroups().length > 0;
+    this.#loop.sooner(isHotNext ? pollMinMs : restMs);
+  }
+
+  /** Polls, and sets when the next poll is due. Returns false if the read failed. */
+  async #poll(): Promise<boolean> {
+    const scope = this.#isAllDue() ? 'all' : 'changes';
+    if (scope === 'all') {
+      this.#allRequested = false;
+      this.#allStartedAtMs = this.#now();
+      this.#hinted.clear();
+    }
+    this.#pollDueMs = Infinity;
+    const result = await this.#read(scope, 'poll');
+    if (!result.ok) {
+      this.#allRequested ||= scope === 'all';
+      return false;
+    }
+    // The read itself may have asked for an earlier poll.
+    this.#pollDueMs = Math.min(
+      this.#pollDueMs,
+      this.#now() + this.#pauseAfter(scope, result.tookMs),
+    );
+    if (this.#retryTimer === undefined) this.#planHinted();
+    return true;
+  }
+
+  /** Charges a complete poll, and returns the pause before the next one. */
+  #pauseAfter(scope: Scope, tookMs: number): number {
+    const loop = this.#loop;
+    const pacing = this.#options.pacing();
+    const { costMs = tookMs, maxCostMs = Infinity, minIntervalMs = 0, perGroup } = pacing;
+    const workMs = Math.min(costMs, maxCostMs);
+    if (scope === 'all') this.#allCost.note(workMs);
+    // Otherwise, the cheap polls of `changes` before would set the pace of repeated reads of `all`.
+    const allIntervalMs = scope === 'all' && this.#isAllDue() ? intervalFor(this.#allCost.ms) : 0;
+    const poll = { costMs, cheapestMs: Math.min(workMs, loop.cheapestMs), awaited: this.#awaited };
+    const { share = 1, shortestMs = 0 } =
+      perGroup === undefined ? {} : this.#groups.polled(poll, perGroup, this.#now());
+    loop.succeeded(costMs, {
+      mostMs: maxCostMs,
+      shortestMs: Math.max(shortestMs, minIntervalMs, allIntervalMs),
+      share,
+    });
+    const intervalMs = loop.intervalMs ?? 0;
+    // In a burst, the poll counts towards the interval, as long as a pause of half its time remains.
+    const elapsedMs = share > 1 ? this.#now() - loop.startedAtMs : 0;
+    return Math.max(intervalMs - elapsedMs, Math.min(intervalMs, elapsedMs / 2));
+  }
+
+  #planHinted(): void {
+    // After a failure, the hints wait until a poll has succeeded.
+    if (this.#hinted.size === 0 || !this.#healthy || this.#stopped) return;
+    this.#hintTimer ??= this.#options.clock.after(
+      this.#hintBudget.waitMs(this.#now()),
+      () => void this.#exclusive(() => this.#readHinted()),
+    );
+  }
+
+  async #readHinted(): Promise<void> {
+    const { clock, pollMinMs } = this.#options;
+    if (!this.#healthy || this.#isAllDue()) {
+      this.#hintTimer = undefined;
+      if (this.#healthy) this.wake();
+      return;
+    }
+    const startMs = this.#now();
+    const throttled = this.#groups.throttled(startMs);
+    const groups = new Set([...this.#hinted].filter((group) => !throttled.has(group)));
+    for (const group of groups) this.#hinted.delete(group);
+    if (groups.size > 0 && !(await this.#read(groups, 'hint')).ok) {
+      for (const group of groups) this.#hinted.add(group);
+    }
+    const tookMs = this.#now() - startMs;
+    const { maxHintPauseMs = pollMinMs } = this.#options.pacing();
+    this.#hintBudget.spend(Math.min(tookMs, (tookMs + maxHintPauseMs) * hintShare), startMs);
+    this.#hintTimer = undefined;
+    if ([...this.#hinted].some((group) => !throttled.has(group))) this.#planHinted();
+    else if (this.#hinted.size > 0 && !this.#stopped) {
+      this.#retryTimer ??= clock.after(pollMinMs, () => {
+        this.#retryTimer = undefined;
+        this.#planHinted();
+      });
+    }
+  }
+
+  async #read(scope: Scope, cause: Cause): Promise<ReadResult> {
+    let result: ReadResult = { ok: false };
+    try {
+      result = await this.#options.read(this.#readOf(scope, cause));
+    } catch (error) {
+      this.#options.logger.error({ err: error }, 'a reading round broke');
+      this.#options.crashed(errorMessage(error));
+    }
+    this.#healthy = result.ok;
+    if (!result.ok) this.#loop.failed();
+    return result;
+  }
+
+  #readOf(scope: Scope, cause: Cause): Read {
+    const startMs = this.#now();
+    /** The loop is not running during a read of hinted groups, so it has to be woken. */
+    const pollBy = (atMs: number): void => {
+      if (cause === 'hint') this.wake();
+      else this.#pollDueMs = Math.min(this.#pollDueMs, atMs);
+    };
+    const dueMs = (step: Step): number => this.#steps.get(step)?.dueMs ?? -Infinity;
+    return {
+      scope,
+      hinted: cause === 'hint',
+      awaited: this.#awaited,
+      throttled: scope === 'changes' ? this.#groups.throttled(startMs) : new Set(),
+      hotGroups: () => this.#groups.hot(this.#now()),
+      isDue: (step) => this.#now() >= dueMs(step),
+      run: (step, work, maxCostMs) => this.#run(step, work, maxCostMs),
+      pollWhenDue: (step) => pollBy(Math.max(dueMs(step), this.#now() + this.#options.pollMinMs)),
+      requestPoll: () => {
+        if (cause === 'hot') pollBy(startMs + (this.intervalMs ?? 0) / 3);
+        else this.wake();
+      },
+      requestAll: (limit) => {
+        const costMs = this.#allCost.ms;
+        const startedAtMs = this.#allStartedAtMs;
+        if (this.#now() < dueAfter(limit, startedAtMs, startedAtMs + costMs, costMs)) return;
+        this.#allRequested = true;
+        pollBy(this.#now());
+      },
+    };
+  }
+
+  async #run<T>(step: Step, work: () => Promise<T>, maxCostMs = Infinity): Promise<T> {
+    const state = this.#steps.get(step) ?? { cost: new Cost(), dueMs: -Infinity };
+    this.#steps.set(step, state);
+    const startMs = this.#now();
+    const result = await work();
+    const endMs = this.#now();
+    state.cost.note(Math.min(maxCostMs, endMs - startMs));
+    state.dueMs = dueAfter(step, startMs, endMs, state.cost.ms);
+    return result;
+  }
+}
+
+function dueAfter(step: Step, startMs: number, endMs: number, costMs: number): number {
+  const { share, minIntervalMs = 0, maxPauseMs = Infinity } = step;
+  const pauseMs = Math.min(maxPauseMs, costMs / share - costMs);
+  return Math.max(startMs + minIntervalMs, endMs + pauseMs);
+}
