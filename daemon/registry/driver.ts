@@ -265,4 +265,17 @@ export interface RegistryDriver {
    * the engine lets whole calls be filled. 1 where missing.
    */
   readonly writesPerCall?: number | undefined;
+  /** The registry expects a renewal of every copy at least this often, whatever its lease. The value may change. */
+  readonly renewEveryMs?: (() => number) | undefined;
+  /** The registry treats `Orders` and `orders` as the same name. */
+  readonly ignoresCase?: boolean | undefined;
+  readonly blindSpots?: (() => BlindSpots) | undefined;
+}
+
+/** Places in the registry whose instances are not exported, as people name them. */
+export interface BlindSpots {
+  /** The driver lacks the permission to read these. */
+  readonly unreadable?: readonly string[];
+  /** The instances of these have no address that other sites can call. */
+  readonly unreachable?: readonly string[];
 }

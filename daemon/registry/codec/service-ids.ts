@@ -3,6 +3,7 @@
 // `orders`, or `orders:shop::1.2.3:production`.
 
 import type { ServiceKey, StringMap } from '../../model/service.ts';
+import { boundedMap } from '../../support/expiring-map.ts';
 
 type Part = keyof ServiceKey;
 
@@ -28,7 +29,7 @@ const nativeVersionKey = 'version';
 /** Stands for an empty text: no escaped one is a single percent sign. */
 const emptyMark = '%';
 /** Ids remembered: an import asks for the same one again for each of its instances. */
-const mostParsed = 1_000;
+const maxParsed = 1_000;
 
 /** `Place`: where the registry keeps a service. */
 export interface ServiceIdRules<Place extends object> {
@@ -57,6 +58,8 @@ export interface ServiceIds<Place extends object> {
   readonly serviceIdOf: (identity: Place & { key: ServiceKey }) => string;
   /** `undefined`: it is no id of ours. */
   readonly parseServiceId: (serviceId: string) => (Place & { key: ServiceKey }) | undefined;
+  /** Parses an id that the writer has checked, and throws for any other. */
+  readonly locate: (serviceId: string) => Place & { key: ServiceKey };
 }
 
 /** Returns how a kind reads and writes the ids of its services. */
@@ -65,7 +68,7 @@ export function createServiceIds<Place extends object>(
 ): ServiceIds<Place> {
   const said = Object.entries(rules.keys) as readonly (readonly [Part, string])[];
   const parts = said.map(([part]) => part);
-  const parsed = new Map<string, Place & { key: ServiceKey }>();
+  const parsed = boundedMap<string, Place & { key: ServiceKey }>(maxParsed);
 
   const keyIn = (usual: ServiceKey, metadata: StringMap): ServiceKey => {
     const version = metadata[nativeVersionKey] ?? '';
@@ -104,6 +107,14 @@ export function createServiceIds<Place extends object>(
     }
   };
 
+  const parseServiceId: ServiceIds<Place>['parseServiceId'] = (serviceId) => {
+    const known = parsed.get(serviceId);
+    if (known !== undefined) return known;
+    const identity = read(serviceId);
+    if (identity !== undefined) parsed.set(serviceId, identity);
+    return identity;
+  };
+
   return {
     identityOf: (place, metadata, usual = rules.usualKeyAt(place)) => ({
       ...place,
@@ -116,13 +127,10 @@ export function createServiceIds<Place extends object>(
       );
     },
     serviceIdOf,
-    parseServiceId(serviceId) {
-      const known = parsed.get(serviceId);
-      if (known !== undefined) return known;
-      const identity = read(serviceId);
-      if (identity === undefined) return undefined;
-      if (parsed.size >= mostParsed) parsed.clear();
-      parsed.set(serviceId, identity);
+    parseServiceId,
+    locate(serviceId) {
+      const identity = parseServiceId(serviceId);
+      if (identity === undefined) throw new TypeError(`'${serviceId}' is not a service id`);
       return identity;
     },
   };

@@ -1,11 +1,174 @@
-// The HTTP client for the addresses of one registry: connections for each use, deadlines, TLS and failover. Each driver
-// creates its own requests and reads the answers.
+// The JSON-over-HTTP client for the servers of one registry, with connection pools, timeouts, TLS and failover.
 
 import { setImmediate as endOfTurn } from 'node:timers/promises';
+import type { RegistryError, Result } from '../result.ts';
+import { readAnswer, type Answer, type AnswerFormat } from './answer.ts';
 import { exchange, type ExchangeAnswer, type ExchangeRequest } from './exchange.ts';
 import { createFailover, type Failover, type FailoverEvents } from './failover.ts';
+import { decoded } from './json.ts';
+import { readConnections } from './load-balancer.ts';
 import { createHttpPools, type HttpPoolsOptions } from './pools.ts';
-import type { RegistryError } from '../result.ts';
+
+/**
+ * Each use has its own connections, so that reads never wait for a queue of writes or for a long poll.
+ *
+ * - `write`: is not repeated at another server if it may have been carried out.
+ * - `watch`: stays at the server in use. Load balancers cut long polls, which is no reason to fail over.
+ * - `probe`: for requests outside the API. A cut connection says nothing about the registry.
+ */
+export type Use = 'read' | 'write' | 'watch' | 'probe';
+
+/** An origin such as `http://host:port`, or a server whose API is below a path. */
+export type HttpAddress = string | { readonly origin: string; readonly shown: string };
+
+export interface HttpRequest<Address = string> {
+  readonly method: ExchangeRequest['method'];
+  /** From the root of the server, with the query, already escaped. */
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** The content type is JSON unless `headers` has another one. */
+  readonly body?: string | Buffer | undefined;
+  /** The default is `read` for GET, and `write` otherwise. */
+  readonly use?: Use | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** How long the server may hold the response back, in addition to the timeout. */
+  readonly waitMs?: number | undefined;
+  /** Uses only this server, without failover. */
+  readonly address?: Address | undefined;
+  /** Replaces `readAnswer`. */
+  readonly read?: ((response: ExchangeAnswer, address: Address) => Promise<Answer>) | undefined;
+}
+
+export interface HttpClientOptions<Address, Request> extends AnswerFormat {
+  readonly settings: {
+    readonly addresses: readonly Address[];
+    readonly requestTimeoutMs?: number | undefined;
+    readonly tls?: HttpPoolsOptions<Use>['tls'];
+  };
+  /** Pass `context.events`: the informer must know when the registry may have restarted. */
+  readonly events: FailoverEvents;
+  /** The most connections to one server. */
+  readonly connections?: Readonly<Partial<Record<Use, number>>>;
+  /** Sent with every request. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Wraps each attempt at one server, for a login, a session or a base path. It may call `send` several times. */
+  readonly intercept?: (
+    request: Request,
+    address: Address,
+    send: (request: HttpRequest<Address>) => Promise<Answer>,
+  ) => Promise<Answer>;
+}
+
+/** All calls reject only if their signal is aborted. */
+export interface HttpClient<Address = string, Request = HttpRequest<Address>> {
+  /** The server in use. */
+  readonly address: Address;
+  call(request: Request): Promise<Answer>;
+  /** Like `call`, but returns the body. If `decode` throws an `AnswerError`, the result is a bad answer. */
+  json<T>(request: Request, decode: (body: unknown) => T): Promise<Result<T>>;
+  /** Sends to one server, without failover and `intercept`. */
+  send(address: Address, request: HttpRequest<Address>): Promise<Answer>;
+  close(): Promise<void>;
+}
+
+const defaultTimeoutMs = 5_000;
+const defaultConnections = { read: readConnections, write: 8, watch: 1, probe: 1 };
+
+/** Connects at the first call. */
+export function createHttpClient<
+  Address extends HttpAddress = string,
+  Request extends HttpRequest<Address> = HttpRequest<Address>,
+>(options: HttpClientOptions<Address, Request>): HttpClient<Address, Request> {
+  const { events, intercept } = options;
+  const { addresses, requestTimeoutMs = defaultTimeoutMs, tls } = options.settings;
+  const [first] = addresses;
+  if (first === undefined) throw new TypeError('a client without an address');
+  const failover = createFailover(first, addresses, nameOf, events);
+  const pools = createHttpPools<Use>({
+    connections: { ...defaultConnections, ...options.connections },
+    aside: 'probe',
+    connectTimeoutMs: requestTimeoutMs,
+    tls,
+    cut(origin, detail) {
+      if (origin === originOf(failover.address)) events.interrupted(detail);
+    },
+  });
+
+  const send = async (
+    address: Address,
+    request: HttpRequest<Address>,
+    silence?: AbortSignal,
+  ): Promise<Answer> => {
+    const { method, path, body, signal, waitMs = 0 } = request;
+    const use = useOf(request);
+    const headers = { ...options.headers, ...request.headers };
+    if (body !== undefined) headers['content-type'] ??= 'application/json';
+    try {
+      const pool = pools.to(originOf(address), use);
+      const timeoutMs = requestTimeoutMs + waitMs;
+      const response = await exchange(
+        pool,
+        { method, path, headers, body },
+        timeoutMs,
+        signal,
+        silence,
+      );
+      // Not for reads: their order relative to cut connections shows whether the registry was away.
+      if (use === 'write') await nextBatch();
+      return await (request.read?.(response, address) ?? readAnswer(response, options));
+    } catch (error) {
+      signal?.throwIfAborted();
+      return { kind: 'failed', failure: pools.failure(error) };
+    }
+  };
+
+  const call = (request: Request): Promise<Answer> => {
+    const use = useOf(request);
+    const attempt = (address: Address, silence?: AbortSignal): Promise<Answer> =>
+      intercept?.(request, address, (changed) => send(address, changed, silence)) ??
+      send(address, request, silence);
+    const only = request.address ?? (use === 'watch' ? failover.address : undefined);
+    return failover.ask(use === 'probe' ? 'read' : use, attempt, only);
+  };
+
+  return {
+    get address() {
+      return failover.address;
+    },
+    call,
+    async json(request, decode) {
+      const answer = await call(request);
+      if (answer.kind !== 'ok') return { ok: false, error: answer };
+      return decoded(() => decode(answer.body));
+    },
+    send: (address, request) => send(address, request),
+    close: () => pools.close(),
+  };
+}
+
+function useOf({ use, method }: Pick<HttpRequest, 'use' | 'method'>): Use {
+  return use ?? (method === 'GET' ? 'read' : 'write');
+}
+
+function originOf(address: HttpAddress): string {
+  return typeof address === 'string' ? address : address.origin;
+}
+
+function nameOf(address: HttpAddress): string {
+  return typeof address === 'string' ? address : address.shown;
+}
+
+let batch: Promise<void> | undefined;
+
+/**
+ * Resolves for all callers at once, when the responses that have arrived are read. Each further step then runs for all of
+ * them in a row, while the processor has its code cached. That saves a fifth of the main thread's time in an import.
+ */
+function nextBatch(): Promise<void> {
+  return (batch ??= endOfTurn().then(() => (batch = undefined)));
+}
+
+// The lower-level client of the drivers that do not use `createHttpClient` yet.
 
 export interface RegistryHttpOptions<Use extends string, Address> {
   readonly settings: {
@@ -36,16 +199,6 @@ export interface RegistryHttp<Use extends string, Address> extends Failover<Addr
     read: (answer: ExchangeAnswer) => R | Promise<R>,
   ): Promise<R | RegistryError>;
   close(): Promise<void>;
-}
-
-let turn: Promise<void> | undefined;
-
-/**
- * Resolves for all callers at once, when the answers that have arrived are read. Each further step then runs for all of
- * them in a row, while the processor has its code at hand. That saves a fifth of the main thread's time in an import.
- */
-function together(): Promise<void> {
-  return (turn ??= endOfTurn().then(() => (turn = undefined)));
 }
 
 /** Returns the client; it connects when it is first used. */
@@ -81,7 +234,7 @@ export function createRegistryHttp<
         const pool = pools.to(originOf(address), use);
         const answer = await exchange(pool, request, requestTimeoutMs + waitMs, signal, silence);
         // Not for reads: their order against cut connections shows whether the registry was away.
-        if (use === 'write') await together();
+        if (use === 'write') await nextBatch();
         return await read(answer);
       } catch (error) {
         signal?.throwIfAborted();

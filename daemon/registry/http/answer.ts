@@ -1,0 +1,48 @@
+// Reads the response of a JSON API: its body, the reason of a rejection, or a bad answer.
+
+import type { IncomingHttpHeaders } from 'node:http';
+import { badAnswer, type RegistryError } from '../result.ts';
+import { textOf, type ExchangeAnswer } from './exchange.ts';
+
+/** A response with status 2xx, or why there is none. */
+export type Answer =
+  | {
+      readonly kind: 'ok';
+      readonly status: number;
+      readonly headers: IncomingHttpHeaders;
+      readonly body: unknown;
+    }
+  | RegistryError;
+
+/** How an API differs from plain JSON. */
+export interface AnswerFormat {
+  /** Reads the body of a response that is not 2xx. By default, the message is the beginning of the body. */
+  readonly errorOf?: (
+    text: string,
+    status: number,
+  ) => { readonly message: string; readonly code?: string; readonly status?: number };
+  /** Reads the body of a 2xx response, or throws. The default is JSON, and `undefined` for an empty body. */
+  readonly parse?: (text: string, headers: IncomingHttpHeaders) => unknown;
+}
+
+export async function readAnswer(
+  response: ExchangeAnswer,
+  { errorOf, parse = parseJson }: AnswerFormat = {},
+): Promise<Answer> {
+  const { status, headers } = response;
+  const text = await textOf(response);
+  if (status < 200 || status > 299) {
+    const error = errorOf?.(text, status) ?? { message: text.trim().slice(0, 200) };
+    const { code = '', message } = error;
+    return { kind: 'refused', status: error.status ?? status, code, message };
+  }
+  try {
+    return { kind: 'ok', status, headers, body: parse(text, headers) };
+  } catch {
+    return badAnswer(`answer that is not JSON: ${text.slice(0, 100)}`);
+  }
+}
+
+function parseJson(text: string): unknown {
+  return text === '' ? undefined : JSON.parse(text);
+}

@@ -1,0 +1,171 @@
+// Services in registries that only know instances. A service exists while it has instances, and is ours while all of
+// them are copies. The copies carry its content (codec/service-content.ts). A service without instances exists only in
+// the catalog.
+
+import { serviceKeyText, type Service, type ServiceKey } from '../../model/service.ts';
+import { createKeyedLock } from '../../support/keyed-lock.ts';
+import { contentIn, contentTextOf, type ServiceContent } from '../codec/service-content.ts';
+import type { WriteResult } from '../driver.ts';
+import { eachLimited } from '../each-limited.ts';
+import { conflict, done, notOurs, serviceGone } from '../http/write-failure.ts';
+import { stampIn, toFailure } from './attempts.ts';
+import type { InstanceWriter } from './instance-writer.ts';
+import type { CarriedService, ImpliedServices, ServiceWriter, Sink } from './sink.ts';
+
+/** Requests in flight while the copies of a service are rewritten. */
+const rewriteConcurrency = 6;
+
+export interface CachedServices {
+  service(serviceId: string): Service | undefined;
+  serviceIdOf(key: ServiceKey): string | undefined;
+}
+
+/** The content that our services should have: what this process has set, or else what their copies carry. */
+export class ServiceCatalog {
+  readonly #cache: CachedServices;
+  readonly #wanted = new Map<string, CarriedService>();
+
+  constructor(cache: CachedServices) {
+    this.#cache = cache;
+  }
+
+  /** Whether this process has created or changed the service. */
+  has(serviceId: string): boolean {
+    return this.#wanted.has(serviceId);
+  }
+
+  /** Returns `undefined` for a native service. */
+  get(serviceId: string): CarriedService | undefined {
+    const wanted = this.#wanted.get(serviceId);
+    if (wanted !== undefined) return wanted;
+    const service = this.#cache.service(serviceId);
+    const content = service && contentIn(service);
+    return content?.from === undefined ? undefined : withText(content);
+  }
+
+  set(serviceId: string, content: ServiceContent): CarriedService {
+    const carried = withText(content);
+    this.#wanted.set(serviceId, carried);
+    return carried;
+  }
+
+  delete(serviceId: string): void {
+    this.#wanted.delete(serviceId);
+  }
+}
+
+function withText(content: ServiceContent): CarriedService {
+  return { from: content.from, service: content.service, text: contentTextOf(content) };
+}
+
+export interface ImpliedServiceWriterOptions<Raw> {
+  readonly sink: Sink<Raw>;
+  readonly services: ImpliedServices<Raw>;
+  readonly cache: CachedServices;
+  readonly catalog: ServiceCatalog;
+  readonly writesPerCall: number;
+  readonly instances: Pick<InstanceWriter<Raw>, 'rewrite'>;
+}
+
+export function createImpliedServiceWriter<Raw>(
+  options: ImpliedServiceWriterOptions<Raw>,
+): ServiceWriter {
+  const { sink, services, cache, catalog } = options;
+  const lock = createKeyedLock();
+  const idOf = (service: Service): string => cache.serviceIdOf(service) ?? services.idOf(service);
+  const areCopies = (members: readonly Raw[]): boolean =>
+    members.every((raw) => stampIn(sink, raw) !== undefined);
+
+  const withMembers = <T>(
+    key: ServiceKey,
+    serviceId: string,
+    signal: AbortSignal,
+    work: (members: readonly Raw[]) => WriteResult<T> | Promise<WriteResult<T>>,
+  ): Promise<WriteResult<T>> =>
+    lock.run(serviceKeyText(key), async () => {
+      const members = await services.list(serviceId, signal);
+      signal.throwIfAborted();
+      if (!members.ok) return toFailure(sink, members, `look for service ${serviceId}`);
+      return work(members.value);
+    });
+
+  const rewriteCopies = async (
+    { domain, project }: ServiceKey,
+    serviceId: string,
+    copies: readonly Raw[],
+    signal: AbortSignal,
+  ): Promise<WriteResult<void>> => {
+    let result = done;
+    await eachLimited(copies, rewriteConcurrency * options.writesPerCall, async (raw) => {
+      const instanceId = result.ok ? sink.decode(raw)?.instanceId : undefined;
+      if (instanceId === undefined) return;
+      const written = await options.instances.rewrite(
+        { domain, project, serviceId, instanceId },
+        signal,
+      );
+      if (!written.ok) result = written;
+    });
+    if (!result.ok) return result;
+    const flushed = await services.flush?.(serviceId, copies, signal);
+    return flushed?.ok === false ? toFailure(sink, flushed, `read service ${serviceId}`) : done;
+  };
+
+  return {
+    async ensureService(service, originCluster, signal) {
+      signal.throwIfAborted();
+      const invalid = services.validate?.(service);
+      if (invalid !== undefined) return invalid;
+      const serviceId = idOf(service);
+      return withMembers(service, serviceId, signal, (members) => {
+        const created = members.length === 0 && !catalog.has(serviceId);
+        if (created) catalog.set(serviceId, { from: originCluster, service });
+        return { ok: true, value: { serviceId, created, ours: areCopies(members) } };
+      });
+    },
+
+    async updateService(service, originCluster, signal) {
+      signal.throwIfAborted();
+      const serviceId = idOf(service);
+      return withMembers(service, serviceId, signal, (members) => {
+        if (members.length === 0 && !catalog.has(serviceId)) return serviceGone(serviceId);
+        if (!areCopies(members)) return notOurs(`service ${service.name} is an application's`);
+        const wanted = catalog.set(serviceId, { from: originCluster, service });
+        const outdated = members.filter(
+          (raw) => services.carries?.(raw, wanted) !== true && sink.checkOwner?.(raw) === undefined,
+        );
+        return rewriteCopies(service, serviceId, outdated, signal);
+      });
+    },
+
+    async releaseService({ serviceId }, signal) {
+      signal.throwIfAborted();
+      const key = services.keyOf(serviceId);
+      if (key === undefined) return serviceGone(serviceId);
+      return withMembers(key, serviceId, signal, (members) => {
+        if (members.length === 0) return serviceGone(serviceId);
+        if (areCopies(members)) {
+          return conflict(`service ${serviceId} has no instance of an application`);
+        }
+        // The application's instance has made the service native, so the copies need not carry its content.
+        catalog.delete(serviceId);
+        return done;
+      });
+    },
+
+    async removeService({ serviceId }, signal) {
+      signal.throwIfAborted();
+      const key = services.keyOf(serviceId);
+      if (key === undefined) return done;
+      return withMembers(key, serviceId, signal, async (members) => {
+        if (members.length > 0) {
+          return !areCopies(members) && !catalog.has(serviceId)
+            ? notOurs(`service ${serviceId} is an application's`)
+            : conflict(`service ${serviceId} has ${members.length} instances`);
+        }
+        catalog.delete(serviceId);
+        await services.cleanUp?.(serviceId, signal);
+        return done;
+      });
+    },
+  };
+}
