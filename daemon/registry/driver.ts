@@ -5,7 +5,7 @@ import type { RemovalProof } from '../model/records.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
-import type { BackgroundWrites } from './writer/background-writes.ts';
+import type { BackgroundWrites } from './background-writes.ts';
 
 /** What a driver takes from the world. */
 export interface DriverEnvironment {

@@ -1,6 +1,14 @@
-// The outcome of an HTTP call to a registry.
+// The result of a call to a registry.
 
-import type { CallFailure } from './http/call-failure.ts';
+export interface CallFailure {
+  /** `unreachable`: no connection or a cut one; `bad-answer`: an answer that cannot be read. */
+  readonly code: 'unreachable' | 'timeout' | 'bad-answer';
+  /** The process behind the address may have ended: owners may have lost their leases. */
+  readonly interrupts: boolean;
+  /** The request may have been carried out. */
+  readonly sent: boolean;
+  readonly detail: string;
+}
 
 /** Why a call did not give what it should. */
 export type RegistryError =
@@ -18,7 +26,7 @@ export type RegistryError =
 export type Result<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: RegistryError };
 
-/** Returns the trouble of an answer that was read and cannot be used; half an answer is none. */
+/** Returns the error for an answer that arrived but cannot be used. A partial answer counts as none. */
 export function badAnswer(detail: string): RegistryError {
   return {
     kind: 'failed',
@@ -27,8 +35,8 @@ export function badAnswer(detail: string): RegistryError {
 }
 
 /** Whether there was no server: nobody could be reached, or only a proxy. Another server may answer next time. */
-export function isAway(trouble: RegistryError): boolean {
-  return trouble.kind === 'refused'
-    ? [502, 503].includes(trouble.status)
-    : trouble.failure.code === 'unreachable';
+export function isAway(error: RegistryError): boolean {
+  return error.kind === 'refused'
+    ? [502, 503].includes(error.status)
+    : error.failure.code === 'unreachable';
 }

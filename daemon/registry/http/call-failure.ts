@@ -1,16 +1,9 @@
 // Why a call got no answer, from the errors of undici and of Node's sockets.
 
 import { withoutOpenSslFrame } from '../../../proto/openssl-reason.ts';
+import type { CallFailure } from '../result.ts';
 
-export interface CallFailure {
-  /** `unreachable`: no connection or a cut one; `bad-answer`: an answer that cannot be read. */
-  readonly code: 'unreachable' | 'timeout' | 'bad-answer';
-  /** The process behind the address may have ended: owners may have lost their leases. */
-  readonly interrupts: boolean;
-  /** The request may have been carried out. */
-  readonly sent: boolean;
-  readonly detail: string;
-}
+export type { CallFailure };
 
 const refused = new Set([
   'ECONNREFUSED',

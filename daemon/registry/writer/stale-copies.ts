@@ -9,7 +9,7 @@ import { instanceKey } from '../codec/instance-fields.ts';
 import type { InstanceRef } from '../driver.ts';
 import { eachLimited } from '../each-limited.ts';
 import { stampIn } from './attempts.ts';
-import type { BackgroundWrites } from './background-writes.ts';
+import type { BackgroundWrites } from '../background-writes.ts';
 import { isWrittenAfter } from './ownership.ts';
 import type { ReplicaProbe, Replicas, Sink } from './sink.ts';
 

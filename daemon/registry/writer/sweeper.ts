@@ -6,7 +6,7 @@ import type { Logger } from '../../support/logger.ts';
 import { instanceKey } from '../codec/instance-fields.ts';
 import type { InstanceRef } from '../driver.ts';
 import { eachLimited } from '../each-limited.ts';
-import type { BackgroundPermit, BackgroundWrites } from './background-writes.ts';
+import type { BackgroundPermit, BackgroundWrites } from '../background-writes.ts';
 import type { EmulatedLeases } from './sink.ts';
 
 /** A copy may outlive its lease by twice this time. */

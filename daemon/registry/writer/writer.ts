@@ -6,7 +6,7 @@ import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { InstanceRef, RegistryDriver, ServiceRef } from '../driver.ts';
 import { toFailure } from './attempts.ts';
-import type { BackgroundWrites } from './background-writes.ts';
+import type { BackgroundWrites } from '../background-writes.ts';
 import {
   createImpliedServiceWriter,
   ServiceCatalog,
