@@ -20,7 +20,7 @@ import {
 } from '../config/load.ts';
 import type { ConfigProblem, Message } from '../config/problems.ts';
 import type { Config } from '../config/schema.ts';
-import { refusalOfSettings } from '../registry/kinds.ts';
+import { refusalOfSettings } from '../registry/catalog/kinds.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
 import { readPem } from '../support/pem-file.ts';
 import { findPage } from '../api/web/page-files.ts';

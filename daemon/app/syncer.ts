@@ -21,7 +21,7 @@ import { hostPort, isWildcard } from '../support/address.ts';
 import { createSyncerHosts } from '../mesh/membership/syncer-hosts.ts';
 import { registryIdentity, writeTags, type SyncerTags } from '../mesh/membership/tags.ts';
 import { createPeople } from '../api/auth/auth.ts';
-import { createDriver } from '../registry/drivers.ts';
+import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
 import { createReplication } from '../mesh/replication/replication.ts';
 import { forgetEtcd } from '../store/etcd/store.ts';

@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { errorMessage } from '../../proto/error-message.ts';
 import { shapeOfCredentials } from '../registry/access.ts';
 import { driverNames } from '../registry/driver-names.ts';
-import { kinds } from '../registry/kinds.ts';
+import { kinds } from '../registry/catalog/kinds.ts';
 import { chooseDriver, UnknownDriver, type ChosenDriver } from '../registry/plugin/choose.ts';
 import type { DriverDescription, LocalText } from '../registry/plugin/definition.ts';
 import { takesCredentials } from '../registry/plugin/option-values.ts';

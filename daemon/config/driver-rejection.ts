@@ -2,7 +2,7 @@
 
 import { WrongSetting } from '../registry/invalid-setting.ts';
 import type { DriverName } from '../registry/driver-names.ts';
-import { kinds } from '../registry/kinds.ts';
+import { kinds } from '../registry/catalog/kinds.ts';
 import { optionsKey } from './driver-options.ts';
 import type { LoadedConfig } from './load.ts';
 import { showValue, sourceName, type ConfigProblem, type Message } from './problems.ts';

@@ -2,7 +2,7 @@
 // (docs/registries.md).
 
 import type { Locale, Translate } from '../../proto/translate.ts';
-import { kinds } from '../registry/kinds.ts';
+import { kinds } from '../registry/catalog/kinds.ts';
 import { describeOption } from '../registry/plugin/definition.ts';
 import { aboutKey, configKeys } from './keys.ts';
 

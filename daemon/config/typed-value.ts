@@ -1,7 +1,7 @@
 // Corrects one value of a layer, with a notice about every correction.
 
 import { driverNames, type DriverName } from '../registry/driver-names.ts';
-import { kinds } from '../registry/kinds.ts';
+import { kinds } from '../registry/catalog/kinds.ts';
 import {
   withoutOuterBlanks,
   withoutQuotes,

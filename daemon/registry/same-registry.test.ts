@@ -6,7 +6,7 @@ import { systemClock } from '../support/clock.ts';
 import { silentLogger as logger } from '../support/logger.ts';
 import { systemRandom } from '../support/random.ts';
 import type { RegistryCondition } from './driver.ts';
-import { createDriver } from './drivers.ts';
+import { createDriver } from './catalog/drivers.ts';
 import { FakeApiServer } from './drivers/kubernetes/fake-api-server.fixture.ts';
 import { requireSameRegistry } from './same-registry.ts';
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { RegistryCondition } from '../../daemon/registry/driver.ts';
-import { createDriver, type GivenSettings } from '../../daemon/registry/drivers.ts';
+import { createDriver, type GivenSettings } from '../../daemon/registry/catalog/drivers.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';

@@ -86,7 +86,7 @@ const showCommand: CommandSpec = {
     const { describeDriver } = await import('../../registry/plugin/describe.ts');
     const { describeOption, driverApi, inLanguage } =
       await import('../../registry/plugin/definition.ts');
-    const { kinds } = await import('../../registry/kinds.ts');
+    const { kinds } = await import('../../registry/catalog/kinds.ts');
     const description = (() => {
       const builtIn = driverNames.find((name) => name === wanted);
       // A built-in driver has the version of the syncer.

@@ -9,7 +9,7 @@ import { isSupportedEtcd } from '../../ha/etcd-member/version.ts';
 import type { Config } from '../../config/schema.ts';
 import type { CheckContext, RegistryLook } from './check.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
-import { createDriver } from '../../registry/drivers.ts';
+import { createDriver } from '../../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../../registry/same-registry.ts';
 import { findMarkers } from '../../mesh/trust/closed-marker.ts';
 import { hasPool } from '../../mesh/trust/pool-file.ts';

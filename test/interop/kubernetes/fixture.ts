@@ -6,7 +6,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { createDriver } from '../../../daemon/registry/drivers.ts';
+import { createDriver } from '../../../daemon/registry/catalog/drivers.ts';
 import { defaultAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';

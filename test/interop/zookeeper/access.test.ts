@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { RegistryAccess } from '../../../daemon/registry/access.ts';
-import { createDriver } from '../../../daemon/registry/drivers.ts';
+import { createDriver } from '../../../daemon/registry/catalog/drivers.ts';
 import { ZooKeeperClient } from '../../../daemon/registry/drivers/zookeeper/client/client.ts';
 import type { Acl } from '../../../daemon/registry/drivers/zookeeper/client/protocol.ts';
 import type { Instance } from '../../../daemon/model/service.ts';

@@ -1,7 +1,7 @@
 // An ensemble of three real ZooKeepers keeps working while any one of them is frozen.
 
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createDriver } from '../../../daemon/registry/drivers.ts';
+import { createDriver } from '../../../daemon/registry/catalog/drivers.ts';
 import { ZooKeeperClient } from '../../../daemon/registry/drivers/zookeeper/client/client.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';

@@ -1,7 +1,7 @@
 // The fixture of the contract suite for a real ZooKeeper.
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { createDriver } from '../../../daemon/registry/drivers.ts';
+import { createDriver } from '../../../daemon/registry/catalog/drivers.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';

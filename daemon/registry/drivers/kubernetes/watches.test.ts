@@ -5,7 +5,7 @@ import { observe, type ObservedDriver } from '../../../driver-kit/conformance/ob
 import { sleep, systemClock } from '../../../support/clock.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { systemRandom } from '../../../support/random.ts';
-import { createDriver } from '../../drivers.ts';
+import { createDriver } from '../../catalog/drivers.ts';
 import { FakeApiServer } from './fake-api-server.fixture.ts';
 
 let server: FakeApiServer;

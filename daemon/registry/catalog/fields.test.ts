@@ -4,17 +4,17 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { format } from 'prettier';
 import { expect, it } from 'vitest';
-import type { Instance, ServiceKey } from '../model/service.ts';
-import * as consul from './drivers/consul/codec.ts';
-import * as consulId from './drivers/consul/service-id.ts';
-import * as eureka from './drivers/eureka/codec.ts';
-import * as eurekaId from './drivers/eureka/service-id.ts';
+import type { Instance, ServiceKey } from '../../model/service.ts';
+import * as consul from '../drivers/consul/codec.ts';
+import * as consulId from '../drivers/consul/service-id.ts';
+import * as eureka from '../drivers/eureka/codec.ts';
+import * as eurekaId from '../drivers/eureka/service-id.ts';
 import { fieldsPage, kindFields, kindNames, type KindName } from './fields.ts';
-import * as kubernetes from './drivers/kubernetes/codec.ts';
-import { sliceShape } from './drivers/kubernetes/wire.ts';
-import * as nacos from './drivers/nacos/codec.ts';
-import * as nacosId from './drivers/nacos/service-id.ts';
-import { readRecord, recordText } from './drivers/zookeeper/records.ts';
+import * as kubernetes from '../drivers/kubernetes/codec.ts';
+import { sliceShape } from '../drivers/kubernetes/wire.ts';
+import * as nacos from '../drivers/nacos/codec.ts';
+import * as nacosId from '../drivers/nacos/service-id.ts';
+import { readRecord, recordText } from '../drivers/zookeeper/records.ts';
 
 /** Writes an instance as a copy under the service of `key`, and reads it again. */
 const through: Readonly<Record<KindName, (instance: Instance, key: ServiceKey) => Instance>> = {
@@ -127,7 +127,7 @@ it.each(pairs)('what a %s holds comes back from a %s', (one, other) => {
 });
 
 it('the page is the one of the code', async () => {
-  const page = readFileSync(new URL('fields.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('registry/fields.md', import.meta.url), 'utf8');
   // What is missing, the failure prints.
   expect(page).toContain(await format(fieldsPage(), { parser: 'markdown', printWidth: 100 }));
 });

@@ -1,9 +1,9 @@
-// Writes the tables of all fields into fields.md, between its two marks.
+// Writes the tables of all fields into registry/fields.md, between its two marks.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fieldsPage } from './fields.ts';
 
-const file = new URL('fields.md', import.meta.url);
+const file = new URL('registry/fields.md', import.meta.url);
 const page = readFileSync(file, 'utf8');
 writeFileSync(
   file,

@@ -1,13 +1,13 @@
 // Every built-in kind of registry, known without its driver: what it is told, and how that is checked.
 
-import { consul, consulSettings } from './drivers/consul/options.ts';
-import type { DriverName } from './driver-names.ts';
-import { eureka, eurekaSettings } from './drivers/eureka/options.ts';
-import { kubernetes, kubernetesSettings } from './drivers/kubernetes/options.ts';
-import { nacos, nacosSettings } from './drivers/nacos/options.ts';
-import { servicecenter, serviceCenterSettings } from './drivers/servicecenter/options.ts';
-import type { KindDescription } from './settings.ts';
-import { zookeeper, zookeeperSettings } from './drivers/zookeeper/options.ts';
+import { consul, consulSettings } from '../drivers/consul/options.ts';
+import type { DriverName } from '../driver-names.ts';
+import { eureka, eurekaSettings } from '../drivers/eureka/options.ts';
+import { kubernetes, kubernetesSettings } from '../drivers/kubernetes/options.ts';
+import { nacos, nacosSettings } from '../drivers/nacos/options.ts';
+import { servicecenter, serviceCenterSettings } from '../drivers/servicecenter/options.ts';
+import type { KindDescription } from '../settings.ts';
+import { zookeeper, zookeeperSettings } from '../drivers/zookeeper/options.ts';
 
 export const kinds: Readonly<Record<DriverName, KindDescription>> = {
   servicecenter,

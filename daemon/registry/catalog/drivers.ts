@@ -1,18 +1,18 @@
 // A driver by what `--sc-plugin` gives: the name of one that comes with the daemon, or a place.
 
-import type { RegistryAccess } from './access.ts';
-import { driver as consul } from './drivers/consul/index.ts';
-import type { DriverName } from './driver-names.ts';
-import type { DriverEnvironment, RegistryDriver } from './driver.ts';
-import { driver as eureka } from './drivers/eureka/index.ts';
-import { driver as kubernetes } from './drivers/kubernetes/index.ts';
-import { driver as nacos } from './drivers/nacos/index.ts';
-import { chooseDriver } from './plugin/choose.ts';
-import { runInProcess, type BuiltInDefinition } from './plugin/in-process.ts';
-import { completeOptions, splitCredentials } from './plugin/option-values.ts';
-import { createPluginDriver } from './plugin/plugin-driver.ts';
-import { driver as servicecenter } from './drivers/servicecenter/index.ts';
-import { driver as zookeeper } from './drivers/zookeeper/index.ts';
+import type { RegistryAccess } from '../access.ts';
+import { driver as consul } from '../drivers/consul/index.ts';
+import type { DriverName } from '../driver-names.ts';
+import type { DriverEnvironment, RegistryDriver } from '../driver.ts';
+import { driver as eureka } from '../drivers/eureka/index.ts';
+import { driver as kubernetes } from '../drivers/kubernetes/index.ts';
+import { driver as nacos } from '../drivers/nacos/index.ts';
+import { chooseDriver } from '../plugin/choose.ts';
+import { runInProcess, type BuiltInDefinition } from '../plugin/in-process.ts';
+import { completeOptions, splitCredentials } from '../plugin/option-values.ts';
+import { createPluginDriver } from '../plugin/plugin-driver.ts';
+import { driver as servicecenter } from '../drivers/servicecenter/index.ts';
+import { driver as zookeeper } from '../drivers/zookeeper/index.ts';
 
 const drivers: Readonly<Record<DriverName, BuiltInDefinition>> = {
   servicecenter,

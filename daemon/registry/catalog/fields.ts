@@ -1,14 +1,14 @@
 // The common model field by field: what each means, where each kind of registry keeps it, and what becomes
-// of it between any two kinds. The page fields.md is made of this; tests hold both to the codecs.
+// of it between any two kinds. The page registry/fields.md is made of this; tests hold both to the codecs.
 
-import type { Instance, Service } from '../model/service.ts';
-import type { FieldRow, FieldRows, Survival } from './codec/field-rows.ts';
-import * as consul from './drivers/consul/field-table.ts';
-import * as eureka from './drivers/eureka/field-table.ts';
-import * as kubernetes from './drivers/kubernetes/field-table.ts';
-import * as nacos from './drivers/nacos/field-table.ts';
-import * as servicecenter from './drivers/servicecenter/field-table.ts';
-import * as zookeeper from './drivers/zookeeper/field-table.ts';
+import type { Instance, Service } from '../../model/service.ts';
+import type { FieldRow, FieldRows, Survival } from '../codec/field-rows.ts';
+import * as consul from '../drivers/consul/field-table.ts';
+import * as eureka from '../drivers/eureka/field-table.ts';
+import * as kubernetes from '../drivers/kubernetes/field-table.ts';
+import * as nacos from '../drivers/nacos/field-table.ts';
+import * as servicecenter from '../drivers/servicecenter/field-table.ts';
+import * as zookeeper from '../drivers/zookeeper/field-table.ts';
 
 interface KindFields extends FieldRows {
   readonly title: string;
