@@ -10,14 +10,14 @@ import {
 } from '../../plugin/definition.ts';
 import { createApi } from './api.ts';
 import { findingsOf } from './capabilities.ts';
-import { fitService, restoreService } from './fit.ts';
+import { fitService, restoreService } from './codec.ts';
 import { createHabits } from './server-defaults.ts';
 import { createHttpClient } from './client.ts';
 import { createInstanceWriter, renewBatch } from './sink.ts';
 import { createMadeServices } from './made-services.ts';
 import { servicecenter, serviceCenterSettings } from './options.ts';
 import { createReader, type Reader } from './source.ts';
-import { createServiceWriter } from './service-writer.ts';
+import { createServiceWriter } from './service-sink.ts';
 
 export const driver = defineDriver({
   ...servicecenter,

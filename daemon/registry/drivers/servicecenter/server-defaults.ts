@@ -6,7 +6,7 @@ import { leaseSecondsOf, type Instance } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
 import type { Capabilities } from './capabilities.ts';
 import { normaliseInstance } from './content.ts';
-import { fitInstance } from './fit.ts';
+import { fitInstance } from './codec.ts';
 
 /** How many copies are observed. This is enough, because all have the same lease. */
 const watched = 200;

@@ -11,7 +11,7 @@ import { listIn, objectOf } from '../../http/json.ts';
 import { inBatches } from '../../../support/batches.ts';
 import { createCopyWriter, type CopyWriter } from '../../writer/instances.ts';
 import { untilTrouble } from '../../each-limited.ts';
-import { fitKey } from './fit.ts';
+import { fitKey } from './codec.ts';
 import type { Habits } from './server-defaults.ts';
 import { isUnscoped, type Answer } from './client.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';

@@ -13,7 +13,7 @@ import type { LeaseHabits } from './server-defaults.ts';
 import { createNameFinder, type FindContext, type Found } from './name-finder.ts';
 import type { Tenant } from './options.ts';
 import { createRemovals } from './removals.ts';
-import { createServiceReader } from './service-reader.ts';
+import { createServiceReader } from './service-catalog.ts';
 import { createTenantView, type NameEntry, type TenantView } from './tenant-view.ts';
 
 export interface RoundContext extends Omit<FindContext, 'answered'> {
