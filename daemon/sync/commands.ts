@@ -6,22 +6,22 @@ import { because } from '../model/reason.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import type { Canary } from './measure/canary.ts';
 import type { DecisionLog } from './history/decision-log.ts';
-import type { Orders } from './types.ts';
+import type { Commands } from './types.ts';
 import type { Exporter } from './export/exporter.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
-import type { Known } from './plan/state.ts';
+import type { SyncState } from './plan/state.ts';
 import type { LeaseKeeper } from './apply/lease-keeper.ts';
 import type { Plans } from './plan/dirty-set.ts';
 import type { WriteQueue } from './apply/write-queue.ts';
 import { isStopped } from './apply/writer.ts';
 
 /** How much longer leases last than an announced absence, in case the syncer returns late. */
-const outlastMarginMs = 600_000;
+const extensionMarginMs = 600_000;
 /** If no lease has been extended for this long, the registry allows no more. */
-const outlastPatienceMs = 10_000;
+const extensionTimeoutMs = 10_000;
 
-interface OrdersParts {
-  readonly known: Known;
+interface CommandDependencies {
+  readonly state: SyncState;
   readonly plans: Plans;
   readonly held: HeldRemovals;
   readonly queue: WriteQueue;
@@ -34,7 +34,7 @@ interface OrdersParts {
 }
 
 /** Orders, and reactions to orders and decisions at other replicas. */
-export interface FollowedOrders extends Orders {
+export interface EngineCommands extends Commands {
   /** Another replica received an order, or without a `value`, one has ended there. */
   readonly ordered: (key: string, value: string | undefined) => void;
   /** Somebody has decided about held removals of these clusters, here or at another replica. */
@@ -43,9 +43,9 @@ export interface FollowedOrders extends Orders {
   readonly endPauses: () => void;
 }
 
-export function createOrders(parts: OrdersParts): FollowedOrders {
-  const { known, plans, held, queue, leases, clock, changed } = parts;
-  const { peers } = known;
+export function createCommands(deps: CommandDependencies): EngineCommands {
+  const { state, plans, held, queue, leases, clock, changed } = deps;
+  const { peers } = state;
 
   const stopPaused = (): void => queue.cancelWhere((job) => isStopped(job, peers));
 
@@ -57,7 +57,7 @@ export function createOrders(parts: OrdersParts): FollowedOrders {
   ): void => {
     const person = by === undefined ? {} : { by };
     const about = { cluster: cluster ?? '', service: '', instance: '' };
-    parts.decisions.add({ action, ...about, reason, ...person });
+    deps.decisions.add({ action, ...about, reason, ...person });
     changed();
   };
 
@@ -71,8 +71,8 @@ export function createOrders(parts: OrdersParts): FollowedOrders {
     heldChanged,
 
     setRules(rules, limits) {
-      known.setRules(rules, limits);
-      parts.exporter.setRules(known.rules, clock.nowMs());
+      state.setRules(rules, limits);
+      deps.exporter.setRules(state.rules, clock.nowMs());
       plans.touchAll();
       changed();
     },
@@ -106,7 +106,7 @@ export function createOrders(parts: OrdersParts): FollowedOrders {
 
     close(cluster, by) {
       peers.close(cluster);
-      parts.canary.look();
+      deps.canary.tick();
       plans.touchAll();
       note(cluster === undefined ? 'withdrawn' : 'retired', cluster, by);
     },
@@ -117,8 +117,8 @@ export function createOrders(parts: OrdersParts): FollowedOrders {
     },
 
     async outlast(durationMs) {
-      if (!known.leads) return 0;
-      known.setLeastLease(Math.ceil((durationMs + outlastMarginMs) / 1000));
+      if (!state.leads) return 0;
+      state.setMinLease(Math.ceil((durationMs + extensionMarginMs) / 1000));
       plans.touchAll();
       leases.renewSoon();
       let short = Number.POSITIVE_INFINITY;
@@ -126,7 +126,7 @@ export function createOrders(parts: OrdersParts): FollowedOrders {
       while (short > 0) {
         const now = leases.endingWithin(durationMs);
         if (now < short) progressMs = clock.monotonicMs();
-        if (clock.monotonicMs() - progressMs > outlastPatienceMs) break;
+        if (clock.monotonicMs() - progressMs > extensionTimeoutMs) break;
         short = now;
         await sleep(clock, 250);
       }

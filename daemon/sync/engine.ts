@@ -19,32 +19,32 @@ import type { Random } from '../support/random.ts';
 import { AbsenceWatch } from './plan/absence-watch.ts';
 import { Canary } from './measure/canary.ts';
 import { roomFor } from './peers/capacity.ts';
-import { Contests } from './apply/tamper-detector.ts';
+import { TamperDetector } from './apply/tamper-detector.ts';
 import { DecisionLog } from './history/decision-log.ts';
 import type { SyncEngine } from './types.ts';
 import { Events } from './events.ts';
-import { ExportMirror } from './export/follower-log.ts';
+import { FollowerLog } from './export/follower-log.ts';
 import { Exporter } from './export/exporter.ts';
 import { HeldRemovals } from './removal/held-removals.ts';
-import { Known } from './plan/state.ts';
+import { SyncState } from './plan/state.ts';
 import { Leading } from './leadership.ts';
 import { LeaseKeeper } from './apply/lease-keeper.ts';
-import { Noticing } from './measure/detection-lag.ts';
+import { DetectionLag } from './measure/detection-lag.ts';
 import { Objectives } from './measure/objectives.ts';
 import { OfferingLog } from './export/offers.ts';
-import { createOrders } from './commands.ts';
-import { OwnersWait } from './recovery-wait.ts';
+import { createCommands } from './commands.ts';
+import { RecoveryWait } from './recovery-wait.ts';
 import { PeerRegistry } from './peers/peer-registry.ts';
-import { placeOf, type Place } from './rules/address-scope.ts';
+import { probeTargetOf, type ProbeTarget } from './rules/address-scope.ts';
 import { Plans } from './plan/dirty-set.ts';
-import { createQuestions, importReport, type QuestionedParts } from './views/queries.ts';
-import { Reach } from './measure/reachability.ts';
+import { createQueries, importReport, type QueryDependencies } from './views/queries.ts';
+import { Reachability } from './measure/reachability.ts';
 import { ReadBack } from './measure/read-back.ts';
 import { Reconciler } from './reconciler.ts';
-import type { Knock } from './removal/refused-endpoints.ts';
+import type { Connect } from './removal/refused-endpoints.ts';
 import { recallRegistry, registryMemory } from './local/registry-memory.ts';
-import { Shown } from './apply/write-verifier.ts';
-import { isLeftToItsLease } from './plan/orphaned-copies.ts';
+import { WriteVerifier } from './apply/write-verifier.ts';
+import { isOrphanedCopy } from './plan/orphaned-copies.ts';
 import { withheldRules } from './export/inferred-rules.ts';
 import { WriteQueue } from './apply/write-queue.ts';
 import { WriterEpoch, type SyncRole } from './local/writer-epoch.ts';
@@ -73,7 +73,7 @@ export interface SyncEngineOptions {
   /** Orders from people at any replica. Default: this syncer's own, in its store. */
   readonly orders?: OrderStore;
   /** Checks whether anything listens at the endpoint of a copy. If missing, nothing is checked. */
-  readonly knock?: Knock;
+  readonly knock?: Connect;
   /** Whether we may connect to a host that a cluster exports. Default: wherever rules/address-scope.ts allows it. */
   readonly mayTry?: (cluster: string, host: string) => boolean;
 }
@@ -97,7 +97,7 @@ export interface ReplicaEngine extends SyncEngine {
 /** Interval of the periodic work. */
 const housekeepingMs = 5_000;
 /** State key: the revision of the export when the registry's witnesses were last stored. */
-const witnessedKey = 'export/witnessed';
+const markersRevisionKey = 'export/witnessed';
 
 /** Creates the engine; nothing happens before `start`. */
 export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
@@ -122,29 +122,29 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   const peers: PeerRegistry = new PeerRegistry(store, orderStore, clock, {
     serviceChanged: (peer, service) => events.peerServiceChanged(peer, service),
     peerChanged: (peer) => events.peerChanged(peer),
-    reportTo: (peer) => importReport(parts, peer),
+    reportTo: (peer) => importReport(deps, peer),
     roomFor: (peer) => roomFor(peer, peers.all, log.size, capacity),
-    isAnswering: () => known.isAnswering,
+    isAnswering: () => state.isAnswering,
     canaryChanged: (peer, change) => void canary.follow(peer, change),
   });
-  const known: Known = new Known({
+  const state: SyncState = new SyncState({
     cluster,
     peers,
     driver,
     clock,
     rules: options.rules,
     limits: options.limits,
-    outOfReach: (copy) => reach.provenOf(copy),
+    whyUnreachable: (copy) => reachability.provenOf(copy),
   });
-  const plans = new Plans(known, clock, (copy) => reach.findingOf(copy) !== undefined);
+  const plans = new Plans(state, clock, (copy) => reachability.findingOf(copy) !== undefined);
   const decisions = new DecisionLog(store, clock);
-  const held = new HeldRemovals(clock, decisions.add, known.view);
+  const held = new HeldRemovals(clock, decisions.add, state.view);
   const epoch = new WriterEpoch(store, role);
 
   // Export
   const log = new OfferingLog(cluster, store);
-  const exporter = new Exporter(log, known.view, known.rules, role === undefined);
-  const mirror = new ExportMirror(log, () => !known.leads, clock);
+  const exporter = new Exporter(log, state.view, state.rules, role === undefined);
+  const mirror = new FollowerLog(log, () => !state.leads, clock);
 
   // Written copies
   const copiesLost: Events['copiesLost'] = (refs) => events.copiesLost(refs);
@@ -153,36 +153,36 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     clock,
     random,
     missing: copiesLost,
-    isLeft: (ref) => isLeftToItsLease(known, ref),
+    isOrphaned: (ref) => isOrphanedCopy(state, ref),
   });
-  const noticing = new Noticing(clock);
-  const shown = new Shown({
+  const detectionLag = new DetectionLag(clock);
+  const verifier = new WriteVerifier({
     driver,
     clock,
     missing: copiesLost,
-    answering: () => known.isAnswering,
+    answering: () => state.isAnswering,
     isAlone: () => queue.inFlight + queue.waiting <= 1,
-    noticed: (lagMs) => noticing.add(lagMs),
+    detected: (lagMs) => detectionLag.add(lagMs),
     found: (copy, leftFrom) => events.copyFound(copy, leftFrom),
   });
-  const contests = new Contests(clock, (id) => known.view.byId(id)?.service.name);
+  const tamperDetector = new TamperDetector(clock, (id) => state.view.byId(id)?.service.name);
   const { canaryMs: quietMs = 0 } = options;
   const readBack = new ReadBack(driver, clock, quietMs);
-  const canary = new Canary({ known, driver, clock, logger, log, readBack, epoch, quietMs });
+  const canary = new Canary({ state, driver, clock, logger, log, readBack, epoch, quietMs });
   const objectives = new Objectives(options.objectives ?? {}, store, clock);
-  const endpointPlace = (peer: string, endpoint: string): Place | undefined => {
-    const place = placeOf(endpoint);
+  const endpointPlace = (peer: string, endpoint: string): ProbeTarget | undefined => {
+    const place = probeTargetOf(endpoint);
     const mayTry = place !== undefined && options.mayTry?.(peer, place.host) !== false;
     return mayTry ? place : undefined;
   };
-  const reach: Reach = new Reach({
+  const reachability: Reachability = new Reachability({
     clock,
     knock,
-    placeOf: endpointPlace,
-    clusters: () => known.view.clusters(),
-    servicesOf: (name) => known.view.keysWithCopiesOf(name),
+    probeTargetOf: endpointPlace,
+    clusters: () => state.view.clusters(),
+    servicesOf: (name) => state.view.keysWithCopiesOf(name),
     planOf: (keyText) => plans.of(keyText)?.plan,
-    isOurs: () => known.leads,
+    isOurs: () => state.leads,
     changed: (keyText) => plans.touch(keyText),
   });
 
@@ -201,18 +201,18 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     clock,
     driver,
     store,
-    known,
+    state,
     plans,
     held,
     epoch,
     decisions,
     leases,
     readBack,
-    shown,
-    contests,
+    verifier,
+    tamperDetector,
   });
   const reconciler: Reconciler = new Reconciler({
-    known,
+    state,
     plans,
     held,
     queue,
@@ -221,16 +221,16 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     clock,
     knock,
     changed,
-    placeOf: endpointPlace,
+    probeTargetOf: endpointPlace,
   });
-  const absenceWatch = new AbsenceWatch(known, plans, clock);
+  const absenceWatch = new AbsenceWatch(state, plans, clock);
   const leading = new Leading({
     store,
     clock,
     random,
     logger,
     role,
-    known,
+    state,
     plans,
     log,
     exporter,
@@ -241,7 +241,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   });
 
   const events: Events = new Events({
-    known,
+    state,
     plans,
     driver,
     clock,
@@ -251,17 +251,17 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     epoch,
     queue,
     leases,
-    shown,
-    noticing,
+    verifier,
+    detectionLag,
     canary,
-    contests,
+    tamperDetector,
     decisions,
     leading,
     reconciler,
     changed,
   });
-  const { ordered, heldChanged, endPauses, ...orders } = createOrders({
-    known,
+  const { ordered, heldChanged, endPauses, ...orders } = createCommands({
+    state,
     plans,
     held,
     queue,
@@ -272,9 +272,9 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     clock,
     changed,
   });
-  const ownersWait = new OwnersWait({ known, driver, orderStore, decisions, clock });
-  const parts: QuestionedParts = {
-    known,
+  const recoveryWait = new RecoveryWait({ state, driver, orderStore, decisions, clock });
+  const deps: QueryDependencies = {
+    state,
     plans,
     driver,
     store,
@@ -286,30 +286,30 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     held,
     readBack,
     objectives,
-    contests,
+    tamperDetector,
     decisions,
     epoch,
-    reach,
+    reachability,
   };
 
   const noteWitnesses = registryMemory(driver, store);
   let witnessed: number | undefined;
   const noteRegistry = (): void => {
-    if (!known.isAnswering) return;
+    if (!state.isAnswering) return;
     noteWitnesses();
     // The log of a follower may be ahead of its view.
-    if (!known.leads || log.revision === witnessed || driver.witnesses?.() === undefined) return;
+    if (!state.leads || log.revision === witnessed || driver.witnesses?.() === undefined) return;
     witnessed = log.revision;
-    store.putState(witnessedKey, String(witnessed));
+    store.putState(markersRevisionKey, String(witnessed));
   };
   let housekeeping: Timer | undefined;
   const keepHouse = (): void => {
-    peers.keepHeard();
+    peers.saveLastHeard();
     endPauses();
-    decisions.keep();
-    const seen = objectives.observed(peers, readBack, known.isAnswering);
-    objectives.look(known.leads ? seen : undefined);
-    canary.look();
+    decisions.save();
+    const seen = objectives.observed(peers, readBack, state.isAnswering);
+    objectives.tick(state.leads ? seen : undefined);
+    canary.tick();
     noteRegistry();
     housekeeping = clock.after(housekeepingMs, keepHouse);
   };
@@ -317,51 +317,51 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   let sample = { changes: -1, text: '' };
 
   return {
-    ...createQuestions(parts),
+    ...createQueries(deps),
     ...orders,
-    stopWaiting: (by) => ownersWait.stop(by),
+    stopWaiting: (by) => recoveryWait.stop(by),
     exportSource: log,
     exportMirror: mirror,
-    withheldRules: () => withheldRules(known, log),
+    withheldRules: () => withheldRules(state, log),
     get incidents() {
       return decisions.incidents;
     },
     get viewed() {
-      return known.viewed;
+      return state.viewed;
     },
     get condition() {
-      return known.condition;
+      return state.condition;
     },
     get newestEpoch() {
-      return known.view.newestEpoch;
+      return state.view.newestEpoch;
     },
     get registrySample() {
-      if (!known.viewed || !known.isAnswering) return '';
-      const { nativeChanges: changes } = known.view;
-      if (sample.changes !== changes) sample = { changes, text: sampleOf(known.view.natives()) };
+      if (!state.viewed || !state.isAnswering) return '';
+      const { nativeChanges: changes } = state.view;
+      if (sample.changes !== changes) sample = { changes, text: sampleOf(state.view.natives()) };
       return sample.text;
     },
 
     async start() {
-      const state = await store.loadState();
-      await decisions.load(state);
-      objectives.load(state);
-      await log.load(state, random, role !== undefined);
-      exporter.witnessedUpTo(Number(state.get(witnessedKey) ?? 0));
+      const saved = await store.loadState();
+      await decisions.load(saved);
+      objectives.load(saved);
+      await log.load(saved, random, role !== undefined);
+      exporter.markersStoredAt(Number(saved.get(markersRevisionKey) ?? 0));
       const heldList = options.held ?? (await openHeldList(store));
       stopListening.push(held.use(heldList, heldChanged));
-      peers.load(state);
+      peers.load(saved);
       stopListening.push(orderStore.onChange(ordered));
-      stopListening.push(orderStore.onChange((key, value) => ownersWait.ordered(key, value)));
-      epoch.load(state);
+      stopListening.push(orderStore.onChange((key, value) => recoveryWait.ordered(key, value)));
+      epoch.load(saved);
       const mappings = await store.loadMappings();
       leading.remember(mappings);
       if (role !== undefined) stopListening.push(role.onChange(() => leading.apply()));
       absenceWatch.start();
-      reach.start();
+      reachability.start();
       keepHouse();
-      const remembered = log.ghostKeys();
-      driver.start(events, recallRegistry(state, remembered.length + mappings.length, remembered));
+      const remembered = log.unconfirmedKeys();
+      driver.start(events, recallRegistry(saved, remembered.length + mappings.length, remembered));
     },
 
     async stop(drainMs) {
@@ -373,13 +373,13 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       await canary.stop();
       leases.stop();
       readBack.stop();
-      shown.stop();
-      reach.stop();
+      verifier.stop();
+      reachability.stop();
       noteRegistry();
       await driver.stop();
-      peers.keepHeard();
+      peers.saveLastHeard();
       decisions.stop();
-      objectives.keep();
+      objectives.save();
       await store.flush();
     },
 

@@ -13,29 +13,29 @@ import type {
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Canary } from './measure/canary.ts';
-import type { Contests } from './apply/tamper-detector.ts';
+import type { TamperDetector } from './apply/tamper-detector.ts';
 import type { DecisionLog } from './history/decision-log.ts';
 import type { ExportLog } from './export/export-log.ts';
 import type { Exporter } from './export/exporter.ts';
 import { mayHaveLost } from './plan/guard.ts';
-import type { Known } from './plan/state.ts';
+import type { SyncState } from './plan/state.ts';
 import type { Leading } from './leadership.ts';
 import type { LeaseKeeper } from './apply/lease-keeper.ts';
-import type { Noticing } from './measure/detection-lag.ts';
+import type { DetectionLag } from './measure/detection-lag.ts';
 import type { PeerService } from './peers/peer-records.ts';
 import type { PeerState } from './peers/peer-state.ts';
 import type { Plans } from './plan/dirty-set.ts';
 import type { Reconciler } from './reconciler.ts';
 import { refOf } from './apply/service-writer.ts';
-import type { Shown } from './apply/write-verifier.ts';
+import type { WriteVerifier } from './apply/write-verifier.ts';
 import type { WriteQueue } from './apply/write-queue.ts';
 import type { WriterEpoch } from './local/writer-epoch.ts';
 
 /** How many links we report to other sites at most. More cannot be drawn (renderer/topology). */
-const linksTold = 10;
+const maxReportedLinks = 10;
 
-interface EventsParts {
-  readonly known: Known;
+interface EventDependencies {
+  readonly state: SyncState;
   readonly plans: Plans;
   readonly driver: RegistryDriver;
   readonly clock: Clock;
@@ -45,10 +45,10 @@ interface EventsParts {
   readonly epoch: WriterEpoch;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
-  readonly shown: Shown;
-  readonly noticing: Noticing;
+  readonly verifier: WriteVerifier;
+  readonly detectionLag: DetectionLag;
   readonly canary: Canary;
-  readonly contests: Contests;
+  readonly tamperDetector: TamperDetector;
   readonly decisions: DecisionLog;
   readonly leading: Leading;
   readonly reconciler: Reconciler;
@@ -56,37 +56,37 @@ interface EventsParts {
 }
 
 export class Events implements RegistryObserver {
-  readonly #parts: EventsParts;
+  readonly #deps: EventDependencies;
 
-  constructor(parts: EventsParts) {
-    this.#parts = parts;
+  constructor(deps: EventDependencies) {
+    this.#deps = deps;
   }
 
   /** The content of the registry has changed. */
   changed(incoming: RegistryChange): void {
-    const { known, plans, leases, shown, contests, exporter, canary } = this.#parts;
-    const change = known.view.complete(canary.sift(incoming));
+    const { state, plans, leases, verifier, tamperDetector, exporter, canary } = this.#deps;
+    const change = state.view.complete(canary.sift(incoming));
     const removed = change.removedInstances;
     for (const ref of removed) leases.forget(ref);
-    for (const ref of [...change.instances, ...removed]) shown.seen(ref);
-    const touched = known.view.apply(change, (copy) => contests.lost(copy));
+    for (const ref of [...change.instances, ...removed]) verifier.seen(ref);
+    const touched = state.view.apply(change, (copy) => tamperDetector.lost(copy));
     for (const instance of change.instances) this.#keepLease(instance);
     exporter.changed(this.#dated(change));
-    if (!known.viewed) this.#firstView();
+    if (!state.viewed) this.#firstView();
     for (const keyText of touched) {
       plans.touch(keyText);
-      if (!known.rules.haveReserves) continue;
+      if (!state.rules.hasFallbacks) continue;
       // Copies of another version may be its reserve.
-      for (const version of known.desired.versionsOf(keyText)) plans.touch(version);
+      for (const version of state.desired.versionsOf(keyText)) plans.touch(version);
     }
-    this.#parts.changed();
+    this.#deps.changed();
   }
 
   /** The registry answers again, stopped answering, or its trouble has another reason now. */
   condition(condition: RegistryCondition): void {
-    const { known, plans, clock, logger, decisions, exporter, leases, queue } = this.#parts;
-    const before = known.condition;
-    known.setCondition(condition);
+    const { state, plans, clock, logger, decisions, exporter, leases, queue } = this.#deps;
+    const before = state.condition;
+    state.setCondition(condition);
     if (before.state !== condition.state) {
       // The driver has already logged this in words, as a warning if it is one. This line is for scripts.
       logger.info({ condition }, 'the condition of the registry changed');
@@ -98,16 +98,16 @@ export class Events implements RegistryObserver {
       queue.retryNow();
       plans.touchAll();
     }
-    this.#parts.changed();
+    this.#deps.changed();
   }
 
   /** The registry has lost copies that the view still shows. */
   copiesLost(refs: readonly InstanceRef[]): void {
-    const { known, plans, contests, driver } = this.#parts;
+    const { state, plans, tamperDetector, driver } = this.#deps;
     for (const ref of refs) {
-      const copy = known.view.copy(ref);
-      if (copy !== undefined) contests.lost(copy);
-      const keyText = known.lose(ref);
+      const copy = state.view.copy(ref);
+      if (copy !== undefined) tamperDetector.lost(copy);
+      const keyText = state.lose(ref);
       if (keyText !== undefined) plans.touch(keyText);
     }
     driver.wake();
@@ -115,7 +115,7 @@ export class Events implements RegistryObserver {
 
   /** A copy was read by itself. If it is not what we want there, it is written or removed again. */
   copyFound(instance: Instance, leftFrom: Service | undefined): void {
-    const isKnown = this.#parts.known.view.byId(instance.serviceId) !== undefined;
+    const isKnown = this.#deps.state.view.byId(instance.serviceId) !== undefined;
     // A service may have left the view with its last copy.
     const services = isKnown || leftFrom === undefined ? [] : [leftFrom];
     if (!isKnown && services.length === 0) return;
@@ -124,61 +124,61 @@ export class Events implements RegistryObserver {
       instances: [instance],
       removedInstances: [],
       removedServices: [],
-      seenAtMs: this.#parts.clock.nowMs(),
+      seenAtMs: this.#deps.clock.nowMs(),
     });
   }
 
   /** A peer's export of this service has changed. */
   peerServiceChanged(peer: PeerState, service: PeerService): void {
-    const { known, plans } = this.#parts;
-    for (const keyText of known.desired.refresh(peer, service)) plans.touch(keyText);
+    const { state, plans } = this.#deps;
+    for (const keyText of state.desired.refresh(peer, service)) plans.touch(keyText);
     if (service.record !== undefined) return;
     // Under earlier rules, copies may have gone to other services.
-    for (const keyText of known.view.keysWithCopiesOf(peer.cluster)) plans.touch(keyText);
+    for (const keyText of state.view.keysWithCopiesOf(peer.cluster)) plans.touch(keyText);
   }
 
   /** A peer's link, its health, or the completeness of its export has changed. */
   peerChanged(peer: PeerState): void {
-    const { known, plans, decisions, log } = this.#parts;
+    const { state, plans, decisions, log } = this.#deps;
     decisions.peer(peer);
-    const { all } = known.peers;
-    const told = all.size > linksTold ? [] : [...all.values()];
-    const links = told.map(({ cluster, linkState: state, sinceMs }): SiteLink => {
+    const { all } = state.peers;
+    const reported = all.size > maxReportedLinks ? [] : [...all.values()];
+    const links = reported.map(({ cluster, linkState: state, sinceMs }): SiteLink => {
       return { cluster, state, sinceMs };
     });
-    log.tell({ links });
+    log.updateHealth({ links });
     plans.touchPeer(peer.cluster);
-    this.#parts.changed();
+    this.#deps.changed();
   }
 
   /** Adds the estimated time of a change if the driver cannot tell it, and no reading was missed before. */
   #dated(change: RegistryChange): RegistryChange {
-    const { known, noticing } = this.#parts;
-    if (change.since !== undefined || !known.viewed || !known.isAnswering) return change;
-    const since = noticing.since(change.seenAtMs);
+    const { state, detectionLag } = this.#deps;
+    if (change.since !== undefined || !state.viewed || !state.isAnswering) return change;
+    const since = detectionLag.since(change.seenAtMs);
     return { ...change, since: () => since };
   }
 
   /** The registry was read for the first time: planning and writing can begin. */
   #firstView(): void {
-    const { known, driver, epoch, reconciler, leading } = this.#parts;
-    known.viewed = true;
-    epoch.passBy(known.view.newestEpoch);
+    const { state, driver, epoch, reconciler, leading } = this.#deps;
+    state.viewed = true;
+    epoch.passBy(state.view.newestEpoch);
     // There may be copies of peers that have not connected yet: their absence policies start counting.
-    for (const cluster of known.view.clusters()) {
-      if (cluster !== known.cluster) known.peers.get(cluster);
+    for (const cluster of state.view.clusters()) {
+      if (cluster !== state.cluster) state.peers.get(cluster);
     }
-    driver.awaited?.(known.peers.all.size > 0);
+    driver.awaited?.(state.peers.all.size > 0);
     reconciler.start();
     leading.apply();
   }
 
   #keepLease({ serviceId, instanceId }: Instance): void {
-    const { known, leases } = this.#parts;
-    const local = known.view.byId(serviceId);
+    const { state, leases } = this.#deps;
+    const local = state.view.byId(serviceId);
     const copy = local?.copies.get(instanceId);
     if (local === undefined || copy === undefined) return;
-    if (copy.stamp.originCluster === known.cluster) return;
+    if (copy.stamp.originCluster === state.cluster) return;
     leases.keep({ ...refOf(local.service), instanceId }, leaseSecondsOf(copy.instance), false);
   }
 }

@@ -6,9 +6,9 @@ import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import type { ExportLog } from './export/export-log.ts';
-import { viewedWithinMs, type ExportMirror } from './export/follower-log.ts';
+import { viewedWithinMs, type FollowerLog } from './export/follower-log.ts';
 import type { Exporter } from './export/exporter.ts';
-import type { Known } from './plan/state.ts';
+import type { SyncState } from './plan/state.ts';
 import type { LeaseKeeper } from './apply/lease-keeper.ts';
 import { rebuildMappings } from './apply/mappings.ts';
 import type { Plans } from './plan/dirty-set.ts';
@@ -21,11 +21,11 @@ interface LeadingParts {
   readonly random: Random;
   readonly logger: Logger;
   readonly role: SyncRole | undefined;
-  readonly known: Known;
+  readonly state: SyncState;
   readonly plans: Plans;
   readonly log: ExportLog;
   readonly exporter: Exporter;
-  readonly mirror: ExportMirror;
+  readonly mirror: FollowerLog;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
   readonly changed: () => void;
@@ -39,15 +39,15 @@ const alignAfterMs = [5_000, 30_000] as const;
 const alignEveryMs = 600_000;
 
 export class Leading {
-  readonly #parts: LeadingParts;
+  readonly #deps: LeadingParts;
   /** The mappings of the last run, until they agree with the stamps. */
   #mappings: readonly Mapping[] | undefined;
   #aligning: Timer | undefined;
   #confirming: Timer | undefined;
 
-  constructor(parts: LeadingParts) {
-    this.#parts = parts;
-    parts.known.isBehind = parts.role !== undefined;
+  constructor(deps: LeadingParts) {
+    this.#deps = deps;
+    deps.state.isBehind = deps.role !== undefined;
   }
 
   /** Keeps the mapping of the last run until this replica leads. */
@@ -57,29 +57,29 @@ export class Leading {
 
   /** Adapts all parts to the present role. */
   apply(): void {
-    const { role, queue, leases, store, known, plans } = this.#parts;
-    const leads = known.viewed && (role?.role ?? 'leader') === 'leader';
-    if (leads !== known.leads) {
-      known.leads = leads;
-      known.ledSinceMs = this.#parts.clock.nowMs();
+    const { role, queue, leases, store, state, plans } = this.#deps;
+    const leads = state.viewed && (role?.role ?? 'leader') === 'leader';
+    if (leads !== state.leads) {
+      state.leads = leads;
+      state.ledSinceMs = this.#deps.clock.nowMs();
       if (role !== undefined) this.#changeLog(leads);
     }
     queue.setOpen(leads);
     leases.setRunning(leads);
     if (leads) {
       if (this.#mappings !== undefined) {
-        rebuildMappings(store, this.#mappings, known.view);
+        rebuildMappings(store, this.#mappings, state.view);
         this.#mappings = undefined;
       }
       plans.touchAll();
     }
-    this.#parts.changed();
+    this.#deps.changed();
   }
 
   /** Takes over the export log and the mapping, or leaves them to the new leader. */
   #changeLog(leads: boolean): void {
-    const { random, clock, log, exporter, mirror, known, plans } = this.#parts;
-    known.isBehind = true;
+    const { random, clock, log, exporter, mirror, state, plans } = this.#deps;
+    state.isBehind = true;
     this.#aligning?.cancel();
     this.#confirming?.cancel();
     if (!leads) {
@@ -93,7 +93,7 @@ export class Leading {
     mirror.filled();
     this.#confirming = clock.after(viewedWithinMs, () => {
       exporter.confirm(newest, clock.nowMs());
-      known.isBehind = false;
+      state.isBehind = false;
       plans.touchDoubtful();
     });
     // Outdated, because another leader has written since this process started.
@@ -103,12 +103,12 @@ export class Leading {
 
   /** Brings the mapping in line with the stamps at regular intervals. */
   #align(times: number): void {
-    const { store, logger, known, clock } = this.#parts;
+    const { store, logger, state, clock } = this.#deps;
     this.#aligning = clock.after(alignAfterMs[times] ?? alignEveryMs, () => this.#align(times + 1));
     const begun = this.#aligning;
     store.loadMappings().then(
       (kept) => {
-        if (known.leads && this.#aligning === begun) rebuildMappings(store, kept, known.view);
+        if (state.leads && this.#aligning === begun) rebuildMappings(store, kept, state.view);
       },
       (error: unknown) => logger.error({ error: String(error) }, 'the mapping could not be read'),
     );

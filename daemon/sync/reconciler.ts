@@ -6,29 +6,29 @@ import type { WriteFailure } from '../registry/driver.ts';
 import type { Clock } from '../support/clock.ts';
 import { AbsenceGuard } from './removal/absence-guard.ts';
 import type { DecisionLog } from './history/decision-log.ts';
-import { isOfSnapshot } from './plan/desired.ts';
-import { groundOf } from './plan/evidence.ts';
+import { isFromSnapshot } from './plan/desired.ts';
+import { removalCauseOf } from './plan/evidence.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
-import type { Known } from './plan/state.ts';
+import type { SyncState } from './plan/state.ts';
 import type { LostCopy } from './local/lost-copies.ts';
-import type { Place } from './rules/address-scope.ts';
+import type { ProbeTarget } from './rules/address-scope.ts';
 import { planOf, type ServicePlan, type Unwanted } from './plan/plan.ts';
 import type { Plans } from './plan/dirty-set.ts';
-import { RefusedEndpoints, type Knock } from './removal/refused-endpoints.ts';
+import { RefusedEndpoints, type Connect } from './removal/refused-endpoints.ts';
 import { copyJobKey, failureReason, isStopped, type Writer } from './apply/writer.ts';
 import type { WriteJob, WriteQueue } from './apply/write-queue.ts';
 
 export interface ReconcilerOptions {
-  readonly known: Known;
+  readonly state: SyncState;
   readonly plans: Plans;
   readonly held: HeldRemovals;
   readonly queue: WriteQueue;
   readonly writer: Writer;
   readonly decisions: DecisionLog;
   readonly clock: Clock;
-  readonly knock: Knock | undefined;
+  readonly knock: Connect | undefined;
   /** Returns the address of an endpoint, or `undefined` if it may not be tried. */
-  readonly placeOf: (cluster: string, endpoint: string) => Place | undefined;
+  readonly probeTargetOf: (cluster: string, endpoint: string) => ProbeTarget | undefined;
   readonly changed: () => void;
 }
 
@@ -38,24 +38,24 @@ export class Reconciler {
 
   constructor(options: ReconcilerOptions) {
     this.#options = options;
-    const { known, plans, held, queue, writer, clock, knock, placeOf } = options;
-    const again = (): void => plans.touchDoubtful();
+    const { state, plans, held, queue, writer, clock, knock, probeTargetOf } = options;
+    const recheck = (): void => plans.touchDoubtful();
     this.#absences = new AbsenceGuard({
-      known,
+      state,
       held,
       clock,
-      again,
-      refused: new RefusedEndpoints(known.view, clock, knock, again, placeOf),
-      isOrdered: ({ keyText, unwanted }) =>
+      recheck,
+      refused: new RefusedEndpoints(state.view, clock, knock, recheck, probeTargetOf),
+      isQueued: ({ keyText, unwanted }) =>
         queue.isPending(copyJobKey(keyText, unwanted.copy.instance.instanceId)),
-      remove: ({ keyText, unwanted: { copy, ground } }) =>
-        this.#order(writer.remove(keyText, copy, ground)),
+      remove: ({ keyText, unwanted: { copy, cause } }) =>
+        this.#enqueue(writer.remove(keyText, copy, cause)),
     });
   }
 
   /** Starts planning, once the registry has been read. */
   start(): void {
-    this.#options.plans.start(() => this.#round());
+    this.#options.plans.start(() => this.#planDirty());
   }
   stop(): void {
     this.#options.plans.stop();
@@ -72,60 +72,60 @@ export class Reconciler {
     this.#options.decisions.add({ action, cluster, service, instance, reason });
   }
 
-  #round(): void {
+  #planDirty(): void {
     const { plans, changed } = this.#options;
     for (const keyText of plans.takeTouched()) this.#decide(keyText);
     // The guard must see all missing copies together, never just a part of them.
-    if (!plans.hasTouched) this.#absences.judge(plans.doubts());
+    if (!plans.hasTouched) this.#absences.judge(plans.missingCopies());
     changed();
   }
 
   /** Plans a service, and queues the writes that follow. */
   #decide(keyText: string): void {
-    const { known, plans, writer, queue, held } = this.#options;
+    const { state, plans, writer, queue, held } = this.#options;
     const before = plans.of(keyText)?.plan;
-    const plan = planOf(known, keyText);
-    const local = known.view.byKey(keyText);
+    const plan = planOf(state, keyText);
+    const local = state.view.byKey(keyText);
     const absent: Unwanted[] = [];
     const wantedJobs = new Set<string>();
-    const order = (job: WriteJob): void => {
+    const enqueue = (job: WriteJob): void => {
       wantedJobs.add(job.key);
-      this.#order(job);
+      this.#enqueue(job);
     };
     if (plan.create !== undefined)
-      order(writer.services.make(plan.create, plan.adds.every(isOfSnapshot)));
-    for (const wanted of plan.adds) order(writer.put(wanted, true, plan.update));
-    for (const { wanted } of plan.updates) order(writer.put(wanted, false));
-    if (local !== undefined && plan.release) order(writer.services.release(local));
-    else if (plan.update !== undefined) order(writer.services.update(plan.update));
+      enqueue(writer.services.make(plan.create, plan.adds.every(isFromSnapshot)));
+    for (const wanted of plan.adds) enqueue(writer.put(wanted, true, plan.update));
+    for (const { wanted } of plan.updates) enqueue(writer.put(wanted, false));
+    if (local !== undefined && plan.release) enqueue(writer.services.release(local));
+    else if (plan.update !== undefined) enqueue(writer.services.update(plan.update));
     for (const unwanted of plan.unwanted) {
-      const { copy, ground } = unwanted;
+      const { copy, cause } = unwanted;
       const id = copy.instance.instanceId;
-      if (this.#mayGo(unwanted)) order(writer.remove(keyText, copy, ground));
-      else if (ground.kind === 'absence' || ground.kind === 'expired') {
+      if (this.#mayGo(unwanted)) enqueue(writer.remove(keyText, copy, cause));
+      else if (cause.kind === 'absence' || cause.kind === 'expired') {
         absent.push(unwanted);
         // Keep a job that the guard has just allowed, unless a person has to decide by now.
         const jobKey = copyJobKey(keyText, id);
         if (held.holding(id) === undefined && queue.isPending(jobKey)) wantedJobs.add(jobKey);
       }
     }
-    for (const lost of known.lost.of(keyText)) {
-      const reason = this.#whyBack(lost, plan);
-      if (reason === undefined) known.lost.delete(lost);
-      else order(writer.restore(lost, reason));
+    for (const lost of state.lost.of(keyText)) {
+      const reason = this.#restoreReason(lost, plan);
+      if (reason === undefined) state.lost.delete(lost);
+      else enqueue(writer.restore(lost, reason));
     }
-    if (local !== undefined && plan.remove) order(writer.services.remove(local));
+    if (local !== undefined && plan.remove) enqueue(writer.services.remove(local));
     this.#withdraw(keyText, before, wantedJobs);
     this.#absences.planned(plan, before, local);
     plans.put(plan, absent);
   }
 
   /** Whether a copy may be removed without the check for mass losses, because of proof or a decision. */
-  #mayGo({ copy, ground }: Unwanted): boolean {
-    const { known, held } = this.#options;
+  #mayGo({ copy, cause }: Unwanted): boolean {
+    const { state, held } = this.#options;
     const id = copy.instance.instanceId;
-    if (!known.mayRemove(ground)) return false;
-    switch (ground.kind) {
+    if (!state.mayRemove(cause)) return false;
+    switch (cause.kind) {
       case 'tombstone':
         return !held.isKept(id);
       case 'decision':
@@ -143,25 +143,25 @@ export class Reconciler {
    * Returns why a copy that the registry has lost must come back as it was; `undefined` if it is there, or will be written
    * anew because its site still has it.
    */
-  #whyBack({ copy, local }: LostCopy, { keyText, desired }: ServicePlan): Reason | undefined {
-    const { known, held } = this.#options;
+  #restoreReason({ copy, local }: LostCopy, { keyText, desired }: ServicePlan): Reason | undefined {
+    const { state, held } = this.#options;
     const { stamp, instance } = copy;
     const { originCluster: cluster } = stamp;
-    const source = known.peers.all.get(cluster)?.service(stamp.originService);
-    if (known.view.byKey(keyText)?.copies.has(instance.instanceId) === true) return undefined;
+    const source = state.peers.all.get(cluster)?.service(stamp.originService);
+    if (state.view.byKey(keyText)?.copies.has(instance.instanceId) === true) return undefined;
     if (source?.instances.has(stamp.originInstance) === true) {
       // The present content has to wait for the end of a pause.
-      return known.peers.isPaused(cluster) ? because('import-paused', { cluster }) : undefined;
+      return state.peers.isPaused(cluster) ? because('import-paused', { cluster }) : undefined;
     }
-    const surroundings = { known, desired, desiredState: known.desired, leftOut: undefined };
-    const { kind, reason } = groundOf(copy, local, surroundings);
+    const context = { state, desired, desiredState: state.desired, leftOut: undefined };
+    const { kind, reason } = removalCauseOf(copy, local, context);
     const stays = kind === 'unproven' || kind === 'absence' || held.isKept(instance.instanceId);
     return stays ? reason : undefined;
   }
 
-  #order(job: WriteJob): void {
-    const { queue, known, plans } = this.#options;
-    if (isStopped(job, known.peers)) queue.cancel(job.key);
+  #enqueue(job: WriteJob): void {
+    const { queue, state, plans } = this.#options;
+    if (isStopped(job, state.peers)) queue.cancel(job.key);
     else if (!plans.isRefused(job)) queue.put(job);
   }
 

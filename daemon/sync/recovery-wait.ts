@@ -9,36 +9,36 @@ import type { RegistryDriver } from '../registry/driver.ts';
 import { orderKeys, type OrderStore } from '../store/overrides.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import type { DecisionLog } from './history/decision-log.ts';
-import type { Known } from './plan/state.ts';
+import type { SyncState } from './plan/state.ts';
 
 /** The order for the other replicas, whose drivers wait too. Its value is when it was given. */
 const orderKey = orderKeys.waitEnded;
 /** How long the driver may take to read what is missing once more. */
-const patienceMs = 5_000;
+const timeoutMs = 5_000;
 
-interface OwnersWaitParts {
-  readonly known: Known;
+interface RecoveryWaitDependencies {
+  readonly state: SyncState;
   readonly driver: Pick<RegistryDriver, 'stopWaiting' | 'wake'>;
   readonly orderStore: OrderStore;
   readonly decisions: DecisionLog;
   readonly clock: Clock;
 }
 
-export class OwnersWait {
-  readonly #parts: OwnersWaitParts;
+export class RecoveryWait {
+  readonly #deps: RecoveryWaitDependencies;
 
-  constructor(parts: OwnersWaitParts) {
-    this.#parts = parts;
+  constructor(deps: RecoveryWaitDependencies) {
+    this.#deps = deps;
   }
 
   async stop(by?: Person): Promise<boolean> {
-    const { orderStore, decisions, clock } = this.#parts;
+    const { orderStore, decisions, clock } = this.#deps;
     if (!this.#isWaiting()) return false;
     orderStore.putState(orderKey, String(clock.nowMs()));
     this.#end();
     const about = { cluster: '', service: '', instance: '', ...(by && { by }) };
     decisions.add({ action: 'wait-ended', ...about, reason: because('person-ended-wait') });
-    const untilMs = clock.monotonicMs() + patienceMs;
+    const untilMs = clock.monotonicMs() + timeoutMs;
     while (this.#isWaiting()) {
       if (clock.monotonicMs() >= untilMs) throw new SyncerError('registry.still-waiting', {});
       await sleep(clock, 100);
@@ -48,17 +48,17 @@ export class OwnersWait {
 
   /** Follows an order that another replica received, unless it was meant for an earlier wait. */
   ordered(key: string, value: string | undefined): void {
-    const isCurrent = Number(value) >= this.#parts.known.conditionSinceMs;
+    const isCurrent = Number(value) >= this.#deps.state.conditionSinceMs;
     if (key === orderKey && isCurrent && this.#isWaiting()) this.#end();
   }
 
   #isWaiting(): boolean {
-    const { condition } = this.#parts.known;
+    const { condition } = this.#deps.state;
     return condition.state === 'unknown' && isWaitForOwners(condition.reason);
   }
 
   #end(): void {
-    const { driver } = this.#parts;
+    const { driver } = this.#deps;
     driver.stopWaiting?.();
     driver.wake();
   }

@@ -18,7 +18,7 @@ import type { Instance, Service, ServiceKey } from '../model/service.ts';
 import type { RegistryCondition, RegistryFacts } from '../registry/driver.ts';
 import type { Excess } from './peers/capacity.ts';
 import type { ClosingService } from './views/retire.ts';
-import type { ContestFigures } from './apply/tamper-detector.ts';
+import type { TamperFigures } from './apply/tamper-detector.ts';
 import type { Incident } from './history/incidents.ts';
 import type { AuditEntry, HeldRemoval } from '../store/ports.ts';
 
@@ -118,7 +118,7 @@ export interface SyncStatus {
   readonly peers: readonly PeerStatus[];
   readonly conflicts: number;
   /** Copies that somebody else removes or changes again and again; missing if there are none. */
-  readonly contested?: ContestFigures | undefined;
+  readonly contested?: TamperFigures | undefined;
   /** What is wrong with the store (disk full, ...), if anything. */
   readonly storeTrouble: string | undefined;
 }
@@ -292,7 +292,7 @@ export interface HeldRow extends HeldRemoval {
 }
 
 /** Read-only requests (views/queries.ts). */
-export interface Questions {
+export interface Queries {
   status(): SyncStatus;
   services(): readonly ServiceRow[];
   /**
@@ -324,7 +324,7 @@ export interface Questions {
 }
 
 /** Requests that change something (commands.ts). */
-export interface Orders {
+export interface Commands {
   setRules(rules: Rules, limits: GuardLimits): void;
   /**
    * Stops writing for one peer, or for all, until `untilMs` (milliseconds since 1970) if given. Leases are still
@@ -352,7 +352,7 @@ export interface Orders {
   outlast(durationMs: number): Promise<number>;
 }
 
-export interface SyncEngine extends Questions, Orders {
+export interface SyncEngine extends Queries, Commands {
   readonly exportSource: ExportSource;
   /** What happened here, newest first. */
   readonly incidents: readonly Incident[];

@@ -1,7 +1,7 @@
 // A simulated registry: services, instances, leases, and the ways in which a registry fails. It
 // records every write by applications and syncers, to check the invariants.
 
-import { writesAtOnce } from '../../daemon/sync/apply/rate-limiter.ts';
+import { bucketSize } from '../../daemon/sync/apply/rate-limiter.ts';
 import { hash } from 'node:crypto';
 import {
   leaseSecondsOf,
@@ -138,10 +138,10 @@ export class ModelRegistry {
       const atMs = this.clock.monotonicMs();
       const before = (this.#puts.get(key) ?? []).filter((put) => put.writer === writer);
       const [first] = before;
-      if (before.length === writesAtOnce && first !== undefined && atMs - first.atMs < windowMs) {
-        this.violations.push(`${writesAtOnce + 1} puts of ${key} within ${atMs - first.atMs} ms`);
+      if (before.length === bucketSize && first !== undefined && atMs - first.atMs < windowMs) {
+        this.violations.push(`${bucketSize + 1} puts of ${key} within ${atMs - first.atMs} ms`);
       }
-      this.#puts.set(key, [...before, { writer, atMs }].slice(-writesAtOnce));
+      this.#puts.set(key, [...before, { writer, atMs }].slice(-bucketSize));
     }
     const there = this.services.get(write.serviceId)?.instances.get(write.instanceId);
     if (there !== undefined && readInstanceStamp(there.instance.properties) === undefined) {

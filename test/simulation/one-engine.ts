@@ -9,7 +9,7 @@ import type { Clock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import type { Knock } from '../../daemon/sync/removal/refused-endpoints.ts';
+import type { Connect } from '../../daemon/sync/removal/refused-endpoints.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import type { SyncRole } from '../../daemon/sync/local/writer-epoch.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
@@ -62,7 +62,7 @@ export function setUp(
   disk = new MemoryDisk(),
   clock = new VirtualClock(),
   rules = defaultRules,
-  knock?: Knock,
+  knock?: Connect,
   /** The clock of the engine, if the registry has another one. */
   own: Clock = clock,
 ) {

@@ -3,7 +3,7 @@
 import { textArgument, textOf, type TextValue } from '../../../proto/health.ts';
 import type { Reason } from '../../model/reason.ts';
 import { serviceTitle } from '../../model/service.ts';
-import { nowhere } from '../../sync/rules/address-scope.ts';
+import { hostLocalReason } from '../../sync/rules/address-scope.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
 import type { Facts, FoundInstance, Site } from './facts.ts';
 
@@ -80,7 +80,7 @@ function situationOf(found: FoundInstance, site?: Site): Situation {
   }
   if (instance.status !== 'UP') return 'down';
   // Of copies, it is known whether they can be reached. A native instance has only its address.
-  const reason = state === 'native' ? nowhere(instance.endpoints) : unreachable;
+  const reason = state === 'native' ? hostLocalReason(instance.endpoints) : unreachable;
   return outOfReach(reason) ?? 'here';
 }
 

@@ -8,7 +8,7 @@ import { VirtualClock } from '../../support/virtual-clock.ts';
 import { createBatches, createStation } from './registry-latency.fixture.ts';
 import { priorities } from './write-lanes.ts';
 import { WriteQueue } from './write-queue.ts';
-import { WriteBudget } from './concurrency-limiter.ts';
+import { ConcurrencyLimiter } from './concurrency-limiter.ts';
 
 interface Model {
   readonly sideBySide: number;
@@ -23,7 +23,7 @@ const networkMs = 0.2;
 /** How often an application calls: rarely, so that it measures without adding load. */
 const applicationEveryMs = 50;
 /** How many calls the driver has in flight if it combines writes. */
-const callsUnderWay = 2;
+const callsInFlight = 2;
 
 interface Seen {
   readonly seconds: number;
@@ -44,7 +44,7 @@ async function importInto(model: Model): Promise<Seen> {
   const write =
     writesPerCall === 1
       ? () => station.call(1)
-      : createBatches(station, writesPerCall, callsUnderWay);
+      : createBatches(station, writesPerCall, callsInFlight);
   const queue = new WriteQueue({
     clock,
     random,
@@ -55,7 +55,7 @@ async function importInto(model: Model): Promise<Seen> {
   for (let number = 0; number < model.writes; number += 1) {
     queue.put({
       key: String(number),
-      aim: 'x',
+      contentKey: 'x',
       cluster: 'b',
       service: 's',
       instance: 'i',
@@ -160,7 +160,7 @@ describe('WriteBudget', () => {
     expect(bestSeconds / (seconds - applicationSeconds)).toBeGreaterThan(0.95);
     // It waits for the calls that the driver has in flight, never for a longer queue.
     const waited = median(applicationMs.map(({ ms }) => ms));
-    expect(waited).toBeLessThanOrEqual(callsUnderWay * callMs(writesPerCall) + callMs(1));
+    expect(waited).toBeLessThanOrEqual(callsInFlight * callMs(writesPerCall) + callMs(1));
   });
 
   it('backs off from a registry that becomes slow, and recovers with it', async () => {
@@ -192,53 +192,53 @@ describe('WriteBudget', () => {
   it('is not limited by the first few writes, which wait for each other', () => {
     // Writes that arrive during a commit wait for it, and are then committed together.
     const latencyMs = (calls: number): number => Math.max(calls <= 4 ? 3 : 6, calls / 5);
-    const budget = new WriteBudget();
+    const limiter = new ConcurrencyLimiter();
     const limits: number[] = [];
     let nowMs = 0;
     for (let each = 0; each < 20_000; each += 1) {
-      const ms = latencyMs(budget.limit);
-      nowMs += ms / budget.limit;
-      budget.succeeded(ms, true, nowMs);
-      limits.push(budget.limit);
+      const ms = latencyMs(limiter.limit);
+      nowMs += ms / limiter.limit;
+      limiter.succeeded(ms, true, nowMs);
+      limits.push(limiter.limit);
     }
     expect(median(limits)).toBeGreaterThan(20);
   });
 
   it('keeps its pace if the machine is busy for a moment while it tries other numbers', () => {
-    const budget = new WriteBudget();
-    let least = Infinity;
+    const limiter = new ConcurrencyLimiter();
+    let minCalls = Infinity;
     let busyUntilMs = Infinity;
     for (let nowMs = 0; nowMs < 30_000;) {
-      if (nowMs > 10_000 && budget.limit < 64) busyUntilMs = Math.min(busyUntilMs, nowMs + 1_000);
+      if (nowMs > 10_000 && limiter.limit < 64) busyUntilMs = Math.min(busyUntilMs, nowMs + 1_000);
       const isBusy = busyUntilMs !== Infinity && nowMs < busyUntilMs;
-      const ms = isBusy ? budget.limit : 4 * Math.sqrt(budget.limit);
-      nowMs += ms / budget.limit;
-      budget.succeeded(ms, true, nowMs);
-      if (nowMs > 10_000) least = Math.min(least, budget.limit);
+      const ms = isBusy ? limiter.limit : 4 * Math.sqrt(limiter.limit);
+      nowMs += ms / limiter.limit;
+      limiter.succeeded(ms, true, nowMs);
+      if (nowMs > 10_000) minCalls = Math.min(minCalls, limiter.limit);
     }
     expect(busyUntilMs).toBeLessThan(20_000);
-    expect(least).toBeGreaterThanOrEqual(8);
+    expect(minCalls).toBeGreaterThanOrEqual(8);
   });
 
   it('allows some parallel writes before anything is known', () => {
-    expect(new WriteBudget().limit).toBe(8);
+    expect(new ConcurrencyLimiter().limit).toBe(8);
     // While one call is in flight, the next one is filled.
-    expect(new WriteBudget(127).limit).toBe(2 * 127);
+    expect(new ConcurrencyLimiter(127).limit).toBe(2 * 127);
   });
 
   it('halves after failures, once per latency, down to one call', () => {
-    const budget = new WriteBudget();
-    budget.failed(10, 1_000);
-    expect(budget.limit).toBe(4);
-    budget.failed(10, 1_005);
-    expect(budget.limit).toBe(4);
-    for (let each = 1; each < 10; each += 1) budget.failed(10, 1_000 + each * 20);
-    expect(budget.limit).toBe(1);
+    const limiter = new ConcurrencyLimiter();
+    limiter.failed(10, 1_000);
+    expect(limiter.limit).toBe(4);
+    limiter.failed(10, 1_005);
+    expect(limiter.limit).toBe(4);
+    for (let each = 1; each < 10; each += 1) limiter.failed(10, 1_000 + each * 20);
+    expect(limiter.limit).toBe(1);
   });
 
   it('learns nothing from writes while none was waiting', () => {
-    const budget = new WriteBudget();
-    for (let each = 0; each < 1_000; each += 1) budget.succeeded(5, false, each * 10);
-    expect(budget.limit).toBe(8);
+    const limiter = new ConcurrencyLimiter();
+    for (let each = 0; each < 1_000; each += 1) limiter.succeeded(5, false, each * 10);
+    expect(limiter.limit).toBe(8);
   });
 });

@@ -4,31 +4,31 @@
 // registry becomes faster and slower.
 
 /** Most concurrent calls. A higher value makes use of a distant registry, and takes more of its connections. */
-const mostCalls = 64;
+const maxCalls = 64;
 /** Concurrent writes before anything is known, so that changes that belong together are written together. */
 const firstWrites = 8;
 /**
  * Doubling the calls pays if latency grows by no more than this factor: throughput then grows by a sixth. A higher
  * value gets the last bit out of a registry, and makes its applications wait longer.
  */
-const worthwhile = 1.7;
+const maxLatencyGrowth = 1.7;
 /**
  * How many times the best number is tried before settling on it. In a registry that commits writes in groups, the
  * second call waits for the first, but further calls wait hardly any longer.
  */
-const farther = 4;
+const maxOvershoot = 4;
 /** Factor on top of the best number, so that the next call is already there when the registry has answered one. */
-const inReserve = 1.25;
+const headroom = 1.25;
 /** Answers needed for a judgement. A higher value makes it more reliable, and later. */
 const samples = 32;
 /**
  * When other numbers are tried again: first after `firstMs`, then at doubling intervals of at most `lastMs`. An
- * interval is at least `timesItself` times as long as trying took. Higher values follow a changing registry more
+ * interval is at least `minPauseFactor` times as long as trying took. Higher values follow a changing registry more
  * slowly.
  */
-const tryAgain = { firstMs: 250, lastMs: 4_000, timesItself: 20 };
+const probeInterval = { firstMs: 250, lastMs: 4_000, minPauseFactor: 20 };
 /** The pause between two steps down. A higher value outlasts longer busy moments, and relieves a registry later. */
-const tryFewerMs = 500;
+const stepDownPauseMs = 500;
 /** After this time without a queue of writes, learning starts over. */
 const idleMs = 2_000;
 
@@ -42,10 +42,10 @@ interface Level {
   readonly paid: boolean;
 }
 
-export class WriteBudget {
+export class ConcurrencyLimiter {
   readonly #writesPerCall: number;
   /** Fewest calls. With batches it is two: while one is in flight, the next one is filled. */
-  readonly #least: number;
+  readonly #minCalls: number;
   /**
    * `first`: nothing is known yet, and a few writes together are no reason to experiment. `trying`: doubles the number
    * each time. `holding`: keeps the number that was found.
@@ -57,19 +57,19 @@ export class WriteBudget {
   /** Latencies of writes that were sent since `#sinceMs`, that is, under the present limit. */
   #latencies: number[] = [];
   #sinceMs = Number.NEGATIVE_INFINITY;
-  #trying = { sinceMs: 0, againAtMs: 0, everyMs: tryAgain.firstMs };
+  #trying = { sinceMs: 0, nextAtMs: 0, everyMs: probeInterval.firstMs };
   #fullAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param writesPerCall how many waiting writes the driver combines in one call */
   constructor(writesPerCall = 1) {
     this.#writesPerCall = writesPerCall;
-    this.#least = writesPerCall === 1 ? 1 : 2;
-    this.#calls = Math.max(this.#least, firstWrites / writesPerCall);
+    this.#minCalls = writesPerCall === 1 ? 1 : 2;
+    this.#calls = Math.max(this.#minCalls, firstWrites / writesPerCall);
   }
 
   /** Whether it still learns how fast a queue of writes can be. */
   get isLearning(): boolean {
-    return this.#trying.everyMs === tryAgain.firstMs;
+    return this.#trying.everyMs === probeInterval.firstMs;
   }
 
   /** How many writes may be in flight. */
@@ -89,7 +89,7 @@ export class WriteBudget {
     this.#latencies.push(latencyMs);
     // At least one answer for each write in flight.
     const enough = this.#phase === 'first' ? 2 * this.limit : Math.max(this.limit, samples);
-    if (this.#latencies.length >= enough) this.#judge(medianOf(this.#latencies), nowMs);
+    if (this.#latencies.length >= enough) this.#evaluate(medianOf(this.#latencies), nowMs);
   }
 
   /** Call it after a failed or unanswered write: it halves the number, at most once per latency. */
@@ -101,16 +101,16 @@ export class WriteBudget {
 
   #restart(nowMs: number): void {
     this.#phase = 'first';
-    this.#trying.everyMs = tryAgain.firstMs;
+    this.#trying.everyMs = probeInterval.firstMs;
     this.#set(firstWrites / this.#writesPerCall, nowMs);
     // The write that revealed the queue was sent before this moment, and counts.
     this.#sinceMs = Number.NEGATIVE_INFINITY;
   }
 
-  #judge(latencyMs: number, nowMs: number): void {
+  #evaluate(latencyMs: number, nowMs: number): void {
     if (this.#phase === 'first') {
       this.#trying.sinceMs = nowMs;
-      if (latencyMs > worthwhile * Math.min(...this.#latencies)) {
+      if (latencyMs > maxLatencyGrowth * Math.min(...this.#latencies)) {
         this.#try(nowMs);
         return;
       }
@@ -121,7 +121,7 @@ export class WriteBudget {
       return;
     }
     if (this.#phase === 'holding') {
-      if (nowMs > this.#trying.againAtMs) {
+      if (nowMs > this.#trying.nextAtMs) {
         this.#trying.sinceMs = nowMs;
         this.#try(nowMs);
       } else this.#set(this.#calls, nowMs);
@@ -129,16 +129,17 @@ export class WriteBudget {
     }
     const best = this.#best;
     const times = this.#calls / (best?.calls ?? this.#calls);
-    const pays = best === undefined || latencyMs <= best.latencyMs * worthwhile ** Math.log2(times);
+    const pays =
+      best === undefined || latencyMs <= best.latencyMs * maxLatencyGrowth ** Math.log2(times);
     if (pays) this.#best = { calls: this.#calls, latencyMs, paid: best !== undefined };
-    if (this.#calls < mostCalls && (pays || times < farther)) {
+    if (this.#calls < maxCalls && (pays || times < maxOvershoot)) {
       this.#set(this.#calls * 2, nowMs);
       return;
     }
     const { calls, paid } = this.#best ?? { calls: this.#calls, paid: true };
     // If fewer calls wrote as much, even fewer may be enough. That is tried soon, but not at once: a single busy moment
     // would bring the number down to one.
-    this.#hold(calls * inReserve, nowMs, !paid && calls > this.#least);
+    this.#hold(calls * headroom, nowMs, !paid && calls > this.#minCalls);
   }
 
   /** Starts trying with half of the present number, because that may already be too many. */
@@ -152,14 +153,16 @@ export class WriteBudget {
     const { sinceMs, everyMs } = this.#trying;
     const tookMs = this.#phase === 'trying' ? nowMs - sinceMs : 0;
     this.#phase = 'holding';
-    const pauseMs = triesSoon ? tryFewerMs : Math.max(everyMs, tookMs * tryAgain.timesItself);
-    this.#trying.againAtMs = nowMs + Math.min(tryAgain.lastMs, pauseMs);
-    this.#trying.everyMs = Math.min(tryAgain.lastMs, everyMs * 2);
+    const pauseMs = triesSoon
+      ? stepDownPauseMs
+      : Math.max(everyMs, tookMs * probeInterval.minPauseFactor);
+    this.#trying.nextAtMs = nowMs + Math.min(probeInterval.lastMs, pauseMs);
+    this.#trying.everyMs = Math.min(probeInterval.lastMs, everyMs * 2);
     this.#set(calls, nowMs);
   }
 
   #set(calls: number, nowMs: number): void {
-    this.#calls = Math.min(mostCalls, Math.max(this.#least, calls));
+    this.#calls = Math.min(maxCalls, Math.max(this.#minCalls, calls));
     this.#latencies = [];
     this.#sinceMs = nowMs;
   }

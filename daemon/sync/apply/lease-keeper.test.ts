@@ -36,7 +36,7 @@ function setUp(count: number, leaseSeconds: number, longestLeaseSeconds = Infini
     driver: { renew, renewBatchSize: 100, longestLeaseSeconds },
     clock,
     random: seededRandom(1),
-    isLeft: ({ instanceId }) => left.has(instanceId),
+    isOrphaned: ({ instanceId }) => left.has(instanceId),
     missing: (refs) => missing.push(...refs),
   });
   for (let index = 0; index < count; index++) {

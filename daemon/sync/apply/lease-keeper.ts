@@ -30,10 +30,10 @@ const batchTimeoutMs = 20_000;
 const startSpreadMs = 30_000;
 
 /** How often we check whether a copy that was not ours to renew is ours now. */
-const leftMs = 10_000;
+const orphanRecheckMs = 10_000;
 
 /** If the registry may have lost its data, all copies are renewed within this time. */
-const doubtSpreadMs = 2_000;
+const recheckSpreadMs = 2_000;
 
 /** The machine was asleep if the wall clock gains this much at once: leases went on, and the monotonic clock did not. */
 const asleepMs = 5_000;
@@ -51,7 +51,7 @@ export interface LeaseKeeperOptions {
   readonly clock: Clock;
   readonly random: Random;
   /** Whether a copy is not ours to renew now (sync/plan/orphaned-copies.ts). */
-  isLeft(ref: InstanceRef): boolean;
+  isOrphaned(ref: InstanceRef): boolean;
   /** Called with copies that the registry has lost, and that have to be registered again. */
   missing(refs: readonly InstanceRef[]): void;
 }
@@ -102,7 +102,7 @@ export class LeaseKeeper {
   renewSoon(): void {
     if (!this.#running) return;
     for (const lease of this.#leases.values()) {
-      const spreadMs = Math.min(doubtSpreadMs, lease.leaseMs / 6);
+      const spreadMs = Math.min(recheckSpreadMs, lease.leaseMs / 6);
       this.#schedule(lease, this.#now() + randomInt(this.#options.random, spreadMs));
     }
   }
@@ -217,9 +217,9 @@ export class LeaseKeeper {
       const batch = this.#waiting.splice(0, this.#options.driver.renewBatchSize);
       const ours = batch.filter((lease) => {
         if (this.#leases.get(lease.ref) !== lease) return false;
-        const isLeft = this.#options.isLeft(lease.ref);
-        if (isLeft) this.#schedule(lease, this.#now() + leftMs);
-        return !isLeft;
+        const isOrphaned = this.#options.isOrphaned(lease.ref);
+        if (isOrphaned) this.#schedule(lease, this.#now() + orphanRecheckMs);
+        return !isOrphaned;
       });
       if (ours.length > 0) void this.#renew(ours);
     }
@@ -239,11 +239,11 @@ export class LeaseKeeper {
     try {
       const refs = batch.map(({ ref }) => ref);
       const result = await this.#options.driver.renew(refs, signal);
-      if (!result.ok) this.#again(batch);
+      if (!result.ok) this.#retryLater(batch);
       else this.#done(batch, result.value.missing, sentMs);
     } catch {
       // The registry did not answer in time, or we are stopping.
-      this.#again(batch);
+      this.#retryLater(batch);
     } finally {
       release();
       this.#batches--;
@@ -270,7 +270,7 @@ export class LeaseKeeper {
     if (missing.length > 0) this.#options.missing(missing);
   }
 
-  #again(batch: readonly Lease[]): void {
+  #retryLater(batch: readonly Lease[]): void {
     const dueMs = this.#now() + retryMs;
     for (const lease of batch) {
       if (this.#leases.get(lease.ref) === lease) this.#schedule(lease, dueMs);

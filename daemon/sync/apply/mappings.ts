@@ -11,7 +11,7 @@ export function rebuildMappings(
   kept: readonly Mapping[],
   view: LocalView,
 ): void {
-  const known = new Map(kept.map((mapping) => [mappingId(mapping), mapping]));
+  const existing = new Map(kept.map((mapping) => [mappingId(mapping), mapping]));
   for (const { service, copies } of view.services()) {
     for (const { stamp, instance, hash } of copies.values()) {
       const mapping: Mapping = {
@@ -26,8 +26,8 @@ export function rebuildMappings(
         leaseSeconds: leaseSecondsOf(instance),
       };
       const id = mappingId(mapping);
-      const before = known.get(id);
-      known.delete(id);
+      const before = existing.get(id);
+      existing.delete(id);
       const same =
         before?.serviceId === mapping.serviceId &&
         before.instanceId === mapping.instanceId &&
@@ -36,7 +36,7 @@ export function rebuildMappings(
       if (!same) store.putMapping(mapping);
     }
   }
-  for (const mapping of known.values()) store.deleteMapping(mapping);
+  for (const mapping of existing.values()) store.deleteMapping(mapping);
 }
 
 function mappingId(

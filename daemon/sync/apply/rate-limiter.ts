@@ -4,36 +4,42 @@
 /**
  * Time in which one write is earned back. A higher value makes a flapping instance cheaper, and its last state later.
  */
-export const writeEveryMs = 500;
+export const refillIntervalMs = 500;
 /** Size of the bucket. A higher value lets a flapping instance cost more at first. */
-export const writesAtOnce = 10;
+export const bucketSize = 10;
 /** The longest pause between writes of the same content, which doubles each time. */
 const longestPauseMs = 600_000;
 
 /** The bucket of one key. */
-export interface Spent {
+export interface TokenBucket {
   /** When the bucket is full again. */
   readonly fullAtMs: number;
-  readonly aim: string;
+  readonly contentKey: string;
   /** How often the same content was written in a row without the bucket becoming full. */
   readonly repeats: number;
 }
 
-export const nothingSpent: Spent = { fullAtMs: 0, aim: '', repeats: 0 };
+export const fullBucket: TokenBucket = { fullAtMs: 0, contentKey: '', repeats: 0 };
 
 /** Returns when `aim` may be written. A removal does not wait for the writes before it. */
-export function writableAtMs(spent: Spent, aim: string, isRemoval: boolean): number {
-  if (isRemoval && aim !== spent.aim) return Number.NEGATIVE_INFINITY;
-  return spent.fullAtMs - (writesAtOnce - 1) * writeEveryMs;
+export function writableAtMs(bucket: TokenBucket, contentKey: string, isRemoval: boolean): number {
+  if (isRemoval && contentKey !== bucket.contentKey) return Number.NEGATIVE_INFINITY;
+  return bucket.fullAtMs - (bucketSize - 1) * refillIntervalMs;
 }
 
 /**
  * Returns the bucket after a write. With `slows`, writing the same content repeatedly takes longer each time, because
  * the registry, or somebody there, keeps changing it. Copies that somebody removes are restored at the normal pace.
  */
-export function spend(spent: Spent, aim: string, slows: boolean, nowMs: number): Spent {
-  const repeats = aim === spent.aim && spent.fullAtMs > nowMs ? spent.repeats + 1 : 0;
-  const doublings = slows ? Math.min(16, Math.max(0, repeats - writesAtOnce)) : 0;
-  const costMs = Math.min(longestPauseMs, writeEveryMs * 2 ** doublings);
-  return { fullAtMs: Math.max(nowMs, spent.fullAtMs) + costMs, aim, repeats };
+export function spend(
+  bucket: TokenBucket,
+  contentKey: string,
+  slows: boolean,
+  nowMs: number,
+): TokenBucket {
+  const repeats =
+    contentKey === bucket.contentKey && bucket.fullAtMs > nowMs ? bucket.repeats + 1 : 0;
+  const doublings = slows ? Math.min(16, Math.max(0, repeats - bucketSize)) : 0;
+  const costMs = Math.min(longestPauseMs, refillIntervalMs * 2 ** doublings);
+  return { fullAtMs: Math.max(nowMs, bucket.fullAtMs) + costMs, contentKey, repeats };
 }

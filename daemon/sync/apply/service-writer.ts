@@ -6,7 +6,7 @@ import { stampService } from '../../model/stamp.ts';
 import type { RegistryDriver, ServiceRef, WriteResult } from '../../registry/driver.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
 import type { Contribution } from '../plan/desired.ts';
-import type { Known } from '../plan/state.ts';
+import type { SyncState } from '../plan/state.ts';
 import type { LocalService } from '../local/local-view.ts';
 import type { Plans } from '../plan/dirty-set.ts';
 import { priorities } from './write-lanes.ts';
@@ -14,7 +14,7 @@ import type { WriteJob } from './write-queue.ts';
 
 export interface ServiceWriterOptions {
   readonly driver: RegistryDriver;
-  readonly known: Known;
+  readonly state: SyncState;
   readonly plans: Plans;
   readonly decisions: DecisionLog;
 }
@@ -41,15 +41,15 @@ export class ServiceWriter {
   }
 
   /** Creates a missing service. A job of its own lets services be created concurrently, ahead of their copies. */
-  make(contribution: Contribution, isOfSnapshot: boolean): WriteJob {
+  make(contribution: Contribution, isFromSnapshot: boolean): WriteJob {
     const { keyText, peer, service, source } = contribution;
     return {
       ...serviceJob(keyText, service),
-      priority: isOfSnapshot ? priorities.prepare : priorities.make,
+      priority: isFromSnapshot ? priorities.prepare : priorities.make,
       cluster: peer.cluster,
-      aim: 'make service',
+      contentKey: 'make service',
       run: async (signal) => {
-        const { view, desired } = this.#options.known;
+        const { view, desired } = this.#options.state;
         if (view.byKey(keyText) !== undefined) return undefined;
         if (desired.contributionOf(source) !== contribution) return undefined;
         return this.ensure(contribution, signal);
@@ -64,7 +64,7 @@ export class ServiceWriter {
       // Consumers read the schemas only once, with the first instance.
       priority: priorities.make,
       cluster: peer.cluster,
-      aim: 'update service',
+      contentKey: 'update service',
       run: (signal) => this.updateNow(contribution, signal),
     };
   }
@@ -76,12 +76,12 @@ export class ServiceWriter {
       ...serviceJob(keyText, local.service),
       priority: priorities.update,
       cluster,
-      aim: 'release service',
+      contentKey: 'release service',
       run: async (signal) => {
-        const now = this.#options.known.view.byKey(keyText);
+        const now = this.#options.state.view.byKey(keyText);
         if (now?.madeBy === undefined || now.natives.size === 0) return undefined;
         const result = await this.#options.driver.releaseService(refOf(now.service), signal);
-        if (result.ok) this.#say('released', cluster, now.service, because('application-in-it'));
+        if (result.ok) this.#record('released', cluster, now.service, because('application-in-it'));
         return result;
       },
     };
@@ -94,15 +94,15 @@ export class ServiceWriter {
       ...serviceJob(keyText, local.service),
       priority: priorities.service,
       cluster,
-      aim: 'remove service',
+      contentKey: 'remove service',
       run: async (signal) => {
-        const now = this.#options.known.view.byKey(keyText);
+        const now = this.#options.state.view.byKey(keyText);
         if (now?.madeBy === undefined || now.natives.size + now.copies.size > 0) return undefined;
-        if (!this.#options.known.mayRemove()) return undefined;
+        if (!this.#options.state.mayRemove()) return undefined;
         const result = await this.#options.driver.removeService(refOf(now.service), signal);
         if (!result.ok) return result;
-        this.#options.known.view.removeService(now.service.serviceId);
-        this.#say('service-removed', cluster, now.service, because('service-empty'));
+        this.#options.state.view.removeService(now.service.serviceId);
+        this.#record('service-removed', cluster, now.service, because('service-empty'));
         this.#options.plans.touchLater(keyText);
         return result;
       },
@@ -115,7 +115,7 @@ export class ServiceWriter {
     // This comes first, because a reading may show the service before its schemas are written.
     const begun = this.#ensuring.get(keyText);
     if (begun !== undefined) return begun;
-    const local = this.#options.known.view.byKey(keyText);
+    const local = this.#options.state.view.byKey(keyText);
     if (local !== undefined) return Promise.resolve({ ok: true, value: local.service.serviceId });
     const ensuring = this.#create(contribution, signal).finally(() =>
       this.#ensuring.delete(keyText),
@@ -143,14 +143,14 @@ export class ServiceWriter {
     { keyText, peer, service }: Contribution,
     signal: AbortSignal,
   ): Promise<WriteResult<unknown> | undefined> {
-    const { known, driver, plans } = this.#options;
-    const local = known.view.byKey(keyText);
+    const { state, driver, plans } = this.#options;
+    const local = state.view.byKey(keyText);
     if (local?.madeBy === undefined || local.natives.size > 0) return undefined;
     const result = await driver.updateService(service, peer.cluster, signal);
     if (!result.ok) return result;
     const { serviceId } = local.service;
-    known.view.putService({ ...stamped(service, peer.cluster), serviceId });
-    this.#say('service-updated', peer.cluster, service, because('differs'));
+    state.view.putService({ ...stamped(service, peer.cluster), serviceId });
+    this.#record('service-updated', peer.cluster, service, because('differs'));
     plans.touchLater(keyText);
     return result;
   }
@@ -162,9 +162,9 @@ export class ServiceWriter {
     const { serviceId, created, ours } = result.value;
     const content = ours ? stamped(service, peer.cluster) : service;
     // If it already existed, its instances follow with the next reading.
-    this.#options.known.view.putService({ ...content, serviceId });
+    this.#options.state.view.putService({ ...content, serviceId });
     if (created) {
-      this.#say(
+      this.#record(
         'service-created',
         peer.cluster,
         service,
@@ -174,7 +174,7 @@ export class ServiceWriter {
     return { ok: true, value: serviceId };
   }
 
-  #say(action: string, cluster: string, service: Service, reason: Reason): void {
+  #record(action: string, cluster: string, service: Service, reason: Reason): void {
     this.#options.decisions.add({ action, cluster, service: service.name, instance: '', reason });
   }
 }

@@ -6,13 +6,13 @@ import type { Clock } from '../../support/clock.ts';
 import type { LocalCopy } from '../local/local-view.ts';
 
 /** How many losses make a fight, each within `memoryMs` of the last. A higher value reports it later. */
-const timesOfContest = 3;
+const tamperThreshold = 3;
 /** Rarer losses have other causes: a person tries something out, or a registry loses its data. */
 const memoryMs = 600_000;
 /** How many copies are watched. If a registry has lost everything, that is no fight. */
-const watchedAtMost = 10_000;
+const maxWatched = 10_000;
 
-export interface ContestFigures {
+export interface TamperFigures {
   readonly copies: number;
   /** How often the most contested copy was written again. */
   readonly times: number;
@@ -31,7 +31,7 @@ interface Watched {
   lastMs: number;
 }
 
-export class Contests {
+export class TamperDetector {
   readonly #clock: Clock;
   readonly #serviceName: (serviceId: string) => string | undefined;
   /** In the order of their last loss. */
@@ -49,7 +49,7 @@ export class Contests {
     const before = this.#watched.get(key);
     this.#watched.delete(key);
     this.#forget(nowMs);
-    if (this.#watched.size >= watchedAtMost) return;
+    if (this.#watched.size >= maxWatched) return;
     const { serviceId, instanceId } = instance;
     const ref = { serviceId, instanceId };
     const begun = { ref, times: 0, sinceMs: nowMs };
@@ -71,9 +71,9 @@ export class Contests {
   }
 
   /** Returns the contested copies in figures; `undefined` if there are none. */
-  figures(): ContestFigures | undefined {
+  figures(): TamperFigures | undefined {
     this.#forget(this.#clock.nowMs());
-    const contested = [...this.#watched.values()].filter(({ times }) => times >= timesOfContest);
+    const contested = [...this.#watched.values()].filter(({ times }) => times >= tamperThreshold);
     const [first] = contested;
     if (first === undefined) return undefined;
     const worst = contested.reduce((left, right) => (right.times > left.times ? right : left));

@@ -27,7 +27,7 @@ const others = [update, prepare, fill, priorities.drop, priorities.service];
  * A write that has waited for this long is overdue. A lower value removes instances sooner whose replacements may still
  * be waiting.
  */
-const patienceMs = 1_000;
+const overdueAfterMs = 1_000;
 
 /**
  * Whose turn it is. A turn without overdue writes goes to the first priority. Removals get twice as many turns as the
@@ -67,7 +67,7 @@ export class WriteLanes {
     const overdue = (among: readonly number[]): number[] =>
       among.filter((priority) => {
         const key = this.#lanes[priority]?.first;
-        return key !== undefined && this.#sinceMs(key) <= nowMs - patienceMs;
+        return key !== undefined && this.#sinceMs(key) <= nowMs - overdueAfterMs;
       });
     // A snapshot may take minutes, so overdue changes of existing copies go ahead of it.
     const fallback = first === prepare || first === fill ? [update, remove] : [];

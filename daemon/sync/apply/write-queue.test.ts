@@ -4,7 +4,7 @@ import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
 import { sleep } from '../../support/clock.ts';
 import { seededRandom } from '../../support/random.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { writeEveryMs, writesAtOnce } from './rate-limiter.ts';
+import { refillIntervalMs, bucketSize } from './rate-limiter.ts';
 import { priorities } from './write-lanes.ts';
 import { WriteQueue, type WriteJob, type WriteWork } from './write-queue.ts';
 
@@ -14,23 +14,28 @@ const down: WriteFailure = { code: 'unreachable', retry: true, detail: 'no answe
 function setUp(answer: (key: string) => WriteResult<void> = () => ok) {
   const clock = new VirtualClock();
   const failures: WriteFailure[] = [];
-  const starts: { readonly key: string; readonly aim: string; readonly atMs: number }[] = [];
+  const starts: { readonly key: string; readonly contentKey: string; readonly atMs: number }[] = [];
   const queue = new WriteQueue({
     clock,
     random: seededRandom(1),
     failed: (_job, failure) => failures.push(failure),
     progressed: () => undefined,
   });
-  const job = (key: string, aim: string, priority = 0, work: WriteWork = 'put'): WriteJob => ({
+  const job = (
+    key: string,
+    contentKey: string,
+    priority = 0,
+    work: WriteWork = 'put',
+  ): WriteJob => ({
     key,
-    aim,
+    contentKey,
     priority,
     cluster: 'b',
     service: 's',
     instance: 'i',
     work,
     run: async (signal) => {
-      starts.push({ key, aim, atMs: clock.monotonicMs() });
+      starts.push({ key, contentKey, atMs: clock.monotonicMs() });
       await sleep(clock, key.startsWith('fill') ? 100 : 5, signal);
       return answer(key);
     },
@@ -54,12 +59,12 @@ describe('WriteQueue', () => {
           last.set(key, `aim ${index}`);
         }
         await clock.advanceAsync(5000);
-        for (const [key, aim] of last) {
+        for (const [key, contentKey] of last) {
           const own = starts.filter((start) => start.key === key);
-          expect(own.at(-1)?.aim).toBe(aim);
+          expect(own.at(-1)?.contentKey).toBe(contentKey);
           for (const [index, { atMs }] of own.entries()) {
-            const before = own[index - writesAtOnce];
-            if (before) expect(atMs - before.atMs).toBeGreaterThanOrEqual(writeEveryMs);
+            const before = own[index - bucketSize];
+            if (before) expect(atMs - before.atMs).toBeGreaterThanOrEqual(refillIntervalMs);
           }
         }
         expect(queue.waiting + queue.inFlight).toBe(0);
@@ -211,7 +216,7 @@ describe('WriteQueue', () => {
     }
     queue.put(job('a', 'remove', priorities.remove, 'remove'));
     await clock.advanceAsync(1);
-    expect(starts.at(-1)?.aim).toBe('remove');
+    expect(starts.at(-1)?.contentKey).toBe('remove');
   });
 
   it('slows down writing the same content again and again', async () => {
@@ -221,7 +226,7 @@ describe('WriteQueue', () => {
       queue.put(job('a', 'same', priorities.update));
       await clock.advanceAsync(100);
     }
-    expect(starts.length).toBeLessThan(2 * writesAtOnce);
+    expect(starts.length).toBeLessThan(2 * bucketSize);
   });
 
   it('restores at once what somebody removes, even the tenth time', async () => {

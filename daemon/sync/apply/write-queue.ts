@@ -10,9 +10,9 @@ import type { Random } from '../../support/random.ts';
 import { DeadlineQueue } from '../../support/deadline-queue.ts';
 import { RateMeter } from '../../support/rate-meter.ts';
 import { RecentMean } from '../../support/recent-mean.ts';
-import { WriteBudget } from './concurrency-limiter.ts';
+import { ConcurrencyLimiter } from './concurrency-limiter.ts';
 import { priorities, WriteLanes } from './write-lanes.ts';
-import { nothingSpent, spend, writableAtMs, type Spent } from './rate-limiter.ts';
+import { fullBucket, spend, writableAtMs, type TokenBucket } from './rate-limiter.ts';
 
 /** Kinds of work for the registry. Each has a budget of its own, because their latencies differ. */
 export type WriteWork = 'service' | 'put' | 'remove';
@@ -27,7 +27,7 @@ export interface WriteJob {
   readonly service: string;
   readonly instance: string;
   /** Identifies the content. Writing the same repeatedly slows down, unless it had vanished (`add`, `fill`). */
-  readonly aim: string;
+  readonly contentKey: string;
   readonly work: WriteWork;
   /** Does the write; returns `undefined` if it is no longer necessary. */
   run(signal: AbortSignal): Promise<WriteResult<unknown> | undefined>;
@@ -47,7 +47,7 @@ export interface WriteQueueOptions {
 /** The remaining time is estimated from the writes of about this long. A lower value makes it jump with every stall. */
 const estimatedFromMs = 3_000;
 /** After a failed write, the remaining time is not estimated for this long. */
-const doubtfulMs = 3_000;
+const noEstimateMs = 3_000;
 
 const retryOptions = { initialMs: 500, maxMs: 30_000, factor: 2 };
 
@@ -68,13 +68,13 @@ interface KeyState {
   /** When it is due, if it is in `#later`. */
   laterMs: number | undefined;
   notBeforeMs: number;
-  spent: Spent;
+  bucket: TokenBucket;
   backoff: Backoff | undefined;
 }
 
 export class WriteQueue {
   readonly #options: WriteQueueOptions;
-  readonly #budgets: Readonly<Record<WriteWork, WriteBudget>>;
+  readonly #limiters: Readonly<Record<WriteWork, ConcurrencyLimiter>>;
   readonly #rate: RateMeter;
   readonly #keys = new Map<string, KeyState>();
   /** Keys whose last job has ended or was cancelled. They may have another one by now. */
@@ -102,10 +102,10 @@ export class WriteQueue {
     this.#options = options;
     this.#rate = new RateMeter(options.clock);
     this.#deadlines = sharedDeadlines(writeTimeoutMs, this.#abort.signal, options.clock);
-    this.#budgets = {
-      service: new WriteBudget(options.writesPerCall),
-      put: new WriteBudget(options.writesPerCall),
-      remove: new WriteBudget(options.writesPerCall),
+    this.#limiters = {
+      service: new ConcurrencyLimiter(options.writesPerCall),
+      put: new ConcurrencyLimiter(options.writesPerCall),
+      remove: new ConcurrencyLimiter(options.writesPerCall),
     };
   }
 
@@ -122,9 +122,9 @@ export class WriteQueue {
   get etaMs(): number | undefined {
     const open = this.waiting + this.#inFlight;
     const nowMs = this.#options.clock.monotonicMs();
-    const isDoubtful = nowMs < this.#failedAtMs + doubtfulMs;
+    const hasFailedRecently = nowMs < this.#failedAtMs + noEstimateMs;
     const eachMs = this.#eachMs.valueAt(nowMs);
-    if (open === 0 || isDoubtful || eachMs === undefined) return undefined;
+    if (open === 0 || hasFailedRecently || eachMs === undefined) return undefined;
     return Math.round(open * eachMs);
   }
 
@@ -152,10 +152,11 @@ export class WriteQueue {
     const state = this.#state(job.key);
     if (state.job === undefined) this.#waiting++;
     if (state.job?.priority !== job.priority) this.#unlist(job.key, state);
-    if (state.job?.aim !== job.aim) state.backoff = undefined;
+    if (state.job?.contentKey !== job.contentKey) state.backoff = undefined;
     state.job = job;
     // A plan asks for a write again until the view shows it. The aim of a service does not include its content.
-    if (job.work !== 'service' && state.running?.aim === job.aim) this.#duplicates.add(job.key);
+    if (job.work !== 'service' && state.running?.contentKey === job.contentKey)
+      this.#duplicates.add(job.key);
     else this.#duplicates.delete(job.key);
     this.#list(job.key, state);
     this.#pump();
@@ -230,7 +231,7 @@ export class WriteQueue {
         sinceMs: Infinity,
         laterMs: undefined,
         notBeforeMs: 0,
-        spent: nothingSpent,
+        bucket: fullBucket,
         backoff: undefined,
       };
       this.#keys.set(key, state);
@@ -242,7 +243,7 @@ export class WriteQueue {
   #list(key: string, state: KeyState): void {
     const { job } = state;
     if (job === undefined || state.running !== undefined) return;
-    const paceMs = writableAtMs(state.spent, job.aim, job.work === 'remove');
+    const paceMs = writableAtMs(state.bucket, job.contentKey, job.work === 'remove');
     const dueMs = Math.max(state.notBeforeMs, paceMs);
     const nowMs = this.#options.clock.monotonicMs();
     if (dueMs <= nowMs) {
@@ -280,7 +281,7 @@ export class WriteQueue {
     for (let key = this.#lanes.next(nowMs); key !== undefined; key = this.#lanes.next(nowMs)) {
       const state = this.#state(key);
       const { job } = state;
-      if (job === undefined || this.#inFlight >= this.#budgets[job.work].limit) return;
+      if (job === undefined || this.#inFlight >= this.#limiters[job.work].limit) return;
       this.#lanes.take(job.priority, key);
       void this.#run(key, state, job);
     }
@@ -296,9 +297,9 @@ export class WriteQueue {
     this.#waiting--;
     this.#inFlight++;
     const result = await this.#perform(job);
-    const underWay = this.#inFlight;
-    const budget = this.#budgets[job.work];
-    const full = underWay >= budget.limit;
+    const concurrent = this.#inFlight;
+    const limiter = this.#limiters[job.work];
+    const full = concurrent >= limiter.limit;
     this.#inFlight--;
     state.running = undefined;
     const hasDuplicate = this.#duplicates.delete(key);
@@ -308,16 +309,16 @@ export class WriteQueue {
     if (result === undefined || result.ok) state.backoff = undefined;
     if (result !== undefined) {
       const isBack = job.priority === priorities.add || job.priority === priorities.fill;
-      state.spent = spend(state.spent, job.aim, !isBack, endMs);
+      state.bucket = spend(state.bucket, job.contentKey, !isBack, endMs);
       if (result.ok) {
-        budget.succeeded(latencyMs, full, endMs);
+        limiter.succeeded(latencyMs, full, endMs);
         this.#rate.count();
         // Single writes, and the first ones of a queue, are sent a few at a time. They would make the rest look slow.
-        if (full && !budget.isLearning) this.#eachMs.add(latencyMs / underWay, endMs);
+        if (full && !limiter.isLearning) this.#eachMs.add(latencyMs / concurrent, endMs);
         if (hasDuplicate) this.cancel(key);
       } else {
         // With few writes in flight, their number cannot be the cause.
-        if (full && isOfLoad(result.failure)) budget.failed(latencyMs, endMs);
+        if (full && isOverload(result.failure)) limiter.failed(latencyMs, endMs);
         this.#afterFailure(state, job, result.failure);
       }
     }
@@ -377,7 +378,7 @@ export class WriteQueue {
     const idle = [...this.#ended].filter((key) => !this.isPending(key));
     this.#ended.clear();
     for (const key of idle) {
-      if (this.#state(key).spent.fullAtMs <= nowMs) this.#keys.delete(key);
+      if (this.#state(key).bucket.fullAtMs <= nowMs) this.#keys.delete(key);
       else this.#forgetLater(key);
     }
   }
@@ -397,6 +398,6 @@ export class WriteQueue {
 }
 
 /** Whether a registry may fail like this because it has too much to do. */
-function isOfLoad({ code, retry }: WriteFailure): boolean {
+function isOverload({ code, retry }: WriteFailure): boolean {
   return retry && code !== 'service-gone' && code !== 'rights';
 }

@@ -2,7 +2,7 @@ import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import type { Instance, Service } from '../../model/service.ts';
 import type { InstanceRef } from '../../registry/driver.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { Shown } from './write-verifier.ts';
+import { WriteVerifier } from './write-verifier.ts';
 
 const ref: InstanceRef = {
   domain: 'default',
@@ -13,64 +13,64 @@ const ref: InstanceRef = {
 const copy = { serviceId: 's', instanceId: 'i' } as Instance;
 const service = { serviceId: 's', name: 'orders' } as Service;
 
-let there: Instance | undefined;
-let told: unknown[];
+let stored: Instance | undefined;
+let reported: unknown[];
 let isAlone: boolean;
 let clock: VirtualClock;
-let shown: Shown;
+let verifier: WriteVerifier;
 beforeEach(() => {
-  [there, told, isAlone, clock] = [undefined, [], false, new VirtualClock()];
-  shown = new Shown({
+  [stored, reported, isAlone, clock] = [undefined, [], false, new VirtualClock()];
+  verifier = new WriteVerifier({
     clock,
-    driver: { readInstance: () => Promise.resolve({ ok: true, value: there }) },
+    driver: { readInstance: () => Promise.resolve({ ok: true, value: stored }) },
     answering: () => true,
-    missing: (refs) => told.push(['missing', refs]),
-    found: (found, leftFrom) => told.push(['found', found, leftFrom]),
+    missing: (refs) => reported.push(['missing', refs]),
+    found: (found, leftFrom) => reported.push(['found', found, leftFrom]),
     isAlone: () => isAlone,
-    noticed: (lagMs) => told.push(['noticed', lagMs]),
+    detected: (lagMs) => reported.push(['noticed', lagMs]),
   });
-  onTestFinished(() => shown.stop());
+  onTestFinished(() => verifier.stop());
 });
 
 it('reports a copy that the registry accepted and does not have', async () => {
-  shown.written(ref);
+  verifier.written(ref);
   await clock.advanceAsync(60_000);
-  expect(told).toEqual([['missing', [ref]]]);
+  expect(reported).toEqual([['missing', [ref]]]);
 });
 
 it('reports what the registry has if no reading has shown a write', async () => {
-  there = copy;
-  shown.written(ref);
+  stored = copy;
+  verifier.written(ref);
   await clock.advanceAsync(60_000);
-  expect(told).toEqual([['found', copy, undefined]]);
+  expect(reported).toEqual([['found', copy, undefined]]);
 });
 
 it('reports a copy that the registry still has after accepting its removal', async () => {
-  there = copy;
-  shown.written(ref);
-  shown.removed(ref, service);
+  stored = copy;
+  verifier.written(ref);
+  verifier.removed(ref, service);
   await clock.advanceAsync(60_000);
-  expect(told).toEqual([['found', copy, service]]);
+  expect(reported).toEqual([['found', copy, service]]);
 });
 
 it('reads nothing again that a regular reading has shown', async () => {
-  there = copy;
-  shown.removed(ref, service);
-  shown.seen(ref);
+  stored = copy;
+  verifier.removed(ref, service);
+  verifier.seen(ref);
   await clock.advanceAsync(60_000);
-  expect(told).toEqual([]);
+  expect(reported).toEqual([]);
 });
 
 it('reports how long a reading took to show a write if no other one was under way', async () => {
-  shown.written(ref);
-  shown.seen(ref);
+  verifier.written(ref);
+  verifier.seen(ref);
   isAlone = true;
-  shown.written(ref);
+  verifier.written(ref);
   await clock.advanceAsync(40);
-  shown.seen(ref);
+  verifier.seen(ref);
   // The reading may show the first of two.
-  shown.written(ref);
-  shown.written(ref);
-  shown.seen(ref);
-  expect(told).toEqual([['noticed', 40]]);
+  verifier.written(ref);
+  verifier.written(ref);
+  verifier.seen(ref);
+  expect(reported).toEqual([['noticed', 40]]);
 });

@@ -7,14 +7,14 @@ import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 
 /** Readings of a busy registry may be seconds apart. A higher value finds lost writes later. */
-const patienceMs = 15_000;
-const roundMs = 5_000;
+const verifyAfterMs = 15_000;
+const checkIntervalMs = 5_000;
 /** How many copies are read in one round. */
-const askedAtOnce = 4;
+const maxReadsPerCheck = 4;
 /** How many copies are watched. Losses during a large import are random, so watching a part is enough. */
-const watchedAtMost = 10_000;
+const maxWatched = 10_000;
 
-interface ShownOptions {
+interface WriteVerifierOptions {
   readonly driver: Pick<RegistryDriver, 'readInstance'>;
   readonly clock: Clock;
   /** Whether the view of the registry is complete and reliable. */
@@ -29,7 +29,7 @@ interface ShownOptions {
   /** Whether no other write is under way. */
   readonly isAlone: () => boolean;
   /** Called with the time from a write until a reading showed it. */
-  readonly noticed: (lagMs: number) => void;
+  readonly detected: (lagMs: number) => void;
 }
 
 interface Awaited {
@@ -41,14 +41,14 @@ interface Awaited {
   readonly isTimed?: boolean;
 }
 
-export class Shown {
-  readonly #options: ShownOptions;
+export class WriteVerifier {
+  readonly #options: WriteVerifierOptions;
   /** Oldest write first. */
   readonly #awaited = new Map<string, Awaited>();
   readonly #abort = new AbortController();
   #timer: Timer | undefined;
 
-  constructor(options: ShownOptions) {
+  constructor(options: WriteVerifierOptions) {
     this.#options = options;
   }
 
@@ -71,8 +71,8 @@ export class Shown {
     const awaited = this.#awaited.get(keyOf(ref));
     if (awaited === undefined) return;
     this.#awaited.delete(keyOf(ref));
-    const { clock, noticed } = this.#options;
-    if (awaited.isTimed === true) noticed(clock.monotonicMs() - awaited.atMs);
+    const { clock, detected } = this.#options;
+    if (awaited.isTimed === true) detected(clock.monotonicMs() - awaited.atMs);
   }
 
   stop(): void {
@@ -82,16 +82,16 @@ export class Shown {
 
   #await(one: Awaited): void {
     this.#awaited.delete(keyOf(one.ref));
-    if (this.#awaited.size >= watchedAtMost || this.#abort.signal.aborted) return;
+    if (this.#awaited.size >= maxWatched || this.#abort.signal.aborted) return;
     this.#awaited.set(keyOf(one.ref), one);
-    this.#timer ??= this.#options.clock.after(roundMs, () => void this.#round());
+    this.#timer ??= this.#options.clock.after(checkIntervalMs, () => void this.#check());
   }
 
-  async #round(): Promise<void> {
+  async #check(): Promise<void> {
     const { driver, clock, answering, missing, found } = this.#options;
     const { signal } = this.#abort;
-    const beforeMs = clock.monotonicMs() - patienceMs;
-    const due = [...this.#awaited.values()].slice(0, askedAtOnce);
+    const beforeMs = clock.monotonicMs() - verifyAfterMs;
+    const due = [...this.#awaited.values()].slice(0, maxReadsPerCheck);
     try {
       for (const { ref, atMs, leftFrom } of answering() ? due : []) {
         if (atMs > beforeMs) break;
@@ -107,7 +107,7 @@ export class Shown {
     }
     this.#timer = undefined;
     if (this.#awaited.size === 0 || signal.aborted) return;
-    this.#timer = clock.after(roundMs, () => void this.#round());
+    this.#timer = clock.after(checkIntervalMs, () => void this.#check());
   }
 }
 

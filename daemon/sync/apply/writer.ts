@@ -8,10 +8,10 @@ import { stampKeys } from '../../model/stamp.ts';
 import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
 import type { MappingStore } from '../../store/ports.ts';
 import type { Clock } from '../../support/clock.ts';
-import type { Contests } from './tamper-detector.ts';
+import type { TamperDetector } from './tamper-detector.ts';
 import { copyHash, copyIdOf } from '../rules/copy.ts';
-import { isOfSnapshot, type Contribution, type DesiredInstance } from '../plan/desired.ts';
-import type { RemovalGround } from '../plan/guard.ts';
+import { isFromSnapshot, type Contribution, type DesiredInstance } from '../plan/desired.ts';
+import type { RemovalCause } from '../plan/guard.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import type { LocalCopy, LocalService } from '../local/local-view.ts';
@@ -19,8 +19,8 @@ import type { LostCopy } from '../local/lost-copies.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import { refOf, ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
-import type { Shown } from './write-verifier.ts';
-import { awaitsSuccessor } from '../plan/make-before-break.ts';
+import type { WriteVerifier } from './write-verifier.ts';
+import { awaitsReplacement } from '../plan/make-before-break.ts';
 import { priorities } from './write-lanes.ts';
 import type { WriteJob } from './write-queue.ts';
 import type { WriterEpoch } from '../local/writer-epoch.ts';
@@ -33,17 +33,17 @@ export interface WriterOptions extends ServiceWriterOptions {
   // These follow what happens to written copies.
   readonly leases: LeaseKeeper;
   readonly readBack: ReadBack;
-  readonly shown: Shown;
-  readonly contests: Contests;
+  readonly verifier: WriteVerifier;
+  readonly tamperDetector: TamperDetector;
 }
 
 /**
  * How long the last copy of a service waits for its replacements. A higher value helps with a slow registry, but
  * keeps a dead copy longer if its replacement is refused.
  */
-const bridgeMs = 2_000;
+const replacementWaitMs = 2_000;
 /** After this time, the service waits again: for other replacements. */
-const bridgeAgainMs = 60_000;
+const replacementWaitResetMs = 60_000;
 
 /** The key of a copy in the write queue. */
 export function copyJobKey(keyText: string, copyId: string): string {
@@ -53,17 +53,17 @@ const restoring = 'restore';
 
 /** Whether a pause prevents a write. Copies that the registry loses meanwhile still come back: they stay as they were. */
 export function isStopped(
-  { cluster, aim }: WriteJob,
+  { cluster, contentKey }: WriteJob,
   peers: Pick<PeerRegistry, 'isPaused'>,
 ): boolean {
-  return aim !== restoring && peers.isPaused(cluster);
+  return contentKey !== restoring && peers.isPaused(cluster);
 }
 
 export class Writer {
   readonly services: ServiceWriter;
   readonly #options: WriterOptions;
   /** By service key: since when an unwanted copy has been waiting for its replacements. */
-  readonly #bridging = new Map<string, number>();
+  readonly #replacementWaits = new Map<string, number>();
 
   constructor(options: WriterOptions) {
     this.services = new ServiceWriter(options);
@@ -80,9 +80,9 @@ export class Writer {
       key: copyJobKey(keyText, wanted.copyId),
       service: wanted.contribution.service.name,
       instance: wanted.copyId,
-      priority: priorities[!isNew ? 'update' : isOfSnapshot(wanted) ? 'fill' : 'add'],
+      priority: priorities[!isNew ? 'update' : isFromSnapshot(wanted) ? 'fill' : 'add'],
       cluster: peer.cluster,
-      aim: `put ${wanted.hash}`,
+      contentKey: `put ${wanted.hash}`,
       work: 'put',
       run: async (signal) => {
         // A failure is reported by the service's own job.
@@ -93,16 +93,16 @@ export class Writer {
     };
   }
 
-  remove(keyText: string, copy: LocalCopy, ground: RemovalGround): WriteJob {
+  remove(keyText: string, copy: LocalCopy, cause: RemovalCause): WriteJob {
     return {
       key: copyJobKey(keyText, copy.instance.instanceId),
-      service: this.#options.known.view.byKey(keyText)?.service.name ?? '',
+      service: this.#options.state.view.byKey(keyText)?.service.name ?? '',
       instance: copy.instance.instanceId,
-      priority: ground.kind === 'decision' ? priorities.drop : priorities.remove,
+      priority: cause.kind === 'decision' ? priorities.drop : priorities.remove,
       cluster: copy.stamp.originCluster,
-      aim: 'remove',
+      contentKey: 'remove',
       work: 'remove',
-      run: (signal) => this.#remove(copy, ground, signal),
+      run: (signal) => this.#remove(copy, cause, signal),
     };
   }
 
@@ -118,11 +118,11 @@ export class Writer {
       instance: instanceId,
       priority: priorities.fill,
       cluster,
-      aim: restoring,
+      contentKey: restoring,
       work: 'put',
       run: async (signal) => {
-        const { driver, known, epoch, leases, shown, decisions, plans } = this.#options;
-        if (!known.lost.of(keyText).includes(lost)) return undefined;
+        const { driver, state, epoch, leases, verifier, decisions, plans } = this.#options;
+        if (!state.lost.of(keyText).includes(lost)) return undefined;
         const maker = { keyText, service, peer: { cluster: madeBy ?? cluster } };
         const ensured = await this.services.ensure(maker, signal);
         if (!ensured.ok) return ensured;
@@ -133,11 +133,11 @@ export class Writer {
           this.#noteFailure(result.failure, ensured.value, keyText);
           return result;
         }
-        known.lost.delete(lost);
-        known.view.putInstance(instance);
+        state.lost.delete(lost);
+        state.view.putInstance(instance);
         const ref = { ...refOf({ ...service, serviceId: ensured.value }), instanceId };
         leases.keep(ref, leaseSecondsOf(instance), true);
-        shown.written(ref);
+        verifier.written(ref);
         const names = { cluster, service: service.name, instance: instanceId };
         decisions.add({ action: 'created', ...names, reason });
         plans.touchLater(keyText);
@@ -151,23 +151,23 @@ export class Writer {
     isNew: boolean,
     signal: AbortSignal,
   ): Promise<WriteResult<unknown> | undefined> {
-    const { driver, known, plans, epoch } = this.#options;
+    const { driver, state, plans, epoch } = this.#options;
     const { contribution } = planned;
     const { peer, source, keyText } = contribution;
     // Write the present data of the peer, which may be newer than the plan.
     const current = source.instances.get(planned.source.instanceId);
-    if (current === undefined || known.desired.contributionOf(source) !== contribution) {
+    if (current === undefined || state.desired.contributionOf(source) !== contribution) {
       return undefined;
     }
     const ensured = await this.services.ensure(contribution, signal);
     if (!ensured.ok) return ensured;
     const serviceId = ensured.value;
-    const copy = known.desired.build({ ...planned, source: current }, epoch.value, serviceId);
+    const copy = state.desired.build({ ...planned, source: current }, epoch.value, serviceId);
     // The planned hash is still right, unless the peer has changed the instance since.
     const hash = current === planned.source ? planned.hash : copyHash(copy);
     const { domain, project } = contribution.service;
     const ref = { domain, project, serviceId, instanceId: copy.instanceId };
-    const isInherited = current.receivedAtMs > 0 && current.receivedAtMs < known.ledSinceMs;
+    const isInherited = current.receivedAtMs > 0 && current.receivedAtMs < state.ledSinceMs;
     const isRepeat =
       current.wasWritten ||
       (isInherited && (await this.#options.readBack.isThere(peer.cluster, ref, hash, signal)));
@@ -176,11 +176,11 @@ export class Writer {
       this.#noteFailure(result.failure, serviceId, keyText);
       return result;
     }
-    known.view.putInstance(copy, hash);
+    state.view.putInstance(copy, hash);
     const leaseSeconds = leaseSecondsOf(copy);
     this.#options.leases.keep(ref, leaseSeconds, true);
-    this.#options.shown.written(ref);
-    this.#options.contests.written(ref, hash);
+    this.#options.verifier.written(ref);
+    this.#options.tamperDetector.written(ref, hash);
     this.#options.store.putMapping({
       cluster: peer.cluster,
       domain: ref.domain,
@@ -201,7 +201,7 @@ export class Writer {
     });
     const dueMs = plans.of(keyText)?.since.get(planned.copyId);
     // The time that a change waited for the end of a pause is no delay.
-    const pausedUntilMs = known.peers.pauses.endedMs(peer.cluster);
+    const pausedUntilMs = state.peers.pauses.endedMs(peer.cluster);
     if (!isRepeat) {
       this.#options.readBack.written(peer, current, ref, hash, { dueMs, pausedUntilMs });
     }
@@ -212,35 +212,35 @@ export class Writer {
 
   #noteFailure({ code }: WriteFailure, serviceId: string, keyText: string): void {
     if (code !== 'service-gone') return;
-    const { known, plans } = this.#options;
-    for (const instanceId of known.view.byId(serviceId)?.copies.keys() ?? []) {
-      known.lose({ serviceId, instanceId });
+    const { state, plans } = this.#options;
+    for (const instanceId of state.view.byId(serviceId)?.copies.keys() ?? []) {
+      state.lose({ serviceId, instanceId });
     }
-    known.view.removeService(serviceId);
+    state.view.removeService(serviceId);
     plans.touchLater(keyText);
   }
 
   async #remove(
     copy: LocalCopy,
-    ground: RemovalGround,
+    cause: RemovalCause,
     signal: AbortSignal,
   ): Promise<WriteResult<unknown> | undefined> {
-    const { driver, known, plans, held } = this.#options;
-    const { view, peers } = known;
+    const { driver, state, plans, held } = this.#options;
+    const { view, peers } = state;
     const { stamp, instance } = copy;
     const local = view.byId(instance.serviceId);
     if (local?.copies.get(instance.instanceId) === undefined) return undefined;
-    if (!known.mayRemove(ground)) return undefined;
+    if (!state.mayRemove(cause)) return undefined;
     // Since the job was queued, the removal may have been held, or another replica may have led.
-    const isGuarded = ground.kind === 'absence' || ground.kind === 'expired';
+    const isGuarded = cause.kind === 'absence' || cause.kind === 'expired';
     if (isGuarded && !held.mayGo(instance.instanceId)) return undefined;
     const peer = peers.all.get(stamp.originCluster);
     const named = peer?.service(stamp.originService)?.instances.has(stamp.originInstance) === true;
-    const proofOfOrigin = ground.kind === 'tombstone' || ground.kind === 'absence';
+    const proofOfOrigin = cause.kind === 'tombstone' || cause.kind === 'absence';
     if (named && proofOfOrigin) return undefined;
     // A rule, a person or the site's return may have taken the decision back. The next plan orders it again if not.
     if (!proofOfOrigin && plans.isTouched(local.keyText)) return undefined;
-    const isOverdue = ground.kind === 'tombstone' && this.#isLongDead(local.keyText, copy);
+    const isOverdue = cause.kind === 'tombstone' && this.#isLongDead(local.keyText, copy);
     if (!isOverdue && this.#waitsForReplacement(local.keyText, instance.instanceId)) {
       plans.touchLater(local.keyText);
       return undefined;
@@ -263,14 +263,14 @@ export class Writer {
       cluster: stamp.originCluster,
       service: local.service.name,
       instance: instance.instanceId,
-      reason: addressed(ground.reason, instance.endpoints),
+      reason: addressed(cause.reason, instance.endpoints),
     };
     this.#options.decisions.add(removal, !isSpare);
     peer?.removalDone(
       instanceRecordKey({ serviceId: stamp.originService, instanceId: stamp.originInstance }),
     );
-    this.#options.shown.removed(ref, local.service);
-    this.#options.contests.removed(ref);
+    this.#options.verifier.removed(ref, local.service);
+    this.#options.tamperDetector.removed(ref);
     held.release(instance.instanceId);
     plans.touchLater(local.keyText);
     return result;
@@ -281,23 +281,23 @@ export class Writer {
    * waiting for each next one would stop all removals.
    */
   #isLongDead(keyText: string, { instance, stamp }: LocalCopy): boolean {
-    const { known, plans, clock } = this.#options;
+    const { state, plans, clock } = this.#options;
     const dueMs = plans.of(keyText)?.since.get(instance.instanceId) ?? Infinity;
-    const resumedMs = Math.max(known.ledSinceMs, known.peers.pauses.endedMs(stamp.originCluster));
-    return Math.min(clock.monotonicMs() - dueMs, clock.nowMs() - resumedMs) >= bridgeMs;
+    const resumedMs = Math.max(state.ledSinceMs, state.peers.pauses.endedMs(stamp.originCluster));
+    return Math.min(clock.monotonicMs() - dueMs, clock.nowMs() - resumedMs) >= replacementWaitMs;
   }
 
   /** Whether a removal still has to wait until the replacements are there. */
   #waitsForReplacement(keyText: string, copyId: string): boolean {
-    const { known, clock } = this.#options;
-    if (!awaitsSuccessor(keyText, copyId, known.view, known.desired)) {
-      this.#bridging.delete(keyText);
+    const { state, clock } = this.#options;
+    if (!awaitsReplacement(keyText, copyId, state.view, state.desired)) {
+      this.#replacementWaits.delete(keyText);
       return false;
     }
     const nowMs = clock.monotonicMs();
-    const waitedMs = nowMs - (this.#bridging.get(keyText) ?? Number.NEGATIVE_INFINITY);
-    if (waitedMs >= bridgeAgainMs) this.#bridging.set(keyText, nowMs);
-    return waitedMs < bridgeMs || waitedMs >= bridgeAgainMs;
+    const waitedMs = nowMs - (this.#replacementWaits.get(keyText) ?? Number.NEGATIVE_INFINITY);
+    if (waitedMs >= replacementWaitResetMs) this.#replacementWaits.set(keyText, nowMs);
+    return waitedMs < replacementWaitMs || waitedMs >= replacementWaitResetMs;
   }
 }
 

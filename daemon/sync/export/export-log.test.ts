@@ -129,7 +129,7 @@ describe('ExportLog', () => {
 
     const second = await openLog(store);
     expect(second.epoch).toBe(first.epoch);
-    expect(second.ghostKeys()).toEqual([key(1), key(2)]);
+    expect(second.unconfirmedKeys()).toEqual([key(1), key(2)]);
     second.upsert('instance', key(1), bytes('x'), 2);
     second.upsert('instance', key(2), bytes('changed'), 2);
     expect(second.record(key(1))?.revision).toBe(1);
@@ -161,7 +161,7 @@ describe('ExportLog', () => {
     } as const;
     follower.mirror({ type: 'upsert', ...record, payload: bytes('x') });
     // The leader's log was that far after two changes of the leader, with nothing new in it.
-    follower.mirrorWhole(new Set([key(1)]), 4_000_000);
+    follower.mirrorSnapshotEnd(new Set([key(1)]), 4_000_000);
 
     const log = new ExportLog('a', store);
     await log.load(await store.loadState(), seededRandom(1), true);

@@ -28,7 +28,7 @@ const maxTombstones = 200_000;
  * How many of the newest removals are repeated after a snapshot, so that a peer can remove at once what left while it
  * was away. Each adds about 100 bytes to a snapshot.
  */
-const maxRetold = 20_000;
+const maxResent = 20_000;
 
 /** The order array is rebuilt when it is this many times longer than the number of live entries. */
 const compactionFactor = 2;
@@ -48,7 +48,7 @@ const forAllKey = 'export/for-all';
 export const everybody: readonly string[] = ['*'];
 
 /** A live record of an earlier process that the registry has not shown yet. Its content is unknown. */
-interface Ghost {
+interface UnconfirmedRecord {
   /** It was offered to all clusters. */
   readonly isForAll: boolean;
   readonly kind: RecordKind;
@@ -71,7 +71,7 @@ export class ExportLog implements ExportSource {
   readonly #narrowed = new Set<string>();
   readonly #records = new Map<string, ExportRecord>();
   readonly #tombstones = new Map<string, RemovalRecord>();
-  readonly #ghosts = new Map<string, Ghost>();
+  readonly #unconfirmed = new Map<string, UnconfirmedRecord>();
   /** Keys by revision, ascending; an entry is stale when its key has moved on. */
   #order: { readonly revision: number; readonly key: string }[] = [];
   /** The log is complete after this revision. */
@@ -101,7 +101,7 @@ export class ExportLog implements ExportSource {
   }
   /** Records of an earlier run that the registry has not shown again yet. */
   get remembered(): number {
-    return this.#ghosts.size;
+    return this.#unconfirmed.size;
   }
 
   get size(): number {
@@ -138,7 +138,7 @@ export class ExportLog implements ExportSource {
     if (!replica) this.#skip(random);
     const isForAll = state.get(forAllKey) === 'true';
     this.#isForAll = isForAll;
-    for (const { key, ...ghost } of kept.keys) this.#ghosts.set(key, { ...ghost, isForAll });
+    for (const { key, ...stored } of kept.keys) this.#unconfirmed.set(key, { ...stored, isForAll });
     const tombstones = [...kept.tombstones].sort((left, right) => left.revision - right.revision);
     for (const tombstone of tombstones) this.#tombstones.set(tombstone.key, tombstone);
     this.#order = [...kept.keys, ...tombstones]
@@ -147,17 +147,19 @@ export class ExportLog implements ExportSource {
   }
 
   /** Returns the keys of an earlier process that the registry has not shown since. */
-  ghostKeys(): readonly string[] {
-    return [...this.#ghosts.keys()];
+  unconfirmedKeys(): readonly string[] {
+    return [...this.#unconfirmed.keys()];
   }
 
-  /** Returns the keys of `ghostKeys` that were exported or changed after `revision`. */
-  ghostKeysAfter(revision: number): readonly string[] {
-    return [...this.#ghosts].flatMap(([key, ghost]) => (ghost.revision > revision ? [key] : []));
+  /** Returns the keys of `unconfirmedKeys` that were exported or changed after `revision`. */
+  unconfirmedKeysAfter(revision: number): readonly string[] {
+    return [...this.#unconfirmed].flatMap(([key, stored]) =>
+      stored.revision > revision ? [key] : [],
+    );
   }
 
   has(key: string): boolean {
-    return this.#records.has(key) || this.#ghosts.has(key);
+    return this.#records.has(key) || this.#unconfirmed.has(key);
   }
 
   record(key: string): ExportRecord | undefined {
@@ -176,14 +178,14 @@ export class ExportLog implements ExportSource {
     const before = this.#records.get(key);
     if (before?.hash === hash && before.offeredTo?.join() === offeredTo?.join()) return false;
     if (offeredTo !== undefined) this.#limit();
-    const ghost = this.#ghosts.get(key);
-    const wasForAll = ghost?.isForAll ?? (before !== undefined && before.offeredTo === undefined);
+    const stored = this.#unconfirmed.get(key);
+    const wasForAll = stored?.isForAll ?? (before !== undefined && before.offeredTo === undefined);
     if (wasForAll && offeredTo !== undefined) this.#narrowed.add(key);
-    this.#ghosts.delete(key);
-    if (ghost?.hash === hash) {
+    this.#unconfirmed.delete(key);
+    if (stored?.hash === hash) {
       // Peers already have this content from the last run: it keeps its revision, and there is nothing to send.
       if (kind === 'service') this.#services++;
-      const { isForAll: _, ...known } = ghost;
+      const { isForAll: _, ...known } = stored;
       this.#records.set(key, { ...known, key, payload: copyBytes(payload), offeredTo });
       this.#digests.toggle(key, hash);
       return true;
@@ -205,13 +207,13 @@ export class ExportLog implements ExportSource {
    */
   remove(key: string, proof: RemovalProof, nowMs: number, offeredTo?: readonly string[]): boolean {
     const live = this.#records.get(key);
-    const record = live ?? this.#ghosts.get(key);
+    const record = live ?? this.#unconfirmed.get(key);
     if (record === undefined) return false;
     if (this.#records.delete(key)) {
       this.#digests.toggle(key, record.hash);
       if (record.kind === 'service') this.#services--;
     }
-    this.#ghosts.delete(key);
+    this.#unconfirmed.delete(key);
     const revision = this.#next(key);
     const audience = live === undefined ? offeredTo : (live.offeredTo ?? everybody);
     const { kind } = record;
@@ -228,12 +230,12 @@ export class ExportLog implements ExportSource {
    * registry confirms it, except the `newest` ones: our view may be older than they are.
    */
   takeOver(random: Random, newest: ReadonlySet<string> = new Set()): void {
-    this.doubt([...this.#records.keys()].filter((key) => !newest.has(key)));
+    this.markUnconfirmed([...this.#records.keys()].filter((key) => !newest.has(key)));
     this.#skip(random);
   }
 
   /** From now on, these records count as remembered from earlier, until the registry shows them again. */
-  doubt(keys: readonly string[]): void {
+  markUnconfirmed(keys: readonly string[]): void {
     for (const key of keys) {
       const record = this.#records.get(key);
       if (record === undefined) continue;
@@ -242,7 +244,7 @@ export class ExportLog implements ExportSource {
       this.#digests.toggle(key, hash);
       if (kind === 'service') this.#services--;
       const isForAll = offeredTo === undefined;
-      this.#ghosts.set(key, { kind, revision, hash, originTimeMs, isForAll });
+      this.#unconfirmed.set(key, { kind, revision, hash, originTimeMs, isForAll });
     }
   }
 
@@ -250,7 +252,7 @@ export class ExportLog implements ExportSource {
   adoptEpoch(epoch: string): void {
     if (epoch === this.#epoch) return;
     for (const { key, hash } of this.#records.values()) this.#digests.toggle(key, hash);
-    for (const held of [this.#records, this.#tombstones, this.#ghosts]) held.clear();
+    for (const held of [this.#records, this.#tombstones, this.#unconfirmed]) held.clear();
     this.#order = [];
     this.#services = 0;
     this.#revision = 0;
@@ -270,7 +272,7 @@ export class ExportLog implements ExportSource {
       this.#digests.toggle(key, before.hash);
       if (before.kind === 'service') this.#services--;
     }
-    this.#ghosts.delete(key);
+    this.#unconfirmed.delete(key);
     this.#tombstones.delete(key);
     if (entry.type === 'upsert') {
       const { hash } = entry;
@@ -305,8 +307,8 @@ export class ExportLog implements ExportSource {
   }
 
   /** Ends a snapshot of the leader's log: removes what it did not contain, and forgets all older history. */
-  mirrorWhole(named: ReadonlySet<string>, revision: number): void {
-    for (const [key, { kind, originTimeMs }] of [...this.#records, ...this.#ghosts]) {
+  mirrorSnapshotEnd(named: ReadonlySet<string>, revision: number): void {
+    for (const [key, { kind, originTimeMs }] of [...this.#records, ...this.#unconfirmed]) {
       if (named.has(key)) continue;
       const tombstone = { kind, key, revision, proof: 'absence', originTimeMs } as const;
       this.mirror({ type: 'removal', ...tombstone });
@@ -329,7 +331,7 @@ export class ExportLog implements ExportSource {
   }
 
   /** Sets what heartbeats report besides the registry's health. */
-  tell(facts: Pick<ExportHealth, 'links' | 'unmeasured' | 'canary' | 'limited'>): void {
+  updateHealth(facts: Pick<ExportHealth, 'links' | 'unmeasured' | 'canary' | 'limited'>): void {
     this.#health = { ...this.#health, ...facts };
   }
 
@@ -363,7 +365,7 @@ export class ExportLog implements ExportSource {
       const tombstone = this.#tombstones.get(key);
       if (tombstone?.revision === revision) entries.push({ type: 'removal', ...tombstone });
       // A ghost has no content to send, so a peer that lacks it needs a snapshot.
-      if (this.#ghosts.get(key)?.revision === revision) return undefined;
+      if (this.#unconfirmed.get(key)?.revision === revision) return undefined;
     }
     return entries;
   }
@@ -375,7 +377,7 @@ export class ExportLog implements ExportSource {
   removed(): readonly RemovalRecord[] {
     return [...this.#tombstones.values()]
       .filter(({ kind, proof }) => kind === 'instance' && proof === 'tombstone')
-      .slice(-maxRetold);
+      .slice(-maxResent);
   }
 
   digests(): readonly number[] {
@@ -399,7 +401,7 @@ export class ExportLog implements ExportSource {
 
   /** Stores whether all records are for everybody. What is remembered from earlier may not have been. */
   #noteOffers(): void {
-    const isForAll = !this.#isLimited && (this.#isForAll || this.#ghosts.size === 0);
+    const isForAll = !this.#isLimited && (this.#isForAll || this.#unconfirmed.size === 0);
     if (isForAll === this.#isForAll) return;
     this.#isForAll = isForAll;
     this.#store.putState(forAllKey, String(isForAll));
@@ -419,11 +421,12 @@ export class ExportLog implements ExportSource {
   }
 
   #compact(): void {
-    const alive = this.#records.size + this.#tombstones.size + this.#ghosts.size;
+    const alive = this.#records.size + this.#tombstones.size + this.#unconfirmed.size;
     if (this.#order.length < 1024 + compactionFactor * alive) return;
     this.#order = this.#order.filter(({ revision, key }) => {
       if (revision === this.#revision) return true;
-      const current = this.#records.get(key) ?? this.#tombstones.get(key) ?? this.#ghosts.get(key);
+      const current =
+        this.#records.get(key) ?? this.#tombstones.get(key) ?? this.#unconfirmed.get(key);
       return current?.revision === revision;
     });
   }

@@ -4,7 +4,7 @@ import type { Instance, Service } from '../../model/service.ts';
 import { seededRandom } from '../../support/random.ts';
 import { Exporter } from './exporter.ts';
 import { LocalView } from '../local/local-view.ts';
-import { nowhere, OfferingLog } from './offers.ts';
+import { nullStore, OfferingLog } from './offers.ts';
 import { compileRules } from '../rules/rules.ts';
 import { canaryService } from '../measure/canary.ts';
 
@@ -22,7 +22,7 @@ const instance: Instance = {
 };
 
 async function setUp(rules: readonly Rule[]) {
-  const log = new OfferingLog('a', nowhere);
+  const log = new OfferingLog('a', nullStore);
   await log.load(new Map(), seededRandom(1));
   const view = new LocalView();
   const exporter = new Exporter(log, view, compileRules({ ...defaultRules, export: rules }));

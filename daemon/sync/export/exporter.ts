@@ -31,8 +31,8 @@ export class Exporter {
   }
 
   /** Call it after loading the log, with the revision that it had when the witnesses were last stored. */
-  witnessedUpTo(revision: number): void {
-    for (const key of this.#log.ghostKeysAfter(revision)) this.#doubted.add(key);
+  markersStoredAt(revision: number): void {
+    for (const key of this.#log.unconfirmedKeysAfter(revision)) this.#doubted.add(key);
   }
 
   /** Stops writing: from now on the log mirrors the leader's. */
@@ -57,7 +57,7 @@ export class Exporter {
    */
   confirm(newest: ReadonlySet<string>, nowMs: number): void {
     if (!this.#writes) return;
-    this.#log.doubt([...newest].filter((key) => !this.#isShown(key)));
+    this.#log.markUnconfirmed([...newest].filter((key) => !this.#isShown(key)));
     if (this.#concludeAbsence(nowMs)) this.#log.notify();
   }
 
@@ -157,13 +157,13 @@ export class Exporter {
    */
   #concludeAbsence(nowMs: number): boolean {
     if (!this.#log.ready || this.#condition?.state !== 'answering') return false;
-    const ghosts = this.#log.ghostKeys();
-    for (const key of ghosts) {
+    const unconfirmed = this.#log.unconfirmedKeys();
+    for (const key of unconfirmed) {
       const isProven = this.#kept && !this.#doubted.has(key);
       this.#log.remove(key, isProven ? 'tombstone' : 'absence', nowMs, this.#audienceOf(key));
     }
     this.#doubted.clear();
-    return ghosts.length > 0;
+    return unconfirmed.length > 0;
   }
 
   /** Returns to whom a record is offered whose content is no longer known; `undefined` if nobody knows. */

@@ -8,17 +8,17 @@ import { defaultRules } from '../../model/rules.ts';
 import { seededRandom } from '../../support/random.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { ExportLog } from './export-log.ts';
-import { ExportMirror, viewedWithinMs } from './follower-log.ts';
+import { FollowerLog, viewedWithinMs } from './follower-log.ts';
 import { Exporter } from './exporter.ts';
 import { LocalView } from '../local/local-view.ts';
-import { nowhere, OfferingLog } from './offers.ts';
+import { nullStore, OfferingLog } from './offers.ts';
 import { compileRules } from '../rules/rules.ts';
 
 const random = seededRandom(1);
 const healthy = { state: 'healthy', reason: '' } as const;
 
 async function freshLog(): Promise<ExportLog> {
-  const log = new ExportLog('west', nowhere);
+  const log = new ExportLog('west', nullStore);
   await log.load(new Map(), random);
   return log;
 }
@@ -26,7 +26,7 @@ async function freshLog(): Promise<ExportLog> {
 async function place(follows = () => true) {
   const [leader, follower] = [await freshLog(), await freshLog()];
   const clock = new VirtualClock();
-  const mirror = new ExportMirror(follower, follows, clock);
+  const mirror = new FollowerLog(follower, follows, clock);
   const at = (): Position => ({ epoch: leader.epoch, revision: leader.revision });
   /** Applies what the leader's stream sends: what is missing, or a snapshot if that is not known. */
   const stream = (cutAfter = Number.POSITIVE_INFINITY): void => {
@@ -69,9 +69,9 @@ const steps = fc.array(
 
 describe('a follower’s export log', () => {
   it('knows to whom something was offered that has just left', async () => {
-    const log = new OfferingLog('west', nowhere);
+    const log = new OfferingLog('west', nullStore);
     await log.load(new Map(), random);
-    const mirror = new ExportMirror(log, () => true, new VirtualClock());
+    const mirror = new FollowerLog(log, () => true, new VirtualClock());
     const at = { epoch: 'e', revision: 1 };
     const head = { kind: 'instance', key: 'i/s/1', originTimeMs: 1 } as const;
     mirror.snapshotBegin(at);

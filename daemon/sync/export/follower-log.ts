@@ -19,7 +19,7 @@ import type { ExportLog } from './export-log.ts';
  */
 export const viewedWithinMs = 10_000;
 
-export class ExportMirror implements ImportSink {
+export class FollowerLog implements ImportSink {
   readonly #log: ExportLog;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   /** When the newest records arrived, by key, the oldest first. */
@@ -29,7 +29,7 @@ export class ExportMirror implements ImportSink {
   /** Keys that the current snapshot has named so far. */
   #named: Set<string> | undefined;
   /** Whether the log has content, not only the hashes from the store. */
-  #whole = false;
+  #isComplete = false;
 
   constructor(log: ExportLog, follows: () => boolean, clock: Pick<Clock, 'monotonicMs'>) {
     this.#log = log;
@@ -42,7 +42,7 @@ export class ExportMirror implements ImportSink {
   }
 
   get position(): Position | undefined {
-    if (this.#named !== undefined || !this.#whole) return undefined;
+    if (this.#named !== undefined || !this.#isComplete) return undefined;
     return { epoch: this.#log.epoch, revision: this.#log.revision };
   }
 
@@ -62,7 +62,7 @@ export class ExportMirror implements ImportSink {
 
   /** Call it when this replica leads: then the log is complete. */
   filled(): void {
-    this.#whole = true;
+    this.#isComplete = true;
     this.#named = undefined;
   }
 
@@ -87,9 +87,9 @@ export class ExportMirror implements ImportSink {
 
   snapshotEnd(position: Position, health: PeerHeartbeat['health']): void {
     if (!this.#follows() || this.#named === undefined) return;
-    this.#log.mirrorWhole(this.#named, position.revision);
+    this.#log.mirrorSnapshotEnd(this.#named, position.revision);
     this.#named = undefined;
-    this.#whole = true;
+    this.#isComplete = true;
     this.#log.setHealth(health);
     this.#log.markReady();
     this.#log.notify();
@@ -112,7 +112,7 @@ export class ExportMirror implements ImportSink {
     if (beat.health.withheld !== undefined) this.#log.withhold(beat.health.withheld);
     const { unmeasured = [], canary } = beat.health;
     const isChanged = canary?.originTimeMs !== this.#log.health.canary?.originTimeMs;
-    this.#log.tell({ unmeasured, ...(isChanged ? { canary } : {}) });
+    this.#log.updateHealth({ unmeasured, ...(isChanged ? { canary } : {}) });
     if (this.#log.setHealth(beat.health) || isChanged) this.#log.notify();
   }
 

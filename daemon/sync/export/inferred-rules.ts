@@ -5,18 +5,18 @@ import { serviceRecordKey } from '../../model/records.ts';
 import type { Rule, ServiceMatch } from '../../model/rules.ts';
 import type { ServiceKey } from '../../model/service.ts';
 import type { ExportLog } from './export-log.ts';
-import type { Known } from '../plan/state.ts';
+import type { SyncState } from '../plan/state.ts';
 
 /**
  * Returns rules that withhold the services that our rules would offer to more sites than the former leader did. Call it
  * before this replica writes to the log.
  */
 export function withheldRules(
-  { view, rules }: Pick<Known, 'view' | 'rules'>,
+  { view, rules }: Pick<SyncState, 'view' | 'rules'>,
   log: ExportLog,
 ): readonly Rule[] {
   // Without its export, nothing is known about what it left out.
-  if (!log.ready && log.ghostKeys().length === 0) return [];
+  if (!log.ready && log.unconfirmedKeys().length === 0) return [];
   return [...view.services()].flatMap(({ service, natives }): readonly Rule[] => {
     const verdict = rules.exportVerdict(service);
     if (natives.size === 0 || !verdict.included) return [];

@@ -4,13 +4,13 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ExportSource, Position } from '../../model/records.ts';
 import { seededRandom } from '../../support/random.ts';
-import { nowhere, OfferingLog } from './offers.ts';
+import { nullStore, OfferingLog } from './offers.ts';
 
 const clusters = ['b', 'c-1', 'c-2'] as const;
 const audiences = [undefined, ['b'], ['c-*'], ['b', 'c-2'], ['nobody']] as const;
 
 async function freshLog(): Promise<OfferingLog> {
-  const log = new OfferingLog('a', nowhere);
+  const log = new OfferingLog('a', nullStore);
   await log.load(new Map(), seededRandom(1));
   log.markReady();
   return log;

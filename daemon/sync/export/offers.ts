@@ -32,17 +32,17 @@ export class OfferingLog extends ExportLog {
 
 /** The whole log while everything is offered to everybody; after that, a separate log that follows it. */
 class Offer implements ExportSource {
-  readonly #whole: ExportLog;
+  readonly #full: ExportLog;
   readonly #peer: string;
   readonly #listeners = new Set<() => void>();
   #part: ExportLog | undefined;
   /** Up to where the part has followed. */
   #at: Position = { epoch: '', revision: 0 };
 
-  constructor(whole: ExportLog, peer: string) {
-    this.#whole = whole;
+  constructor(full: ExportLog, peer: string) {
+    this.#full = full;
     this.#peer = peer;
-    whole.onChange(() => {
+    full.onChange(() => {
       this.#follow();
       for (const listener of [...this.#listeners]) listener();
     });
@@ -50,10 +50,10 @@ class Offer implements ExportSource {
   }
 
   get cluster(): string {
-    return this.#whole.cluster;
+    return this.#full.cluster;
   }
   get ready(): boolean {
-    return this.#whole.ready;
+    return this.#full.ready;
   }
   get epoch(): string {
     return this.#log.epoch;
@@ -65,12 +65,12 @@ class Offer implements ExportSource {
     return this.#log.size;
   }
   get health(): ExportHealth {
-    const { unmeasured = [], ...rest } = this.#whole.health;
+    const { unmeasured = [], ...rest } = this.#full.health;
     // The peer must not learn about other sites.
     const isAsked = unmeasured.includes(this.#peer);
     const health = isAsked ? { ...rest, unmeasured: [this.#peer] } : rest;
     if (this.#part === undefined) return health;
-    const held = instancesOf(this.#whole) - instancesOf(this.#part);
+    const held = instancesOf(this.#full) - instancesOf(this.#part);
     return { ...health, withheld: (health.withheld ?? 0) + held, limited: true };
   }
 
@@ -95,18 +95,18 @@ class Offer implements ExportSource {
   }
 
   get #log(): ExportLog {
-    return this.#part ?? this.#whole;
+    return this.#part ?? this.#full;
   }
 
   #follow(): void {
-    const { epoch, revision } = this.#whole;
-    if (!this.#whole.isLimited) return;
+    const { epoch, revision } = this.#full;
+    if (!this.#full.isLimited) return;
     if (this.#part === undefined) this.#begin();
     const part = this.#log;
     for (;;) {
-      const entries = this.#whole.since(this.#at, entriesAtOnce);
+      const entries = this.#full.since(this.#at, entriesAtOnce);
       if (entries === undefined) {
-        this.#readAnew(part);
+        this.#resync(part);
         break;
       }
       for (const entry of entries) this.#take(part, entry);
@@ -118,31 +118,31 @@ class Offer implements ExportSource {
   }
 
   #begin(): void {
-    const part = new ExportLog(this.cluster, nowhere);
+    const part = new ExportLog(this.cluster, nullStore);
     part.adoptEpoch(randomUUID());
-    for (const record of byRevision(this.#whole.records())) {
+    for (const record of byRevision(this.#full.records())) {
       const { kind, key, revision, originTimeMs } = record;
       if (this.#isOffered(record)) this.#take(part, { type: 'upsert', ...record });
-      else if (this.#whole.wasForAll(key)) {
+      else if (this.#full.wasForAll(key)) {
         const removal = { kind, key, revision, proof: 'tombstone', originTimeMs } as const;
         part.mirror({ type: 'removal', ...removal });
       }
     }
-    for (const removal of this.#whole.removed()) {
-      if (this.#isTold(removal)) part.mirror({ type: 'removal', ...removal });
+    for (const removal of this.#full.removed()) {
+      if (this.#maySeeRemoval(removal)) part.mirror({ type: 'removal', ...removal });
     }
-    this.#at = { epoch: this.#whole.epoch, revision: this.#whole.revision };
+    this.#at = { epoch: this.#full.epoch, revision: this.#full.revision };
     this.#part = part;
   }
 
   /** Compares everything, because the whole log no longer knows what has changed since. */
-  #readAnew(part: ExportLog): void {
-    const offered = byRevision(this.#whole.records()).filter((record) => this.#isOffered(record));
+  #resync(part: ExportLog): void {
+    const offered = byRevision(this.#full.records()).filter((record) => this.#isOffered(record));
     for (const record of offered) {
       const isThere = part.record(record.key)?.revision === record.revision;
       if (!isThere) this.#take(part, { type: 'upsert', ...record });
     }
-    part.mirrorWhole(new Set(offered.map(({ key }) => key)), this.#whole.revision);
+    part.mirrorSnapshotEnd(new Set(offered.map(({ key }) => key)), this.#full.revision);
   }
 
   #take(part: ExportLog, entry: LogEntry): void {
@@ -151,7 +151,7 @@ class Offer implements ExportSource {
       part.mirror({ ...entry, offeredTo: undefined });
     } else if (
       part.record(key) !== undefined ||
-      (entry.type === 'removal' && this.#isTold(entry))
+      (entry.type === 'removal' && this.#maySeeRemoval(entry))
     ) {
       // This peer must not learn that others still get the record, so for this peer it is gone.
       const proof = entry.type === 'removal' ? entry.proof : 'tombstone';
@@ -160,7 +160,7 @@ class Offer implements ExportSource {
   }
 
   /** Whether the peer may learn of this removal: it may have the record from an earlier process of ours. */
-  #isTold({ offeredTo }: RemovalRecord): boolean {
+  #maySeeRemoval({ offeredTo }: RemovalRecord): boolean {
     return offeredTo !== undefined && isOfferedTo(this.#peer, offeredTo);
   }
 
@@ -179,7 +179,7 @@ function byRevision(records: Iterable<ExportRecord>): readonly ExportRecord[] {
 
 const ignore = (): undefined => undefined;
 /** A store that keeps nothing: each process builds the parts again from the whole log. */
-export const nowhere: ExportStateStore & StateStore = {
+export const nullStore: ExportStateStore & StateStore = {
   loadExport: () => Promise.resolve(undefined),
   loadState: () => Promise.resolve(new Map()),
   startEpoch: ignore,

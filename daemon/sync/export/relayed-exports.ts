@@ -5,8 +5,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ExportSource, ImportSink } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
 import { ExportLog } from './export-log.ts';
-import { ExportMirror } from './follower-log.ts';
-import { nowhere } from './offers.ts';
+import { FollowerLog } from './follower-log.ts';
+import { nullStore } from './offers.ts';
 
 /** What we tell about an export that we no longer follow, so that nobody takes our copy of it for the present one. */
 const outdated = { state: 'unknown', reason: 'its relay has no memory for it' } as const;
@@ -24,8 +24,8 @@ export class RelayedExports {
 
   /** Returns a sink that keeps what it receives, and passes it to `sink`. */
   keep(sink: ImportSink): ImportSink {
-    const log = new ExportLog(sink.cluster, nowhere);
-    const mirror = new ExportMirror(log, () => true, this.#clock);
+    const log = new ExportLog(sink.cluster, nullStore);
+    const mirror = new FollowerLog(log, () => true, this.#clock);
     this.#logs.set(sink.cluster, log);
     let isRefused = false;
     return {
@@ -48,7 +48,7 @@ export class RelayedExports {
       },
       snapshotEnd(position, health) {
         sink.snapshotEnd(position, health);
-        log.tell({ limited: health.limited });
+        log.updateHealth({ limited: health.limited });
         mirror.snapshotEnd(position, health);
       },
       remove(removals, receivedAtMs) {
@@ -62,10 +62,10 @@ export class RelayedExports {
       heartbeat(beat) {
         sink.heartbeat(beat);
         const { links, limited } = beat.health;
-        const isNews = limited !== log.health.limited;
-        log.tell({ links, limited });
+        const isChanged = limited !== log.health.limited;
+        log.updateHealth({ links, limited });
         mirror.heartbeat(isRefused ? { ...beat, health: outdated } : beat);
-        if (isNews) log.notify();
+        if (isChanged) log.notify();
       },
       link(state, reason) {
         sink.link(state, reason);

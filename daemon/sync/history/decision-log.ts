@@ -43,7 +43,7 @@ export class DecisionLog {
       const time = { durationMs: Math.max(0, this.#clock.nowMs() - Number(alive[0])) };
       this.#note('started', '', because('ran-again', { time, how: alive[1] ?? 'ended' }));
     }
-    this.keep();
+    this.save();
   }
 
   /** Newest first. */
@@ -53,9 +53,9 @@ export class DecisionLog {
 
   /** Without `isSeen`, consumers notice nothing, so no incident counts it. */
   readonly add = (entry: Omit<AuditEntry, 'timeMs'>, isSeen = true): void => {
-    const whole = { timeMs: this.#clock.nowMs(), ...entry };
-    this.#store.audit.append(whole);
-    if (isSeen) this.#take(whole);
+    const dated = { timeMs: this.#clock.nowMs(), ...entry };
+    this.#store.audit.append(dated);
+    if (isSeen) this.#take(dated);
   };
 
   /** Returns the absence of a site that is going on, which may have begun in an earlier run. */
@@ -91,7 +91,7 @@ export class DecisionLog {
   }
 
   /** Stores changed incidents, and the fact that we are alive. Call it every few seconds. */
-  keep(): void {
+  save(): void {
     for (const [id, incident] of this.#changed) {
       this.#store.putState(`${prefix}${id}`, JSON.stringify(incident));
     }
@@ -103,14 +103,14 @@ export class DecisionLog {
   }
 
   stop(): void {
-    this.keep();
+    this.save();
     this.#store.putState(aliveKey, `${this.#clock.nowMs()} stopped`);
   }
 
   #note(action: string, cluster: string, reason: AuditEntry['reason']): void {
     this.add({ action, cluster, service: '', instance: '', reason });
     // People may have been notified of this incident, so it must survive a crash.
-    this.keep();
+    this.save();
   }
 
   #take(entry: AuditEntry): void {

@@ -32,7 +32,7 @@ const reasons: Readonly<Record<string, AuditEntry['reason']>> = {
   'registry-away': because('registry-away', { cause: 'refused_rights', detail: '401' }),
 };
 
-function told(incidents: Incidents, locale: 'en' | 'zh-CN' = 'en'): readonly string[] {
+function notable(incidents: Incidents, locale: 'en' | 'zh-CN' = 'en'): readonly string[] {
   const say = createTranslator(locale);
   return incidents.all.map((each) => renderSentence(incidentText(each), say, startMs));
 }
@@ -136,14 +136,14 @@ describe('incidents', () => {
   ])('are %s', (_name, story, expected) => {
     const incidents = new Incidents();
     take(incidents, story);
-    expect(told(incidents)).toEqual(expected);
-    for (const text of told(incidents, 'zh-CN')) expect(text).not.toMatch(/[{}]|undefined|NaN/);
+    expect(notable(incidents)).toEqual(expected);
+    for (const text of notable(incidents, 'zh-CN')) expect(text).not.toMatch(/[{}]|undefined|NaN/);
   });
 
   it('survive an import, which is a single incident', () => {
     const incidents = new Incidents();
     take(incidents, '0 paused beijing\n9 resumed beijing\n10 created wuhan ×150000');
-    expect(told(incidents)).toEqual([
+    expect(notable(incidents)).toEqual([
       'Copies of wuhan: 150,000 added, at 04:50:10.',
       'Synchronisation with beijing paused from 04:50:00 to 04:50:09.',
     ]);
@@ -170,7 +170,7 @@ describe('incidents', () => {
     const after = new Incidents(JSON.parse(JSON.stringify(before.all)) as typeof before.all);
     expect(after.isOpen('silent', 'beijing')).toBe(true);
     take(after, '60 heard beijing\n61 created beijing');
-    expect(told(after)).toEqual([
+    expect(notable(after)).toEqual([
       'beijing silent from 04:50:00 to 04:51:00; 1 copy removed at 04:50:09; back at 04:51:01.',
     ]);
   });

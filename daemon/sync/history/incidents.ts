@@ -24,7 +24,7 @@ export type IncidentKind =
   /** Copies came, changed and went, and nothing was wrong. */
   | 'changes';
 
-export type Deed =
+export type Counter =
   'added' | 'changed' | 'removed' | 'back' | 'held' | 'approved' | 'kept' | 'settled' | 'failed';
 
 export interface Tally {
@@ -46,7 +46,7 @@ export interface Incident {
   readonly times: number;
   /** The reason of the decision that began it, or of the last failed write. */
   readonly reason: Reason;
-  readonly deeds: Readonly<Partial<Record<Deed, Tally>>>;
+  readonly deeds: Readonly<Partial<Record<Counter, Tally>>>;
 }
 
 /** If something starts again within this time, it is the same incident. */
@@ -57,7 +57,7 @@ const longestChangesMs = 3_600_000;
 const returnMs = 600_000;
 
 /** How many incidents are kept, and how many periods of mere changes. */
-const most = { told: 500, changes: 200 };
+const maxIncidents = { notable: 500, changes: 200 };
 
 const beginnings: Readonly<Record<string, IncidentKind>> = {
   silent: 'silent',
@@ -75,7 +75,7 @@ const endings: Readonly<Record<string, readonly IncidentKind[]>> = {
   'registry-back': ['registry'],
 };
 
-const deeds: Readonly<Record<string, Deed>> = {
+const deeds: Readonly<Record<string, Counter>> = {
   created: 'added',
   updated: 'changed',
   removed: 'removed',
@@ -94,8 +94,8 @@ export class Incidents {
   readonly #last = new Map<string, Incident>();
   #nextId = 1;
 
-  constructor(known: readonly Incident[] = []) {
-    for (const incident of [...known].sort((a, b) => a.id - b.id)) this.#put(incident);
+  constructor(existing: readonly Incident[] = []) {
+    for (const incident of [...existing].sort((a, b) => a.id - b.id)) this.#put(incident);
   }
 
   /** Newest first. */
@@ -139,8 +139,8 @@ export class Incidents {
           yield { ...open, toMs: timeMs };
       }
     }
-    const deed = deeds[action];
-    if (deed !== undefined) yield this.#did(deed, entry);
+    const counter = deeds[action];
+    if (counter !== undefined) yield this.#count(counter, entry);
   }
 
   #begin(kind: IncidentKind, { cluster, reason }: AuditEntry, fromMs: number): Incident {
@@ -154,30 +154,31 @@ export class Incidents {
   }
 
   /** Counts a deed in the incident that it belongs to. */
-  #did(deed: Deed, entry: AuditEntry): Incident {
+  #count(counter: Counter, entry: AuditEntry): Incident {
     const { cluster, timeMs } = entry;
-    if (deed === 'removed' || deed === 'added') {
-      const cause = this.#causeOf(deed, cluster, timeMs);
-      if (cause !== undefined) return counted(cause, deed === 'added' ? 'back' : deed, timeMs);
+    if (counter === 'removed' || counter === 'added') {
+      const cause = this.#causeOf(counter, cluster, timeMs);
+      if (cause !== undefined)
+        return counted(cause, counter === 'added' ? 'back' : counter, timeMs);
     }
-    if (deed === 'failed') {
-      return { ...counted(this.#spell('failed', entry), deed, timeMs), reason: entry.reason };
+    if (counter === 'failed') {
+      return { ...counted(this.#period('failed', entry), counter, timeMs), reason: entry.reason };
     }
-    if (deed === 'added' || deed === 'changed' || deed === 'removed') {
-      return counted(this.#spell('changes', entry), deed, timeMs);
+    if (counter === 'added' || counter === 'changed' || counter === 'removed') {
+      return counted(this.#period('changes', entry), counter, timeMs);
     }
-    const held = counted(this.#begin('held', entry, timeMs), deed, timeMs);
+    const held = counted(this.#begin('held', entry, timeMs), counter, timeMs);
     const { toMs: _, ...open } = held;
     return waitingOf(held) > 0 ? open : { ...held, toMs: timeMs };
   }
 
   /** Returns the incident that explains why copies of a cluster go or come back. */
-  #causeOf(deed: 'removed' | 'added', cluster: string, nowMs: number): Incident | undefined {
+  #causeOf(counter: 'removed' | 'added', cluster: string, nowMs: number): Incident | undefined {
     const closed = [this.#last.get('closed '), this.#last.get(`closed ${cluster}`)];
     const absent = [this.#last.get(`silent ${cluster}`), this.#last.get(`away ${cluster}`)];
-    const known = [...closed, ...absent].filter((incident) => incident !== undefined);
-    if (deed === 'added') {
-      return known.find(
+    const existing = [...closed, ...absent].filter((incident) => incident !== undefined);
+    if (counter === 'added') {
+      return existing.find(
         ({ toMs = nowMs, deeds: { removed, back } }) =>
           nowMs - toMs < returnMs && (removed?.count ?? 0) > (back?.count ?? 0),
       );
@@ -185,11 +186,11 @@ export class Incidents {
     const held = this.#last.get(`held ${cluster}`);
     const { approved, removed } = held?.deeds ?? {};
     const isApproved = (approved?.count ?? 0) > (removed?.count ?? 0);
-    return known.find(({ toMs }) => toMs === undefined) ?? (isApproved ? held : undefined);
+    return existing.find(({ toMs }) => toMs === undefined) ?? (isApproved ? held : undefined);
   }
 
   /** Continues the last period of this kind, or starts a new one. */
-  #spell(kind: 'changes' | 'failed', entry: AuditEntry): Incident {
+  #period(kind: 'changes' | 'failed', entry: AuditEntry): Incident {
     const { cluster, timeMs, reason } = entry;
     const last = this.#last.get(`${kind} ${cluster}`);
     const endMs = last?.toMs ?? Number.NEGATIVE_INFINITY;
@@ -210,7 +211,7 @@ export class Incidents {
     const gone: Pick<Incident, 'id'>[] = [];
     for (const isChanges of [true, false]) {
       const some = [...this.#all.values()].filter(({ kind }) => (kind === 'changes') === isChanges);
-      const limit = isChanges ? most.changes : most.told;
+      const limit = isChanges ? maxIncidents.changes : maxIncidents.notable;
       const over = some.filter(({ toMs }) => toMs !== undefined);
       for (const { id } of over.slice(0, Math.max(0, some.length - limit))) {
         this.#all.delete(id);
@@ -227,10 +228,10 @@ export function waitingOf({ deeds: { held, approved, kept, settled } }: Incident
   return Math.max(0, (held?.count ?? 0) - decided);
 }
 
-function counted(incident: Incident, deed: Deed, atMs: number): Incident {
-  const { count = 0, firstMs = atMs } = incident.deeds[deed] ?? {};
+function counted(incident: Incident, counter: Counter, atMs: number): Incident {
+  const { count = 0, firstMs = atMs } = incident.deeds[counter] ?? {};
   const tally = { count: count + 1, firstMs, lastMs: atMs };
-  return { ...incident, deeds: { ...incident.deeds, [deed]: tally } };
+  return { ...incident, deeds: { ...incident.deeds, [counter]: tally } };
 }
 
 /** Returns how long an incident had lasted when it was noticed. */

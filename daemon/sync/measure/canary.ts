@@ -11,7 +11,7 @@ import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { copyHash, copyInstanceId, leaseCheck } from '../rules/copy.ts';
 import type { ExportLog } from '../export/export-log.ts';
-import type { Known } from '../plan/state.ts';
+import type { SyncState } from '../plan/state.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { ReadBack } from './read-back.ts';
 import { refOf } from '../apply/service-writer.ts';
@@ -21,14 +21,14 @@ const canaryName = canaryKey.name;
 /** As long as the lease of ordinary copies, so that a killed syncer leaves the canary no longer than those. */
 const leaseSeconds = 86_400;
 /** A registry that has not shown a canary after this time has lost it. */
-const shownWithinMs = 60_000;
+const visibleWithinMs = 60_000;
 /** The other site counts from the arrival of our last change, so we may change the canary a little early. */
 const earlyShare = 0.9;
 /** How long a stop waits for the registry. */
-const farewellMs = 2_000;
+const stopTimeoutMs = 2_000;
 
-interface CanaryParts {
-  readonly known: Known;
+interface CanaryDependencies {
+  readonly state: SyncState;
   readonly driver: RegistryDriver;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -54,7 +54,7 @@ interface Awaited {
 }
 
 export class Canary {
-  readonly #parts: CanaryParts;
+  readonly #deps: CanaryDependencies;
   readonly #present = new Map<string, PresentCanary>();
   readonly #services = new Map<string, Service>();
   /** By cluster: since when its changes could be measured. */
@@ -67,8 +67,8 @@ export class Canary {
   #awaited: Awaited | undefined;
   #isBusy = false;
 
-  constructor(parts: CanaryParts) {
-    this.#parts = parts;
+  constructor(deps: CanaryDependencies) {
+    this.#deps = deps;
   }
 
   /** Removes all canaries from a reading of the registry. */
@@ -108,18 +108,18 @@ export class Canary {
    * Changes our canary if another site asked for it, and asks quiet sites to change theirs. Call it every few
    * seconds.
    */
-  look(): void {
-    const { known, clock, quietMs } = this.#parts;
+  tick(): void {
+    const { state, clock, quietMs } = this.#deps;
     if (!this.#mayWrite) return;
-    this.#ask();
-    const { cluster, peers } = known;
+    this.#requestChanges();
+    const { cluster, peers } = state;
     const isAsked = [...peers.all.values()].some(
       ({ linkState, health }) =>
         linkState === 'connected' && health.unmeasured?.includes(cluster) === true,
     );
     const restMs = this.#changedMs + quietMs * earlyShare - clock.monotonicMs();
     void this.#exclusively(async () => {
-      await this.#tidy(({ origin }) => !this.#isWanted(origin));
+      await this.#removeCanaries(({ origin }) => !this.#isWanted(origin));
       if (isAsked && restMs <= 0 && this.#isWanted(cluster)) await this.#change();
     });
   }
@@ -127,8 +127,8 @@ export class Canary {
   /** Copies a change of another site's canary, like any other change. */
   async follow(peer: PeerState, change: CanaryChange): Promise<void> {
     const { cluster } = peer;
-    const { known, readBack, clock } = this.#parts;
-    if (!this.#mayWrite || !this.#isWanted(cluster) || known.peers.isPaused(cluster)) return;
+    const { state, readBack, clock } = this.#deps;
+    if (!this.#mayWrite || !this.#isWanted(cluster) || state.peers.isPaused(cluster)) return;
     const receivedAtMs = clock.nowMs();
     const written = await this.#put(cluster, String(change.originTimeMs));
     if (written === undefined) return;
@@ -138,8 +138,8 @@ export class Canary {
   /** Removes the canaries that this cluster wrote: a syncer that stops for good must leave none behind. */
   async stop(): Promise<void> {
     if (this.#mayWrite && this.#services.size > 0) {
-      const timer = this.#parts.clock.after(farewellMs, () => this.#end());
-      await this.#tidy(() => true);
+      const timer = this.#deps.clock.after(stopTimeoutMs, () => this.#end());
+      await this.#removeCanaries(() => true);
       timer.cancel();
     }
     this.#end();
@@ -159,9 +159,9 @@ export class Canary {
   }
 
   /** Names the quiet sites in our heartbeats, so that they change their canaries. */
-  #ask(): void {
-    const { known, readBack, clock, quietMs, log } = this.#parts;
-    const { peers } = known;
+  #requestChanges(): void {
+    const { state, readBack, clock, quietMs, log } = this.#deps;
+    const { peers } = state;
     const nowMs = clock.monotonicMs();
     const unmeasured: string[] = [];
     for (const { cluster, linkState, health, clockOffsetMs } of peers.all.values()) {
@@ -178,17 +178,17 @@ export class Canary {
         if (nowMs - quietSinceMs >= quietMs) unmeasured.push(cluster);
       }
     }
-    log.tell({ unmeasured });
+    log.updateHealth({ unmeasured });
   }
 
   get #mayWrite(): boolean {
-    const { known } = this.#parts;
-    return known.leads && known.isAnswering;
+    const { state } = this.#deps;
+    return state.leads && state.isAnswering;
   }
 
   #isWanted(origin: string): boolean {
-    const { cluster, peers } = this.#parts.known;
-    const { quietMs } = this.#parts;
+    const { cluster, peers } = this.#deps.state;
+    const { quietMs } = this.#deps;
     if (quietMs === 0 || peers.withdrawn) return false;
     if (origin === cluster) return peers.all.size > 0;
     const peer = peers.all.get(origin);
@@ -197,14 +197,14 @@ export class Canary {
 
   /** Changes our canary. The first registration is not measured, because it may take longer than a change. */
   async #change(): Promise<void> {
-    const { known, clock } = this.#parts;
-    const { cluster } = known;
+    const { state, clock } = this.#deps;
+    const { cluster } = state;
     const nowMs = clock.monotonicMs();
     const isThere = [...this.#present.values()].some(
       ({ origin, writer }) => origin === cluster && writer === cluster,
     );
     if (!isThere) {
-      if (nowMs - this.#registeredMs < shownWithinMs) return;
+      if (nowMs - this.#registeredMs < visibleWithinMs) return;
       this.#registeredMs = nowMs;
       await this.#put(cluster, 'new');
       return;
@@ -220,19 +220,19 @@ export class Canary {
   #seen(instance: Instance): boolean {
     const stamp = readInstanceStamp(instance.properties);
     if (stamp === undefined) return false;
-    const { known, clock, log } = this.#parts;
+    const { state, clock, log } = this.#deps;
     const { originCluster: origin, originInstance: writer } = stamp;
     const { serviceId, instanceId } = instance;
     const service = this.#services.get(serviceId);
-    const ref = { ...this.#placeOf(service), serviceId, instanceId };
+    const ref = { ...this.#tenantOf(service), serviceId, instanceId };
     this.#present.set(keyOf(instance), { ref, origin, writer });
     const awaited = this.#awaited;
     const isAwaited = awaited?.text === instance.properties[stampKeys.canary];
-    if (origin !== known.cluster || awaited === undefined || !isAwaited) return true;
+    if (origin !== state.cluster || awaited === undefined || !isAwaited) return true;
     this.#awaited = undefined;
     const takenMs = awaited.takenMs ?? clock.nowMs();
     const spreadMs = (takenMs - awaited.sentMs) / 2;
-    log.tell({ canary: { originTimeMs: awaited.sentMs + spreadMs, spreadMs } });
+    log.updateHealth({ canary: { originTimeMs: awaited.sentMs + spreadMs, spreadMs } });
     log.notify();
     return true;
   }
@@ -242,10 +242,10 @@ export class Canary {
     origin: string,
     text: string,
   ): Promise<{ readonly ref: InstanceRef; readonly hash: number } | undefined> {
-    const { driver, known, epoch, logger } = this.#parts;
-    const { cluster } = known;
+    const { driver, state, epoch, logger } = this.#deps;
+    const { cluster } = state;
     const { signal } = this.#abort;
-    const service = { ...canaryService, ...this.#placeOf(undefined) };
+    const service = { ...canaryService, ...this.#tenantOf(undefined) };
     try {
       if (this.#serviceId === undefined) {
         const ensured = await driver.ensureService(service, cluster, signal);
@@ -274,9 +274,9 @@ export class Canary {
    * Removes the canaries that this cluster wrote and `isOver` selects. After the last one, it removes their service,
    * too.
    */
-  async #tidy(isOver: (of: Pick<PresentCanary, 'origin'>) => boolean): Promise<void> {
-    const { driver, known } = this.#parts;
-    const { cluster } = known;
+  async #removeCanaries(isOver: (of: Pick<PresentCanary, 'origin'>) => boolean): Promise<void> {
+    const { driver, state } = this.#deps;
+    const { cluster } = state;
     const own = { origin: cluster };
     const { signal } = this.#abort;
     const over = [...this.#present].filter(
@@ -298,8 +298,8 @@ export class Canary {
   }
 
   /** Returns the domain and project in which this registry keeps its services. */
-  #placeOf(service: Service | undefined): Pick<ServiceKey, 'domain' | 'project'> {
-    const [first] = service === undefined ? this.#parts.known.view.services() : [{ service }];
+  #tenantOf(service: Service | undefined): Pick<ServiceKey, 'domain' | 'project'> {
+    const [first] = service === undefined ? this.#deps.state.view.services() : [{ service }];
     const { domain = 'default', project = 'default' } = first?.service ?? {};
     return { domain, project };
   }

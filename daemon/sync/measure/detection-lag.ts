@@ -5,15 +5,15 @@ import type { Span } from '../../registry/driver.ts';
 import type { Clock } from '../../support/clock.ts';
 
 /** A higher value makes the estimate more reliable, but slower to follow a registry whose speed changes. */
-const mostSamples = 64;
+const maxSamples = 64;
 /** Fewer samples do not show how much they vary. */
-const leastSamples = 3;
+const minSamples = 3;
 /** Older samples may no longer be typical. */
 const validMs = 3_600_000;
 /** Share of outliers to ignore at each end. */
 const trimmedShare = 0.05;
 
-export class Noticing {
+export class DetectionLag {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   #samples: { readonly lagMs: number; readonly atMs: number }[] = [];
 
@@ -24,7 +24,7 @@ export class Noticing {
   /** Notes how long after our write a reading has shown it. */
   add(lagMs: number): void {
     this.#samples.push({ lagMs, atMs: this.#clock.monotonicMs() });
-    if (this.#samples.length > mostSamples) this.#samples.shift();
+    if (this.#samples.length > maxSamples) this.#samples.shift();
   }
 
   /** Returns the time span in which the registry received a change seen at `seenAtMs`; `undefined` if unknown. */
@@ -34,7 +34,7 @@ export class Noticing {
       .filter(({ atMs }) => atMs > fromMs)
       .map(({ lagMs }) => lagMs)
       .sort((left, right) => left - right);
-    if (lags.length < leastSamples) return undefined;
+    if (lags.length < minSamples) return undefined;
     const trimmed = Math.floor(lags.length * trimmedShare);
     const longestMs = lags.at(-1 - trimmed) ?? 0;
     return { fromMs: seenAtMs - longestMs, toMs: seenAtMs - (lags[trimmed] ?? 0) };

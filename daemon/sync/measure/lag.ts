@@ -29,7 +29,7 @@ export interface LagSample {
   readonly clockErrorMs: number;
 }
 
-interface Kept extends LagSample {
+interface StoredSample extends LagSample {
   readonly atMs: number;
   readonly wallMs: number;
 }
@@ -37,10 +37,14 @@ interface Kept extends LagSample {
 export class LagMeter {
   readonly #clock: Clock;
   readonly #lastingMs: number;
-  readonly #samples: Kept[] = [];
+  readonly #samples: StoredSample[] = [];
   /** Cached, because every scrape and every page asks for it. */
   #last:
-    | { readonly atMs: number; readonly newest: Kept | undefined; readonly figures: LagFigures }
+    | {
+        readonly atMs: number;
+        readonly newest: StoredSample | undefined;
+        readonly figures: LagFigures;
+      }
     | undefined;
 
   /** @param quietMs time after which the canary measures a quiet site; 0 turns that off */
@@ -76,8 +80,8 @@ export class LagMeter {
     const last = this.#last;
     if (last !== undefined) {
       const reuseMs = (last.figures.samples - fewSamples) * reusePerSampleMs;
-      const leastMs = last.newest === newest ? 1_000 : 0;
-      if (atMs - last.atMs < Math.min(longestReuseMs, Math.max(leastMs, reuseMs))) {
+      const minMs = last.newest === newest ? 1_000 : 0;
+      if (atMs - last.atMs < Math.min(longestReuseMs, Math.max(minMs, reuseMs))) {
         return last.figures;
       }
     }
@@ -93,8 +97,8 @@ export class LagMeter {
     const windowMs =
       ageMs <= this.#lastingMs ? Math.max(windowSeconds * 1000, ageMs) : windowSeconds * 1000;
     const inWindow = this.#samples.filter(({ atMs }) => atMs >= nowMs - windowMs);
-    const known = inWindow.filter(({ spreadMs }) => spreadMs !== undefined);
-    const used = known.length > 0 ? known : inWindow;
+    const bounded = inWindow.filter(({ spreadMs }) => spreadMs !== undefined);
+    const used = bounded.length > 0 ? bounded : inWindow;
     const spans = used.map(({ lagMs, spreadMs = 0 }) => ({
       fromMs: lagMs - spreadMs,
       toMs: lagMs + spreadMs,
@@ -117,7 +121,7 @@ export class LagMeter {
       p99Ms: p99?.ms,
       worstMs: worst?.ms,
       lastSampleMs: newest?.wallMs,
-      ...(known.length === 0
+      ...(bounded.length === 0
         ? {}
         : { p50ErrorMs: p50?.errorMs, p99ErrorMs: p99?.errorMs, worstErrorMs: worst?.errorMs }),
     };
@@ -145,15 +149,15 @@ export function orderStatistic(spans: readonly Span[], share: number): Estimate 
   const rank = Math.max(1, Math.ceil(count * share));
   const nth = (values: readonly number[]): number =>
     [...values].sort((left, right) => left - right)[rank - 1] ?? 0;
-  const leastMs = nth(spans.map(({ fromMs }) => fromMs));
-  const mostMs = nth(spans.map(({ toMs }) => toMs));
-  if (mostMs - leastMs < 0.01) return { ms: leastMs, errorMs: 0 };
+  const minMs = nth(spans.map(({ fromMs }) => fromMs));
+  const maxMs = nth(spans.map(({ toMs }) => toMs));
+  if (maxMs - minMs < 0.01) return { ms: minMs, errorMs: 0 };
   const level = rank / (count + 1);
-  const ms = Math.min(mostMs, Math.max(leastMs, quantile(spans, level)));
-  const doubt = 2 * Math.sqrt((level * (1 - level)) / count);
+  const ms = Math.min(maxMs, Math.max(minMs, quantile(spans, level)));
+  const margin = 2 * Math.sqrt((level * (1 - level)) / count);
   const likelyMs =
-    quantile(spans, Math.min(1, level + doubt)) - quantile(spans, Math.max(0, level - doubt));
-  return { ms, errorMs: Math.min(Math.max(ms - leastMs, mostMs - ms), likelyMs / 2) };
+    quantile(spans, Math.min(1, level + margin)) - quantile(spans, Math.max(0, level - margin));
+  return { ms, errorMs: Math.min(Math.max(ms - minMs, maxMs - ms), likelyMs / 2) };
 }
 
 /** Returns the value below which a share of `level` of the combined spans lies. */

@@ -14,12 +14,12 @@ function scene(clock = new VirtualClock(), state = new Map<string, string>()) {
   };
   const objectives = new Objectives({ beijing: wanted }, store, clock);
   objectives.load(state);
-  objectives.look([]);
+  objectives.tick([]);
   const pass = (seconds: number, seen: Partial<Observed> | undefined): void => {
     for (let second = 0; second < seconds; second += 5) {
       clock.advance(5_000);
       const beijing = { cluster: 'beijing', works: true, delays: [], ...seen };
-      objectives.look(seen === undefined ? undefined : [beijing]);
+      objectives.tick(seen === undefined ? undefined : [beijing]);
     }
   };
   return { clock, state, objectives, pass };
@@ -53,7 +53,7 @@ describe('an objective', () => {
   it('continues after a restart, and ignores the time between', () => {
     const before = scene();
     before.pass(100, { works: false });
-    before.objectives.keep();
+    before.objectives.save();
     before.clock.advance(3_600_000);
     const after = scene(before.clock, before.state);
     after.pass(100, {});
@@ -68,9 +68,9 @@ describe('an objective', () => {
   it('forgets days outside its period', () => {
     const { clock, state, objectives, pass } = scene();
     pass(100, { works: false });
-    objectives.keep();
+    objectives.save();
     clock.advance(31 * dayMs);
-    objectives.keep();
+    objectives.save();
     expect(state.size).toBe(0);
     expect(objectives.status('beijing')).toMatchObject({ achieved: undefined });
   });

@@ -13,7 +13,7 @@ const dayMs = 86_400_000;
 /** Longer gaps do not count: the machine was asleep. */
 const longestStepMs = 30_000;
 /** How often the present day is stored. */
-const keepMs = 60_000;
+const saveIntervalMs = 60_000;
 /** The objective of all sites without one of their own. */
 const others = '*';
 
@@ -37,8 +37,8 @@ export class Objectives {
   readonly #clock: Clock;
   /** By `cluster/day`. */
   readonly #days = new Map<string, Day>();
-  #lookedMs: number | undefined;
-  #keptMs = 0;
+  #tickedMs: number | undefined;
+  #savedMs = 0;
 
   constructor(wanted: Readonly<Record<string, Objective>>, store: StateStore, clock: Clock) {
     this.#wanted = wanted;
@@ -60,12 +60,12 @@ export class Objectives {
     meters: Pick<ReadBack, 'meter'>,
     answering: boolean,
   ): readonly Observed[] {
-    const stepMs = this.#clock.monotonicMs() - (this.#lookedMs ?? 0);
-    const known = [...peers.all.values()].filter(
+    const stepMs = this.#clock.monotonicMs() - (this.#tickedMs ?? 0);
+    const measured = [...peers.all.values()].filter(
       ({ cluster, lastHeardMs, isClosed }) =>
         lastHeardMs !== undefined && !isClosed && this.#objectiveOf(cluster) !== undefined,
     );
-    return known.map(({ cluster, linkState, health }) => ({
+    return measured.map(({ cluster, linkState, health }) => ({
       cluster,
       works:
         answering &&
@@ -77,10 +77,10 @@ export class Objectives {
   }
 
   /** Adds what was seen since the last call; `undefined` from a follower, which measures nothing. */
-  look(seen: readonly Observed[] | undefined): void {
+  tick(seen: readonly Observed[] | undefined): void {
     const nowMs = this.#clock.monotonicMs();
-    const stepMs = nowMs - (this.#lookedMs ?? nowMs);
-    this.#lookedMs = nowMs;
+    const stepMs = nowMs - (this.#tickedMs ?? nowMs);
+    this.#tickedMs = nowMs;
     if (seen === undefined || stepMs > longestStepMs) return;
     for (const { cluster, works, delays } of seen) {
       const wanted = this.#objectiveOf(cluster);
@@ -91,14 +91,14 @@ export class Objectives {
       const day = this.#days.get(key) ?? { goodMs: 0, allMs: 0 };
       this.#days.set(key, { goodMs: day.goodMs + stepMs * share, allMs: day.allMs + stepMs });
     }
-    if (nowMs - this.#keptMs >= keepMs) this.keep();
+    if (nowMs - this.#savedMs >= saveIntervalMs) this.save();
   }
 
   /** Stores the present day, and deletes those outside the period. */
-  keep(): void {
-    this.#keptMs = this.#clock.monotonicMs();
+  save(): void {
+    this.#savedMs = this.#clock.monotonicMs();
     for (const [key, { goodMs, allMs }] of this.#days) {
-      const { cluster, day } = placeOf(key);
+      const { cluster, day } = parseDayKey(key);
       if (day === this.#today) {
         this.#store.putState(prefix + key, `${Math.round(goodMs)} ${Math.round(allMs)}`);
       } else if (day <= this.#today - (this.#objectiveOf(cluster)?.days ?? 0)) {
@@ -115,8 +115,8 @@ export class Objectives {
     let goodMs = 0;
     let allMs = 0;
     for (const [key, day] of this.#days) {
-      const place = placeOf(key);
-      if (place.cluster !== cluster || place.day <= this.#today - wanted.days) continue;
+      const parsed = parseDayKey(key);
+      if (parsed.cluster !== cluster || parsed.day <= this.#today - wanted.days) continue;
       goodMs += day.goodMs;
       allMs += day.allMs;
     }
@@ -139,7 +139,7 @@ export class Objectives {
   }
 }
 
-function placeOf(key: string): { readonly cluster: string; readonly day: number } {
+function parseDayKey(key: string): { readonly cluster: string; readonly day: number } {
   const end = key.lastIndexOf('/');
   return { cluster: key.slice(0, end), day: Number(key.slice(end + 1)) };
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import type { TriedCopy } from '../plan/desired.ts';
-import { placeOf } from '../rules/address-scope.ts';
+import type { ProbedCopy } from '../plan/desired.ts';
+import { probeTargetOf } from '../rules/address-scope.ts';
 import type { ServicePlan } from '../plan/plan.ts';
-import { Reach } from './reachability.ts';
+import { Reachability } from './reachability.ts';
 import type { Answer } from '../removal/refused-endpoints.ts';
 
 /** Sites with one service each, whose copies are at these endpoints; their ids are the endpoints. */
@@ -14,7 +14,7 @@ function setUp(sites: Record<string, readonly string[]>, answers: Record<string,
   const looked: string[] = [];
   /** The registrations of the copies. */
   const sources: Record<string, object> = {};
-  const reach = new Reach({
+  const reachability = new Reachability({
     clock,
     async knock({ host, port }) {
       asked.push({ at: `${host}:${port}`, ms: clock.monotonicMs() });
@@ -29,28 +29,29 @@ function setUp(sites: Record<string, readonly string[]>, answers: Record<string,
       });
       return { unchanged, desired: { leftOut: [] } } as unknown as ServicePlan;
     },
-    placeOf(_, endpoint) {
+    probeTargetOf(_, endpoint) {
       looked.push(endpoint);
-      return placeOf(endpoint);
+      return probeTargetOf(endpoint);
     },
     isOurs: () => true,
     changed: (keyText) => void changed.push(keyText),
   });
-  reach.start();
-  return { clock, reach, asked, looked, changed, answers, sites, sources };
+  reachability.start();
+  return { clock, reachability, asked, looked, changed, answers, sites, sources };
 }
 
 const hourMs = 3_600_000;
 const registered = {};
-const copyOf = (copyId: string, source: object = registered): TriedCopy => {
-  return { copyId, endpoints: [`rest://${copyId}`], source: source as TriedCopy['source'] };
+const copyOf = (copyId: string, source: object = registered): ProbedCopy => {
+  return { copyId, endpoints: [`rest://${copyId}`], source: source as ProbedCopy['source'] };
 };
-const reasonOf = (reach: Reach, at: string) => reach.findingOf(copyOf(at))?.reason;
-const proofOf = (reach: Reach, at: string) => reach.provenOf(copyOf(at));
+const reasonOf = (reachability: Reachability, at: string) =>
+  reachability.findingOf(copyOf(at))?.reason;
+const proofOf = (reachability: Reachability, at: string) => reachability.provenOf(copyOf(at));
 
 describe('trying whether copies can be called', () => {
   it('tries one copy at a time, site by site, each once an hour, and no forbidden address', async () => {
-    const { clock, asked, reach } = setUp(
+    const { clock, asked, reachability } = setUp(
       {
         a: ['10.0.0.1:80', '10.0.0.2:80', '127.0.0.1:80', '169.254.169.254:80'],
         b: ['10.9.0.1:80'],
@@ -63,95 +64,97 @@ describe('trying whether copies can be called', () => {
     expect(asked.every(({ ms }, index) => ms - (asked[index - 1]?.ms ?? -hourMs) >= 2_000)).toBe(
       true,
     );
-    expect(reach.answeredOf('a')).toBe(2);
-    reach.stop();
+    expect(reachability.answeredOf('a')).toBe(2);
+    reachability.stop();
   });
 
   it('looks at a few copies at a time, and still finds the one that may be tried', async () => {
     const copies = Array.from({ length: 100 }, (_, index) => `127.0.0.${index}:80`);
     copies[57] = '10.0.0.1:80';
-    const { clock, asked, looked, reach } = setUp({ a: copies }, {});
+    const { clock, asked, looked, reachability } = setUp({ a: copies }, {});
     await clock.advanceAsync(30_000);
     expect(looked.length).toBeLessThanOrEqual(5);
     await clock.advanceAsync(hourMs / 2);
     expect(asked.map(({ at }) => at)).toEqual(['10.0.0.1:80']);
-    reach.stop();
+    reachability.stop();
   });
 
   it('reports a copy as unreachable after two tries, waits longer after each, and notices when it answers again', async () => {
-    const { clock, asked, changed, reach, answers } = setUp(
+    const { clock, asked, changed, reachability, answers } = setUp(
       { a: ['10.0.0.1:80', '10.0.0.2:80'] },
       { '10.0.0.2:80': 'refused' },
     );
     await clock.advanceAsync(45_000);
-    expect(reasonOf(reach, '10.0.0.2:80')).toBeUndefined();
+    expect(reasonOf(reachability, '10.0.0.2:80')).toBeUndefined();
     await clock.advanceAsync(180_000);
-    expect(proofOf(reach, '10.0.0.2:80')?.key).toBe('reason.reach-refused');
+    expect(proofOf(reachability, '10.0.0.2:80')?.key).toBe('reason.reach-refused');
     const changes = changed.length;
     await clock.advanceAsync(24 * hourMs);
     const tries = asked.filter(({ at }) => at === '10.0.0.2:80').length;
     expect(tries).toBeLessThan(15);
     answers['10.0.0.2:80'] = 'open';
     await clock.advanceAsync(7 * hourMs);
-    expect(reasonOf(reach, '10.0.0.2:80')).toBeUndefined();
+    expect(reasonOf(reachability, '10.0.0.2:80')).toBeUndefined();
     expect(changed).toHaveLength(changes + 1);
-    reach.stop();
+    reachability.stop();
   });
 
   it('proves nothing while no copy of the site answers: the route may be broken', async () => {
-    const { clock, reach, sites } = setUp(
+    const { clock, reachability, sites } = setUp(
       { a: ['10.0.0.1:80', '10.0.0.2:80'] },
       { '10.0.0.1:80': 'silent', '10.0.0.2:80': 'silent' },
     );
     await clock.advanceAsync(hourMs);
-    expect(reach.answeredOf('a')).toBe(0);
-    expect(reasonOf(reach, '10.0.0.1:80')?.key).toBe('reason.reach-silent');
-    expect(proofOf(reach, '10.0.0.1:80')).toBeUndefined();
+    expect(reachability.answeredOf('a')).toBe(0);
+    expect(reasonOf(reachability, '10.0.0.1:80')?.key).toBe('reason.reach-silent');
+    expect(proofOf(reachability, '10.0.0.1:80')).toBeUndefined();
     // What its peer no longer exports is forgotten.
     sites.a = [];
     await clock.advanceAsync(7 * hourMs);
-    expect(reasonOf(reach, '10.0.0.1:80')).toBeUndefined();
-    reach.stop();
+    expect(reasonOf(reachability, '10.0.0.1:80')).toBeUndefined();
+    reachability.stop();
   });
 
   it('blames no copy for a route that breaks after all had answered, nor when it works again', async () => {
     const all = Array.from({ length: 100 }, (_, index) => `10.0.0.${index}:80`);
-    const { clock, reach, answers } = setUp({ a: all }, {});
+    const { clock, reachability, answers } = setUp({ a: all }, {});
     await clock.advanceAsync(0.9 * hourMs);
-    expect(reach.answeredOf('a')).toBe(100);
+    expect(reachability.answeredOf('a')).toBe(100);
     for (const at of all) answers[at] = 'silent';
-    const blamed = () => all.filter((at) => proofOf(reach, at) !== undefined);
+    const blamed = () => all.filter((at) => proofOf(reachability, at) !== undefined);
     for (let minute = 0; minute < 300; minute++) {
       await clock.advanceAsync(60_000);
       expect(blamed()).toEqual([]);
     }
-    expect(all.filter((at) => reasonOf(reach, at) !== undefined).length).toBeGreaterThan(50);
+    expect(all.filter((at) => reasonOf(reachability, at) !== undefined).length).toBeGreaterThan(50);
     for (const at of all) answers[at] = 'open';
     for (let minute = 0; minute < 15; minute++) {
       await clock.advanceAsync(60_000);
       expect(blamed()).toEqual([]);
     }
-    expect(all.filter((at) => reasonOf(reach, at) !== undefined)).toEqual([]);
-    reach.stop();
+    expect(all.filter((at) => reasonOf(reachability, at) !== undefined)).toEqual([]);
+    reachability.stop();
   });
 
   it('names the time of the first failure, and forgets a failure at another address', async () => {
     const at = '10.0.0.1:80';
-    const { clock, reach, sources, asked } = setUp({ a: [at] }, { [at]: 'refused' });
+    const { clock, reachability, sources, asked } = setUp({ a: [at] }, { [at]: 'refused' });
     const beganMs = clock.nowMs();
     await clock.advanceAsync(20 * hourMs);
-    const { sinceMs } = reach.findingOf(copyOf(at))!;
+    const { sinceMs } = reachability.findingOf(copyOf(at))!;
     expect(sinceMs - beganMs).toBeLessThan(60_000);
-    expect(reach.findingOf({ ...copyOf(at), endpoints: ['rest://10.0.0.9:80'] })).toBeUndefined();
+    expect(
+      reachability.findingOf({ ...copyOf(at), endpoints: ['rest://10.0.0.9:80'] }),
+    ).toBeUndefined();
     // It has registered again: nobody knows whether that one answers, until it is tried.
     const copy = copyOf(at, (sources[at] = {}));
-    expect(reach.findingOf(copy)).toBeUndefined();
+    expect(reachability.findingOf(copy)).toBeUndefined();
     const tries = asked.length;
     await clock.advanceAsync(150_000);
-    expect([asked.length > tries, reach.findingOf(copy)?.reason.key]).toEqual([
+    expect([asked.length > tries, reachability.findingOf(copy)?.reason.key]).toEqual([
       true,
       'reason.reach-refused',
     ]);
-    reach.stop();
+    reachability.stop();
   });
 });

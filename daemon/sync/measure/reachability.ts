@@ -4,10 +4,10 @@
 
 import { because, type Reason } from '../../model/reason.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
-import type { TriedCopy } from '../plan/desired.ts';
-import type { Place } from '../rules/address-scope.ts';
+import type { ProbedCopy } from '../plan/desired.ts';
+import type { ProbeTarget } from '../rules/address-scope.ts';
 import type { ServicePlan } from '../plan/plan.ts';
-import type { Knock } from '../removal/refused-endpoints.ts';
+import type { Connect } from '../removal/refused-endpoints.ts';
 
 /** Pause between two tries. A higher value finds out later, a lower one looks like a scan. */
 const paceMs = 2_000;
@@ -34,7 +34,7 @@ interface Failure {
   readonly cluster: string;
   readonly keyText: string;
   /** The copy as it was: with other endpoints, or if its instance has registered again, it has to be tried again. */
-  readonly copy: TriedCopy;
+  readonly copy: ProbedCopy;
   readonly answer: 'refused' | 'silent';
   readonly endpoint: string;
   readonly tries: number;
@@ -47,21 +47,21 @@ interface Failure {
 }
 
 /** Why a copy is unreachable, and since when we know it, in milliseconds since 1970. */
-export interface OutOfReach {
+export interface Unreachable {
   readonly reason: Reason;
   readonly sinceMs: number;
 }
 
-interface ReachOptions {
+interface ReachabilityOptions {
   readonly clock: Clock;
   /** Without it nothing is tried. */
-  readonly knock: Knock | undefined;
+  readonly knock: Connect | undefined;
   /** The clusters from which there are copies, and the services with copies of one. */
   readonly clusters: () => Iterable<string>;
   readonly servicesOf: (cluster: string) => Iterable<string>;
   readonly planOf: (keyText: string) => ServicePlan | undefined;
   /** Returns the address of an endpoint, or `undefined` if it may not be tried. */
-  readonly placeOf: (cluster: string, endpoint: string) => Place | undefined;
+  readonly probeTargetOf: (cluster: string, endpoint: string) => ProbeTarget | undefined;
   /** Whether this syncer tries at all: among replicas, one is enough. */
   readonly isOurs: () => boolean;
   /** Called when a copy in this service has become reachable or unreachable. */
@@ -77,12 +77,12 @@ interface Answered {
 interface Candidate {
   readonly cluster: string;
   readonly keyText: string;
-  readonly copy: TriedCopy;
-  readonly places: readonly Place[];
+  readonly copy: ProbedCopy;
+  readonly places: readonly ProbeTarget[];
 }
 
-export class Reach {
-  readonly #options: ReachOptions;
+export class Reachability {
+  readonly #options: ReachabilityOptions;
   /** By copy id, the longest ago first. */
   readonly #answered = new Map<string, Answered>();
   /** By cluster: when any of its copies last answered. */
@@ -98,7 +98,7 @@ export class Reach {
   #timer: Timer | undefined;
   #isStopped = false;
 
-  constructor(options: ReachOptions) {
+  constructor(options: ReachabilityOptions) {
     this.#options = options;
   }
 
@@ -111,7 +111,7 @@ export class Reach {
   }
 
   /** Returns why a copy is unreachable; `undefined` if it is reachable, or that is not known. */
-  findingOf(copy: TriedCopy): OutOfReach | undefined {
+  findingOf(copy: ProbedCopy): Unreachable | undefined {
     const failure = this.#failureOf(copy);
     if (failure === undefined || failure.tries < triesThatCount) return undefined;
     const { answer, endpoint, sinceMs } = failure;
@@ -123,7 +123,7 @@ export class Reach {
   }
 
   /** Like `findingOf`, but only if other copies from the site answer: then the copy is at fault, not the route. */
-  provenOf(copy: TriedCopy): Reason | undefined {
+  provenOf(copy: ProbedCopy): Reason | undefined {
     if (this.#failures.get(copy.copyId)?.isProven !== true) return undefined;
     return this.findingOf(copy)?.reason;
   }
@@ -208,7 +208,7 @@ export class Reach {
   }
 
   /** Returns the failures of a copy as it is now. */
-  #failureOf({ copyId, endpoints, source }: TriedCopy): Failure | undefined {
+  #failureOf({ copyId, endpoints, source }: ProbedCopy): Failure | undefined {
     const failure = this.#failures.get(copyId);
     if (failure?.copy.source !== source) return undefined;
     return textOf(failure.copy.endpoints) === textOf(endpoints) ? failure : undefined;
@@ -289,7 +289,7 @@ export class Reach {
   }
 
   /** Returns the copies in a service that a cluster exports now. */
-  #copies(cluster: string, keyText: string): readonly TriedCopy[] {
+  #copies(cluster: string, keyText: string): readonly ProbedCopy[] {
     const plan = this.#options.planOf(keyText);
     if (plan === undefined) return [];
     const { leftOut } = plan.desired;
@@ -305,9 +305,9 @@ export class Reach {
   }
 
   /** Returns a copy with its addresses, if we may try any of them. */
-  #candidateOf(cluster: string, keyText: string, copy: TriedCopy): Candidate | undefined {
+  #candidateOf(cluster: string, keyText: string, copy: ProbedCopy): Candidate | undefined {
     const places = copy.endpoints.flatMap(
-      (endpoint) => this.#options.placeOf(cluster, endpoint) ?? [],
+      (endpoint) => this.#options.probeTargetOf(cluster, endpoint) ?? [],
     );
     return places.length === 0 ? undefined : { cluster, keyText, copy, places };
   }

@@ -126,17 +126,17 @@ export class PeerRecords {
     }
   }
 
-  /** Starts a snapshot. At its end, `doubtUnnamed` marks everything that it did not contain. */
+  /** Starts a snapshot. At its end, `markUnlistedUnproven` marks everything that it did not contain. */
   beginSnapshot(): void {
     this.#generation++;
   }
-  doubtUnnamed(): void {
+  markUnlistedUnproven(): void {
     for (const service of this.#services.values()) {
       if (service.record !== undefined && service.generation !== this.#generation) {
-        this.#doubt(service);
+        this.#markUnproven(service);
       }
       for (const instance of service.instances.values()) {
-        if (instance.generation !== this.#generation) this.#doubt(service, instance);
+        if (instance.generation !== this.#generation) this.#markUnproven(service, instance);
       }
     }
   }
@@ -169,7 +169,7 @@ export class PeerRecords {
       if (found !== undefined) this.#delete(found.service, found.instance);
       putNewest(this.#removals, key, { proof, revision, atMs }, maxRemovals);
     } else if (found !== undefined) {
-      this.#doubt(found.service, found.instance);
+      this.#markUnproven(found.service, found.instance);
     }
     return found !== undefined;
   }
@@ -295,7 +295,7 @@ export class PeerRecords {
   }
 
   /** Marks a record as unproven: it is kept, but no longer part of the digests. */
-  #doubt(service: PeerService, instance?: PeerInstance): void {
+  #markUnproven(service: PeerService, instance?: PeerInstance): void {
     const subject = instance ?? service;
     const hash = instance?.hash ?? service.record?.hash;
     if (subject.unproven || hash === undefined) return;

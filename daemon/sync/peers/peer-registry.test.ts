@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { ownOrders } from '../../store/overrides.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { nowhere } from '../export/offers.ts';
+import { nullStore } from '../export/offers.ts';
 import { PeerRegistry } from './peer-registry.ts';
 
 it('brings back a closed site that has returned while all copies were withdrawn', () => {
-  const peers = new PeerRegistry(nowhere, ownOrders(nowhere), new VirtualClock(), {
+  const peers = new PeerRegistry(nullStore, ownOrders(nullStore), new VirtualClock(), {
     serviceChanged: () => undefined,
     peerChanged: () => undefined,
     reportTo: () => undefined,
@@ -27,7 +27,7 @@ it('does not close a connected site because another replica has an old order', (
     deleteState: (key: string) => void ended.push(key),
     onChange: () => () => undefined,
   };
-  const peers = new PeerRegistry(nowhere, orders, new VirtualClock(), {
+  const peers = new PeerRegistry(nullStore, orders, new VirtualClock(), {
     serviceChanged: () => undefined,
     peerChanged: () => undefined,
     reportTo: () => undefined,

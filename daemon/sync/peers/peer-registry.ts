@@ -11,7 +11,7 @@ const awayPrefix = 'peer-away/';
 const { retired: retiredPrefix, withdrawn: withdrawnKey } = orderKeys;
 
 /** How often the last sign of life is stored. After a restart, we assume that it was this much later. */
-const keepIntervalMs = 10_000;
+const saveIntervalMs = 10_000;
 
 export class PeerRegistry {
   readonly #store: StateStore;
@@ -75,7 +75,7 @@ export class PeerRegistry {
       const keptMs = this.#heard.get(cluster);
       // The peer may have been heard from since then, and that must not shorten its grace.
       const heardMs =
-        keptMs === undefined ? undefined : Math.min(this.#clock.nowMs(), keptMs + keepIntervalMs);
+        keptMs === undefined ? undefined : Math.min(this.#clock.nowMs(), keptMs + saveIntervalMs);
       const awayUntilMs = this.#away.get(cluster);
       peer = new PeerState(cluster, heardMs, this.#clock, this.#observer, awayUntilMs);
       peer.closed = this.#closureOf(cluster);
@@ -84,14 +84,14 @@ export class PeerRegistry {
     return peer;
   }
 
-  /** Stores when each peer was last heard from, and which are away. Call it at least every `keepIntervalMs`. */
-  keepHeard(): void {
+  /** Stores when each peer was last heard from, and which are away. Call it at least every `saveIntervalMs`. */
+  saveLastHeard(): void {
     this.#forgetReopened();
     for (const [cluster, { lastHeardMs, awayUntilMs }] of this.#peers) {
-      this.#keepAway(cluster, awayUntilMs);
+      this.#saveAway(cluster, awayUntilMs);
       const kept = this.#heard.get(cluster);
       if (lastHeardMs === undefined || lastHeardMs === kept) continue;
-      if (kept !== undefined && Math.abs(lastHeardMs - kept) < keepIntervalMs) continue;
+      if (kept !== undefined && Math.abs(lastHeardMs - kept) < saveIntervalMs) continue;
       this.#heard.set(cluster, lastHeardMs);
       this.#store.putState(heardPrefix + cluster, String(lastHeardMs));
     }
@@ -143,7 +143,7 @@ export class PeerRegistry {
     for (const peer of this.#peers.values()) peer.closed = this.#closureOf(peer.cluster);
   }
 
-  #keepAway(cluster: string, untilMs: number | undefined): void {
+  #saveAway(cluster: string, untilMs: number | undefined): void {
     if (this.#away.get(cluster) === untilMs) return;
     if (untilMs === undefined) {
       this.#away.delete(cluster);

@@ -146,7 +146,7 @@ export class PeerState implements ImportSink {
    * of a record prove anything.
    */
   get provesAbsence(): boolean {
-    return this.isCurrent && this.#isWhole;
+    return this.isCurrent && this.#isAuthoritative;
   }
 
   /** Set while its export is refused, because there is no memory for it. */
@@ -211,7 +211,7 @@ export class PeerState implements ImportSink {
   }
 
   snapshotEnd(position: Position, health: ExportHealth): void {
-    this.#records.doubtUnnamed();
+    this.#records.markUnlistedUnproven();
     this.#staging = false;
     this.#announced = 0;
     this.#position = position;
@@ -224,17 +224,17 @@ export class PeerState implements ImportSink {
 
   remove(removals: readonly RemovalRecord[], receivedAtMs: number): void {
     this.#silence.heard(receivedAtMs);
-    let isRetold = false;
+    let isResent = false;
     for (const removal of removals) {
       const wasHeld = this.#records.remove(removal);
       if (removal.proof !== 'tombstone') continue;
       this.#catchUp.left(removal);
-      isRetold ||= !wasHeld;
+      isResent ||= !wasHeld;
     }
     if (this.#position !== undefined) this.#conclude(this.#position);
     this.#announce();
     // An instance left while we were away, so we know only its copy.
-    if (isRetold) this.#observer.peerChanged(this);
+    if (isResent) this.#observer.peerChanged(this);
   }
 
   advance(position: Position): void {
@@ -252,9 +252,9 @@ export class PeerState implements ImportSink {
     if (beat.provenEqual) this.#provenEqualMs = beat.receivedAtMs;
     const healthChanged = this.#setHealth(beat.health);
     const { canary } = beat.health;
-    const isNews = this.#canaryMs !== undefined && this.#canaryMs !== canary?.originTimeMs;
+    const isChanged = this.#canaryMs !== undefined && this.#canaryMs !== canary?.originTimeMs;
     this.#canaryMs = canary?.originTimeMs ?? 0;
-    if (isNews && canary !== undefined) this.#observer.canaryChanged?.(this, canary);
+    if (isChanged && canary !== undefined) this.#observer.canaryChanged?.(this, canary);
     this.#catchUp.heard(beat.position, beat.health);
     const caughtUp = this.#catchUp.reached(this.position);
     this.#conclude(beat.position);
@@ -304,7 +304,7 @@ export class PeerState implements ImportSink {
     return this.#clock.nowMs() - this.#clock.monotonicMs();
   }
 
-  get #isWhole(): boolean {
+  get #isAuthoritative(): boolean {
     return this.#complete && !this.#staging && this.#health.state === 'healthy';
   }
 
@@ -318,7 +318,7 @@ export class PeerState implements ImportSink {
    * Concludes that unproven records are gone, if the peer is healthy and we have applied its log up to `position`.
    */
   #conclude(position: Position): void {
-    if (!this.#records.hasUnproven || !this.#isWhole) return;
+    if (!this.#records.hasUnproven || !this.#isAuthoritative) return;
     if (!hasReached(this.#position, position)) return;
     this.#records.concludeAbsence(position.revision, this.#clock.nowMs());
   }

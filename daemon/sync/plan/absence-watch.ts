@@ -2,21 +2,21 @@
 
 import type { Clock, Timer } from '../../support/clock.ts';
 import { absencePhase, startGraceMs } from '../rules/absence.ts';
-import type { Known } from './state.ts';
+import type { SyncState } from './state.ts';
 import type { Plans } from './dirty-set.ts';
 
 /** The end of a countdown is noticed at most this late. */
 const intervalMs = 1000;
 
 export class AbsenceWatch {
-  readonly #known: Known;
+  readonly #state: SyncState;
   readonly #plans: Plans;
   readonly #clock: Clock;
   readonly #phases = new Map<string, string>();
   #timer: Timer | undefined;
 
-  constructor(known: Known, plans: Plans, clock: Clock) {
-    this.#known = known;
+  constructor(state: SyncState, plans: Plans, clock: Clock) {
+    this.#state = state;
     this.#plans = plans;
     this.#clock = clock;
   }
@@ -25,8 +25,8 @@ export class AbsenceWatch {
     const dueMs = this.#clock.monotonicMs() + intervalMs;
     this.#timer = this.#clock.after(intervalMs, () => {
       const lateMs = this.#clock.monotonicMs() - dueMs;
-      for (const peer of this.#known.peers.all.values()) peer.frozen(lateMs);
-      this.#look();
+      for (const peer of this.#state.peers.all.values()) peer.frozen(lateMs);
+      this.#tick();
       this.start();
     });
   }
@@ -34,8 +34,8 @@ export class AbsenceWatch {
     this.#timer?.cancel();
   }
 
-  #look(): void {
-    const { rules, peers } = this.#known;
+  #tick(): void {
+    const { rules, peers } = this.#state;
     for (const [cluster, peer] of peers.all) {
       // Once the grace after our start is over, other clusters may take its copies over (evidence.ts).
       const isNew = peer.listeningForMs < startGraceMs;

@@ -8,7 +8,7 @@ const claims = fc
   .array(
     fc.record({
       cluster: fc.constantFrom('a', 'b', 'c'),
-      vouched: fc.boolean(),
+      confirmed: fc.boolean(),
       present: fc.boolean(),
       endpoints: fc.uniqueArray(endpoint, { maxLength: 2 }),
     }),
@@ -39,8 +39,8 @@ describe('losingClaims', () => {
             if (one.cluster === other.cluster) continue;
             if (!one.endpoints.some((each) => other.endpoints.includes(each))) continue;
             expect([one, other]).toMatchObject([
-              { vouched: false, present: true },
-              { vouched: false, present: true },
+              { confirmed: false, present: true },
+              { confirmed: false, present: true },
             ]);
           }
         }
@@ -66,9 +66,9 @@ describe('losingClaims', () => {
         const lost = losingClaims(all, new Set(native));
         for (const claim of all.filter(({ copyId }) => lost.has(copyId))) {
           const rivals = all.filter(
-            ({ copyId, cluster, vouched, present, endpoints }) =>
+            ({ copyId, cluster, confirmed, present, endpoints }) =>
               !lost.has(copyId) &&
-              isStronger({ cluster, vouched, present }, claim) &&
+              isStronger({ cluster, confirmed, present }, claim) &&
               endpoints.some((each) => claim.endpoints.includes(each)),
           );
           const toNative = claim.endpoints.some((each) => native.includes(each));
@@ -81,21 +81,21 @@ describe('losingClaims', () => {
 
 it('prefers the new site of an application that moved, even if its old site still exports it', () => {
   const moved = ['rest://a:1'];
-  const lostBy = (old: Pick<Claim, 'vouched' | 'present'>): unknown[] => {
+  const lostBy = (old: Pick<Claim, 'confirmed' | 'present'>): unknown[] => {
     const claims: Claim[] = [
       { cluster: 'a', ...old, copyId: 'old', endpoints: moved },
-      { cluster: 'b', vouched: true, present: true, copyId: 'new', endpoints: moved },
+      { cluster: 'b', confirmed: true, present: true, copyId: 'new', endpoints: moved },
     ];
     return [...losingClaims(claims, new Set())];
   };
   const reason = because('endpoint-of-cluster', { cluster: 'b', endpoint: 'rest://a:1' });
   // First while the old site is down, then after it has returned.
-  expect(lostBy({ vouched: false, present: true })).toEqual([['old', reason]]);
-  expect(lostBy({ vouched: true, present: false })).toEqual([['old', reason]]);
+  expect(lostBy({ confirmed: false, present: true })).toEqual([['old', reason]]);
+  expect(lostBy({ confirmed: true, present: false })).toEqual([['old', reason]]);
 });
 
 it('removes neither of two existing copies while nobody vouches for either', () => {
-  const unsure = { vouched: false, present: true, endpoints: ['rest://a:1'] };
+  const unsure = { confirmed: false, present: true, endpoints: ['rest://a:1'] };
   const claims: Claim[] = [
     { ...unsure, cluster: 'a', copyId: 'old' },
     { ...unsure, cluster: 'b', copyId: 'new' },
@@ -104,10 +104,10 @@ it('removes neither of two existing copies while nobody vouches for either', () 
   expect([...losingClaims(claims, new Set()).keys()]).toEqual(['third']);
 });
 
-type Strength = Pick<Claim, 'cluster' | 'vouched' | 'present'>;
+type Strength = Pick<Claim, 'cluster' | 'confirmed' | 'present'>;
 
 function isStronger(left: Strength, right: Strength): boolean {
-  if (left.vouched !== right.vouched) return left.vouched;
+  if (left.confirmed !== right.confirmed) return left.confirmed;
   if (left.present !== right.present) return left.present;
   return left.cluster < right.cluster;
 }

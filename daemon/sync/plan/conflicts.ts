@@ -6,7 +6,7 @@ import { because, type Reason } from '../../model/reason.ts';
 export interface Claim {
   readonly cluster: string;
   /** The cluster is connected, and its registry vouches for the instance. */
-  readonly vouched: boolean;
+  readonly confirmed: boolean;
   /** The copy is in the registry already. */
   readonly present: boolean;
   readonly copyId: string;
@@ -74,11 +74,11 @@ export function contentOwner(
 /** Whether the weaker of two claims to one endpoint gives way. */
 function yields(weaker: Claim, stronger: Claim): boolean {
   if (stronger.cluster === weaker.cluster) return false;
-  return stronger.vouched || !weaker.present;
+  return stronger.confirmed || !weaker.present;
 }
 
 function byStrength(left: Claim, right: Claim): number {
-  if (left.vouched !== right.vouched) return left.vouched ? -1 : 1;
+  if (left.confirmed !== right.confirmed) return left.confirmed ? -1 : 1;
   if (left.present !== right.present) return left.present ? -1 : 1;
   if (left.cluster !== right.cluster) return left.cluster < right.cluster ? -1 : 1;
   return left.copyId < right.copyId ? -1 : left.copyId > right.copyId ? 1 : 0;

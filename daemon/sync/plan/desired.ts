@@ -25,8 +25,8 @@ import {
 import type { LocalView } from '../local/local-view.ts';
 import { originalOf, type PeerInstance, type PeerService } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
-import { nowhere } from '../rules/address-scope.ts';
-import { Reserves } from './fallback.ts';
+import { hostLocalReason } from '../rules/address-scope.ts';
+import { Fallbacks } from './fallback.ts';
 import { choiceFor, type CompiledRules, type RuleVerdict } from '../rules/rules.ts';
 
 /** A peer's service, and the local service that its instances go to. */
@@ -57,11 +57,11 @@ export interface DesiredInstance {
   /** `endpointKeys` of the copy. */
   readonly endpoints: readonly string[];
   /** All endpoints are local to their machine, such as 127.0.0.1. */
-  readonly isNowhere: boolean;
+  readonly isHostLocal: boolean;
 }
 
 /** What tells whether a copy was tried as it is now (sync/measure/reachability.ts): `source` changes if it registers again. */
-export type TriedCopy = Pick<DesiredInstance, 'copyId' | 'endpoints' | 'source'>;
+export type ProbedCopy = Pick<DesiredInstance, 'copyId' | 'endpoints' | 'source'>;
 
 /** An instance of a peer that gets no copy, and why. */
 export interface LeftOut {
@@ -71,7 +71,7 @@ export interface LeftOut {
   readonly code: 'import-rule' | 'conflict' | 'expired' | 'unreadable' | 'echo' | 'unreachable';
   readonly reason: Reason;
   readonly endpoints: readonly string[];
-  readonly isNowhere: boolean;
+  readonly isHostLocal: boolean;
 }
 
 export interface DesiredService {
@@ -86,7 +86,7 @@ interface Derived {
   readonly copyId: string;
   readonly hash: number;
   readonly endpoints: readonly string[];
-  readonly isNowhere: boolean;
+  readonly isHostLocal: boolean;
   readonly problem:
     { readonly code: 'import-rule' | 'unreadable' | 'echo'; readonly reason: Reason } | undefined;
 }
@@ -96,9 +96,9 @@ let rulesVersions = 0;
 export interface DesiredOptions {
   readonly normalise: (instance: Instance) => Instance;
   /** Copies get at least this lease, even if their policy is shorter. */
-  readonly leastLeaseSeconds: number;
+  readonly minLeaseSeconds: number;
   /** Returns why a copy cannot be reached, if connecting to it has failed. */
-  readonly outOfReach: (copy: TriedCopy) => Reason | undefined;
+  readonly whyUnreachable: (copy: ProbedCopy) => Reason | undefined;
   readonly clock: Pick<Clock, 'monotonicMs'>;
 }
 
@@ -112,19 +112,19 @@ export class DesiredState {
   readonly #versions = new Map<string, Set<string>>();
   readonly #bySource = new Map<PeerService, Contribution>();
 
-  readonly #reserves: Reserves;
-  readonly #leastLeaseSeconds: number;
-  readonly #outOfReach: DesiredOptions['outOfReach'];
+  readonly #fallbacks: Fallbacks;
+  readonly #minLeaseSeconds: number;
+  readonly #whyUnreachable: DesiredOptions['whyUnreachable'];
 
   constructor(
     rules: CompiledRules,
-    { normalise, leastLeaseSeconds, outOfReach, clock }: DesiredOptions,
+    { normalise, minLeaseSeconds, whyUnreachable, clock }: DesiredOptions,
   ) {
     this.rules = rules;
     this.#normalise = normalise;
-    this.#leastLeaseSeconds = leastLeaseSeconds;
-    this.#outOfReach = outOfReach;
-    this.#reserves = new Reserves(clock);
+    this.#minLeaseSeconds = minLeaseSeconds;
+    this.#whyUnreachable = whyUnreachable;
+    this.#fallbacks = new Fallbacks(clock);
   }
 
   /** Call it when a peer's service has changed; returns the keys of the affected local services. */
@@ -177,9 +177,9 @@ export class DesiredState {
       if (!verdict.included || peer.isClosed) continue;
       for (const { instanceId, unproven, derived } of source.instances.values()) {
         if (unproven) continue;
-        const known = derived as Derived | undefined;
+        const cached = derived as Derived | undefined;
         yield (
-          known?.copyId ??
+          cached?.copyId ??
           copyInstanceId({ cluster: peer.cluster, serviceId: source.serviceId, instanceId })
         );
       }
@@ -195,7 +195,7 @@ export class DesiredState {
     for (const contribution of this.contributions(keyText)) {
       clusters.add(contribution.peer.cluster);
       const { reserve } = contribution.verdict;
-      const enough = this.#reserves.enough(keyText, reserve, view.versionsOf(keyText));
+      const enough = this.#fallbacks.enough(keyText, reserve, view.versionsOf(keyText));
       this.#collect(contribution, enough, instances, leftOut);
     }
     const natives = local?.natives;
@@ -211,7 +211,7 @@ export class DesiredState {
         const { contribution, copyId, endpoints } = instance;
         return {
           cluster: contribution.peer.cluster,
-          vouched: isVouchedFor(instance),
+          confirmed: isConfirmed(instance),
           present: local?.copies.has(copyId) === true,
           copyId,
           endpoints,
@@ -237,14 +237,14 @@ export class DesiredState {
     const copy = this.#normalise(copyOf(contribution, original, options));
     // The same for endpoints. Also, a list that a driver has filtered keeps room for 17 entries, and this one does not.
     const endpoints = copy.endpoints.map((endpoint, index) => {
-      const known = wanted.endpoints[index];
-      return known === endpoint ? known : endpoint;
+      const cached = wanted.endpoints[index];
+      return cached === endpoint ? cached : endpoint;
     });
     return { ...copy, endpoints };
   }
 
-  get #lease(): { readonly leastLeaseSeconds: number } {
-    return { leastLeaseSeconds: this.#leastLeaseSeconds };
+  get #lease(): { readonly minLeaseSeconds: number } {
+    return { minLeaseSeconds: this.#minLeaseSeconds };
   }
 
   #collect(
@@ -257,16 +257,16 @@ export class DesiredState {
     if (peer.isClosed) return;
     const phase = absencePhase(verdict.absence, peer);
     const quarantined = phase.phase === 'quarantined';
-    const leaseSeconds = Math.max(this.#leastLeaseSeconds, leaseSecondsFor(verdict.absence));
+    const leaseSeconds = Math.max(this.#minLeaseSeconds, leaseSecondsFor(verdict.absence));
     for (const instance of source.instances.values()) {
       const derived = this.#derive(contribution, instance, quarantined);
-      const { copyId, problem, endpoints, isNowhere } = derived;
+      const { copyId, problem, endpoints, isHostLocal } = derived;
       const out = (code: LeftOut['code'], reason: Reason): void => {
-        const left = { contribution, source: instance, copyId, endpoints, isNowhere };
+        const left = { contribution, source: instance, copyId, endpoints, isHostLocal };
         leftOut.push({ ...left, code, reason });
       };
       const marked =
-        verdict.unreachable === 'show' ? undefined : this.#whyUnreachable(derived, instance);
+        verdict.unreachable === 'show' ? undefined : this.#unreachableReason(derived, instance);
       if (!verdict.included) out('import-rule', because('excluded', { rule: verdict.ruleName }));
       else if (problem !== undefined) out(problem.code, problem.reason);
       else if (phase.phase === 'expired') {
@@ -292,22 +292,24 @@ export class DesiredState {
           kept,
           marked,
           endpoints,
-          isNowhere,
+          isHostLocal,
         });
       }
     }
   }
 
-  #whyUnreachable(
-    { copyId, endpoints, isNowhere }: Derived,
+  #unreachableReason(
+    { copyId, endpoints, isHostLocal }: Derived,
     source: PeerInstance,
   ): Reason | undefined {
-    return isNowhere ? nowhere(endpoints) : this.#outOfReach({ copyId, endpoints, source });
+    return isHostLocal
+      ? hostLocalReason(endpoints)
+      : this.#whyUnreachable({ copyId, endpoints, source });
   }
 
   #derive(contribution: Contribution, source: PeerInstance, quarantined: boolean): Derived {
-    const known = source.derived as Derived | undefined;
-    if (known?.rulesVersion === this.#version && known.quarantined === quarantined) return known;
+    const cached = source.derived as Derived | undefined;
+    if (cached?.rulesVersion === this.#version && cached.quarantined === quarantined) return cached;
     const derived = this.#read(contribution, source, quarantined);
     source.derived = derived;
     return derived;
@@ -322,7 +324,7 @@ export class DesiredState {
       instanceId: source.instanceId,
     });
     const unusable = (code: NonNullable<Derived['problem']>['code'], reason: Reason): Derived => {
-      const nothing = { hash: 0, endpoints: [], isNowhere: false };
+      const nothing = { hash: 0, endpoints: [], isHostLocal: false };
       return { rulesVersion, quarantined, copyId, ...nothing, problem: { code, reason } };
     };
     try {
@@ -349,10 +351,10 @@ export class DesiredState {
         }),
       );
       const endpoints = endpointKeys(copy).map(ownText);
-      const isNowhere = nowhere(endpoints) !== undefined;
+      const isHostLocal = hostLocalReason(endpoints) !== undefined;
       const hash = copyHash(copy);
       const problem = undefined;
-      return { rulesVersion, quarantined, copyId, hash, endpoints, isNowhere, problem };
+      return { rulesVersion, quarantined, copyId, hash, endpoints, isHostLocal, problem };
     } catch (error) {
       if (!(error instanceof RecordError)) throw error;
       return unusable('unreadable', verbatim(error.message));
@@ -385,24 +387,24 @@ export function copyOf(
   { peer, verdict }: Contribution,
   original: Instance,
   options: Pick<CopyOptions, 'quarantined' | 'epoch' | 'localServiceId' | 'copyId'> & {
-    readonly leastLeaseSeconds?: number;
+    readonly minLeaseSeconds?: number;
   },
 ): Instance {
   return buildCopy(original, {
     ...options,
     cluster: peer.cluster,
     endpoints: verdict.endpoints,
-    leaseSeconds: Math.max(options.leastLeaseSeconds ?? 0, leaseSecondsFor(verdict.absence)),
+    leaseSeconds: Math.max(options.minLeaseSeconds ?? 0, leaseSecondsFor(verdict.absence)),
   });
 }
 
 /** Whether the origin currently confirms this instance. Data from before a silence may be outdated. */
-export function isVouchedFor({ kept, contribution }: DesiredInstance): boolean {
+export function isConfirmed({ kept, contribution }: DesiredInstance): boolean {
   return kept === undefined && contribution.peer.provesAbsence;
 }
 
 /** Whether the instance came with a whole export, and not as a change that somebody may be waiting for. */
-export function isOfSnapshot({ source }: DesiredInstance): boolean {
+export function isFromSnapshot({ source }: DesiredInstance): boolean {
   return source.receivedAtMs === 0;
 }
 

@@ -3,13 +3,13 @@
 
 import type { Reason } from '../../model/reason.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
-import type { Doubt } from '../removal/absence-guard.ts';
-import type { Known } from './state.ts';
+import type { MissingCopy } from '../removal/absence-guard.ts';
+import type { SyncState } from './state.ts';
 import {
   countPlans,
   differingSince,
   type DatedPlan,
-  type IsOutOfReach,
+  type IsUnreachable,
   type PlanCounts,
 } from './plan-counts.ts';
 import type { ServicePlan, Unwanted } from './plan.ts';
@@ -39,19 +39,19 @@ export interface PlanSummary extends DatedPlan {
 }
 
 interface Refusal {
-  readonly aim: string;
+  readonly contentKey: string;
   readonly reason: Reason;
   readonly atMs: number;
 }
 
 export class Plans {
-  readonly #known: Known;
+  readonly #state: SyncState;
   readonly #clock: Clock;
-  readonly #isOutOfReach: IsOutOfReach;
+  readonly #isUnreachable: IsUnreachable;
   readonly #last = new Map<string, PlanSummary>();
   #counts: ReadonlyMap<string, PlanCounts> | undefined;
   /** Services with copies that are missing at their origin without a tombstone. */
-  readonly #doubtful = new Set<string>();
+  readonly #missing = new Set<string>();
   readonly #refused = new Map<string, Refusal>();
   readonly #touched = new Set<string>();
   readonly #written = new Set<string>();
@@ -61,10 +61,10 @@ export class Plans {
   #writtenTimer: Timer | undefined;
   #allTimer: Timer | undefined;
 
-  constructor(known: Known, clock: Clock, isOutOfReach: IsOutOfReach) {
-    this.#known = known;
+  constructor(state: SyncState, clock: Clock, isUnreachable: IsUnreachable) {
+    this.#state = state;
     this.#clock = clock;
-    this.#isOutOfReach = isOutOfReach;
+    this.#isUnreachable = isUnreachable;
   }
 
   /** Starts calling `plan` soon after something was touched. */
@@ -94,7 +94,7 @@ export class Plans {
   }
   /** Touches all services that a peer may affect. */
   touchPeer(cluster: string): void {
-    const { view, peers, desired } = this.#known;
+    const { view, peers, desired } = this.#state;
     for (const keyText of view.keysWithCopiesOf(cluster)) this.#touched.add(keyText);
     // Services that were made from it may be empty by now, so that no copy leads to them.
     for (const { madeBy, keyText } of view.services()) {
@@ -108,14 +108,14 @@ export class Plans {
   }
   /** Touches all services with doubtful copies, after a change in the list of held removals. */
   touchDoubtful(): void {
-    for (const keyText of this.#doubtful) this.#touched.add(keyText);
+    for (const keyText of this.#missing) this.#touched.add(keyText);
     this.#planSoon();
   }
   touchAll(): void {
-    for (const { keyText } of this.#known.view.services()) this.#touched.add(keyText);
-    for (const keyText of this.#known.desired.keys()) this.#touched.add(keyText);
+    for (const { keyText } of this.#state.view.services()) this.#touched.add(keyText);
+    for (const keyText of this.#state.desired.keys()) this.#touched.add(keyText);
     for (const keyText of this.#last.keys()) this.#touched.add(keyText);
-    for (const keyText of this.#known.lost.keys()) this.#touched.add(keyText);
+    for (const keyText of this.#state.lost.keys()) this.#touched.add(keyText);
     this.#planSoon();
   }
 
@@ -144,18 +144,18 @@ export class Plans {
   }
   /** Sums over all plans, by cluster. */
   get counts(): ReadonlyMap<string, PlanCounts> {
-    return (this.#counts ??= countPlans(this.#last.values(), this.#isOutOfReach));
+    return (this.#counts ??= countPlans(this.#last.values(), this.#isUnreachable));
   }
   /** Yields the copies that are missing at their origin without a tombstone. */
-  *doubts(): Iterable<Doubt> {
-    for (const keyText of this.#doubtful) {
+  *missingCopies(): Iterable<MissingCopy> {
+    for (const keyText of this.#missing) {
       for (const unwanted of this.#last.get(keyText)?.absent ?? []) yield { keyText, unwanted };
     }
   }
   /** Replaces the plan of a service. */
   put(plan: ServicePlan, absent: readonly Unwanted[]): void {
     const { keyText, desired } = plan;
-    const isHere = this.#known.view.byKey(keyText) !== undefined;
+    const isHere = this.#state.view.byKey(keyText) !== undefined;
     if (!isHere && desired.instances.length + desired.leftOut.length === 0) {
       this.#last.delete(keyText);
     } else {
@@ -164,24 +164,24 @@ export class Plans {
       this.#last.set(keyText, { plan, absent, since });
     }
     this.#counts = undefined;
-    if (absent.length > 0) this.#doubtful.add(keyText);
-    else this.#doubtful.delete(keyText);
+    if (absent.length > 0) this.#missing.add(keyText);
+    else this.#missing.delete(keyText);
   }
 
   /** Remembers that the registry has refused a write. */
-  refuse({ key, aim }: WriteJob, reason: Reason): void {
-    this.#refused.set(key, { aim, reason, atMs: this.#clock.monotonicMs() });
+  refuse({ key, contentKey }: WriteJob, reason: Reason): void {
+    this.#refused.set(key, { contentKey, reason, atMs: this.#clock.monotonicMs() });
   }
   /** Returns why the registry refused the last write of a copy or service, if it did. */
   refusal(jobKey: string): Reason | undefined {
     return this.#refused.get(jobKey)?.reason;
   }
   /** Whether the same write was refused a short while ago. */
-  isRefused({ key, aim }: WriteJob): boolean {
+  isRefused({ key, contentKey }: WriteJob): boolean {
     const refusal = this.#refused.get(key);
     if (refusal === undefined) return false;
     const isOld = this.#clock.monotonicMs() - refusal.atMs > refusedForMs;
-    if (refusal.aim === aim && !isOld) return true;
+    if (refusal.contentKey === contentKey && !isOld) return true;
     this.#refused.delete(key);
     return false;
   }

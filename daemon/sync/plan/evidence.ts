@@ -6,18 +6,18 @@ import { serviceTitle } from '../../model/service.ts';
 import { absencePhase, longestOf, startGraceMs } from '../rules/absence.ts';
 import { copyIdOf, endpointKeys } from '../rules/copy.ts';
 import {
-  isVouchedFor,
+  isConfirmed,
   type Contribution,
   type DesiredService,
   type DesiredState,
   type LeftOut,
 } from './desired.ts';
-import { removalGround, type RemovalEvidence, type RemovalGround } from './guard.ts';
-import type { Known } from './state.ts';
+import { removalCause, type RemovalEvidence, type RemovalCause } from './guard.ts';
+import type { SyncState } from './state.ts';
 import type { LocalCopy, LocalService, LocalView } from '../local/local-view.ts';
 
-interface Surroundings {
-  readonly known: Known;
+interface EvidenceContext {
+  readonly state: SyncState;
   /** What should be in the service. */
   readonly desired: DesiredService;
   readonly desiredState: DesiredState;
@@ -26,14 +26,14 @@ interface Surroundings {
 }
 
 /** Returns the reason to remove or keep a copy that is not wanted in `local`. */
-export function groundOf(
+export function removalCauseOf(
   copy: LocalCopy,
   local: LocalService,
-  { known, desired, desiredState, leftOut }: Surroundings,
-): RemovalGround {
+  { state, desired, desiredState, leftOut }: EvidenceContext,
+): RemovalCause {
   const { originCluster, originService, originInstance } = copy.stamp;
-  if (originCluster === known.cluster) return { kind: 'unproven', reason: because('own-stamp') };
-  const peer = known.peers.all.get(originCluster);
+  if (originCluster === state.cluster) return { kind: 'unproven', reason: because('own-stamp') };
+  const peer = state.peers.all.get(originCluster);
   if (peer === undefined) {
     return { kind: 'unproven', reason: because('cluster-unknown', { cluster: originCluster }) };
   }
@@ -50,10 +50,10 @@ export function groundOf(
   const key = instanceRecordKey({ serviceId: originService, instanceId: originInstance });
   const wasHeard = peer.lastHeardMs !== undefined;
   const isSilent = absence !== 'present' && peer.listeningForMs >= startGraceMs;
-  return removalGround({
+  return removalCause({
     cluster: originCluster,
     leftOut: leftOut ?? excludedBy(contribution),
-    successor: live && contribution ? successorOf(copy, contribution, known.view) : undefined,
+    replacement: live && contribution ? replacementOf(copy, contribution, state.view) : undefined,
     // Copies of a cluster that never connected may belong to another syncer (orphaned-copies.ts).
     takenOver: wasHeard && isSilent ? takenOverBy(copy, local, desired) : undefined,
     live,
@@ -67,11 +67,11 @@ export function groundOf(
 }
 
 /** Returns where a misplaced copy belongs, for an instance that is still exported. */
-function successorOf(
+function replacementOf(
   { stamp, instance }: LocalCopy,
   { keyText, service }: Contribution,
   view: LocalView,
-): NonNullable<RemovalEvidence['successor']> {
+): NonNullable<RemovalEvidence['replacement']> {
   const copyId = copyIdOf(stamp);
   const title = serviceTitle(service);
   const where = instance.instanceId === copyId ? title : `${title}, instance ${copyId}`;
@@ -98,7 +98,7 @@ function takenOverBy(
   const endpoints = new Set(endpointKeys(copy.instance));
   for (const wanted of instances) {
     const there = local.copies.get(wanted.copyId);
-    if (there === undefined || !isVouchedFor(wanted)) continue;
+    if (there === undefined || !isConfirmed(wanted)) continue;
     const { cluster } = wanted.contribution.peer;
     const endpoint = endpointKeys(there.instance).find((each) => endpoints.has(each));
     if (endpoint !== undefined && cluster !== copy.stamp.originCluster)

@@ -8,7 +8,7 @@ import type { LocalService } from '../local/local-view.ts';
  */
 const calmMs = 60_000;
 
-export class Reserves {
+export class Fallbacks {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   /** By `keyText`: when too few were last up. */
   readonly #shortMs = new Map<string, number>();

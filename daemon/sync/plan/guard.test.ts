@@ -4,7 +4,7 @@ import { renderText } from '../../../proto/health.ts';
 import { createTranslator } from '../../../proto/translate.ts';
 import { because, verbatim } from '../../model/reason.ts';
 import type { UnknownReason } from '../../registry/driver.ts';
-import { judgeAbsences, mayRemove, removalGround, type RemovalEvidence } from './guard.ts';
+import { judgeAbsences, mayRemove, removalCause, type RemovalEvidence } from './guard.ts';
 
 const evidence: fc.Arbitrary<RemovalEvidence> = fc.record({
   cluster: fc.constant('b'),
@@ -15,7 +15,7 @@ const evidence: fc.Arbitrary<RemovalEvidence> = fc.record({
     }),
     { nil: undefined },
   ),
-  successor: fc.option(fc.record({ where: fc.constant('there'), present: fc.boolean() }), {
+  replacement: fc.option(fc.record({ where: fc.constant('there'), present: fc.boolean() }), {
     nil: undefined,
   }),
   takenOver: fc.option(
@@ -38,7 +38,7 @@ describe('removalGround', () => {
   it('takes absence as proof only from a complete export of a healthy, present peer', () => {
     fc.assert(
       fc.property(evidence, (each) => {
-        if (removalGround(each).kind !== 'absence') return;
+        if (removalCause(each).kind !== 'absence') return;
         expect(each).toMatchObject({ provesAbsence: true, absence: 'present', live: false });
       }),
     );
@@ -48,9 +48,9 @@ describe('removalGround', () => {
     fc.assert(
       fc.property(evidence, (each) => {
         if (!each.live) return;
-        expect(['unproven', 'decision', 'expired']).toContain(removalGround(each).kind);
-        const decided = each.leftOut !== undefined || each.successor?.present === true;
-        if (!decided) expect(removalGround(each).kind).toBe('unproven');
+        expect(['unproven', 'decision', 'expired']).toContain(removalCause(each).kind);
+        const decided = each.leftOut !== undefined || each.replacement?.present === true;
+        if (!decided) expect(removalCause(each).kind).toBe('unproven');
       }),
     );
   });
@@ -58,8 +58,8 @@ describe('removalGround', () => {
   it('ignores a tombstone that a newer registration may have overtaken', () => {
     fc.assert(
       fc.property(evidence, (each) => {
-        const ground = removalGround({ ...each, live: false, leftOut: undefined });
-        if (ground.kind === 'tombstone') expect(each.current).toBe(true);
+        const cause = removalCause({ ...each, live: false, leftOut: undefined });
+        if (cause.kind === 'tombstone') expect(each.current).toBe(true);
       }),
     );
   });
@@ -68,7 +68,7 @@ describe('removalGround', () => {
     const moved: RemovalEvidence = {
       cluster: 'b',
       leftOut: undefined,
-      successor: { where: 'there', present: false },
+      replacement: { where: 'there', present: false },
       takenOver: undefined,
       live: true,
       removal: undefined,
@@ -78,9 +78,9 @@ describe('removalGround', () => {
       wasHeard: true,
       policy: 'keep',
     };
-    expect(removalGround(moved).kind).toBe('unproven');
-    const arrived = { ...moved, successor: { where: 'there', present: true } };
-    expect(removalGround(arrived).kind).toBe('decision');
+    expect(removalCause(moved).kind).toBe('unproven');
+    const arrived = { ...moved, replacement: { where: 'there', present: true } };
+    expect(removalCause(arrived).kind).toBe('decision');
   });
 });
 
@@ -91,11 +91,11 @@ it('never removes the copies of a cluster that never connected: another syncer m
       const unheard = {
         ...silent,
         leftOut: undefined,
-        successor: undefined,
+        replacement: undefined,
         removal: undefined,
         takenOver: undefined,
       };
-      expect(removalGround(unheard).kind).toBe('unproven');
+      expect(removalCause(unheard).kind).toBe('unproven');
     }),
   );
 });
@@ -104,10 +104,10 @@ it('names the policy whose time has run out', () => {
   fc.assert(
     fc.property(evidence, (each) => {
       const silent = { ...each, absence: 'expired', wasHeard: true, live: false } as const;
-      const { kind, reason } = removalGround({
+      const { kind, reason } = removalCause({
         ...silent,
         leftOut: undefined,
-        successor: undefined,
+        replacement: undefined,
         takenOver: undefined,
         removal: undefined,
       });

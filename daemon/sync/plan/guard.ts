@@ -6,7 +6,7 @@ import type { AbsencePolicy, GuardLimits } from '../../model/rules.ts';
 import type { RegistryCondition, UnknownReason } from '../../registry/driver.ts';
 
 /** Why a copy is unwanted, and how certain that is. */
-export type RemovalGround =
+export type RemovalCause =
   /** The origin saw the instance leave. */
   | { readonly kind: 'tombstone'; readonly reason: Reason }
   /** Decided here: by a rule, a person, a conflict, or because the copy now belongs elsewhere. */
@@ -22,9 +22,9 @@ export type RemovalGround =
  * Whether the condition of the local registry allows a removal. Tombstones and decisions only need a registry that
  * responds. All other removals, and those of services (which have no ground), also need trusted content.
  */
-export function mayRemove(condition: RegistryCondition, ground?: RemovalGround): boolean {
+export function mayRemove(condition: RegistryCondition, cause?: RemovalCause): boolean {
   if (condition.state === 'answering') return true;
-  return !isAway(condition) && (ground?.kind === 'tombstone' || ground?.kind === 'decision');
+  return !isAway(condition) && (cause?.kind === 'tombstone' || cause?.kind === 'decision');
 }
 
 /** Whether the registry may have lost our copies: it answers again, or suddenly looks emptier. */
@@ -59,7 +59,7 @@ export interface RemovalEvidence {
   /** Why an exported instance gets no copy. */
   readonly leftOut: { readonly code: string; readonly reason: Reason } | undefined;
   /** Where the copy belongs now, if it moved to another service or id. */
-  readonly successor: { readonly where: string; readonly present: boolean } | undefined;
+  readonly replacement: { readonly where: string; readonly present: boolean } | undefined;
   /** Its cluster is silent, and another one has taken the instance over (evidence.ts, `takenOverBy`). */
   readonly takenOver: { readonly cluster: string; readonly endpoint: string } | undefined;
   /** The peer exports the instance. */
@@ -77,8 +77,8 @@ export interface RemovalEvidence {
 }
 
 /** Weighs the evidence. Anything short of proof is `unproven`, which keeps the copy. */
-export function removalGround(evidence: RemovalEvidence): RemovalGround {
-  const { cluster, leftOut, successor, removal } = evidence;
+export function removalCause(evidence: RemovalEvidence): RemovalCause {
+  const { cluster, leftOut, replacement, removal } = evidence;
   if (leftOut !== undefined) {
     switch (leftOut.code) {
       case 'expired':
@@ -92,10 +92,10 @@ export function removalGround(evidence: RemovalEvidence): RemovalGround {
         return { kind: 'unproven', reason: leftOut.reason };
     }
   }
-  if (successor !== undefined) {
-    return successor.present
-      ? { kind: 'decision', reason: because('place-now', { place: successor.where }) }
-      : { kind: 'unproven', reason: because('place-later', { place: successor.where }) };
+  if (replacement !== undefined) {
+    return replacement.present
+      ? { kind: 'decision', reason: because('place-now', { place: replacement.where }) }
+      : { kind: 'unproven', reason: because('place-later', { place: replacement.where }) };
   }
   if (evidence.live) return { kind: 'unproven', reason: because('service-unheard') };
   if (evidence.takenOver !== undefined) {

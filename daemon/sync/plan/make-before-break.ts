@@ -8,7 +8,7 @@ import type { LocalView } from '../local/local-view.ts';
  * Whether `removed` is the last copy of its service, in all versions, while its replacements are on the way. Its peer
  * may still export it: then it has lost a conflict.
  */
-export function awaitsSuccessor(
+export function awaitsReplacement(
   keyText: string,
   removed: string,
   view: Pick<LocalView, 'byKey'>,

@@ -6,22 +6,22 @@
 import type { InstanceRef } from '../../registry/driver.ts';
 import type { AbsencePolicy } from '../../model/rules.ts';
 import { absencePhase, longestOf } from '../rules/absence.ts';
-import type { Known } from './state.ts';
+import type { SyncState } from './state.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 
 /** Whether a cluster has never connected, not even to an earlier process, and the policy's time is over. */
-function isStranger(peer: PeerState, policy: AbsencePolicy): boolean {
+function isOrphaned(peer: PeerState, policy: AbsencePolicy): boolean {
   return peer.lastHeardMs === undefined && absencePhase(policy, peer).phase === 'expired';
 }
 
 /** Whether a copy is from such a cluster, and so not ours to renew. */
-export function isLeftToItsLease(
-  { view, peers, rules }: Known,
+export function isOrphanedCopy(
+  { view, peers, rules }: SyncState,
   { serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>,
 ): boolean {
   const local = view.byId(serviceId);
   const cluster = local?.copies.get(instanceId)?.stamp.originCluster;
   const peer = cluster === undefined ? undefined : peers.all.get(cluster);
   if (local === undefined || cluster === undefined || peer === undefined) return false;
-  return isStranger(peer, longestOf(rules.policiesOf(local.service, cluster), peer));
+  return isOrphaned(peer, longestOf(rules.policiesOf(local.service, cluster), peer));
 }

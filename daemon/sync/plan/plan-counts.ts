@@ -2,7 +2,7 @@
 // already contain this, so it costs no request to the registry.
 
 import type { DifferenceFigures } from '../../model/import-report.ts';
-import type { TriedCopy } from './desired.ts';
+import type { ProbedCopy } from './desired.ts';
 import type { ServicePlan } from './plan.ts';
 
 /**
@@ -49,7 +49,7 @@ export interface PlanCounts {
   /** Since when the oldest of them has been due, monotonic. */
   pendingSinceMs: number;
   /** Copies that are missing at their origin. */
-  doubtful: number;
+  missing: number;
   unproven: number;
   unreadable: number;
   excluded: number;
@@ -59,18 +59,18 @@ export interface PlanCounts {
 }
 
 /** Whether connecting to a copy has failed. */
-export type IsOutOfReach = (copy: TriedCopy) => boolean;
+export type IsUnreachable = (copy: ProbedCopy) => boolean;
 
 /** Returns the sums over all plans, by cluster. */
 export function countPlans(
   plans: Iterable<DatedPlan>,
-  isOutOfReach: IsOutOfReach,
+  isUnreachable: IsUnreachable,
 ): ReadonlyMap<string, PlanCounts> {
   const sums = new Map<string, PlanCounts>();
   for (const dated of plans) {
     let counts = countsOf.get(dated);
     if (counts === undefined) {
-      countsOf.set(dated, (counts = countPlan(dated, isOutOfReach)));
+      countsOf.set(dated, (counts = countPlan(dated, isUnreachable)));
     }
     for (const [cluster, count] of counts) {
       const sum = sums.get(cluster);
@@ -80,7 +80,7 @@ export function countPlans(
       }
       sum.pending += count.pending;
       sum.pendingSinceMs = Math.min(sum.pendingSinceMs, count.pendingSinceMs);
-      sum.doubtful += count.doubtful;
+      sum.missing += count.missing;
       sum.unproven += count.unproven;
       sum.unreadable += count.unreadable;
       sum.excluded += count.excluded;
@@ -96,11 +96,13 @@ const countsOf = new WeakMap<DatedPlan, ReadonlyMap<string, PlanCounts>>();
 
 function countPlan(
   { plan, since }: DatedPlan,
-  isOutOfReach: IsOutOfReach,
+  isUnreachable: IsUnreachable,
 ): ReadonlyMap<string, PlanCounts> {
   const { adds, updates, unchanged, unwanted, desired } = plan;
-  const nobodys = unchanged.filter(({ wanted }) => wanted.isNowhere || isOutOfReach(wanted));
-  if (since.size + desired.leftOut.length + nobodys.length === 0) return noCounts;
+  const unreachableCopies = unchanged.filter(
+    ({ wanted }) => wanted.isHostLocal || isUnreachable(wanted),
+  );
+  if (since.size + desired.leftOut.length + unreachableCopies.length === 0) return noCounts;
   const counts = new Map<string, PlanCounts>();
   const of = (cluster: string): PlanCounts => {
     let count = counts.get(cluster);
@@ -114,14 +116,14 @@ function countPlan(
   };
   for (const { contribution, copyId } of adds) due(contribution.peer.cluster, copyId);
   for (const { wanted } of updates) due(wanted.contribution.peer.cluster, wanted.copyId);
-  for (const { copy, ground } of unwanted) {
+  for (const { copy, cause } of unwanted) {
     const { originCluster } = copy.stamp;
-    if (ground.kind === 'tombstone' || ground.kind === 'decision') {
+    if (cause.kind === 'tombstone' || cause.kind === 'decision') {
       due(originCluster, copy.instance.instanceId);
-    } else if (ground.kind === 'unproven') of(originCluster).unproven += 1;
-    else of(originCluster).doubtful += 1;
+    } else if (cause.kind === 'unproven') of(originCluster).unproven += 1;
+    else of(originCluster).missing += 1;
   }
-  for (const { wanted } of nobodys) {
+  for (const { wanted } of unreachableCopies) {
     of(wanted.contribution.peer.cluster).unreachable += 1;
   }
   for (const { contribution, code } of desired.leftOut) {
@@ -138,7 +140,7 @@ const noCounts: ReadonlyMap<string, PlanCounts> = new Map();
 const none: PlanCounts = {
   pending: 0,
   pendingSinceMs: Infinity,
-  doubtful: 0,
+  missing: 0,
   unproven: 0,
   unreadable: 0,
   excluded: 0,
@@ -152,11 +154,11 @@ export function differenceFigures(
   at: { readonly isPaused: boolean; readonly provesAbsence: boolean; readonly nowMs: number },
 ): DifferenceFigures {
   if (counts === undefined) return { differences: 0, leftOut: 0, unreachable: 0 };
-  const { pending, pendingSinceMs, doubtful, unproven, unreadable } = counts;
+  const { pending, pendingSinceMs, missing, unproven, unreadable } = counts;
   const { excluded, conflicts, unreachable } = counts;
   const isDue = at.isPaused || at.nowMs - pendingSinceMs >= differentAfterMs;
   return {
-    differences: (isDue ? pending : 0) + doubtful + unreadable + (at.provesAbsence ? unproven : 0),
+    differences: (isDue ? pending : 0) + missing + unreadable + (at.provesAbsence ? unproven : 0),
     leftOut: excluded + conflicts,
     unreachable,
   };

@@ -7,7 +7,7 @@ import { serviceKeyText } from '../../model/service.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { stampInstance, stampService } from '../../model/stamp.ts';
 import type { Contribution, DesiredInstance } from './desired.ts';
-import type { RemovalGround } from './guard.ts';
+import type { RemovalCause } from './guard.ts';
 import { LocalView, type LocalService } from '../local/local-view.ts';
 import { PeerState } from '../peers/peer-state.ts';
 import { planService, type ServicePlan } from './plan.ts';
@@ -81,7 +81,7 @@ function localService(made: boolean, copies: readonly number[], natives: number)
 function plan(
   local: LocalService | undefined,
   instances: readonly DesiredInstance[],
-  ground: RemovalGround['kind'] = 'tombstone',
+  cause: RemovalCause['kind'] = 'tombstone',
   clusters: readonly string[] = ['b'],
   abandoned = false,
 ): ServicePlan {
@@ -91,7 +91,7 @@ function plan(
     desired: { instances, leftOut: [] },
     contributions: clusters.map(contribution),
     abandoned,
-    ground: () => ({ kind: ground, reason: verbatim('') }),
+    cause: () => ({ kind: cause, reason: verbatim('') }),
   });
 }
 

@@ -4,15 +4,15 @@ import { absencePhase } from '../rules/absence.ts';
 import { contentOwner } from './conflicts.ts';
 import { serviceContentHash } from '../rules/copy.ts';
 import type { Contribution, DesiredInstance, DesiredService } from './desired.ts';
-import { groundOf } from './evidence.ts';
-import type { RemovalGround } from './guard.ts';
-import type { Known } from './state.ts';
+import { removalCauseOf } from './evidence.ts';
+import type { RemovalCause } from './guard.ts';
+import type { SyncState } from './state.ts';
 import type { LocalCopy, LocalService } from '../local/local-view.ts';
 
 /** A copy that exists and is unwanted, and why. */
 export interface Unwanted {
   readonly copy: LocalCopy;
-  readonly ground: RemovalGround;
+  readonly cause: RemovalCause;
 }
 
 export interface ServicePlan {
@@ -41,24 +41,28 @@ export interface PlanInput {
   readonly contributions: readonly Contribution[];
   /** The cluster that the service was made from provably no longer exports it. */
   readonly abandoned: boolean;
-  readonly ground: (copy: LocalCopy, local: LocalService) => RemovalGround;
+  readonly cause: (copy: LocalCopy, local: LocalService) => RemovalCause;
 }
 
 /** Plans a service from what is known now; pass a `desiredState` to plan under other rules. */
-export function planOf(known: Known, keyText: string, desiredState = known.desired): ServicePlan {
-  const local = known.view.byKey(keyText);
-  const desired = desiredState.desired(keyText, known.view);
+export function planOf(
+  state: SyncState,
+  keyText: string,
+  desiredState = state.desired,
+): ServicePlan {
+  const local = state.view.byKey(keyText);
+  const desired = desiredState.desired(keyText, state.view);
   const leftOut = new Map(desired.leftOut.map((each) => [each.copyId, each]));
-  const maker = local?.madeBy === undefined ? undefined : known.peers.all.get(local.madeBy);
+  const maker = local?.madeBy === undefined ? undefined : state.peers.all.get(local.madeBy);
   return planService({
     keyText,
     local,
     desired,
     contributions: [...desiredState.contributions(keyText)].filter(isWanted),
     abandoned: maker?.provesAbsence === true || maker?.isClosed === true,
-    ground: (copy, service) =>
-      groundOf(copy, service, {
-        known,
+    cause: (copy, service) =>
+      removalCauseOf(copy, service, {
+        state,
         desired,
         desiredState,
         leftOut: leftOut.get(copy.instance.instanceId),
@@ -90,7 +94,7 @@ export function planService(input: PlanInput): ServicePlan {
   if (local !== undefined) {
     for (const copy of local.copies.values()) {
       if (wantedIds.has(copy.instance.instanceId)) continue;
-      unwanted.push({ copy, ground: input.ground(copy, local) });
+      unwanted.push({ copy, cause: input.cause(copy, local) });
     }
   }
   const owner = ownerOf(local, contributions);

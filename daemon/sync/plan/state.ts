@@ -7,13 +7,13 @@ import type { Instance } from '../../model/service.ts';
 import type { RegistryCondition, RegistryDriver } from '../../registry/driver.ts';
 import type { Clock } from '../../support/clock.ts';
 import { DesiredState, type DesiredOptions } from './desired.ts';
-import { mayRemove, type RemovalGround } from './guard.ts';
+import { mayRemove, type RemovalCause } from './guard.ts';
 import { LocalView } from '../local/local-view.ts';
 import { LostCopies } from '../local/lost-copies.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { compileRules, type CompiledRules } from '../rules/rules.ts';
 
-interface KnownOptions {
+interface SyncStateOptions {
   /** This cluster's name. */
   readonly cluster: string;
   readonly peers: PeerRegistry;
@@ -21,10 +21,10 @@ interface KnownOptions {
   readonly limits: GuardLimits;
   readonly driver: Pick<RegistryDriver, 'normalise'>;
   readonly clock: Clock;
-  readonly outOfReach: DesiredOptions['outOfReach'];
+  readonly whyUnreachable: DesiredOptions['whyUnreachable'];
 }
 
-export class Known {
+export class SyncState {
   readonly cluster: string;
   readonly view = new LocalView();
   readonly lost = new LostCopies();
@@ -37,14 +37,14 @@ export class Known {
   ledSinceMs = 0;
   /** Whether the view may still lack copies that another replica wrote. */
   isBehind = false;
-  readonly #options: KnownOptions;
+  readonly #options: SyncStateOptions;
   #limits: GuardLimits;
   #desired: DesiredState;
-  #leastLeaseSeconds = 0;
+  #minLeaseSeconds = 0;
   #condition: RegistryCondition = { state: 'unknown', reason: 'starting', detail: 'not read yet' };
   #conditionSinceMs: number;
 
-  constructor(options: KnownOptions) {
+  constructor(options: SyncStateOptions) {
     this.#options = options;
     this.cluster = options.cluster;
     this.peers = options.peers;
@@ -81,11 +81,11 @@ export class Known {
   }
   /** Returns a desired state for other rules, which knows no service yet. */
   emptyDesired(rules: CompiledRules): DesiredState {
-    const { driver, clock, outOfReach } = this.#options;
+    const { driver, clock, whyUnreachable } = this.#options;
     return new DesiredState(rules, {
       clock,
-      outOfReach,
-      leastLeaseSeconds: this.#leastLeaseSeconds,
+      whyUnreachable,
+      minLeaseSeconds: this.#minLeaseSeconds,
       normalise: (instance) => driver.normalise(instance),
     });
   }
@@ -97,8 +97,8 @@ export class Known {
     return desired;
   }
   /** Gives all copies leases of at least this length from now on, even if their policy is shorter. */
-  setLeastLease(seconds: number): void {
-    this.#leastLeaseSeconds = seconds;
+  setMinLease(seconds: number): void {
+    this.#minLeaseSeconds = seconds;
     this.#desired = this.#desiredUnder(this.rules);
   }
 
@@ -121,7 +121,7 @@ export class Known {
     return this.#condition.state === 'answering';
   }
   /** Whether the registry's condition allows the removal of a copy or, without a ground, of a service (guard.ts). */
-  mayRemove(ground?: RemovalGround): boolean {
-    return mayRemove(this.#condition, ground);
+  mayRemove(cause?: RemovalCause): boolean {
+    return mayRemove(this.#condition, cause);
   }
 }

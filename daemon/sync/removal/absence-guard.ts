@@ -6,7 +6,7 @@ import { because } from '../../model/reason.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { judgeAbsences } from '../plan/guard.ts';
 import type { HeldRemovals } from './held-removals.ts';
-import type { Known } from '../plan/state.ts';
+import type { SyncState } from '../plan/state.ts';
 import type { LocalService } from '../local/local-view.ts';
 import { MassLosses } from './mass-losses.ts';
 import type { ServicePlan, Unwanted } from '../plan/plan.ts';
@@ -19,7 +19,7 @@ import type { RefusedEndpoints } from './refused-endpoints.ts';
 const settleMs = 2_000;
 
 /** A copy that is missing at its origin, with its service. */
-export interface Doubt {
+export interface MissingCopy {
   readonly keyText: string;
   readonly unwanted: Unwanted;
 }
@@ -32,15 +32,15 @@ interface Counts {
 }
 
 export interface AbsenceGuardOptions {
-  readonly known: Known;
+  readonly state: SyncState;
   readonly held: HeldRemovals;
   readonly refused: RefusedEndpoints;
   readonly clock: Clock;
   /** Whether a write of this copy is already queued. */
-  readonly isOrdered: (doubt: Doubt) => boolean;
-  readonly remove: (doubt: Doubt) => void;
+  readonly isQueued: (missingCopy: MissingCopy) => boolean;
+  readonly remove: (missingCopy: MissingCopy) => void;
   /** Called when all missing copies have to be judged again. */
-  readonly again: () => void;
+  readonly recheck: () => void;
 }
 
 export class AbsenceGuard {
@@ -73,9 +73,9 @@ export class AbsenceGuard {
       return count;
     };
     const counted = new Set(before?.unwanted.map(({ copy }) => copy.instance.instanceId));
-    for (const { copy, ground } of unwanted) {
+    for (const { copy, cause } of unwanted) {
       const isNew = !counted.has(copy.instance.instanceId);
-      if (isNew && ground.kind === 'tombstone') of(copy.stamp.originCluster).departed += 1;
+      if (isNew && cause.kind === 'tombstone') of(copy.stamp.originCluster).departed += 1;
     }
     for (const { contribution } of desired.instances) of(contribution.peer.cluster).named += 1;
     for (const { contribution } of desired.leftOut) of(contribution.peer.cluster).named += 1;
@@ -88,45 +88,47 @@ export class AbsenceGuard {
   }
 
   /** Judges all missing copies. `doubts` includes those that wait for a person or were already decided. */
-  judge(doubts: Iterable<Doubt>): void {
-    const { known, held, isOrdered } = this.#options;
+  judge(missingCopies: Iterable<MissingCopy>): void {
+    const { state, held, isQueued } = this.#options;
     this.#losses.settle((cluster) => {
-      const peer = known.peers.all.get(cluster);
+      const peer = state.peers.all.get(cluster);
       if (peer?.linkState !== 'connected') return 'unheard';
       return peer.health.state === 'healthy' ? 'sure' : 'unsure';
     });
-    const rounds = new Map<string, Doubt[]>();
+    const byCluster = new Map<string, MissingCopy[]>();
     const present = new Set<string>();
-    for (const doubt of doubts) {
-      const { copy, ground } = doubt.unwanted;
+    for (const missingCopy of missingCopies) {
+      const { copy, cause } = missingCopy.unwanted;
       const cluster = copy.stamp.originCluster;
       const id = copy.instance.instanceId;
       present.add(id);
       const decided = (held.get(id)?.decision ?? 'waiting') !== 'waiting';
-      if (ground.kind !== 'absence' || decided || isOrdered(doubt) || !known.isAnswering) continue;
-      if (known.peers.isPaused(cluster) || !held.isOpen) continue;
-      const round = rounds.get(cluster);
-      if (round === undefined) rounds.set(cluster, [doubt]);
-      else round.push(doubt);
+      if (cause.kind !== 'absence' || decided || isQueued(missingCopy) || !state.isAnswering)
+        continue;
+      if (state.peers.isPaused(cluster) || !held.isOpen) continue;
+      const missingOfCluster = byCluster.get(cluster);
+      if (missingOfCluster === undefined) byCluster.set(cluster, [missingCopy]);
+      else missingOfCluster.push(missingCopy);
     }
     for (const cluster of this.#massSince.keys()) {
-      if (!rounds.has(cluster)) this.#massSince.delete(cluster);
+      if (!byCluster.has(cluster)) this.#massSince.delete(cluster);
     }
-    for (const [cluster, round] of rounds) this.#judgeRound(cluster, round);
+    for (const [cluster, missingOfCluster] of byCluster)
+      this.#judgeCluster(cluster, missingOfCluster);
     this.#settleHeld(present);
   }
 
-  #judgeRound(cluster: string, round: readonly Doubt[]): void {
-    const { known, refused, clock } = this.#options;
-    const { view, limits } = known;
-    const doubts = round.filter((doubt) => {
-      const endpoint = refused.refusalOf(doubt.unwanted.copy);
+  #judgeCluster(cluster: string, missingOfCluster: readonly MissingCopy[]): void {
+    const { state, refused, clock } = this.#options;
+    const { view, limits } = state;
+    const missingCopies = missingOfCluster.filter((missingCopy) => {
+      const endpoint = refused.refusalOf(missingCopy.unwanted.copy);
       if (endpoint === undefined) return true;
-      const ground = { kind: 'absence', reason: because('absent-refused', { endpoint }) } as const;
-      this.#letGo({ ...doubt, unwanted: { ...doubt.unwanted, ground } });
+      const cause = { kind: 'absence', reason: because('absent-refused', { endpoint }) } as const;
+      this.#allowRemoval({ ...missingCopy, unwanted: { ...missingCopy.unwanted, cause } });
       return false;
     });
-    const absent = doubts.map(({ keyText, unwanted }) => {
+    const absent = missingCopies.map(({ keyText, unwanted }) => {
       return { keyText, copyId: unwanted.copy.instance.instanceId };
     });
     const losses = this.#losses.of(cluster, absent, limits.windowSeconds * 1000);
@@ -135,15 +137,15 @@ export class AbsenceGuard {
       copies: view.copiesOf(cluster) + losses.recent,
       limits,
     });
-    const left = doubts.filter(({ keyText, unwanted }, index) => {
+    const left = missingCopies.filter(({ keyText, unwanted }, index) => {
       const each = absent[index];
       // A copy that a person was asked about keeps waiting even if few are left: a new leader does not know the
       // earlier losses.
       const isAsked = this.#options.held.get(unwanted.copy.instance.instanceId) !== undefined;
       const waits = toWait !== undefined || isAsked;
       if (each === undefined || (waits && !losses.isReplaced(keyText))) return true;
-      this.#losses.letGo(cluster, each);
-      this.#letGo({ keyText, unwanted });
+      this.#losses.noteRemoval(cluster, each);
+      this.#allowRemoval({ keyText, unwanted });
       return false;
     });
     if (toWait === undefined || left.length === 0) {
@@ -159,7 +161,7 @@ export class AbsenceGuard {
     const restMs = sinceMs + settleMs - clock.monotonicMs();
     if (restMs > 0) {
       this.#timer?.cancel();
-      this.#timer = clock.after(restMs, () => this.#options.again());
+      this.#timer = clock.after(restMs, () => this.#options.recheck());
       return;
     }
     for (const { keyText, unwanted } of left) {
@@ -174,27 +176,27 @@ export class AbsenceGuard {
     }
   }
 
-  #letGo(doubt: Doubt): void {
+  #allowRemoval(missingCopy: MissingCopy): void {
     // There is nothing left for a person to decide.
-    this.#options.held.release(doubt.unwanted.copy.instance.instanceId);
-    this.#options.remove(doubt);
+    this.#options.held.release(missingCopy.unwanted.copy.instance.instanceId);
+    this.#options.remove(missingCopy);
   }
 
   /**
    * Releases held removals that no longer need an answer: the origin exports the instance again, or the copy is gone.
    */
   #settleHeld(present: ReadonlySet<string>): void {
-    const { held, known } = this.#options;
-    if (held.size === 0 || !known.isAnswering) return;
-    const there = new Set(known.lost.ids());
-    for (const { copies } of known.view.services()) for (const id of copies.keys()) there.add(id);
+    const { held, state } = this.#options;
+    if (held.size === 0 || !state.isAnswering) return;
+    const there = new Set(state.lost.ids());
+    for (const { copies } of state.view.services()) for (const id of copies.keys()) there.add(id);
     for (const { id, cluster, originServiceId, originInstanceId } of held.list()) {
-      if (present.has(id) || (known.isBehind && held.isKept(id))) continue;
+      if (present.has(id) || (state.isBehind && held.isKept(id))) continue;
       // What we know of a silent peer may be older than the question, which another replica may have asked.
-      const peer = known.peers.all.get(cluster);
+      const peer = state.peers.all.get(cluster);
       const source = peer?.isCurrent === true ? peer.service(originServiceId) : undefined;
       const named = source?.instances.get(originInstanceId)?.unproven === false;
-      if (named || (!there.has(id) && !known.isBehind)) held.release(id);
+      if (named || (!there.has(id) && !state.isBehind)) held.release(id);
     }
   }
 }

@@ -79,7 +79,7 @@ export class HeldRemovals {
     if (!this.isOpen || this.#list?.all.has(held.id) === true) return;
     this.#list?.put({ ...held, heldSinceMs: this.#clock.nowMs(), decision: 'waiting' });
     this.#services.set(held.id, service);
-    this.#say('held', held, service, held.reason);
+    this.#record('held', held, service, held.reason);
   }
 
   /** Drops a removal that needs no decision any more: the origin names the instance again, or the copy is gone. */
@@ -93,7 +93,8 @@ export class HeldRemovals {
     this.#list?.delete(id);
     const service = this.#services.get(id) ?? '';
     this.#services.delete(id);
-    if (held.decision === 'waiting') this.#say('settled', held, service, because('held-settled'));
+    if (held.decision === 'waiting')
+      this.#record('settled', held, service, because('held-settled'));
   }
 
   /**
@@ -137,7 +138,7 @@ export class HeldRemovals {
     const names = this.#view.namesOf(new Set(taken.map(({ id }) => id)));
     for (const held of taken) {
       const service = names.get(held.id)?.service ?? held.originServiceId;
-      this.#say(decision === 'keep' ? 'kept' : decision, held, service, reason, by);
+      this.#record(decision === 'keep' ? 'kept' : decision, held, service, reason, by);
     }
     return taken;
   }
@@ -165,7 +166,7 @@ export class HeldRemovals {
   }
 
   /** Records a decision, with the local name of the service like all other entries. */
-  #say(
+  #record(
     action: string,
     { cluster, id }: Pick<HeldRemoval, 'cluster' | 'id'>,
     service: string,

@@ -36,7 +36,7 @@ it('sees no loss in a restart, a deployment of another version, or a restart loo
     const found = losses.of('b', gone, windowMs);
     expect(found.total).toBe(0);
     expect(found.isReplaced(first)).toBe(true);
-    for (const each of gone) losses.letGo('b', each);
+    for (const each of gone) losses.noteRemoval('b', each);
     clock.advance(4_000);
   }
 });
@@ -121,7 +121,7 @@ it('adds up gradual losses', () => {
     named([first, left]);
     const [gone] = absent(first, 1, left);
     expect(losses.of('b', [gone!], windowMs).total).toBe(10 - left);
-    losses.letGo('b', gone!);
+    losses.noteRemoval('b', gone!);
     clock.advance(1_000);
   }
 });

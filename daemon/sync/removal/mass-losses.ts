@@ -33,7 +33,7 @@ interface Level {
  * replacements first, notices seconds later that it is not sure about what they replace, and may be sure again a moment
  * before its removals arrive.
  */
-const aroundDoubtMs = 15_000;
+const uncertaintyMarginMs = 15_000;
 /**
  * A deployment starts new instances before the old ones leave. If those are seen leaving within this time, the higher
  * number was only a surge, and nothing is measured against it.
@@ -41,7 +41,7 @@ const aroundDoubtMs = 15_000;
 const surgeMs = 60_000;
 
 /** A copy that is missing at its origin. */
-export interface Absentee {
+export interface MissingCopyRef {
   readonly copyId: string;
   readonly keyText: string;
 }
@@ -64,7 +64,7 @@ export class MassLosses {
   readonly #countFromMs = new Map<string, number>();
   readonly #unheard = new Set<string>();
   /** By cluster and copy id: removals without a tombstone. */
-  readonly #letGo = new Map<
+  readonly #removed = new Map<
     string,
     Map<string, { readonly atMs: number; readonly name: string }>
   >();
@@ -137,10 +137,10 @@ export class MassLosses {
       const fromMs = this.#countFromMs.get(cluster);
       if (certainty === 'sure') {
         if (fromMs === undefined) this.#countFromMs.set(cluster, atMs);
-        if (fromMs === Infinity) this.#countFromMs.set(cluster, atMs + aroundDoubtMs);
+        if (fromMs === Infinity) this.#countFromMs.set(cluster, atMs + uncertaintyMarginMs);
       } else if (fromMs !== undefined && fromMs < Infinity) {
         this.#countFromMs.set(cluster, Infinity);
-        for (const level of levels.values()) this.#takeBack(level, atMs - aroundDoubtMs);
+        for (const level of levels.values()) this.#takeBack(level, atMs - uncertaintyMarginMs);
       }
     }
     for (const level of this.#changed) {
@@ -177,15 +177,15 @@ export class MassLosses {
   }
 
   /** Notes the removal of a copy without a tombstone. */
-  letGo(cluster: string, { copyId, keyText }: Absentee): void {
-    const gone = entryOf(this.#letGo, cluster, () => new Map<string, never>());
+  noteRemoval(cluster: string, { copyId, keyText }: MissingCopyRef): void {
+    const gone = entryOf(this.#removed, cluster, () => new Map<string, never>());
     gone.set(copyId, { atMs: this.#clock.monotonicMs(), name: withoutVersion(keyText) });
   }
 
   /** Returns the losses of a cluster: what is missing now, together with what was removed within the window. */
-  of(cluster: string, absent: readonly Absentee[], windowMs: number): Losses {
+  of(cluster: string, absent: readonly MissingCopyRef[], windowMs: number): Losses {
     const nowMs = this.#clock.monotonicMs();
-    const gone = this.#letGo.get(cluster) ?? new Map<string, never>();
+    const gone = this.#removed.get(cluster) ?? new Map<string, never>();
     for (const [copyId, { atMs }] of gone) if (atMs < nowMs - windowMs) gone.delete(copyId);
     const before = this.#missing.get(cluster);
     const since = new Map(absent.map(({ copyId }) => [copyId, before?.get(copyId) ?? nowMs]));

@@ -12,12 +12,15 @@ import { isIPv6 } from 'node:net';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import type { LocalCopy, LocalView } from '../local/local-view.ts';
-import { placeOf, type Place } from '../rules/address-scope.ts';
+import { probeTargetOf, type ProbeTarget } from '../rules/address-scope.ts';
 
 export type Answer = 'open' | 'refused' | 'silent';
 
 /** Opens a connection, and closes it at once. */
-export type Knock = (address: { readonly host: string; readonly port: number }) => Promise<Answer>;
+export type Connect = (address: {
+  readonly host: string;
+  readonly port: number;
+}) => Promise<Answer>;
 
 /** Copies tried at a time. A higher value confirms a large loss sooner, and looks more like a scan. */
 const atMost = 64;
@@ -31,9 +34,9 @@ const neighboursTried = 3;
 export class RefusedEndpoints {
   readonly #view: Pick<LocalView, 'keysWithCopiesOf' | 'byKey'>;
   readonly #clock: Clock;
-  readonly #knock: Knock | undefined;
+  readonly #knock: Connect | undefined;
   readonly #again: () => void;
-  readonly #placeOf: (cluster: string, endpoint: string) => Place | undefined;
+  readonly #probeTargetOf: (cluster: string, endpoint: string) => ProbeTarget | undefined;
   /** By copy id: an endpoint that refused, and when. */
   readonly #refused = new Map<string, { readonly endpoint: string; readonly atMs: number }>();
   /** By copy id: when it was last tried. */
@@ -49,11 +52,12 @@ export class RefusedEndpoints {
   constructor(
     view: Pick<LocalView, 'keysWithCopiesOf' | 'byKey'>,
     clock: Clock,
-    knock: Knock | undefined,
+    knock: Connect | undefined,
     again: () => void,
-    place: (cluster: string, endpoint: string) => Place | undefined = (_, each) => placeOf(each),
+    place: (cluster: string, endpoint: string) => ProbeTarget | undefined = (_, each) =>
+      probeTargetOf(each),
   ) {
-    this.#placeOf = place;
+    this.#probeTargetOf = place;
     this.#view = view;
     this.#clock = clock;
     this.#knock = knock;
@@ -95,11 +99,13 @@ export class RefusedEndpoints {
   /** Notes the copy if all of its endpoints refuse while a neighbour of each answers. */
   async #look(
     copy: LocalCopy,
-    neighbours: ReadonlyMap<string, readonly Place[]>,
-    knock: Knock,
+    neighbours: ReadonlyMap<string, readonly ProbeTarget[]>,
+    knock: Connect,
   ): Promise<boolean> {
     const { originCluster } = copy.stamp;
-    const places = endpointKeys(copy.instance).map((each) => this.#placeOf(originCluster, each));
+    const places = endpointKeys(copy.instance).map((each) =>
+      this.#probeTargetOf(originCluster, each),
+    );
     const [first] = places;
     if (first === undefined) return false;
     for (const place of places) {
@@ -119,13 +125,13 @@ export class RefusedEndpoints {
   #neighbours(
     cluster: string,
     missing: ReadonlySet<string>,
-  ): ReadonlyMap<string, readonly Place[]> {
-    const near = new Map<string, Place[]>();
+  ): ReadonlyMap<string, readonly ProbeTarget[]> {
+    const near = new Map<string, ProbeTarget[]>();
     for (const keyText of this.#view.keysWithCopiesOf(cluster)) {
       for (const copy of this.#view.byKey(keyText)?.copies.values() ?? []) {
         if (copy.stamp.originCluster !== cluster || missing.has(idOf(copy))) continue;
         const places = endpointKeys(copy.instance).flatMap(
-          (each) => this.#placeOf(cluster, each) ?? [],
+          (each) => this.#probeTargetOf(cluster, each) ?? [],
         );
         for (const place of places) {
           for (const key of nearOf(place)) {
@@ -139,7 +145,7 @@ export class RefusedEndpoints {
   }
 }
 
-async function doesOneAnswer(places: readonly Place[], knock: Knock): Promise<boolean> {
+async function doesOneAnswer(places: readonly ProbeTarget[], knock: Connect): Promise<boolean> {
   for (const place of places.slice(0, neighboursTried)) {
     if ((await knock(place)) === 'open') return true;
   }
@@ -147,7 +153,7 @@ async function doesOneAnswer(places: readonly Place[], knock: Knock): Promise<bo
 }
 
 /** Tries each address once, because many copies have the same neighbour, and it could not take all connections. */
-function onceEach(knock: Knock): Knock {
+function onceEach(knock: Connect): Connect {
   const answers = new Map<string, Promise<Answer>>();
   return ({ host, port }) => {
     const key = `${host} ${port}`;
@@ -158,7 +164,7 @@ function onceEach(knock: Knock): Knock {
 }
 
 /** Returns what a place shares with its neighbours: the host, or the subnet and the port. */
-function nearOf({ host, port }: Place): readonly string[] {
+function nearOf({ host, port }: ProbeTarget): readonly string[] {
   const subnet = isIPv6(host)
     ? host.toLowerCase().split(':').slice(0, 4).join(':')
     : host.slice(0, host.lastIndexOf('.'));

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { readNetwork } from '../../model/network.ts';
-import { mayTry, nowhere, placeOf } from './address-scope.ts';
+import { mayTry, hostLocalReason, probeTargetOf } from './address-scope.ts';
 
 describe('the guard in front of every connection', () => {
   it('never tries an address of this machine, its link, or a cloud’s metadata service', () => {
@@ -10,10 +10,13 @@ describe('the guard in front of every connection', () => {
       ...['127.0.0.1', '0.0.0.0', '169.254.169.254', '100.100.100.200', '224.0.0.1', 'localhost'],
       ...['[::1]', '[::]', '[fe80::1]', '[::ffff:127.0.0.1]', '[fd00:ec2::254]', 'pay.example.com'],
     ]) {
-      expect(placeOf(`rest://${host}:80`), host).toBeUndefined();
+      expect(probeTargetOf(`rest://${host}:80`), host).toBeUndefined();
     }
-    expect(placeOf('rest://10.0.0.5:8080')).toMatchObject({ host: '10.0.0.5', port: 8080 });
-    expect(placeOf('rest://[2001:db8::5]:80/x')).toMatchObject({ host: '2001:db8::5', port: 80 });
+    expect(probeTargetOf('rest://10.0.0.5:8080')).toMatchObject({ host: '10.0.0.5', port: 8080 });
+    expect(probeTargetOf('rest://[2001:db8::5]:80/x')).toMatchObject({
+      host: '2001:db8::5',
+      port: 80,
+    });
   });
 
   it('allows only addresses near the syncers of a site, unless a person allows more', () => {
@@ -41,11 +44,11 @@ describe('the guard in front of every connection', () => {
 
 it('recognises addresses that nobody elsewhere can reach', () => {
   for (const host of ['127.0.0.1', '0.0.0.0', 'localhost', '[::1]', '[::]', '[fe80::1%eth0]']) {
-    expect(nowhere([`rest://${host}:80`]), host).toBeDefined();
+    expect(hostLocalReason([`rest://${host}:80`]), host).toBeDefined();
   }
-  expect(nowhere(['rest://10.0.0.5:80'])).toBeUndefined();
-  expect(nowhere(['rest://127.0.0.1:80', 'rest://pay.example.com:80'])).toBeUndefined();
-  expect(nowhere([])).toBeUndefined();
+  expect(hostLocalReason(['rest://10.0.0.5:80'])).toBeUndefined();
+  expect(hostLocalReason(['rest://127.0.0.1:80', 'rest://pay.example.com:80'])).toBeUndefined();
+  expect(hostLocalReason([])).toBeUndefined();
 });
 
 it('reads networks, and rejects what only looks like one', () => {

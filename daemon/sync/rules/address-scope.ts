@@ -7,7 +7,7 @@ import { because, type Reason } from '../../model/reason.ts';
 import { readAddress } from '../../support/address.ts';
 
 /** Loopback, unspecified and link-local addresses, which mean a different machine, or none, everywhere. */
-const isNowhere = inNetworks([
+const isHostLocal = inNetworks([
   '0.0.0.0/8',
   '127.0.0.0/8',
   '169.254.0.0/16',
@@ -51,7 +51,7 @@ const ownNetworks = [
   'fc00::/7',
 ].map((network) => inNetworks([network]));
 
-export interface Place {
+export interface ProbeTarget {
   readonly host: string;
   readonly port: number;
   readonly text: string;
@@ -67,7 +67,7 @@ export function hostOf(endpoint: string): string {
  * Returns the address of an endpoint, or `undefined` if it may not be tried. Host names may mean another machine
  * here.
  */
-export function placeOf(endpoint: string): Place | undefined {
+export function probeTargetOf(endpoint: string): ProbeTarget | undefined {
   const host = hostOf(endpoint);
   const port = Number(readAddress(endpoint).port);
   if (isIP(host) === 0 || host.includes('%') || port < 1 || port > 65_535) return undefined;
@@ -77,7 +77,7 @@ export function placeOf(endpoint: string): Place | undefined {
 /** Whether this host means a different machine, or none, everywhere. */
 export function isNobodysHost(host: string): boolean {
   const [bare = ''] = host.toLowerCase().split('%', 1);
-  if (isIP(bare) !== 0) return isNowhere(bare);
+  if (isIP(bare) !== 0) return isHostLocal(bare);
   return /^(?:.+\.)?localhost(?:\.localdomain)?\.?$/.test(bare);
 }
 
@@ -106,7 +106,7 @@ function areNear(host: string, syncer: string): boolean {
 }
 
 /** Returns why none of these endpoints can be reached from elsewhere, if that is clear without trying. */
-export function nowhere(endpoints: readonly string[]): Reason | undefined {
+export function hostLocalReason(endpoints: readonly string[]): Reason | undefined {
   const hosts = endpoints.map(hostOf);
   const [host] = hosts;
   if (host === undefined || !hosts.every(isNobodysHost)) return undefined;

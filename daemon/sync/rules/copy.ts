@@ -101,10 +101,14 @@ export function copyHash(copy: Instance): number {
     if (key !== stampKeys.epoch) pairs.push(key, properties[key] ?? '');
   }
   const health = check && [check.mode, check.port, check.interval, check.times, check.url];
-  const place = copy.dataCenterInfo;
-  const placeParts = place && [place.name, place.region, place.availableZone];
+  const dataCenter = copy.dataCenterInfo;
+  const dataCenterFields = dataCenter && [
+    dataCenter.name,
+    dataCenter.region,
+    dataCenter.availableZone,
+  ];
   return hash52(
-    JSON.stringify([instanceId, endpoints, hostName, status, pairs, health, placeParts]),
+    JSON.stringify([instanceId, endpoints, hostName, status, pairs, health, dataCenterFields]),
   );
 }
 
@@ -136,8 +140,8 @@ function hasSameValues(left: object | undefined, right: object | undefined): boo
  * is fixed when it is created.
  */
 export function serviceContentHash(service: Service): number {
-  const known = serviceHashes.get(service);
-  if (known !== undefined) return known;
+  const cached = serviceHashes.get(service);
+  if (cached !== undefined) return cached;
   const computed = hashService(service);
   serviceHashes.set(service, computed);
   return computed;

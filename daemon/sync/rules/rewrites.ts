@@ -28,18 +28,18 @@ export function rewriteEndpoints(
 }
 
 /** A cache: rules are immutable, and needed for every instance. */
-const known = new WeakMap<EndpointRewrite, Rewrite>();
+const cached = new WeakMap<EndpointRewrite, Rewrite>();
 
 function compiled(rewrite: EndpointRewrite): Rewrite {
-  let found = known.get(rewrite);
-  if (found === undefined) known.set(rewrite, (found = compile(rewrite)));
+  let found = cached.get(rewrite);
+  if (found === undefined) cached.set(rewrite, (found = compile(rewrite)));
   return found;
 }
 
 function compile({ from, to, ports = {} }: EndpointRewrite): Rewrite {
-  const withPort = (text: string, usual = ''): string => {
+  const withPort = (text: string, defaultPort = ''): string => {
     const { host, port: named, authority, rest } = readAddress(text);
-    const port = named === '' ? usual : named;
+    const port = named === '' ? defaultPort : named;
     const mapped = Object.hasOwn(ports, port) ? String(ports[port]) : port;
     const bare = isIPv6(host) ? bracketed(host) : named === '' ? authority : host;
     return `${bare}${mapped === '' ? '' : `:${mapped}`}${rest}`;
@@ -47,7 +47,7 @@ function compile({ from, to, ports = {} }: EndpointRewrite): Rewrite {
   if (isNetworkText(from)) {
     const isIn = inNetworks([from]);
     return ({ host, port, rest }) =>
-      isIn(host) ? withPort(placeIn(to, host), port) + rest : undefined;
+      isIn(host) ? withPort(translateHost(to, host), port) + rest : undefined;
   }
   if (from.includes('*')) {
     const fit = compilePattern(from);
@@ -61,20 +61,20 @@ function compile({ from, to, ports = {} }: EndpointRewrite): Rewrite {
   }
   const hasPorts = Object.keys(ports).length > 0;
   return ({ authority, rest }) => {
-    const whole = authority + rest;
-    if (!whole.startsWith(from)) return undefined;
-    const rewritten = to + whole.slice(from.length);
+    const full = authority + rest;
+    if (!full.startsWith(from)) return undefined;
+    const rewritten = to + full.slice(from.length);
     return hasPorts ? withPort(rewritten) : rewritten;
   };
 }
 
 /** Returns the new host: `to` itself or, if `to` is a network, the same machine in that network (1:1 NAT). */
-function placeIn(to: string, host: string): string {
+function translateHost(to: string, host: string): string {
   const network = isNetworkText(to) ? readNetwork(to) : undefined;
   if (network?.family !== 'ipv4') return to;
   const size = 2 ** (32 - network.prefix);
-  const place = Math.floor(numberOf(network.net) / size) * size + (numberOf(host) % size);
-  return [24, 16, 8, 0].map((shift) => Math.floor(place / 2 ** shift) % 256).join('.');
+  const address = Math.floor(numberOf(network.net) / size) * size + (numberOf(host) % size);
+  return [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
 }
 
 function numberOf(address: string): number {

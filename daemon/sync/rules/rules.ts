@@ -61,7 +61,7 @@ export interface CompiledRules {
   /** All absence policies that may apply to copies. */
   readonly policies: readonly AbsencePolicy[];
   /** Whether some copies exist only while too few native instances are up. */
-  readonly haveReserves: boolean;
+  readonly hasFallbacks: boolean;
   /** Whether other export rules may apply to a service after its tags or properties have changed. */
   readonly readServices: boolean;
 }
@@ -95,7 +95,7 @@ export function compileRules(rules: Rules): CompiledRules {
       ),
     ],
     policies: [rules.absence, ...importing.map(({ verdict }) => verdict.absence)],
-    haveReserves: rules.import.some(({ reserve }) => reserve !== undefined),
+    hasFallbacks: rules.import.some(({ reserve }) => reserve !== undefined),
     readServices: rules.export.some(({ match }) => (match.tag ?? match.property) !== undefined),
   };
 }
@@ -128,11 +128,11 @@ function verdicts(rules: readonly CompiledRule[], otherwise: RuleVerdict) {
   return (service: Tagged, cluster: string): RuleVerdict => {
     const choosing: CompiledRule[] = [];
     /** Positions instead of names, because two rules may have the same name. */
-    const places: number[] = [];
+    const positions: number[] = [];
     let verdict = otherwise;
-    for (const [place, rule] of rules.entries()) {
+    for (const [position, rule] of rules.entries()) {
       if (!rule.matches(service, cluster)) continue;
-      places.push(place);
+      positions.push(position);
       if (rule.fits === undefined) {
         ({ verdict } = rule);
         break;
@@ -140,7 +140,7 @@ function verdicts(rules: readonly CompiledRule[], otherwise: RuleVerdict) {
       choosing.push(rule);
     }
     if (choosing.length === 0) return verdict;
-    const key = places.join();
+    const key = positions.join();
     let found = combined.get(key);
     if (found === undefined) combined.set(key, (found = combine(choosing, verdict)));
     return found;
@@ -213,8 +213,8 @@ function compileRename(rule: Rule): ServiceNamer | undefined {
   const templates = templatesOf(rule);
   return (service, cluster) => {
     const read = ({ field, star }: NamePlace): string => {
-      const whole = field === 'cluster' ? cluster : service[partOf[field]];
-      return star === 0 ? whole : (compilePattern(match[field] ?? '')(whole)?.[star - 1] ?? '');
+      const value = field === 'cluster' ? cluster : service[partOf[field]];
+      return star === 0 ? value : (compilePattern(match[field] ?? '')(value)?.[star - 1] ?? '');
     };
     const named: Partial<Record<keyof ServiceKey, string>> = {};
     for (const { name, template } of templates) {

@@ -1,7 +1,7 @@
 // Says when the registry cannot keep up with the changes. Both the site itself and the origins of the changes show that.
 
 import type { ImportReport } from '../../model/import-report.ts';
-import type { Known } from '../plan/state.ts';
+import type { SyncState } from '../plan/state.ts';
 import type { WriteQueue } from '../apply/write-queue.ts';
 
 /** Writes are a backlog when the oldest has waited for this long. A higher value hides stale copies for longer. */
@@ -9,10 +9,10 @@ const backlogAfterMs = 10_000;
 
 /** Returns the backlog of one cluster's changes, or of all. A registry that does not answer has its own condition. */
 export function backlogOf(
-  { known, queue }: { readonly known: Known; readonly queue: WriteQueue },
+  { state, queue }: { readonly state: SyncState; readonly queue: WriteQueue },
   cluster?: string,
 ): Pick<ImportReport, 'backlogWrites' | 'backlogMs'> {
-  if (!known.isAnswering || queue.waiting + queue.inFlight === 0) return {};
+  if (!state.isAnswering || queue.waiting + queue.inFlight === 0) return {};
   const { count, ageMs } = queue.due(cluster);
   return ageMs < backlogAfterMs ? {} : { backlogWrites: count, backlogMs: ageMs };
 }

@@ -21,8 +21,8 @@ export function* listDifferences(
 }
 
 function* differencesIn(sources: RowSources, { plan, since }: PlanSummary): Iterable<Difference> {
-  const { clock, known } = sources;
-  const { view, peers } = known;
+  const { clock, state } = sources;
+  const { view, peers } = state;
   const differs = (kind: DifferenceKind, row: InstanceRow, id: string): Difference => {
     const sinceMs = since.get(id);
     return {
@@ -96,7 +96,7 @@ function kindOf({ code }: LeftOut): DifferenceKind | undefined {
 }
 
 /** Whether the origin is connected and healthy, and no longer exports the instance. */
-function isDead({ copy, ground }: Unwanted, { all: peers }: PeerRegistry): boolean {
-  if (ground.kind === 'absence') return true;
-  return ground.kind === 'unproven' && peers.get(copy.stamp.originCluster)?.provesAbsence === true;
+function isDead({ copy, cause }: Unwanted, { all: peers }: PeerRegistry): boolean {
+  if (cause.kind === 'absence') return true;
+  return cause.kind === 'unproven' && peers.get(copy.stamp.originCluster)?.provesAbsence === true;
 }

@@ -47,14 +47,14 @@ export async function explain(sources: ExplainSources, subject: string): Promise
     const history = await historyOf(sources.audit, { instance: first.instance.instanceId });
     return { subject, found: 'instance', verdict, steps, history };
   }
-  const refused = [...sources.known.peers.all.values()].flatMap((peer) =>
+  const refused = [...sources.state.peers.all.values()].flatMap((peer) =>
     [...peer.refused]
       .filter(([key]) => key.endsWith(`/${subject}`))
       .map(([key, detail]) =>
         step('refused', because('record-refused', { record: key, cluster: peer.cluster, detail })),
       ),
   );
-  const services = [...sources.known.view.services()].filter((local) =>
+  const services = [...sources.state.view.services()].filter((local) =>
     namesService(local, subject),
   );
   const contributions = contributionsTo(sources, subject);
@@ -86,8 +86,8 @@ function nativeSteps(sources: ExplainSources, row: InstanceRow): ExplainStep[] {
   const { key, instance } = row;
   const steps = [step('native', because('native', { service: serviceTitle(key) }))];
   const record = sources.log.record(instanceRecordKey(instance));
-  const service = sources.known.view.byId(instance.serviceId)?.service;
-  const onService = sources.known.rules.exportVerdict(service ?? key);
+  const service = sources.state.view.byId(instance.serviceId)?.service;
+  const onService = sources.state.rules.exportVerdict(service ?? key);
   const { included, ruleName } = choiceFor(onService, instance, service ?? key);
   const verdict = { ...onService, included, ruleName };
   if (service !== undefined) steps.push(...exportRuleSteps(service, verdict));
@@ -100,7 +100,7 @@ function nativeSteps(sources: ExplainSources, row: InstanceRow): ExplainStep[] {
 
 function foreignSteps(sources: ExplainSources, row: InstanceRow): ExplainStep[] {
   const { originCluster, originServiceId, originInstanceId } = row;
-  const peer = sources.known.peers.all.get(originCluster);
+  const peer = sources.state.peers.all.get(originCluster);
   const source = peer?.service(originServiceId);
   const record = source?.instances.get(originInstanceId);
   const steps: ExplainStep[] = [];
@@ -123,7 +123,7 @@ function foreignSteps(sources: ExplainSources, row: InstanceRow): ExplainStep[] 
     );
   }
   const contribution =
-    source === undefined ? undefined : sources.known.desired.contributionOf(source);
+    source === undefined ? undefined : sources.state.desired.contributionOf(source);
   if (contribution !== undefined) steps.push(contributionStep(contribution));
   const losses =
     contribution === undefined || record === undefined || row.state === 'left-out'
@@ -154,7 +154,7 @@ function localServiceSteps(sources: ExplainSources, local: LocalService): Explai
     step('instances', because('instances-here', { natives: natives.size, copies: copies.size })),
   ];
   const record = sources.log.record(serviceRecordKey(service));
-  const verdict = sources.known.rules.exportVerdict(service);
+  const verdict = sources.state.rules.exportVerdict(service);
   steps.push(...exportRuleSteps(service, verdict));
   if (verdict.included && record !== undefined) {
     steps.push(step('exported', exportText(sources.log, record.revision), record.originTimeMs));
@@ -196,7 +196,7 @@ function contributionStep(contribution: Contribution): ExplainStep {
 
 /** What the registry refused of a peer's service, and why. */
 function refusalSteps(
-  { plans, known }: ExplainSources,
+  { plans, state }: ExplainSources,
   { keyText, peer, source }: Contribution,
 ): readonly ExplainStep[] {
   const { serviceId } = source;
@@ -204,7 +204,7 @@ function refusalSteps(
     copyJobKey(keyText, copyInstanceId({ cluster: peer.cluster, serviceId, instanceId })),
   );
   // If the service is here, its own steps include this.
-  const jobs = known.view.byKey(keyText) === undefined ? [keyText, ...copies] : copies;
+  const jobs = state.view.byKey(keyText) === undefined ? [keyText, ...copies] : copies;
   return jobs.flatMap((job) => {
     const reason = plans.refusal(job);
     return reason === undefined ? [] : [step('failed', reason)];
@@ -213,14 +213,14 @@ function refusalSteps(
 
 /** What the copy lacks because this kind of registry has no field for it. We write nothing to a native service. */
 function lossSteps(
-  { driver, known }: ExplainSources,
+  { driver, state }: ExplainSources,
   contribution: Contribution,
   source: PeerInstance,
 ): readonly ExplainStep[] {
   const { service, keyText, peer } = contribution;
   const blank = { quarantined: false, epoch: 0, localServiceId: '' };
   const losses = driver.losses(copyOf(contribution, originalOf(source), blank), service);
-  const local = known.view.byKey(keyText);
+  const local = state.view.byKey(keyText);
   const ours = local === undefined || local.madeBy !== undefined;
   return losses
     .filter(({ of }) => of === 'instance' || ours)
@@ -232,8 +232,8 @@ function lossSteps(
 
 function contributionsTo(sources: ExplainSources, subject: string): readonly Contribution[] {
   const found: Contribution[] = [];
-  for (const keyText of sources.known.desired.keys()) {
-    for (const contribution of sources.known.desired.contributions(keyText)) {
+  for (const keyText of sources.state.desired.keys()) {
+    for (const contribution of sources.state.desired.contributions(keyText)) {
       const { service, source } = contribution;
       const names = [service.name, source.record?.service.name, source.serviceId, keyText];
       if (names.includes(subject)) found.push(contribution);

@@ -60,7 +60,7 @@ export function* planView(options: PlanViewOptions): Steps<PlanView> {
     }
     for (const unwanted of plan.unwanted) {
       const held = options.isHeld(unwanted);
-      if (unwanted.ground.kind === 'unproven' && !held) continue;
+      if (unwanted.cause.kind === 'unproven' && !held) continue;
       removed.push(removalItem(unwanted, local, held));
     }
     if (plan.remove) {
@@ -78,10 +78,10 @@ export function* planView(options: PlanViewOptions): Steps<PlanView> {
 /** Returns why something is added, with the rule if one renamed it. */
 function missing(
   contribution: Contribution,
-  usual: 'service-missing' | 'instance-missing',
+  defaultCode: 'service-missing' | 'instance-missing',
 ): Reason {
   const name = formerName(contribution);
-  if (name === undefined) return because(usual);
+  if (name === undefined) return because(defaultCode);
   return because('named-by-rule', { name, rule: contribution.verdict.ruleName });
 }
 
@@ -118,14 +118,14 @@ function instanceItem(
   };
 }
 
-function removalItem({ copy, ground }: Unwanted, local: LocalService, held: boolean): PlanItem {
+function removalItem({ copy, cause }: Unwanted, local: LocalService, held: boolean): PlanItem {
   return {
     action: 'remove',
     cluster: copy.stamp.originCluster,
     service: keyOf(local.service),
     originInstanceId: copy.stamp.originInstance,
     instanceId: copy.instance.instanceId,
-    reason: ground.reason,
+    reason: cause.reason,
     held,
     changes: [],
   };

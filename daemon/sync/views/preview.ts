@@ -5,31 +5,31 @@ import type { Steps } from '../../support/steps.ts';
 import type { DesiredState } from '../plan/desired.ts';
 import type { PlanView } from '../types.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
-import type { Known } from '../plan/state.ts';
+import type { SyncState } from '../plan/state.ts';
 import { planOf, type ServicePlan } from '../plan/plan.ts';
 import { planView } from './plan-view.ts';
 import { idleRules, offersUnder, withdrawn } from './rule-effects.ts';
 import { compileRules, type CompiledRules } from '../rules/rules.ts';
 import type { WriterEpoch } from '../local/writer-epoch.ts';
 
-interface PreviewParts {
-  readonly known: Known;
+interface PreviewDependencies {
+  readonly state: SyncState;
   readonly held: HeldRemovals;
   readonly epoch: WriterEpoch;
 }
 
 /** Takes one step per service. The state may change between steps, so each service is shown as it is at its step. */
 export function* previewPlan(
-  { known, held, epoch }: PreviewParts,
+  { state, held, epoch }: PreviewDependencies,
   rules: Rules | undefined,
 ): Steps<PlanView> {
-  const { view, peers } = known;
+  const { view, peers } = state;
   const other = rules === undefined ? undefined : compileRules(rules);
-  const desired = other === undefined ? known.desired : yield* desiredUnder(known, other);
+  const desired = other === undefined ? state.desired : yield* desiredUnder(state, other);
   const services = [...view.services()];
   const keys = new Set([...desired.keys(), ...services.map(({ keyText }) => keyText)]);
   const plans = function* (): Iterable<ServicePlan> {
-    for (const keyText of keys) yield planOf(known, keyText, desired);
+    for (const keyText of keys) yield planOf(state, keyText, desired);
   };
   const plan = yield* planView({
     plans: plans(),
@@ -43,14 +43,14 @@ export function* previewPlan(
   return {
     ...plan,
     idleRules: yield* idleRules(desired.rules.source, services, peers.all),
-    withdrawn: other === undefined ? [] : yield* withdrawn(known.rules, other, services, losers),
+    withdrawn: other === undefined ? [] : yield* withdrawn(state.rules, other, services, losers),
     offers: yield* offersUnder(desired.rules, services, clusters),
   };
 }
 
-function* desiredUnder(known: Known, rules: CompiledRules): Steps<DesiredState> {
-  const desired = known.emptyDesired(rules);
-  for (const peer of known.peers.all.values()) {
+function* desiredUnder(state: SyncState, rules: CompiledRules): Steps<DesiredState> {
+  const desired = state.emptyDesired(rules);
+  for (const peer of state.peers.all.values()) {
     for (const service of peer.services()) {
       desired.refresh(peer, service);
       yield;

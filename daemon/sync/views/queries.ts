@@ -8,14 +8,14 @@ import type { Clock } from '../../support/clock.ts';
 import { finish } from '../../support/steps.ts';
 import { backlogOf } from './backlog.ts';
 import { closingServices } from './retire.ts';
-import type { Contests } from '../apply/tamper-detector.ts';
+import type { TamperDetector } from '../apply/tamper-detector.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
 import { listDifferences } from './differences.ts';
-import type { Questions } from '../types.ts';
+import type { Queries } from '../types.ts';
 import { explain } from './explain.ts';
 import type { ExportLog } from '../export/export-log.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
-import type { Known } from '../plan/state.ts';
+import type { SyncState } from '../plan/state.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import { lookupExport, lookupOffered } from '../export/lookup.ts';
 import type { Objectives } from '../measure/objectives.ts';
@@ -23,7 +23,7 @@ import type { PeerState } from '../peers/peer-state.ts';
 import { differenceFigures } from '../plan/plan-counts.ts';
 import type { Plans } from '../plan/dirty-set.ts';
 import { previewPlan } from './preview.ts';
-import type { Reach } from '../measure/reachability.ts';
+import type { Reachability } from '../measure/reachability.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import { RowSearch } from './row-search.ts';
 import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
@@ -32,8 +32,8 @@ import type { WriteQueue } from '../apply/write-queue.ts';
 import type { SyncRole, WriterEpoch } from '../local/writer-epoch.ts';
 
 /** The parts of the engine that the answers need. */
-export interface QuestionedParts {
-  readonly known: Known;
+export interface QueryDependencies {
+  readonly state: SyncState;
   readonly plans: Plans;
   readonly driver: Pick<RegistryDriver, 'facts' | 'losses'>;
   readonly store: Pick<Store, 'audit' | 'trouble'>;
@@ -45,76 +45,76 @@ export interface QuestionedParts {
   readonly held: HeldRemovals;
   readonly readBack: ReadBack;
   readonly objectives: Objectives;
-  readonly contests: Contests;
+  readonly tamperDetector: TamperDetector;
   readonly decisions: DecisionLog;
   readonly epoch: WriterEpoch;
-  readonly reach: Reach;
+  readonly reachability: Reachability;
 }
 
-export function createQuestions(parts: QuestionedParts): Questions {
-  const { known, driver, log, held, reach } = parts;
+export function createQueries(deps: QueryDependencies): Queries {
+  const { state, driver, log, held, reachability } = deps;
   const rows: RowSources = {
-    ...parts,
-    search: new RowSearch(parts.clock),
-    outOfReach: (copy) => reach.findingOf(copy),
+    ...deps,
+    search: new RowSearch(deps.clock),
+    whyUnreachable: (copy) => reachability.findingOf(copy),
     nativeSinceMs: (instance) =>
-      log.record(instanceRecordKey(instance))?.originTimeMs ?? known.conditionSinceMs,
+      log.record(instanceRecordKey(instance))?.originTimeMs ?? state.conditionSinceMs,
   };
   return {
     status: () =>
       syncStatus({
-        ...parts,
-        role: parts.role?.role ?? 'leader',
+        ...deps,
+        role: deps.role?.role ?? 'leader',
         facts: driver.facts(),
-        differences: (peer) => figuresOf(parts, peer),
+        differences: (peer) => figuresOf(deps, peer),
       }),
-    services: () => [...serviceRows(known.view)],
-    knownServices: () => knownServices(known),
+    services: () => [...serviceRows(state.view)],
+    knownServices: () => knownServices(state),
     instances: (filter) => instanceRows(rows, filter),
     differences: (cluster) => listDifferences(rows, cluster),
-    explain: (subject) => explain({ ...rows, driver, log, audit: parts.store.audit }, subject),
-    plan: (rules) => finish(previewPlan(parts, rules)),
-    planInSteps: (rules) => previewPlan(parts, rules),
+    explain: (subject) => explain({ ...rows, driver, log, audit: deps.store.audit }, subject),
+    plan: (rules) => finish(previewPlan(deps, rules)),
+    planInSteps: (rules) => previewPlan(deps, rules),
     held() {
       const list = held.list();
-      const names = known.view.namesOf(new Set(list.map(({ id }) => id)));
+      const names = state.view.namesOf(new Set(list.map(({ id }) => id)));
       const gone = { service: '', endpoint: '' };
       return list.map((each) => ({ ...each, ...(names.get(each.id) ?? gone) }));
     },
-    closing: (cluster) => closingServices(known, cluster),
+    closing: (cluster) => closingServices(state, cluster),
     lookup: (service, instance) => lookupExport(log, service, instance),
     lookupOffered: (cluster, ...asked) =>
-      lookupOffered(cluster === known.cluster ? log : known.peers.all.get(cluster), ...asked),
+      lookupOffered(cluster === state.cluster ? log : state.peers.all.get(cluster), ...asked),
     exported: (key) => log.record(key),
   };
 }
 
 /** Returns what we report to a peer about its copies here; `undefined` from a follower, which does not write them. */
-export function importReport(parts: QuestionedParts, peer: PeerState): ImportReport | undefined {
+export function importReport(deps: QueryDependencies, peer: PeerState): ImportReport | undefined {
   const { cluster } = peer;
-  const { view, peers, leads } = parts.known;
+  const { view, peers, leads } = deps.state;
   if (!leads) return undefined;
   return {
     copies: view.copiesOf(cluster),
     paused: peers.isPaused(cluster),
     pausedSinceMs: peers.pauseOf(cluster)?.sinceMs,
     refused: peer.excess !== undefined,
-    ...backlogOf(parts, cluster),
-    lag: parts.readBack.meter(cluster).figures(),
-    ...figuresOf(parts, peer),
+    ...backlogOf(deps, cluster),
+    lag: deps.readBack.meter(cluster).figures(),
+    ...figuresOf(deps, peer),
   };
 }
 
 /** Returns how many instances of a peer look different to consumers here, or cannot be called. */
 function figuresOf(
-  { known, plans, clock, reach }: QuestionedParts,
+  { state, plans, clock, reachability }: QueryDependencies,
   { cluster, provesAbsence }: PeerState,
 ): DifferenceFigures {
   const counts = plans.counts.get(cluster);
-  const isPaused = known.peers.isPaused(cluster);
+  const isPaused = state.peers.isPaused(cluster);
   const nowMs = clock.monotonicMs();
   return {
     ...differenceFigures(counts, { isPaused, provesAbsence, nowMs }),
-    answered: reach.answeredOf(cluster),
+    answered: reachability.answeredOf(cluster),
   };
 }

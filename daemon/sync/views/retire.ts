@@ -2,7 +2,7 @@
 // decided it, so no proof is needed. Nothing that an application registered is ever included.
 
 import type { ServiceKey } from '../../model/service.ts';
-import type { Known } from '../plan/state.ts';
+import type { SyncState } from '../plan/state.ts';
 import type { LocalService } from '../local/local-view.ts';
 
 /** A service that holds copies from a closing site, or was made for them. */
@@ -14,7 +14,7 @@ export interface ClosingService extends ServiceKey {
 
 /** Returns the services with copies from `cluster`, or from all other clusters if it is `undefined`. */
 export function closingServices(
-  { view, desired, cluster: own }: Pick<Known, 'view' | 'desired' | 'cluster'>,
+  { view, desired, cluster: own }: Pick<SyncState, 'view' | 'desired' | 'cluster'>,
   cluster: string | undefined,
 ): readonly ClosingService[] {
   const isClosing = (name: string): boolean => (cluster ?? name) === name && name !== own;

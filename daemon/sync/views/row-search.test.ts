@@ -43,8 +43,8 @@ describe('the search among instances', () => {
       originServiceId: 'far-ghi',
       originInstanceId: 'far-jkl',
     });
-    const parts = 'RDERS shop abc DEF web-7 0.1:8 [2001:db8:: ?ssl ghi JKL'.split(' ');
-    expect(parts.filter((text) => found([one], text).length === 0)).toEqual([]);
+    const deps = 'RDERS shop abc DEF web-7 0.1:8 [2001:db8:: ?ssl ghi JKL'.split(' ');
+    expect(deps.filter((text) => found([one], text).length === 0)).toEqual([]);
     expect(found([one], 'w.b')).toEqual([]);
     expect(found([one], 'ins-def\nweb-7')).toEqual([]);
   });

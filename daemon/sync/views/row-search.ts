@@ -33,7 +33,7 @@ const separator = '\n';
 
 export class RowSearch {
   readonly #clock: Clock;
-  #known = new WeakMap<object, { readonly revision: number; readonly runs: readonly Run[] }>();
+  #cached = new WeakMap<object, { readonly revision: number; readonly runs: readonly Run[] }>();
   #forgetting: Timer | undefined;
   readonly #ahead = new Map<object, RowBlock>();
   #isReading = false;
@@ -45,7 +45,7 @@ export class RowSearch {
   /** Returns a function that picks the rows of a block with `text` in a name, id or address, ignoring case. */
   picking(text: string): (block: RowBlock) => Iterable<InstanceRow> {
     this.#forgetting?.cancel();
-    this.#forgetting = this.#clock.after(keptMs, () => (this.#known = new WeakMap()));
+    this.#forgetting = this.#clock.after(keptMs, () => (this.#cached = new WeakMap()));
     if (text === '') {
       return (block) => {
         this.#readLater(block);
@@ -58,7 +58,7 @@ export class RowSearch {
 
   /** Indexes a listed block in the background: the next thing that people do with a list is search it. */
   #readLater(block: RowBlock): void {
-    if (this.#known.get(block.of)?.revision === block.revision) return;
+    if (this.#cached.get(block.of)?.revision === block.revision) return;
     this.#ahead.set(block.of, block);
     if (this.#isReading) return;
     this.#isReading = true;
@@ -78,10 +78,10 @@ export class RowSearch {
   }
 
   #runsOf({ of, revision, rows }: RowBlock): readonly Run[] {
-    const known = this.#known.get(of);
-    if (known?.revision === revision) return known.runs;
+    const cached = this.#cached.get(of);
+    if (cached?.revision === revision) return cached.runs;
     const runs = readRuns(rows());
-    this.#known.set(of, { revision, runs });
+    this.#cached.set(of, { revision, runs });
     return runs;
   }
 }

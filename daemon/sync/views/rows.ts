@@ -5,31 +5,31 @@ import { because, type Reason } from '../../model/reason.ts';
 import type { Instance, ServiceKey } from '../../model/service.ts';
 import type { Clock } from '../../support/clock.ts';
 import { absencePhase } from '../rules/absence.ts';
-import type { DesiredInstance, LeftOut, TriedCopy } from '../plan/desired.ts';
+import type { DesiredInstance, LeftOut, ProbedCopy } from '../plan/desired.ts';
 import type { InstanceFilter, InstanceRow, KnownService, ServiceRow } from '../types.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
-import type { Known } from '../plan/state.ts';
+import type { SyncState } from '../plan/state.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import type { LocalCopy, LocalService, LocalView } from '../local/local-view.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
-import { nowhere } from '../rules/address-scope.ts';
+import { hostLocalReason } from '../rules/address-scope.ts';
 import type { ServicePlan, Unwanted } from '../plan/plan.ts';
 import { keyOf } from './plan-view.ts';
 import type { Plans } from '../plan/dirty-set.ts';
-import type { OutOfReach } from '../measure/reachability.ts';
+import type { Unreachable } from '../measure/reachability.ts';
 import type { RowSearch } from './row-search.ts';
 import { refOf } from '../apply/service-writer.ts';
 import { copyJobKey } from '../apply/writer.ts';
 
 export interface RowSources {
-  readonly known: Known;
+  readonly state: SyncState;
   readonly plans: Plans;
   readonly held: HeldRemovals;
   readonly leases: LeaseKeeper;
   readonly clock: Clock;
   readonly search: RowSearch;
   /** Returns why a copy cannot be reached, if connecting to it has failed. */
-  readonly outOfReach: (copy: TriedCopy) => OutOfReach | undefined;
+  readonly whyUnreachable: (copy: ProbedCopy) => Unreachable | undefined;
   /** Returns when we first saw the present content of a native instance. */
   readonly nativeSinceMs: (instance: Instance) => number;
 }
@@ -51,7 +51,12 @@ export function* serviceRows(view: LocalView): Iterable<ServiceRow> {
 }
 
 /** Yields each service once for every cluster that has it. */
-export function* knownServices({ cluster, view, desired, rules }: Known): Iterable<KnownService> {
+export function* knownServices({
+  cluster,
+  view,
+  desired,
+  rules,
+}: SyncState): Iterable<KnownService> {
   for (const { service, madeBy, natives } of view.services()) {
     if (madeBy !== undefined && natives.size === 0) continue;
     const { included, ruleName: rule, offeredTo } = rules.exportVerdict(service);
@@ -74,21 +79,21 @@ export function* knownServices({ cluster, view, desired, rules }: Known): Iterab
  */
 export function* instanceRows(
   sources: RowSources,
-  { cluster, state, text = '' }: InstanceFilter,
+  { cluster, state: wantedState, text = '' }: InstanceFilter,
 ): Iterable<InstanceRow> {
-  const { known, plans, search } = sources;
+  const { state, plans, search } = sources;
   const pick = search.picking(text);
   const areNativesWanted =
-    (cluster === undefined || cluster === known.cluster) &&
-    (state === undefined || state === 'native');
-  for (const local of areNativesWanted ? known.view.services() : []) {
+    (cluster === undefined || cluster === state.cluster) &&
+    (wantedState === undefined || wantedState === 'native');
+  for (const local of areNativesWanted ? state.view.services() : []) {
     const { revision } = local;
     yield* pick({ of: local, revision, rows: () => nativeRows(sources, local) });
   }
   for (const { plan } of plans.all()) {
     for (const row of pick({ of: plan, revision: 0, rows: () => foreignRows(sources, plan) })) {
       const isOfCluster = cluster === undefined || row.originCluster === cluster;
-      if (isOfCluster && isInState(row, state)) yield row;
+      if (isOfCluster && isInState(row, wantedState)) yield row;
     }
   }
 }
@@ -109,7 +114,7 @@ function* foreignRows(sources: RowSources, plan: ServicePlan): Iterable<Instance
   for (const wanted of plan.adds) yield new WantedRow(sources, wanted, undefined);
   for (const { wanted, actual } of plan.updates) yield new WantedRow(sources, wanted, actual);
   for (const { wanted, actual } of plan.unchanged) yield new WantedRow(sources, wanted, actual);
-  const local = sources.known.view.byKey(plan.keyText);
+  const local = sources.state.view.byKey(plan.keyText);
   for (const leftOut of plan.desired.leftOut) yield leftOutRow(leftOut);
   if (local === undefined) return;
   for (const unwanted of plan.unwanted) yield unwantedRow(sources, local, unwanted);
@@ -128,7 +133,7 @@ class NativeRow implements InstanceRow {
   constructor(sources: RowSources, key: ServiceKey, instance: Instance) {
     this.key = key;
     this.instance = instance;
-    this.originCluster = sources.known.cluster;
+    this.originCluster = sources.state.cluster;
     this.#sources = sources;
   }
 
@@ -183,8 +188,10 @@ export class WantedRow implements InstanceRow {
   }
   get unreachable(): Reason | undefined {
     if (this.#actual === undefined) return undefined;
-    const { isNowhere, endpoints } = this.#wanted;
-    return isNowhere ? nowhere(endpoints) : this.#sources.outOfReach(this.#wanted)?.reason;
+    const { isHostLocal, endpoints } = this.#wanted;
+    return isHostLocal
+      ? hostLocalReason(endpoints)
+      : this.#sources.whyUnreachable(this.#wanted)?.reason;
   }
   get leaseUntilMs(): number | undefined {
     return this.#actual === undefined ? undefined : leaseUntilMs(this.#sources, this.#actual);
@@ -221,23 +228,23 @@ export function leftOutRow({ contribution, source, reason }: LeftOut): InstanceR
 export function unwantedRow(
   sources: RowSources,
   local: LocalService,
-  { copy, ground }: Unwanted,
+  { copy, cause }: Unwanted,
 ): InstanceRow {
   const held = sources.held.holding(copy.instance.instanceId);
   const proven =
-    ground.kind === 'tombstone' ||
-    ground.kind === 'decision' ||
+    cause.kind === 'tombstone' ||
+    cause.kind === 'decision' ||
     sources.held.isApproved(copy.instance.instanceId);
   const isKept = held?.decision === 'keep';
-  const state = held !== undefined ? 'held' : proven ? 'pending' : 'kept';
+  const rowState = held !== undefined ? 'held' : proven ? 'pending' : 'kept';
   return {
     key: local.service,
     instance: copy.instance,
     originCluster: copy.stamp.originCluster,
     originServiceId: copy.stamp.originService,
     originInstanceId: copy.stamp.originInstance,
-    state,
-    stateReason: isKept ? because('person-keeps') : (held?.reason ?? ground.reason),
+    state: rowState,
+    stateReason: isKept ? because('person-keeps') : (held?.reason ?? cause.reason),
     leaseUntilMs: leaseUntilMs(sources, copy),
     expiresAtMs: undefined,
     sinceMs: held?.heldSinceMs ?? sources.clock.nowMs(),
@@ -245,7 +252,7 @@ export function unwantedRow(
 }
 
 function leaseUntilMs(sources: RowSources, { instance }: LocalCopy): number | undefined {
-  const local = sources.known.view.byId(instance.serviceId);
+  const local = sources.state.view.byId(instance.serviceId);
   if (local === undefined) return undefined;
   const ref = { ...refOf(local.service), instanceId: instance.instanceId };
   const endMs = sources.leases.endsAtMonotonicMs(ref);
@@ -282,10 +289,10 @@ function payloadOf(source: PeerInstance, serviceId: string): Instance {
 
 /** Returns since when an instance has been unreachable. One with an address local to its machine always was. */
 export function unreachableSinceMs(
-  { outOfReach }: RowSources,
+  { whyUnreachable }: RowSources,
   copy: DesiredInstance | LeftOut,
 ): number {
-  const found = copy.isNowhere ? undefined : outOfReach(copy);
+  const found = copy.isHostLocal ? undefined : whyUnreachable(copy);
   return found?.sinceMs ?? seenSinceMs(copy.source);
 }
 

@@ -26,9 +26,13 @@ export function* idleRules(
   services: Iterable<LocalService>,
   peers: ReadonlyMap<string, PeerState>,
 ): Steps<readonly string[]> {
-  const placed = (side: 'export' | 'import') =>
+  const withPaths = (side: 'export' | 'import') =>
     rules[side].map((rule, index) => ({ ...rule, name: `rules.${side}[${index}]` }));
-  const compiled = compileRules({ ...rules, export: placed('export'), import: placed('import') });
+  const compiled = compileRules({
+    ...rules,
+    export: withPaths('export'),
+    import: withPaths('import'),
+  });
   const busy = new Set<string>();
   const note = (verdict: RuleVerdict, service: Service, instances: Iterable<Instance>): void => {
     if (verdict.choose === undefined) busy.add(verdict.ruleName);
@@ -48,8 +52,8 @@ export function* idleRules(
   }
   return (['export', 'import'] as const).flatMap((side) =>
     rules[side].flatMap(({ name }, index) => {
-      const place = `rules.${side}[${index}]`;
-      return busy.has(place) ? [] : [name === undefined ? place : `${place} (${name})`];
+      const path = `rules.${side}[${index}]`;
+      return busy.has(path) ? [] : [name === undefined ? path : `${path} (${name})`];
     }),
   );
 }

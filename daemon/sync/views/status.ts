@@ -5,12 +5,12 @@ import type { DifferenceFigures } from '../../model/import-report.ts';
 import type { Store } from '../../store/ports.ts';
 import { absencePhase } from '../rules/absence.ts';
 import { backlogOf } from './backlog.ts';
-import type { Contests } from '../apply/tamper-detector.ts';
+import type { TamperDetector } from '../apply/tamper-detector.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
 import type { PeerStatus, SyncStatus } from '../types.ts';
 import type { ExportLog } from '../export/export-log.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
-import type { Known } from '../plan/state.ts';
+import type { SyncState } from '../plan/state.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import type { Objectives } from '../measure/objectives.ts';
 import type { PeerState } from '../peers/peer-state.ts';
@@ -22,7 +22,7 @@ import type { Clock } from '../../support/clock.ts';
 export interface StatusSources {
   readonly role: 'leader' | 'follower';
   readonly facts: RegistryFacts;
-  readonly known: Known;
+  readonly state: SyncState;
   readonly plans: Plans;
   readonly log: ExportLog;
   readonly queue: WriteQueue;
@@ -30,7 +30,7 @@ export interface StatusSources {
   readonly held: HeldRemovals;
   readonly readBack: ReadBack;
   readonly objectives: Objectives;
-  readonly contests: Contests;
+  readonly tamperDetector: TamperDetector;
   readonly decisions: Pick<DecisionLog, 'absenceOf'>;
   readonly store: Pick<Store, 'trouble'>;
   readonly clock: Clock;
@@ -38,8 +38,8 @@ export interface StatusSources {
 }
 
 export function syncStatus(sources: StatusSources): SyncStatus {
-  const { known, log, queue, leases } = sources;
-  const { view, peers } = known;
+  const { state, log, queue, leases } = sources;
+  const { view, peers } = state;
   let nativeServices = 0;
   let foreignServices = 0;
   for (const { madeBy } of view.services()) {
@@ -49,11 +49,11 @@ export function syncStatus(sources: StatusSources): SyncStatus {
   let foreignInstances = 0;
   for (const cluster of view.clusters()) foreignInstances += view.copiesOf(cluster);
   return {
-    cluster: known.cluster,
+    cluster: state.cluster,
     role: sources.role,
     registry: sources.facts,
-    condition: known.condition,
-    conditionSinceMs: known.conditionSinceMs,
+    condition: state.condition,
+    conditionSinceMs: state.conditionSinceMs,
     pausedAll: peers.pauses.all !== undefined,
     pausedSinceMs: peers.pauses.all?.sinceMs,
     pausedUntilMs: peers.pauses.all?.untilMs,
@@ -63,7 +63,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     nativeInstances: view.nativeInstances,
     foreignServices,
     foreignInstances,
-    ownCopies: view.copiesOf(known.cluster),
+    ownCopies: view.copiesOf(state.cluster),
     exportedServices: log.serviceCount,
     exportedInstances: log.size - log.serviceCount,
     exportEpoch: log.epoch,
@@ -83,15 +83,15 @@ export function syncStatus(sources: StatusSources): SyncStatus {
       (sum, { conflicts }) => sum + conflicts,
       0,
     ),
-    contested: sources.contests.figures(),
+    contested: sources.tamperDetector.figures(),
     storeTrouble: sources.store.trouble,
   };
 }
 
 function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
   const { cluster } = peer;
-  const copies = sources.known.view.copiesOf(cluster);
-  const pause = sources.known.peers.pauseOf(cluster);
+  const copies = sources.state.view.copiesOf(cluster);
+  const pause = sources.state.peers.pauseOf(cluster);
   const { pending = 0, pendingSinceMs = 0 } = sources.plans.counts.get(cluster) ?? {};
   const absence = peer.heardHere ? undefined : sources.decisions.absenceOf(cluster);
   return {
@@ -129,14 +129,14 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
 }
 
 /** Returns when the first copies of a silent peer will be removed, by the policies of its services. */
-function earliestExpiry({ known, clock }: StatusSources, peer: PeerState): number | undefined {
+function earliestExpiry({ state, clock }: StatusSources, peer: PeerState): number | undefined {
   const policies = new Set(
     [...peer.services()].flatMap((source) => {
-      const contribution = known.desired.contributionOf(source);
+      const contribution = state.desired.contributionOf(source);
       return contribution === undefined ? [] : [contribution.verdict.absence];
     }),
   );
-  if (policies.size === 0) for (const policy of known.rules.policies) policies.add(policy);
+  if (policies.size === 0) for (const policy of state.rules.policies) policies.add(policy);
   let earliestMs: number | undefined;
   for (const policy of policies) {
     const phase = absencePhase(policy, peer);
