@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { createApi, type ServiceCenterApi } from './api.ts';
-import { createHabits } from './server-defaults.ts';
+import { createServerDefaults } from './server-defaults.ts';
 import type { Answer, Call } from './client.ts';
 import { createInstanceWriter } from './sink.ts';
 
@@ -58,7 +58,7 @@ it('renews all other instances if a service is gone', async () => {
   const server = strictServer();
   const writer = createInstanceWriter({
     api: server.api,
-    habits: createHabits(
+    habits: createServerDefaults(
       () => undefined,
       () => 0,
     ),

@@ -6,7 +6,7 @@ import { AnswerError, decoded, listIn, objectOf } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import { createSharedRead } from '../../../support/single-flight.ts';
 import { findBodies, type AskedName } from './find-bodies.ts';
-import { isUnscoped, type Answer, type Call, type HttpClient } from './client.ts';
+import { isUnscoped, type Answer, type Call, type Client } from './client.ts';
 import type { Tenant } from './options.ts';
 import { isAddressable } from './service-id.ts';
 import {
@@ -108,7 +108,7 @@ export interface ServiceCenterApi {
   ): Promise<Answer>;
 }
 
-export function createApi(http: HttpClient): ServiceCenterApi {
+export function createApi(http: Client): ServiceCenterApi {
   /** By tenant. A reading of all services is for everybody who needs it at the same time. */
   const lists = new Map<string, () => Promise<Result<readonly ListedService[]>>>();
   const listNow = ({ domain, project }: Tenant): Promise<Result<readonly ListedService[]>> => {

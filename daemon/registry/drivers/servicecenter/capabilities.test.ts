@@ -5,7 +5,7 @@ import type { Instance } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import { createApi } from './api.ts';
 import { findCapabilities, type Capabilities } from './capabilities.ts';
-import { createHabits } from './server-defaults.ts';
+import { createServerDefaults } from './server-defaults.ts';
 import type { Answer } from './client.ts';
 import { createInstanceWriter } from './sink.ts';
 
@@ -99,7 +99,7 @@ it('does not replace a copy again and again because the server raises its health
       nowMs: () => 0,
       server: () => server,
       isUnknown: () => false,
-      habits: createHabits(
+      habits: createServerDefaults(
         () => server,
         () => 0,
       ),

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { createHttpClient, type Call, type HttpClient } from './client.ts';
+import { createClient, type Call, type Client } from './client.ts';
 import type { Credentials } from './options.ts';
 
 const hourMs = 3_600_000;
@@ -16,7 +16,7 @@ const [dead, alsoDead] = ['http://127.0.0.1:1', 'http://127.0.0.1:2'];
 
 describe('http client', () => {
   const servers: Server[] = [];
-  const clients: HttpClient[] = [];
+  const clients: Client[] = [];
   const events: string[] = [];
   afterEach(async () => {
     await Promise.all(clients.splice(0).map((client) => client.close()));
@@ -39,8 +39,8 @@ describe('http client', () => {
       nowMs = () => 0,
       ...more
     }: { credentials?: Credentials; nowMs?: () => number; requestTimeoutMs?: number } = {},
-  ): HttpClient => {
-    const client = createHttpClient(
+  ): Client => {
+    const client = createClient(
       { addresses, requestTimeoutMs: 10_000, writeConnections: 2, ...more },
       nowMs,
       {

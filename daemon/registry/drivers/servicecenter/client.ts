@@ -7,7 +7,7 @@ import type { FailoverEvents } from '../../http/failover.ts';
 import { createRegistryHttp } from '../../http/client.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';
 import type { ServiceCenterSettings } from './options.ts';
-import { createTokenKeeper } from './login.ts';
+import { createLogin } from './login.ts';
 
 export interface Call {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -45,7 +45,7 @@ export type Answer =
   /** The code of a refusal is ServiceCenter's `errorCode`, or empty if there is none. */
   | RegistryError;
 
-export interface HttpClient {
+export interface Client {
   /** The address in use. */
   readonly address: string;
   /** Rejects only when `signal` is aborted. */
@@ -60,14 +60,14 @@ export interface HttpClient {
 const readConnections = 8;
 
 /** Returns the client. It connects at the first call. */
-export function createHttpClient(
+export function createClient(
   settings: Pick<
     ServiceCenterSettings,
     'addresses' | 'tls' | 'credentials' | 'requestTimeoutMs' | 'writeConnections'
   >,
   nowMs: () => number,
   events: FailoverEvents,
-): HttpClient {
+): Client {
   const http = createRegistryHttp<Call['use'], string>({
     settings,
     events,
@@ -111,7 +111,7 @@ export function createHttpClient(
   const { credentials } = settings;
   const keeper =
     credentials &&
-    createTokenKeeper(credentials, nowMs, (body) =>
+    createLogin(credentials, nowMs, (body) =>
       http.ask('read', (address, silence) => {
         const call = {
           method: 'POST',

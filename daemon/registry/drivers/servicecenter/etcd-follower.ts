@@ -5,7 +5,7 @@ import type { Clock, Timer } from '../../../support/clock.ts';
 import type { EtcdAccess } from '../../../support/etcd/client.ts';
 import type { Logger } from '../../../support/logger.ts';
 import type { Random } from '../../../support/random.ts';
-import { createEtcdWatcher, type EtcdStanding, type EtcdWatcherParts } from './etcd-watch.ts';
+import { createEtcdWatcher, type EtcdState, type EtcdWatcherOptions } from './etcd-watch.ts';
 import { createHintedLooks } from './hinted-looks.ts';
 import type { Tenant } from './options.ts';
 import type { TenantReader } from './tenant-reader.ts';
@@ -33,7 +33,7 @@ export interface EtcdFollower {
    * Otherwise returns -Infinity.
    */
   changedAfterMs(serviceId: string): number;
-  readonly standing: EtcdStanding;
+  readonly standing: EtcdState;
 }
 
 export interface EtcdFollowerParts {
@@ -43,7 +43,7 @@ export interface EtcdFollowerParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  readonly connect?: EtcdWatcherParts['connect'];
+  readonly connect?: EtcdWatcherOptions['connect'];
   /** Called when the watch starts. Earlier changes have to be found by a round. */
   started(): void;
   /** Reads these services, because something changed in them. Returns those that have to be read later. */
@@ -102,7 +102,7 @@ export function createEtcdFollower(parts: EtcdFollowerParts): EtcdFollower {
       again?.cancel();
     },
     async compare(readers) {
-      const { standing } = watcher;
+      const { state: standing } = watcher;
       const everyMs = standing === 'open' ? compareMs : settings.auditMs;
       if (standing === 'away' || clock.monotonicMs() - comparedAtMs < everyMs) return;
       comparedAtMs = clock.monotonicMs();
@@ -114,15 +114,15 @@ export function createEtcdFollower(parts: EtcdFollowerParts): EtcdFollower {
       }
     },
     get isProven() {
-      return watcher.standing === 'proven';
+      return watcher.state === 'proven';
     },
     changedAfterMs(serviceId) {
       const services = [looking, ...hinted.values()].find((each) => each?.has(serviceId));
-      const atMs = watcher.standing === 'proven' ? services?.get(serviceId) : undefined;
+      const atMs = watcher.state === 'proven' ? services?.get(serviceId) : undefined;
       return (atMs ?? -Infinity) - reportsWithinMs;
     },
     get standing() {
-      return watcher.standing;
+      return watcher.state;
     },
   };
 }

@@ -68,13 +68,13 @@ it('is proven only by a revision that the registry also reports', async () => {
   const revision = createHash('sha1').update('17.2,').digest('hex');
   revisions.push(12, 17);
   await watcher.compare(tenant, 's1', 'another');
-  expect(watcher.standing).toBe('open');
+  expect(watcher.state).toBe('open');
   await watcher.compare(tenant, 's1', revision);
-  expect(watcher.standing).toBe('proven');
+  expect(watcher.state).toBe('proven');
   // It was restored from a backup, and lacks the latest changes.
   revisions.pop();
   await watcher.compare(tenant, 's1', revision);
-  expect(watcher.standing).toBe('open');
+  expect(watcher.state).toBe('open');
   watcher.stop();
 });
 
@@ -82,9 +82,9 @@ it('is ignored if it lacks what the registry has', async () => {
   const { watcher, told, put } = await setUp();
   // A single time, the last instance may have been removed meanwhile.
   await watcher.compare(tenant, 's1', 'any');
-  expect(watcher.standing).toBe('open');
+  expect(watcher.state).toBe('open');
   await watcher.compare(tenant, 's1', 'any');
-  expect(watcher.standing).toBe('other');
+  expect(watcher.state).toBe('other');
   put('s1/i1', {});
   expect(told).toEqual([]);
   watcher.stop();
@@ -94,7 +94,7 @@ it('is watched again after an outage, and then requests a round', async () => {
   const { clock, watcher, told, put, end, starts } = await setUp();
   expect(starts()).toBe(1);
   end();
-  expect(watcher.standing).toBe('away');
+  expect(watcher.state).toBe('away');
   await clock.advanceAsync(5_000);
   expect(starts()).toBe(2);
   put('s1/i1', {});

@@ -24,9 +24,9 @@ const mark = Buffer.from(`"${stampKeys.originCluster}"`);
  * revisions that the registry reports. `open`: this is not known yet. `other`: it lacks what the
  * registry has.
  */
-export type EtcdStanding = 'away' | 'open' | 'proven' | 'other';
+export type EtcdState = 'away' | 'open' | 'proven' | 'other';
 
-export interface EtcdWatcherParts {
+export interface EtcdWatcherOptions {
   readonly access: EtcdAccess;
   readonly tenants: readonly Tenant[];
   readonly clock: Clock;
@@ -49,18 +49,18 @@ export interface EtcdWatcher {
    * Compares the etcd with a service that has instances. `revision` is from a find in the registry.
    */
   compare(tenant: Tenant, serviceId: string, revision: string): Promise<void>;
-  readonly standing: EtcdStanding;
+  readonly state: EtcdState;
 }
 
 /** Returns the watcher. It sends no calls before `start`. */
-export function createEtcdWatcher(parts: EtcdWatcherParts): EtcdWatcher {
+export function createEtcdWatcher(parts: EtcdWatcherOptions): EtcdWatcher {
   const { access, tenants, clock, logger } = parts;
   const address = access.endpoints.join(', ');
   const waits = backoff(retry, parts.random);
   let client: WatchedEtcd | undefined;
   let watches: EtcdWatch[] = [];
   let timer: Timer | undefined;
-  let standing: EtcdStanding = 'away';
+  let standing: EtcdState = 'away';
   let stopped = false;
   let told = '';
   /**
@@ -158,7 +158,7 @@ export function createEtcdWatcher(parts: EtcdWatcherParts): EtcdWatcher {
         if (watches === compared) ended(errorMessage(error));
       }
     },
-    get standing() {
+    get state() {
       return standing;
     },
   };

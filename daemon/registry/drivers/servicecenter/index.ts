@@ -11,8 +11,8 @@ import {
 import { createApi } from './api.ts';
 import { findingsOf } from './capabilities.ts';
 import { fitService, restoreService } from './codec.ts';
-import { createHabits } from './server-defaults.ts';
-import { createHttpClient } from './client.ts';
+import { createServerDefaults } from './server-defaults.ts';
+import { createClient } from './client.ts';
 import { createInstanceWriter, renewBatch } from './sink.ts';
 import { createMadeServices } from './made-services.ts';
 import { servicecenter, serviceCenterSettings } from './options.ts';
@@ -31,7 +31,7 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
   const settings = serviceCenterSettings({ ...options, ...environment.registry });
   const { clock, logger } = environment;
   const nowMs = (): number => clock.monotonicMs();
-  const http = createHttpClient(settings, nowMs, {
+  const http = createClient(settings, nowMs, {
     interrupted(detail) {
       logger.debug({ detail }, 'a connection to the registry was interrupted');
       reader.interrupted();
@@ -39,7 +39,7 @@ function create(options: OptionValues, environment: PluginEnvironment): BuiltInD
     answered: () => reader.answered(),
   });
   const api = createApi(http);
-  const habits = createHabits(() => reader.capabilities, nowMs);
+  const habits = createServerDefaults(() => reader.capabilities, nowMs);
   const reader: Reader = createReader(api, settings, environment, () => http.address, habits);
   const made = createMadeServices();
   const instances = createInstanceWriter({

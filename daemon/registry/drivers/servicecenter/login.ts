@@ -19,7 +19,7 @@ const pauseMs = { first: 61 * minuteMs, longest: 24 * 60 * minuteMs };
 const shutOutMs = 16 * minuteMs;
 
 /** Returns the keeper. `login` posts the JSON of an account to `/v4/token`. */
-export function createTokenKeeper(
+export function createLogin(
   credentials: Credentials,
   nowMs: () => number,
   login: (body: string) => Promise<Answer>,

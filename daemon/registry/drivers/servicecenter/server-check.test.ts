@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ServiceCenterApi } from './api.ts';
-import { createAudit } from './server-check.ts';
+import { createServerCheck } from './server-check.ts';
 import type { TenantReader } from './tenant-reader.ts';
 import { decodeService } from './wire.ts';
 
@@ -25,7 +25,7 @@ async function difference(listed: (answer: number, address?: string) => readonly
     statistics: async () => ({ ok: true, value: { services: 0, instances: 0 } }),
   };
   const readers = [{ view: { tenant, size: 0 } }] as unknown as readonly TenantReader[];
-  const audit = createAudit(
+  const audit = createServerCheck(
     api as ServiceCenterApi,
     { addresses, auditMs: 45_000 },
     readers,
@@ -64,7 +64,7 @@ it('names tenants that have services and are not read', async () => {
     ],
   };
   const view = { tenant: { domain: 'shop', project: 'test' }, size: 0, services: new Map() };
-  const audit = createAudit(
+  const audit = createServerCheck(
     { dump: async () => ({ ok: true, value: dump }) } as unknown as ServiceCenterApi,
     { addresses: ['http://a'], auditMs: 45_000 },
     [{ view, takeDump: () => undefined }] as unknown as readonly TenantReader[],
@@ -88,7 +88,7 @@ it('uses a dump as soon as it can: rights may change, and so may the server', as
     return answer;
   };
   const reader = { view: { tenant, size: 0, services: new Map() }, takeDump: () => (taken += 1) };
-  const audit = createAudit(
+  const audit = createServerCheck(
     { dump } as unknown as ServiceCenterApi,
     { addresses: ['http://a'], auditMs: 45_000 },
     [reader] as unknown as readonly TenantReader[],

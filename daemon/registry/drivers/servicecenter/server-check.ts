@@ -22,7 +22,7 @@ const secondLookMs = 1_500;
 /** How many tenants to name. */
 const mostTenants = 10;
 
-export interface Audit {
+export interface ServerCheck {
   /**
    * Does the checks that are due. Failed ones are repeated later, because the rounds report the
    * condition of the registry.
@@ -40,13 +40,13 @@ export interface Audit {
 }
 
 /** Returns the audit of all tenants. */
-export function createAudit(
+export function createServerCheck(
   api: ServiceCenterApi,
   settings: Pick<ServiceCenterSettings, 'auditMs' | 'addresses'>,
   readers: readonly TenantReader[],
   now: () => number,
   address: () => string,
-): Audit {
+): ServerCheck {
   /** Why the dump cannot be used. Empty if it can. */
   let unusable = '';
   let dumpMs = 0;

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { leaseSecondsOf, type Instance } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import type { Capabilities } from './capabilities.ts';
-import { createHabits } from './server-defaults.ts';
+import { createServerDefaults } from './server-defaults.ts';
 
 const native: Instance = {
   serviceId: 's',
@@ -20,7 +20,7 @@ const copy = { ...native, properties: stampInstance(native.properties, stamp, un
 
 it('renews copies within the lease that the registry gives to all, and does not change natives', () => {
   const capabilities = { ttlSeconds: 15 } as Capabilities;
-  const habits = createHabits(
+  const habits = createServerDefaults(
     () => capabilities,
     () => 0,
   );
@@ -31,7 +31,7 @@ it('renews copies within the lease that the registry gives to all, and does not 
 
 it('detects such a lease if the registry does not report it', () => {
   let nowMs = 0;
-  const habits = createHabits(
+  const habits = createServerDefaults(
     () => undefined,
     () => nowMs,
   );
@@ -49,7 +49,7 @@ it('detects such a lease if the registry does not report it', () => {
 
 it('does not mistake regular deletions by somebody for a lease', () => {
   let nowMs = 0;
-  const habits = createHabits(
+  const habits = createServerDefaults(
     () => undefined,
     () => nowMs,
   );
@@ -64,7 +64,7 @@ it('does not mistake regular deletions by somebody for a lease', () => {
 });
 
 it('ignores what the registry adds to every instance', () => {
-  const habits = createHabits(
+  const habits = createServerDefaults(
     () => undefined,
     () => 0,
   );

@@ -23,7 +23,7 @@ export interface LeaseHabits {
   readonly lost: (instanceId: string) => void;
 }
 
-export interface Habits extends LeaseHabits {
+export interface ServerDefaults extends LeaseHabits {
   /**
    * Returns a copy as the registry returns it, but without additions that all instances get. The
    * copy may come from the registry.
@@ -42,10 +42,10 @@ export interface Habits extends LeaseHabits {
   removed(copyId: string): void;
 }
 
-export function createHabits(
+export function createServerDefaults(
   capabilities: () => Capabilities | undefined,
   nowMs: () => number,
-): Habits {
+): ServerDefaults {
   let added: readonly string[] = [];
   let seenTtl: number | undefined;
   const copies = new Map<

@@ -8,7 +8,7 @@ import {
 import type { Instance } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import { codes, createApi } from './api.ts';
-import type { Call, HttpClient } from './client.ts';
+import type { Call, Client } from './client.ts';
 import { createInstanceWriter, type InstanceWriterParts } from './sink.ts';
 import { decodeInstance } from './wire.ts';
 
@@ -90,7 +90,7 @@ it('leaves the connections for reads to the feed while it removes a copy', async
     return { kind: 'ok', status: 200, body: { instance: copy }, summary: '' };
   };
   const writer = createInstanceWriter({
-    api: createApi({ call } as HttpClient),
+    api: createApi({ call } as Client),
     nowMs: () => 0,
     takenOut: () => undefined,
   } as unknown as InstanceWriterParts);

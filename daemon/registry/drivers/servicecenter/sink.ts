@@ -12,7 +12,7 @@ import { inBatches } from '../../../support/batches.ts';
 import { createCopyWriter, type CopyWriter } from '../../writer/instances.ts';
 import { untilTrouble } from '../../each-limited.ts';
 import { fitKey } from './codec.ts';
-import type { Habits } from './server-defaults.ts';
+import type { ServerDefaults } from './server-defaults.ts';
 import { isUnscoped, type Answer } from './client.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';
 import type { Tenant } from './options.ts';
@@ -37,7 +37,7 @@ const registrations = 3;
 
 export interface InstanceWriterParts {
   readonly api: ServiceCenterApi;
-  readonly habits: Habits;
+  readonly habits: ServerDefaults;
   nowMs(): number;
   server(): Capabilities | undefined;
   /**

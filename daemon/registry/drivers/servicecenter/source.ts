@@ -6,7 +6,7 @@ import { readInstanceStamp } from '../../../model/stamp.ts';
 import type { RegistryMemory, RegistryObserver, Span } from '../../driver.ts';
 import { badAnswer, isAway, type RegistryError } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
-import { createAudit } from './server-check.ts';
+import { createServerCheck } from './server-check.ts';
 import { findCapabilities, type Capabilities } from './capabilities.ts';
 import { createEtcdFollower, type EtcdFollowerParts } from './etcd-follower.ts';
 import type { LeaseHabits } from './server-defaults.ts';
@@ -68,7 +68,7 @@ export function createReader(
   const now = (): number => clock.monotonicMs();
   const tenants = tenantsOf(settings);
   const readers = tenants.map((tenant) => createTenantReader(tenant, api, now, leases));
-  const audit = createAudit(api, settings, readers, now, address);
+  const audit = createServerCheck(api, settings, readers, now, address);
   const rights = createLostRights(
     readers.map(({ view }) => view),
     api,
