@@ -126,8 +126,8 @@ it.each(pairs)('what a %s holds comes back from a %s', (one, other) => {
   );
 });
 
-it('the page is the one of the code', async () => {
-  const page = readFileSync(new URL('registry/fields.md', import.meta.url), 'utf8');
-  // What is missing, the failure prints.
+it('fields.md is up to date', async () => {
+  const page = readFileSync(new URL('../fields.md', import.meta.url), 'utf8');
+  // The failure prints what is missing.
   expect(page).toContain(await format(fieldsPage(), { parser: 'markdown', printWidth: 100 }));
 });

@@ -1,5 +1,5 @@
-// The common model field by field: what each means, where each kind of registry keeps it, and what becomes
-// of it between any two kinds. The page registry/fields.md is made of this; tests hold both to the codecs.
+// Generates the tables of fields.md: what each field of the common model means, and where each kind of registry stores
+// it. Tests compare the rows with the codecs.
 
 import type { Instance, Service } from '../../model/service.ts';
 import type { FieldRow, FieldRows, Survival } from '../codec/field-rows.ts';
@@ -51,21 +51,22 @@ export const kindNames = Object.keys(kindFields) as readonly KindName[];
 
 const instanceMeanings: Readonly<Record<keyof Instance, string>> = {
   serviceId: 'the service it belongs to, in its own registry',
-  instanceId: 'what it is called; unique in its service alone',
+  instanceId: 'its name, unique only within its service',
   endpoints: 'addresses with schemes, the plain and the secure ones, in order',
   hostName: 'the machine, for people',
   status: 'UP, DOWN, STARTING, OUTOFSERVICE or TESTING',
-  properties: 'what the application says of itself; weights and VIPs of other kinds are among them',
-  healthCheck: 'how it shows that it lives, and with that the length of its lease',
+  properties: 'metadata, including the weights and VIPs of other kinds',
+  healthCheck: 'its heartbeat or health check, which determines the length of its lease',
   dataCenterInfo: 'data centre, region and zone',
-  version: 'the version of its service, once more',
+  version: 'the version of its service',
 };
 
 const serviceMeanings: Readonly<Record<keyof Service, string>> = {
   domain: 'tenant',
   project: 'part of a tenant; a namespace',
-  environment: 'production, testing and so on; a consumer finds those of its own',
-  app: 'what belongs together; a group',
+  environment:
+    'production, testing and so on; consumers only find services of their own environment',
+  app: 'the application; a group of services',
   name: 'what consumers ask for',
   version: 'one to four numbers at a ServiceCenter',
   serviceId: 'the id in its own registry',
@@ -75,63 +76,50 @@ const serviceMeanings: Readonly<Record<keyof Service, string>> = {
   status: 'UP or DOWN',
   registerBy: 'SDK, SIDECAR or PLATFORM',
   framework: 'what it was built with',
-  properties: 'what it says of itself',
+  properties: 'metadata',
   tags: 'set by operators',
   schemas: 'descriptions of its interfaces',
   paths: 'address prefixes that it serves',
 };
 
-const outcomes: Readonly<Record<Survival, string>> = {
-  exact: 'as it was',
-  filled: 'as it was; a default where nothing was said',
-  bounded: 'as it was while it fits; lost beyond',
-  room: 'as it was while there is room; lost beyond',
-  registry: "the registry's own",
+const survivals: Readonly<Record<Survival, string>> = {
+  exact: 'unchanged',
+  filled: 'unchanged; a default if it was empty',
+  bounded: 'unchanged within the limit, else lost',
+  room: 'unchanged while there is room, else lost',
+  registry: 'set by the registry',
 };
 
-/** Returns the page as Markdown: the model, then a table for each pair of kinds. */
+/** Returns Markdown: the model, then one table for each kind. */
 export function fieldsPage(): string {
-  const pairs = kindNames.flatMap((left, at) =>
-    kindNames.slice(at + 1).map((right) => pairSection(left, right)),
-  );
-  return [modelSection('An instance', instanceMeanings), modelSection('A service', serviceMeanings)]
-    .concat(pairs)
-    .join('\n\n');
+  return [
+    modelSection('An instance', instanceMeanings),
+    modelSection('A service', serviceMeanings),
+    ...kindNames.map((name) => kindSection(kindFields[name])),
+  ].join('\n\n');
 }
 
 function modelSection(title: string, meanings: Readonly<Record<string, string>>): string {
   const rows = Object.entries(meanings).map(([field, text]) => `| \`${field}\` | ${text} |`);
-  return [`## ${title}`, '', '| field | means |', '| --- | --- |', ...rows].join('\n');
+  return [`## ${title}`, '', '| field | meaning |', '| --- | --- |', ...rows].join('\n');
 }
 
-function pairSection(left: KindName, right: KindName): string {
-  const [one, other] = [kindFields[left], kindFields[right]];
-  const rows = [
-    ...pairRows('instance', one.instanceRows, other.instanceRows),
-    ...pairRows('service', one.serviceRows, other.serviceRows),
-  ];
+function kindSection({ title, instanceRows, serviceRows }: KindFields): string {
   return [
-    `## ${one.title} and ${other.title}`,
+    `## ${title}`,
     '',
-    `| of | field | at a ${one.title} | at a ${other.title} | copied to a ${other.title} | copied to a ${one.title} |`,
-    '| --- | --- | --- | --- | --- | --- |',
-    ...rows,
+    '| of | field | stored in | in a copy |',
+    '| --- | --- | --- | --- |',
+    ...tableRows('instance', instanceRows),
+    ...tableRows('service', serviceRows),
   ].join('\n');
 }
 
-/** One row for each field; neighbours of which the same is said share one. */
-function pairRows(
-  of: string,
-  one: readonly FieldRow[],
-  other: readonly FieldRow[],
-): readonly string[] {
-  const fieldsBySaid = new Map<string, string[]>();
-  for (const { field, where, survival } of one) {
-    const there = other.find((row) => row.field === field);
-    if (there === undefined) throw new Error(`no row for ${of} ${field}`);
-    const cells = [where, there.where, outcomes[there.survival], outcomes[survival]];
-    const said = cells.join(' | ');
-    fieldsBySaid.set(said, [...(fieldsBySaid.get(said) ?? []), `\`${field}\``]);
-  }
-  return [...fieldsBySaid].map(([said, fields]) => `| ${of} | ${fields.join(', ')} | ${said} |`);
+/** Fields with the same place and survival share a row. */
+function tableRows(of: string, rows: readonly FieldRow[]): readonly string[] {
+  const groups = Map.groupBy(rows, ({ where, survival }) => `${where} | ${survivals[survival]}`);
+  return [...groups].map(([cells, group]) => {
+    const fields = group.map(({ field }) => `\`${field}\``).join(', ');
+    return `| ${of} | ${fields} | ${cells} |`;
+  });
 }

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fieldsPage } from './fields.ts';
 
-const file = new URL('registry/fields.md', import.meta.url);
+const file = new URL('../fields.md', import.meta.url);
 const page = readFileSync(file, 'utf8');
 writeFileSync(
   file,
