@@ -7,8 +7,11 @@ export const layers = [
   'cli',
   'lab',
   'app',
-  ...['api/web', 'api/control', 'api/auth'],
-  ...['diagnostics', 'notify', 'observability', 'health', 'explain'].map((name) => `monitor/${name}`),
+  ...['api/web', 'api/control'],
+  ...['diagnostics', 'notify', 'observability', 'health', 'explain'].map(
+    (name) => `monitor/${name}`,
+  ),
+  'api/auth',
   ...['ha/migrate', 'ha', 'ha/election', 'ha/failure-detector', 'ha/etcd-member', 'ha/keys.ts'],
   ...['mesh', 'mesh/trust', 'mesh/membership', 'mesh/replication', 'mesh/gossip'],
   ...['config/live', 'config'],
@@ -34,12 +37,15 @@ const narrower: Readonly<Record<string, readonly string[]>> = {
   'mesh/gossip': [],
   // A driver only speaks its protocol: it reaches the informer and the writer through `assembleDriver` alone.
   'registry/drivers': [
-    ...['assemble.ts', 'driver.ts', 'result.ts', 'plugin/definition.ts', 'http', 'codec'].map((name) => `registry/${name}`),
+    ...['assemble.ts', 'driver.ts', 'result.ts', 'plugin/definition.ts', 'http', 'codec'].map(
+      (name) => `registry/${name}`,
+    ),
     'model',
   ],
 };
 
-const isWithin = (file: string, folder: string): boolean => file === folder || file.startsWith(`${folder}/`);
+const isWithin = (file: string, folder: string): boolean =>
+  file === folder || file.startsWith(`${folder}/`);
 
 /** Returns the entry of `layers` that a path below daemon/ belongs to. */
 export function layerOf(file: string): string | undefined {
@@ -50,13 +56,18 @@ export function layerOf(file: string): string | undefined {
 export function importViolation(importer: string, imported: string): string | undefined {
   const [from, to] = [layerOf(importer), layerOf(imported)];
   if (from === undefined) {
-    return path.posix.dirname(importer) === '.' ? undefined : 'Add this folder to build/import-zones.ts.';
+    return path.posix.dirname(importer) === '.'
+      ? undefined
+      : 'Add this folder to build/import-zones.ts.';
   }
   if (from === 'registry/drivers' && to === from) {
-    return importer.split('/')[2] === imported.split('/')[2] ? undefined : 'A driver must not import another driver.';
+    return importer.split('/')[2] === imported.split('/')[2]
+      ? undefined
+      : 'A driver must not import another driver.';
   }
   if (to === from || to === 'support') return undefined;
-  if (to === undefined || layers.indexOf(to) < layers.indexOf(from)) return `${from} is below ${to ?? imported}.`;
+  if (to === undefined || layers.indexOf(to) < layers.indexOf(from))
+    return `${from} is below ${to ?? imported}.`;
   if (to === 'lab' && from !== 'cli') return 'Only the command line may import the lab.';
   const allowed = narrower[from];
   if (allowed === undefined || allowed.some((each) => isWithin(imported, each))) return undefined;

@@ -2,14 +2,14 @@
 
 import type { Config } from '../config/schema.ts';
 import type {
-  ConfigAccess,
   ControlBackend,
   DaemonIdentity,
   LogSource,
-  PoolDesk,
   Storage,
   UiLink,
 } from '../api/control/ports.ts';
+import type { PoolDesk } from '../mesh/pool-admin.ts';
+import type { ConfigAccess } from '../config/live/types.ts';
 import type { ClusterOperations } from '../ha/operations.ts';
 import type { GossipPool } from '../mesh/gossip/pool.ts';
 import type { JoinState } from '../mesh/membership/join-loop.ts';

@@ -78,6 +78,7 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
     );
   }
   const configAccess = createConfigAccess({
+    load: loadChecked,
     input: run.input,
     loaded: run.loaded,
     rules: inForce,

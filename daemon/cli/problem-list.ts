@@ -3,7 +3,7 @@
 import { describeConfigProblem } from '../../proto/config-problem.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { ConfigProblem as ToldProblem } from '../../proto/gen/syncer/control/v1/control.ts';
-import type { ConfigMistake } from '../api/control/ports.ts';
+import type { ConfigMistake } from '../config/live/types.ts';
 import { describeProblem, type ConfigProblem, type Message } from '../config/problems.ts';
 import type { Session } from './session.ts';
 

@@ -16,7 +16,7 @@ import type { MessageKey } from '../../proto/translate.ts';
 import { readEnvironment } from '../config/layers.ts';
 import { configFileOf, isFileNamed, type LoadedConfig } from '../config/load.ts';
 import { redacted } from '../config/problems.ts';
-import type { ConfigEdit, ConfigMistake, ConfigVerdict } from '../api/control/ports.ts';
+import type { ConfigEdit, ConfigMistake, ConfigVerdict } from '../config/live/types.ts';
 import type { OptionValues } from './command.ts';
 import { configInput, orOfService } from './config-options.ts';
 import type { Session } from './session.ts';

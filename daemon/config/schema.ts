@@ -2,7 +2,7 @@
 // typed `Config`, `--help`, the variables and the table in docs/configuration.md all come from it.
 
 import * as z from 'zod';
-import { forms } from '../monitor/notify/formats.ts';
+import { forms } from '../model/webhook-format.ts';
 import { exportRule, importRule, unreachablePolicy } from './rule-schema.ts';
 import {
   absencePolicy,

@@ -4,7 +4,7 @@ import type { ChannelCredentials } from '@grpc/grpc-js';
 import type { GossipAddress } from '../../proto/gen/syncer/replication/v1/replication.ts';
 import { askGossipAddress } from '../../proto/probes/gossip-address.ts';
 import type { Config } from '../config/schema.ts';
-import { splitAddress } from '../monitor/diagnostics/addresses.ts';
+import { splitAddress } from '../config/addresses.ts';
 import type { AskGossipAddress } from './membership/rpc-join.ts';
 import { hostPort, isLoopback, isWildcard } from '../support/address.ts';
 

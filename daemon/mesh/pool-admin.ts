@@ -1,9 +1,18 @@
 // What people do with a closed pool: invite, join, expel, secure.
 
 import { SyncerError, wrongArgument } from '../../proto/errors.ts';
-import type { Pool } from '../../proto/gen/syncer/control/v1/control.ts';
+import type {
+  ExpelRequest,
+  ExpelResponse,
+  InviteRequest,
+  InviteResponse,
+  JoinPoolRequest,
+  JoinPoolResponse,
+  Pool,
+  SecureRequest,
+  SecureResponse,
+} from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Config } from '../config/schema.ts';
-import type { PoolDesk } from '../api/control/ports.ts';
 import type { GossipPool, PoolMember } from './gossip/pool.ts';
 import { hostPort, isWildcard } from '../support/address.ts';
 import { readTags } from './membership/tags.ts';
@@ -20,6 +29,17 @@ import { hostAddresses } from '../support/host-addresses.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import type { PoolPlace } from './security-mode.ts';
+
+/** The members of the pool, and everything that changes them (docs/security.md). */
+export interface PoolDesk {
+  view(): Pool;
+  /** Rejects with `invite.no-address`, or `pool.…` if there is no pool to invite to. */
+  invite(wish: Pick<InviteRequest, 'forMs' | 'addresses'>): Promise<InviteResponse>;
+  /** Joins a pool and restarts the daemon. Rejects with `invite.…` or `pool.in-another`. */
+  join(wish: JoinPoolRequest): Promise<JoinPoolResponse>;
+  expel(wish: ExpelRequest): Promise<ExpelResponse>;
+  secure(wish: SecureRequest): Promise<SecureResponse>;
+}
 
 export interface DeskParts {
   readonly config: Config;

@@ -13,6 +13,7 @@ import { systemClock } from '../support/clock.ts';
 import { silentLogger } from '../support/logger.ts';
 import { createConfigAccess } from '../config/live/access.ts';
 import { findPlace, type PoolPlace } from './security-mode.ts';
+import { loadChecked } from '../app/load-checked.ts';
 
 export const tokens: TokenList = {
   list: '',
@@ -39,7 +40,12 @@ export async function placeWith(
   };
   const loaded = loadConfig(input);
   if (loaded.config === undefined) throw new Error(JSON.stringify(loaded.problems));
-  const access = createConfigAccess({ input, loaded, onApplied: () => undefined });
+  const access = createConfigAccess({
+    load: loadChecked,
+    input,
+    loaded,
+    onApplied: () => undefined,
+  });
   const parts = { clock: systemClock, logger: silentLogger, tokens };
   return { ...(await findPlace(loaded.config, access, parts)), config: loaded.config };
 }

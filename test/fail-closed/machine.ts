@@ -22,6 +22,7 @@ import { findPlace, type PoolPlace } from '../../daemon/mesh/security-mode.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { freePort } from '../support/free-port.ts';
 import { copyOf, newDataDir } from './disk.ts';
+import { loadChecked } from '../../daemon/app/load-checked.ts';
 
 export const hourMs = 3_600_000;
 
@@ -77,7 +78,12 @@ export class Machine {
       machine: thisMachine({}),
     };
     const loaded = loadConfig(input);
-    const access = createConfigAccess({ input, loaded, onApplied: () => undefined });
+    const access = createConfigAccess({
+      load: loadChecked,
+      input,
+      loaded,
+      onApplied: () => undefined,
+    });
     const tokens = new Tokens(this.file('tokens.json'), clock, logger);
     const place = await findPlace(loaded.config!, access, { clock, logger, tokens });
     const server = new Server();

@@ -9,7 +9,7 @@ import { shareRules } from '../../daemon/ha/site-rules.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
 import type { ConfigInput } from '../../daemon/config/load.ts';
 import { readConfigText } from '../../daemon/config/machine.ts';
-import type { ConfigOutcome } from '../../daemon/api/control/ports.ts';
+import type { ConfigOutcome } from '../../daemon/config/live/types.ts';
 import { rulesConditions } from '../../daemon/monitor/health/rules-conditions.ts';
 import type { Rule } from '../../daemon/model/rules.ts';
 import { EtcdOrders } from '../../daemon/store/etcd/overrides.ts';
@@ -157,6 +157,7 @@ export class RulesMachine {
     const config = { ...loaded.config, mode };
     const rules = await openRules({ input, loaded, config }, () => undefined);
     const access = createConfigAccess({
+      load: loadChecked,
       input,
       loaded,
       rules,

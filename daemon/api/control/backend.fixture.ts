@@ -8,7 +8,8 @@ import { silentLogger } from '../../support/logger.ts';
 import { systemClock } from '../../support/clock.ts';
 import { createPeople } from '../auth/auth.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
-import type { ConfigView, ControlBackend } from './ports.ts';
+import type { ControlBackend } from './ports.ts';
+import type { ConfigView } from '../../config/live/types.ts';
 import { instanceRow, lag, poolMember, startedMs, syncStatus } from './samples.fixture.ts';
 
 export interface FixtureBackend extends ControlBackend {

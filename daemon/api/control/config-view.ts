@@ -17,7 +17,7 @@ import type {
   ConfigOutcome,
   ConfigVerdict,
   ConfigView,
-} from './ports.ts';
+} from '../../config/live/types.ts';
 
 export function viewConfig(view: ConfigView): ConfigState {
   return {

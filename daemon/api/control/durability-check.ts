@@ -2,7 +2,8 @@
 
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import type { Storage, StorageState } from './ports.ts';
+import type { Storage } from './ports.ts';
+import type { StorageState } from '../../monitor/health/storage-conditions.ts';
 import { because } from '../../model/reason.ts';
 import type { Store } from '../../store/ports.ts';
 import type { Clock } from '../../support/clock.ts';

@@ -3,8 +3,9 @@
 
 import type { GossipPool, PoolTrouble } from '../../mesh/gossip/pool.ts';
 import type { ClusterOperations } from '../../ha/operations.ts';
-import type { ConfigProblem } from '../../config/problems.ts';
-import type { Doubt } from '../../config/rules-record.ts';
+import type { ConfigAccess } from '../../config/live/types.ts';
+import type { PoolDesk } from '../../mesh/pool-admin.ts';
+import type { StorageState } from '../../monitor/health/storage-conditions.ts';
 import type { CheckContext } from '../../monitor/diagnostics/check.ts';
 import type { CertificateLife } from '../../monitor/health/certificate-conditions.ts';
 import type { FailingWebhook } from '../../monitor/health/notify-conditions.ts';
@@ -13,7 +14,7 @@ import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
 import type { People } from '../auth/auth.ts';
-import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { AcceptResponse, Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { AuditLog } from '../../store/ports.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -22,20 +23,6 @@ import type {
   LookupRequest,
   LookupResponse,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
-import type {
-  AcceptResponse,
-  ExpelRequest,
-  ExpelResponse,
-  InviteRequest,
-  InviteResponse,
-  JoinPoolRequest,
-  JoinPoolResponse,
-  Pool,
-  SecureRequest,
-  SecureResponse,
-} from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { ErrorCode } from '../../../proto/errors.ts';
-import type { MessageKey, MessageParameters } from '../../../proto/translate.ts';
 
 export interface DaemonIdentity {
   readonly cluster: string;
@@ -79,128 +66,6 @@ export interface LogSource {
   onLine(listener: (entry: LogEntry) => void): () => void;
 }
 
-interface ConfigValue {
-  readonly key: string;
-  /** Plain data. A secret is `'(hidden)'`. */
-  readonly value: unknown;
-  /** What the daemon uses instead of a default that does not apply yet. */
-  readonly effective?: string | undefined;
-  /** `default`, `file …`, `environment …` or `flag …`. */
-  readonly source: string;
-  /** Whether a flag or the environment sets it, so that the control API cannot change it. */
-  readonly locked: boolean;
-  /** Whether it takes effect without a restart. */
-  readonly live: boolean;
-  /** A description in each language, for the keys of registry drivers. */
-  readonly about?: Readonly<Record<string, string>>;
-}
-
-export interface ConfigView {
-  /** Differs after every change. */
-  readonly version: string;
-  /** Empty without a file. */
-  readonly file: string;
-  readonly values: readonly ConfigValue[];
-  readonly previousVersion: string | undefined;
-  /** Whether secrets in the file are encrypted with a key that is kept elsewhere. */
-  readonly secretsSealed: boolean;
-  /** Whether the rules are those of a site, which only the daemon can change reliably. */
-  readonly sharesRules?: boolean | undefined;
-}
-
-/** `value` is `undefined` to return to the default. */
-export interface ConfigEdit {
-  readonly key: string;
-  readonly value: unknown;
-}
-
-/** One mistake. Its text and remedy are in the error table. */
-export interface ConfigMistake {
-  readonly code: ErrorCode;
-  /** `expected` is in English. */
-  readonly parameters: MessageParameters;
-  readonly key: string;
-  /** What the key may be. */
-  readonly expects?: { readonly key: MessageKey; readonly parameters: MessageParameters };
-}
-
-/** Copies of one service that other rules would remove. */
-export interface RuleLoss {
-  readonly service: string;
-  /** The cluster of their originals. Empty for copies of our own instances at other clusters. */
-  readonly cluster: string;
-  readonly count: number;
-}
-
-export interface ConfigVerdict {
-  readonly problems: readonly ConfigMistake[];
-  /** Changed keys that need a restart. */
-  readonly restartKeys: readonly string[];
-  /** The copies that the change would remove at once, if any. */
-  readonly losses?: readonly RuleLoss[];
-}
-
-export interface ConfigOutcome extends ConfigVerdict {
-  /** The version that applies afterwards. With problems, it is still the old one. */
-  readonly version: string;
-}
-
-/** How the configuration file differs from the running configuration. */
-export interface ConfigStanding {
-  /** Why the present file is not used. Empty if it is. */
-  readonly mistakes: readonly ConfigProblem[];
-  /** Keys that differ and wait for a restart. */
-  readonly restartKeys: readonly string[];
-  /**
-   * Copies that changed rules would remove, if there are so many that a person must confirm it.
-   * Otherwise 0.
-   */
-  readonly waiting: number;
-  readonly rules?: RulesStanding;
-}
-
-/** How the rules in force relate to the settings of this syncer and of the other replicas. */
-export interface RulesStanding {
-  /** Why changed rules that may share more wait for a person. */
-  readonly doubt: Doubt | undefined;
-  /** Why changed rules are not in etcd yet. */
-  readonly unshared?: string | undefined;
-  /** Keys whose settings here are overridden by the rules of the site. */
-  readonly overridden: readonly string[];
-  /** The replica that changed the rules of the site last. */
-  readonly changedAt: string;
-  /** Other replicas whose settings are overridden. */
-  readonly otherFiles: readonly string[];
-  /** Replicas that do not follow the rules of the site. */
-  readonly oldReplicas: readonly string[];
-  /** Services that are withheld until the rules of this former leader are known. */
-  readonly withheld: { readonly node: string; readonly count: number } | undefined;
-  /** Whether the rules of the site need a newer version. */
-  readonly isUnreadable: boolean;
-}
-
-export interface ApplyOptions {
-  /** Rules that would remove many copies wait for a person. */
-  readonly isUnconfirmed?: boolean;
-  /** The rules in the file replace those of the site. */
-  readonly overwrites?: boolean;
-}
-
-/** The configuration as the control API reads and changes it. */
-export interface ConfigAccess {
-  standing(): ConfigStanding;
-  view(): ConfigView;
-  validate(edits: readonly ConfigEdit[]): ConfigVerdict;
-  /** Rejects with `config.changed-meanwhile` if `expectedVersion` is not the present one. */
-  apply(
-    expectedVersion: string,
-    edits: readonly ConfigEdit[],
-    how?: ApplyOptions,
-  ): Promise<ConfigOutcome>;
-  /** Restores the previous version. Rejects like `apply`. */
-  rollBack(expectedVersion: string): Promise<ConfigOutcome>;
-}
-
 /** A link that opens the page once. */
 export interface UiLink {
   readonly url: string;
@@ -208,27 +73,6 @@ export interface UiLink {
   readonly expiresMs: number;
   /** The same for browsers on this machine, which then do not ask about a private certificate. */
   readonly localUrl?: string;
-}
-
-/** The members of the pool, and everything that changes them (docs/security.md). */
-export interface PoolDesk {
-  view(): Pool;
-  /** Rejects with `invite.no-address`, or `pool.…` if there is no pool to invite to. */
-  invite(wish: Pick<InviteRequest, 'forMs' | 'addresses'>): Promise<InviteResponse>;
-  /** Joins a pool and restarts the daemon. Rejects with `invite.…` or `pool.in-another`. */
-  join(wish: JoinPoolRequest): Promise<JoinPoolResponse>;
-  expel(wish: ExpelRequest): Promise<ExpelResponse>;
-  secure(wish: SecureRequest): Promise<SecureResponse>;
-}
-
-export interface StorageState {
-  /** Why a decision that is in force is not in its file, if that is so. */
-  readonly unsaved?: string | undefined;
-  /** Set if this run found the state file damaged or missing. `orders` is `kept` or `lost`. */
-  readonly lost?:
-    { readonly atMs: number; readonly detail: string; readonly orders: string } | undefined;
-  /** The files that say that a `waiting` site was in a closed pool. */
-  readonly markers?: readonly string[] | undefined;
 }
 
 /** Whether decisions are durable. */

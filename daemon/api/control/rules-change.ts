@@ -1,6 +1,6 @@
 // What other rules would remove: copies here, and our own services at other clusters.
 
-import type { RuleLoss } from './ports.ts';
+import type { RuleLoss } from '../../config/live/types.ts';
 import type { GuardLimits, Rules } from '../../model/rules.ts';
 import { serviceTitle } from '../../model/service.ts';
 import type { SyncEngine } from '../../sync/types.ts';

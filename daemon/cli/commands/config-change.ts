@@ -13,7 +13,7 @@ import type {
   ConfigEdit,
   ConfigOutcome,
   ConfigVerdict,
-} from '../../api/control/ports.ts';
+} from '../../config/live/types.ts';
 import { createConfigAccess } from '../../config/live/access.ts';
 import { lockedMistake } from '../../config/live/errors.ts';
 import { textOption, type CommandSpec, type OptionSpec, type OptionValues } from '../command.ts';
@@ -24,6 +24,7 @@ import { mistakesJson, sayProblems, tellMistakes } from '../problem-list.ts';
 import { readGiven } from '../read-file.ts';
 import { changesOf, mistakesFrom, runningConfig, verdictOf } from '../running-config.ts';
 import type { Session } from '../session.ts';
+import { loadChecked } from '../../app/load-checked.ts';
 
 const expectOption: OptionSpec = { flags: '--expect <version>', about: 'cli.option.expect' };
 const yesOption: OptionSpec = { flags: '--yes', about: 'cli.option.yes' };
@@ -205,6 +206,7 @@ export function accessTo(
   judge?: (edits: Edits) => Promise<ConfigVerdict>,
 ): ConfigAccess {
   return createConfigAccess({
+    load: loadChecked,
     input: configInput(options, session.io),
     loaded: loadFrom(options, session.io),
     onApplied: () => undefined,

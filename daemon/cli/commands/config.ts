@@ -13,7 +13,7 @@ import {
   type ConfigProblem,
   type Message,
 } from '../../config/problems.ts';
-import type { ConfigView } from '../../api/control/ports.ts';
+import type { ConfigView } from '../../config/live/types.ts';
 import type { CommandSpec } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { problemsJson, tellNotices, tellProblems } from '../problem-list.ts';

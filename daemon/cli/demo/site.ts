@@ -10,6 +10,7 @@ import { LogRing } from '../../monitor/observability/log-ring.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { createSyncer } from '../../app/syncer.ts';
 import { createConfigAccess } from '../../config/live/access.ts';
+import { loadChecked } from '../../app/load-checked.ts';
 
 export interface DemoSite {
   readonly cluster: string;
@@ -77,6 +78,11 @@ function demoSyncer(
     version: 'demo',
     logger: silentLogger,
     logs: new LogRing(),
-    configAccess: createConfigAccess({ input, loaded, onApplied: () => undefined }),
+    configAccess: createConfigAccess({
+      load: loadChecked,
+      input,
+      loaded,
+      onApplied: () => undefined,
+    }),
   });
 }

@@ -22,6 +22,7 @@ import { createConfigAccess } from './access.ts';
 import { followConfig } from './watcher.ts';
 import { editedText } from './edit.ts';
 import { openRules } from './active-rules.ts';
+import { loadChecked } from '../../app/load-checked.ts';
 
 let folder: string;
 let file: string;
@@ -48,6 +49,7 @@ function reopened(sealing?: Sealing, copiesAtStake = () => 0, knowsLosses = () =
     machine: { hostname: 'host', stateRoot: folder },
   };
   return createConfigAccess({
+    load: loadChecked,
     input,
     loaded: loadConfig(input),
     onApplied: (config) => applied.push(config),
@@ -72,6 +74,7 @@ describe('the configuration file', () => {
       const inForce = await openRules({ input, loaded, config: loaded.config! }, () => undefined);
       inForce.started();
       const config = createConfigAccess({
+        load: loadChecked,
         input,
         loaded,
         rules: inForce,

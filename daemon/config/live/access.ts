@@ -24,7 +24,7 @@ import type {
   ConfigVerdict,
   ConfigView,
   RuleLoss,
-} from '../../api/control/ports.ts';
+} from './types.ts';
 import type { LocalText } from '../../registry/plugin/definition.ts';
 import { changedKeys, isLive, isLocked } from './diff.ts';
 import { ConfigFile } from './file.ts';
@@ -34,6 +34,8 @@ import { versionOf } from './edit.ts';
 import { RulesInForce, ruleSettingsOf, type RuleChange } from './active-rules.ts';
 
 export interface ConfigAccessOptions {
+  /** Loads and checks a configuration as the start of the daemon does (app/load-checked.ts). */
+  readonly load: (input: ConfigInput) => LoadedConfig;
   /** What the configuration was loaded from; flags and environment do not change any more. */
   readonly input: ConfigInput;
   readonly loaded: LoadedConfig;
@@ -67,7 +69,7 @@ interface Order extends ApplyOptions {
 /** Returns access to the configuration of a daemon, whether it is running or not. */
 export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig {
   const { input, loaded: atStart } = options;
-  const file = new ConfigFile(input);
+  const file = new ConfigFile(input, options.load);
   const settingsOf = (loaded: LoadedConfig, text = '') => ruleSettingsOf(loaded, file.path, text);
   const rules = options.rules ?? new RulesInForce({ node: '', settings: settingsOf(atStart) });
   let log = atStart.config?.log;

@@ -27,7 +27,7 @@ import {
   type SiteRules,
 } from '../rules-record.ts';
 import type { Config } from '../schema.ts';
-import type { RulesStanding } from '../../api/control/ports.ts';
+import type { RulesStanding } from './types.ts';
 import { ConfigFile } from './file.ts';
 
 /** What the settings of this syncer would change. */

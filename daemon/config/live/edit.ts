@@ -6,7 +6,7 @@ import { isCollection, isMap, isNode, isScalar, parseDocument, type Document } f
 import { findKey } from '../keys.ts';
 import { sealed, type Sealing } from '../sealing.ts';
 import { asTyped, withPlainBlanks } from '../yaml-document.ts';
-import type { ConfigEdit } from '../../api/control/ports.ts';
+import type { ConfigEdit } from './types.ts';
 import { withTypedDigits } from '../../../proto/typed-yaml.ts';
 
 /**

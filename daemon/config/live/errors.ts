@@ -3,7 +3,7 @@
 import { createTranslator } from '../../../proto/translate.ts';
 import { findKey } from '../keys.ts';
 import type { ConfigProblem } from '../problems.ts';
-import type { ConfigMistake } from '../../api/control/ports.ts';
+import type { ConfigMistake } from './types.ts';
 
 const english = createTranslator('en');
 

@@ -3,24 +3,25 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isBlank } from '../file-outline.ts';
-import { configFileOf, type ConfigInput, type LoadedConfig } from '../load.ts';
+import { configFileOf, loadConfig, type ConfigInput, type LoadedConfig } from '../load.ts';
 import { redacted } from '../problems.ts';
 import { defaultRuleValues, differingKeys } from '../rule-values.ts';
 import { readRulesRecord } from '../rules-record.ts';
 import { optionBefore } from '../typed-value.ts';
-import type { ConfigEdit } from '../../api/control/ports.ts';
+import type { ConfigEdit } from './types.ts';
 import { driverNames } from '../../registry/driver-names.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
 import { editedText, sealedText } from './edit.ts';
-import { loadChecked } from '../../app/load-checked.ts';
 import { replaceConfig } from './replace.ts';
 
 export class ConfigFile {
   /** Empty if there is none. */
   readonly path: string;
   readonly #input: ConfigInput;
+  readonly #load: (input: ConfigInput) => LoadedConfig;
 
-  constructor(input: ConfigInput) {
+  constructor(input: ConfigInput, load = loadConfig) {
+    this.#load = load;
     this.#input = input;
     this.path = configFileOf(input) ?? '';
   }
@@ -46,8 +47,8 @@ export class ConfigFile {
   /** Loads the configuration as if the file had this text. */
   load(text: string | undefined): LoadedConfig {
     const input = this.#input;
-    if (text === undefined || this.path === '') return loadChecked(input);
-    return loadChecked({
+    if (text === undefined || this.path === '') return this.#load(input);
+    return this.#load({
       ...input,
       readFile: (path) => (path === this.path ? text : input.readFile(path)),
     });

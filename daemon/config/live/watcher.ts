@@ -5,7 +5,7 @@ import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { createTranslator } from '../../../proto/translate.ts';
 import { describeProblem } from '../problems.ts';
-import type { ConfigStanding } from '../../api/control/ports.ts';
+import type { ConfigStanding } from './types.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 

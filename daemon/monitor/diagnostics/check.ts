@@ -11,11 +11,7 @@ import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/health.ts';
 import type { MessageKey } from '../../../proto/translate.ts';
 import type { OtherSite, SiteProbes } from './site-probe.ts';
-
-export interface HostPort {
-  readonly host: string;
-  readonly port: number;
-}
+import type { HostPort } from '../../config/values.ts';
 
 /** etcd as a running replica sees it. */
 export interface EtcdSeen {

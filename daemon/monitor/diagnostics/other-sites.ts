@@ -3,7 +3,7 @@
 import { errorMessage } from '../../../proto/error-message.ts';
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Config } from '../../config/schema.ts';
-import { splitAddress } from './addresses.ts';
+import { splitAddress } from '../../config/addresses.ts';
 import type { OtherSites } from './check.ts';
 import { probeTimeoutMs, type OtherSite, type SiteProbes } from './site-probe.ts';
 import type { GossipPool } from '../../mesh/gossip/pool.ts';

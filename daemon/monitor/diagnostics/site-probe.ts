@@ -7,7 +7,7 @@ import type { MessageKey } from '../../../proto/translate.ts';
 import type { PingResult } from '../../mesh/gossip/pool.ts';
 import type { SyncerPlace } from '../../mesh/membership/known-sites.ts';
 import type { ClockOffset, RpcAnswer } from '../../mesh/replication/probe.ts';
-import { splitAddress } from './addresses.ts';
+import { splitAddress } from '../../config/addresses.ts';
 import type { CheckFinding } from './check.ts';
 
 /** How long a port has to accept a connection, and then to answer. */

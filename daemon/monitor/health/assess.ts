@@ -4,7 +4,8 @@
 import type { PoolMember, PoolTrouble } from '../../mesh/gossip/pool.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import { textOfProblem } from '../../config/problems.ts';
-import type { ConfigStanding, StorageState } from '../../api/control/ports.ts';
+import type { StorageState } from './storage-conditions.ts';
+import type { ConfigStanding } from '../../config/live/types.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { Lack } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';

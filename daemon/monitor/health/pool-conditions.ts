@@ -4,6 +4,7 @@ import type { JoinFailure } from '../../mesh/gossip/pool.ts';
 import type { Doubles, IdentityConflict } from '../../mesh/membership/peers.ts';
 import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
+import { waitingFacts } from '../../mesh/waiting-facts.ts';
 
 /** Returns the conditions of the pool; none when the daemon runs without one. */
 export function poolConditions(input: HealthInput): readonly Condition[] {
@@ -34,11 +35,6 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
         }),
       ),
   ];
-}
-
-/** Returns the values for the texts of `pool-waiting`. Without markers, the reason is the setting `pool.closed`. */
-export function waitingFacts(markers: readonly string[]): Readonly<Record<string, string>> {
-  return { why: markers.length > 0 ? 'lost' : 'setting', files: markers.join(', ') };
 }
 
 function expulsion({ pool }: HealthInput): readonly Condition[] {

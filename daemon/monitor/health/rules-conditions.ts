@@ -1,6 +1,6 @@
 // Conditions of the rules: where the settings of a syncer are not what is in force, and why.
 
-import type { RulesStanding } from '../../api/control/ports.ts';
+import type { RulesStanding } from '../../config/live/types.ts';
 import { condition, type Condition } from './condition.ts';
 
 export function rulesConditions(rules: RulesStanding): readonly Condition[] {

@@ -1,7 +1,16 @@
 // Problems of what is stored: decisions that the disk refuses, and state that was lost.
 
-import type { StorageState } from '../../api/control/ports.ts';
 import { condition, type Condition } from './condition.ts';
+
+export interface StorageState {
+  /** Why a decision that is in force is not in its file, if that is so. */
+  readonly unsaved?: string | undefined;
+  /** Set if this run found the state file damaged or missing. `orders` is `kept` or `lost`. */
+  readonly lost?:
+    { readonly atMs: number; readonly detail: string; readonly orders: string } | undefined;
+  /** The files that say that a `waiting` site was in a closed pool. */
+  readonly markers?: readonly string[] | undefined;
+}
 
 /** How long the status tells of lost state. A restart ends that earlier, and the activity keeps it. */
 const lossShownMs = 86_400_000;

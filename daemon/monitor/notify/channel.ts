@@ -6,7 +6,7 @@ import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { Delivery } from './responses.ts';
 import type { Bulletin } from './alerts.ts';
-import type { Form } from './formats.ts';
+import type { Form } from '../../model/webhook-format.ts';
 import { Outbox } from './outbox.ts';
 import type { Receiver } from './receivers.ts';
 

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../support/clock.ts';
-import type { Form } from './formats.ts';
+import type { Form } from '../../model/webhook-format.ts';
 import { sendTest } from './notifier.ts';
 import type { NotifySettings } from './receivers.ts';
 

@@ -6,17 +6,7 @@ import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { renderSentence, renderText } from '../../../proto/health.ts';
 import type { Translate } from '../../../proto/translate.ts';
 import type { Bulletin, Matter } from './alerts.ts';
-
-export const forms = [
-  'json',
-  'alertmanager',
-  'slack',
-  'teams',
-  'feishu',
-  'dingtalk',
-  'wecom',
-] as const;
-export type Form = (typeof forms)[number];
+import type { Form } from '../../model/webhook-format.ts';
 
 /** The sender, its language, and its proof of identity. */
 export interface Sender {

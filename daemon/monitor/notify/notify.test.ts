@@ -12,7 +12,8 @@ import { systemRandom } from '../../support/random.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { Bulletins, type Matter } from './alerts.ts';
-import { forms, formOf, messageOf, type Form } from './formats.ts';
+import { formOf, messageOf } from './formats.ts';
+import { forms, type Form } from '../../model/webhook-format.ts';
 import { startNotifier } from './notifier.ts';
 
 const silent = (subject: string): Matter =>

@@ -3,7 +3,8 @@
 import { hash } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import type { Locale } from '../../../proto/translate.ts';
-import { formOf, type Form } from './formats.ts';
+import { formOf } from './formats.ts';
+import { type Form } from '../../model/webhook-format.ts';
 
 interface ReceiverSettings {
   readonly url: string;

@@ -1,7 +1,7 @@
 // Reads a receiver's answer: delivered, busy or refused. Chat tools report most errors with status 200.
 
 import * as z from 'zod';
-import type { Form } from './formats.ts';
+import type { Form } from '../../model/webhook-format.ts';
 
 export type Delivery =
   | { readonly ok: true }

@@ -1,7 +1,7 @@
 // Checks that peers can reach the address that we advertise.
 
 import { ok, skipped, warn, fail, type Check, type CheckContext } from '../check.ts';
-import { isWildcard, splitAddress } from '../addresses.ts';
+import { isWildcard, splitAddress } from '../../../config/addresses.ts';
 import { hostPort, isLoopback } from '../../../support/address.ts';
 import { hostAddresses, isInOwnSubnet, isOwnAddress } from '../../../support/host-addresses.ts';
 

@@ -3,7 +3,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { fail, ok, skipped, type Check } from '../check.ts';
-import { splitAddress } from '../addresses.ts';
+import { splitAddress } from '../../../config/addresses.ts';
 
 export const joinNames: Check = {
   id: 'join-names',

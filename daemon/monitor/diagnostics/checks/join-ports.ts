@@ -4,7 +4,7 @@
 import { isIP } from 'node:net';
 import { askGossipPort, type PortAnswer } from '../../../../proto/probes/gossip-port.ts';
 import { fail, ok, skipped, type Check, type CheckContext } from '../check.ts';
-import { splitAddress } from '../addresses.ts';
+import { splitAddress } from '../../../config/addresses.ts';
 import { hostPort } from '../../../support/address.ts';
 import { isOwnAddress } from '../../../support/host-addresses.ts';
 

@@ -2,9 +2,10 @@
 
 import { createSocket } from 'node:dgram';
 import { connect, createServer } from 'node:net';
-import { fail, ok, type Check, type CheckContext, type HostPort } from '../check.ts';
+import { fail, ok, type Check, type CheckContext } from '../check.ts';
+import { type HostPort } from '../../../config/values.ts';
 import { readTags } from '../../../mesh/membership/tags.ts';
-import { isWildcard } from '../addresses.ts';
+import { isWildcard } from '../../../config/addresses.ts';
 import { hostPort } from '../../../support/address.ts';
 
 const answerTimeoutMs = 2_000;

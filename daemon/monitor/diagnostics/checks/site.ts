@@ -1,6 +1,7 @@
 // Checks that no other site uses our name or our registry, and that this one is not locked out of its pool.
 
-import { nameConflict, sameRegistry, waitingFacts } from '../../health/pool-conditions.ts';
+import { nameConflict, sameRegistry } from '../../health/pool-conditions.ts';
+import { waitingFacts } from '../../../mesh/waiting-facts.ts';
 import { fail, ok, skipped, type Check } from '../check.ts';
 
 export const site: Check = {

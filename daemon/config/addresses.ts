@@ -1,7 +1,7 @@
-// Functions for the addresses in checks.
+// Addresses as the configuration has them.
 
-import { isWildcard as isWildcardAddress, readAddress } from '../../support/address.ts';
-import type { HostPort } from './check.ts';
+import { isWildcard as isWildcardAddress, readAddress } from '../support/address.ts';
+import type { HostPort } from './values.ts';
 
 /** The gossip port of addresses without a port. */
 const defaultGossipPort = 30_190;

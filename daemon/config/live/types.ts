@@ -1,0 +1,128 @@
+// The configuration of a running daemon, as the control API reads and changes it.
+
+import type { ErrorCode } from '../../../proto/errors.ts';
+import type { MessageKey, MessageParameters } from '../../../proto/translate.ts';
+import type { ConfigProblem } from '../problems.ts';
+import type { Doubt } from '../rules-record.ts';
+
+interface ConfigValue {
+  readonly key: string;
+  /** Plain data. A secret is `'(hidden)'`. */
+  readonly value: unknown;
+  /** What the daemon uses instead of a default that does not apply yet. */
+  readonly effective?: string | undefined;
+  /** `default`, `file …`, `environment …` or `flag …`. */
+  readonly source: string;
+  /** Whether a flag or the environment sets it, so that the control API cannot change it. */
+  readonly locked: boolean;
+  /** Whether it takes effect without a restart. */
+  readonly live: boolean;
+  /** A description in each language, for the keys of registry drivers. */
+  readonly about?: Readonly<Record<string, string>>;
+}
+
+export interface ConfigView {
+  /** Differs after every change. */
+  readonly version: string;
+  /** Empty without a file. */
+  readonly file: string;
+  readonly values: readonly ConfigValue[];
+  readonly previousVersion: string | undefined;
+  /** Whether secrets in the file are encrypted with a key that is kept elsewhere. */
+  readonly secretsSealed: boolean;
+  /** Whether the rules are those of a site, which only the daemon can change reliably. */
+  readonly sharesRules?: boolean | undefined;
+}
+
+/** `value` is `undefined` to return to the default. */
+export interface ConfigEdit {
+  readonly key: string;
+  readonly value: unknown;
+}
+
+/** One mistake. Its text and remedy are in the error table. */
+export interface ConfigMistake {
+  readonly code: ErrorCode;
+  /** `expected` is in English. */
+  readonly parameters: MessageParameters;
+  readonly key: string;
+  /** What the key may be. */
+  readonly expects?: { readonly key: MessageKey; readonly parameters: MessageParameters };
+}
+
+/** Copies of one service that other rules would remove. */
+export interface RuleLoss {
+  readonly service: string;
+  /** The cluster of their originals. Empty for copies of our own instances at other clusters. */
+  readonly cluster: string;
+  readonly count: number;
+}
+
+export interface ConfigVerdict {
+  readonly problems: readonly ConfigMistake[];
+  /** Changed keys that need a restart. */
+  readonly restartKeys: readonly string[];
+  /** The copies that the change would remove at once, if any. */
+  readonly losses?: readonly RuleLoss[];
+}
+
+export interface ConfigOutcome extends ConfigVerdict {
+  /** The version that applies afterwards. With problems, it is still the old one. */
+  readonly version: string;
+}
+
+/** How the configuration file differs from the running configuration. */
+export interface ConfigStanding {
+  /** Why the present file is not used. Empty if it is. */
+  readonly mistakes: readonly ConfigProblem[];
+  /** Keys that differ and wait for a restart. */
+  readonly restartKeys: readonly string[];
+  /**
+   * Copies that changed rules would remove, if there are so many that a person must confirm it.
+   * Otherwise 0.
+   */
+  readonly waiting: number;
+  readonly rules?: RulesStanding;
+}
+
+/** How the rules in force relate to the settings of this syncer and of the other replicas. */
+export interface RulesStanding {
+  /** Why changed rules that may share more wait for a person. */
+  readonly doubt: Doubt | undefined;
+  /** Why changed rules are not in etcd yet. */
+  readonly unshared?: string | undefined;
+  /** Keys whose settings here are overridden by the rules of the site. */
+  readonly overridden: readonly string[];
+  /** The replica that changed the rules of the site last. */
+  readonly changedAt: string;
+  /** Other replicas whose settings are overridden. */
+  readonly otherFiles: readonly string[];
+  /** Replicas that do not follow the rules of the site. */
+  readonly oldReplicas: readonly string[];
+  /** Services that are withheld until the rules of this former leader are known. */
+  readonly withheld: { readonly node: string; readonly count: number } | undefined;
+  /** Whether the rules of the site need a newer version. */
+  readonly isUnreadable: boolean;
+}
+
+export interface ApplyOptions {
+  /** Rules that would remove many copies wait for a person. */
+  readonly isUnconfirmed?: boolean;
+  /** The rules in the file replace those of the site. */
+  readonly overwrites?: boolean;
+}
+
+/** The configuration as the control API reads and changes it. */
+export interface ConfigAccess {
+  standing(): ConfigStanding;
+  view(): ConfigView;
+  validate(edits: readonly ConfigEdit[]): ConfigVerdict;
+  /** Rejects with `config.changed-meanwhile` if `expectedVersion` is not the present one. */
+  apply(
+    expectedVersion: string,
+    edits: readonly ConfigEdit[],
+    how?: ApplyOptions,
+  ): Promise<ConfigOutcome>;
+  /** Restores the previous version. Rejects like `apply`. */
+  rollBack(expectedVersion: string): Promise<ConfigOutcome>;
+}
