@@ -80,7 +80,7 @@ export function nacosNative(
     return encodeInstance({ ...instance, serviceId: ref.serviceId }, identityIn(ref), content);
   };
   const list = async (ref: ServiceRef): Promise<readonly NacosInstance[]> =>
-    good(await api.service(identityIn(ref).place));
+    good(await api.service(identityIn(ref).location));
   const target = (ref: InstanceRef): NacosInstance => {
     const known = said.get(keyOf(ref));
     if (known === undefined) throw new Error(`never registered: ${keyOf(ref)}`);

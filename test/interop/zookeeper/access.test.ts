@@ -77,7 +77,7 @@ describe.skipIf(skipped !== '')(`access to a ZooKeeper${skipped}`, () => {
     const owner = new ZooKeeperClient({ servers: zookeeper.address, auth });
     onTestFinished(() => owner.close());
     await owner.connected(soon());
-    const acl: readonly Acl[] = [{ rights: 31, scheme: 'auth', id: '' }];
+    const acl: readonly Acl[] = [{ permissions: 31, scheme: 'auth', id: '' }];
     for (const path of ['/site', '/site/services']) {
       await owner.write({ kind: 'create', path, data: Buffer.alloc(0), acl });
     }
@@ -115,7 +115,7 @@ describe.skipIf(skipped !== '')(`access to a ZooKeeper${skipped}`, () => {
     await owner.connected(soon());
     const data = Buffer.alloc(0);
     await owner.write({ kind: 'create', path: '/services', data });
-    const acl: readonly Acl[] = [{ rights: 31, scheme: 'auth', id: '' }];
+    const acl: readonly Acl[] = [{ permissions: 31, scheme: 'auth', id: '' }];
     await owner.write({ kind: 'create', path: '/services/secret', data, acl });
     const observed = driverAt({ addresses: [`http://${zookeeper.address}`] });
     await observed.untilCondition('answering', limitMs);

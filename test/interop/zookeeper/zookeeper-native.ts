@@ -15,7 +15,7 @@ import {
   chassisFolder,
   writeChassis,
 } from '../../../daemon/registry/drivers/zookeeper/layouts/java-chassis.ts';
-import { saidKeys } from '../../../daemon/registry/drivers/zookeeper/layouts/native.ts';
+import { overrideKeys } from '../../../daemon/registry/drivers/zookeeper/layouts/native.ts';
 import { nodeName, recordText } from '../../../daemon/registry/drivers/zookeeper/records.ts';
 import { serviceIdOf } from '../../../daemon/registry/drivers/zookeeper/service-id.ts';
 import { leaseSecondsOf } from '../../../daemon/model/service.ts';
@@ -59,14 +59,14 @@ export function zookeeperNative(address: string): NativeApplication & { close():
     const { healthCheck, dataCenterInfo, status, hostName } = instance;
     const properties = {
       ...instance.properties,
-      [saidKeys.domain]: service.domain,
-      [saidKeys.project]: service.project,
-      [saidKeys.environment]: service.environment,
-      [saidKeys.hostName]: hostName,
-      ...(healthCheck && { [saidKeys.health]: healthText(healthCheck) }),
-      ...(dataCenterInfo && { [saidKeys.dataCenter]: dataCenterText(dataCenterInfo) }),
-      ...(status === 'OUTOFSERVICE' ? { [saidKeys.status]: status } : {}),
-      ...(isAnchor ? { [saidKeys.service]: contentTextOf({ from: undefined, service }) } : {}),
+      [overrideKeys.domain]: service.domain,
+      [overrideKeys.project]: service.project,
+      [overrideKeys.environment]: service.environment,
+      [overrideKeys.hostName]: hostName,
+      ...(healthCheck && { [overrideKeys.health]: healthText(healthCheck) }),
+      ...(dataCenterInfo && { [overrideKeys.dataCenter]: dataCenterText(dataCenterInfo) }),
+      ...(status === 'OUTOFSERVICE' ? { [overrideKeys.status]: status } : {}),
+      ...(isAnchor ? { [overrideKeys.service]: contentTextOf({ from: undefined, service }) } : {}),
     };
     return Buffer.from(writeChassis({ ...instance, properties }, service, instance.instanceId));
   };

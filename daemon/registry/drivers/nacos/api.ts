@@ -4,11 +4,11 @@ import { decoded } from '../../http/json.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import {
-  dialect2,
-  dialect3,
-  type Dialect,
+  readsV2,
+  readsV3,
+  type ReadDialect,
   type PageQuery,
-  type Question,
+  type ApiRequest,
   type ServerState,
 } from './read-dialects.ts';
 import type { Call, HttpClient } from './client.ts';
@@ -18,50 +18,56 @@ import {
   type NacosInstance,
   type Page,
   type ServiceCount,
-  type ServicePlace,
+  type ServiceLocation,
 } from './wire.ts';
-import { writes1, writes3, type Held, type Writes } from './write-dialects.ts';
+import { writesV1, writesV3, type Occupant, type WriteDialect } from './write-dialects.ts';
 
 /** Options of a read. */
-type How = Pick<Call, 'signal' | 'address'>;
+type ReadOptions = Pick<Call, 'signal' | 'address'>;
 
 export interface NacosApi {
   /** Returns all instances in the namespace of a project. */
-  all(project: string, how?: How): Promise<Result<readonly NacosInstance[]>>;
+  all(project: string, options?: ReadOptions): Promise<Result<readonly NacosInstance[]>>;
   /**
    * Returns the number of instances of each service in the namespace of a project. This costs the
    * server little.
    */
-  counts(project: string, how?: How): Promise<Result<readonly ServiceCount[]>>;
+  counts(project: string, options?: ReadOptions): Promise<Result<readonly ServiceCount[]>>;
   /**
-   * Returns the instances of one service as the server lists them, half a second late (README.md,
-   * "Reading"). Instances that nacos-sync wrote are omitted, because they may have the same ids as
+   * Returns the instances of one service as the server lists them, half a second late.
+   * Instances that nacos-sync wrote are omitted, because they may have the same ids as
    * their originals.
    */
-  service(place: ServicePlace, how?: How): Promise<Result<readonly NacosInstance[]>>;
+  service(
+    location: ServiceLocation,
+    options?: ReadOptions,
+  ): Promise<Result<readonly NacosInstance[]>>;
   /** Registers an instance, and replaces any other at its address. */
   register(instance: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
   /** Registers an instance if its address is free. Returns what is registered there afterwards. */
-  claim(instance: NacosInstance, signal: AbortSignal): Promise<Result<Held>>;
+  claim(instance: NacosInstance, signal: AbortSignal): Promise<Result<Occupant>>;
   /** Renews the registration at this address. Returns `undefined` if there is none. */
-  renew(target: ServicePlace & Address, signal: AbortSignal): Promise<Result<Held | undefined>>;
+  renew(
+    target: ServiceLocation & Address,
+    signal: AbortSignal,
+  ): Promise<Result<Occupant | undefined>>;
   /** Removes the registration at this address, whoever wrote it over HTTP. */
-  deregister(target: ServicePlace & Address, signal: AbortSignal): Promise<Result<void>>;
+  deregister(target: ServiceLocation & Address, signal: AbortSignal): Promise<Result<void>>;
   /**
-   * Call this if `renew` has shown that somebody else has the address of this copy, or nobody.
-   * Returns whether an operator's edit makes them look like the copy in all lists.
+   * Returns whether an operator's overlay makes any occupant of this address look like the copy in all lists. This is
+   * only meaningful if the copy itself is not registered there.
    */
-  isEdited(copy: NacosInstance, signal: AbortSignal): Promise<boolean>;
-  /** Removes the metadata that an operator has edited at this address, and that hides any other. */
-  uncover(edited: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
+  hasOverlay(copy: NacosInstance, signal: AbortSignal): Promise<boolean>;
+  /** Removes the metadata of an operator's overlay at this address. */
+  clearOverlay(edited: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
   /** Returns what the server reports about itself, or `undefined` if it reports nothing. */
   state(): Promise<ServerState | undefined>;
 }
 
 /** How many times all pages are read, at most, until they match each other. */
-const readings = 3;
+const maxAttempts = 3;
 /**
- * If servers do not forward writes, each write is sent to all of them. This is the time limit for
+ * If servers do not forward writes, each write is sent to all of them. This is the timeout for
  * those that are not in use.
  */
 const othersTimeoutMs = 2_000;
@@ -73,31 +79,33 @@ export function createApi(
   const namespaceOf = (project: string): string =>
     project === 'default' ? settings.namespace : project;
 
-  const send = async <T>(question: Question<T>, how: How = {}): Promise<Result<T>> => {
-    const { call } = question;
-    const answer = await http.call({ ...call, ...how });
+  const send = async <T>(request: ApiRequest<T>, options: ReadOptions = {}): Promise<Result<T>> => {
+    const { call } = request;
+    const answer = await http.call({ ...call, ...options });
     if (answer.kind !== 'ok') return { ok: false, error: answer };
-    return decoded(() => question.decode(answer.body), `${call.method} ${call.path}`);
+    return decoded(() => request.decode(answer.body), `${call.method} ${call.path}`);
   };
 
-  const reads = createTongue<Dialect>([dialect3, dialect2]);
-  const writes = createTongue<Writes>([writes1, writes3]);
-  const ask = <T>(question: (words: Dialect) => Question<T>, how?: How): Promise<Result<T>> =>
-    reads.speak((words) => send(question(words), how));
+  const reads = createNegotiator<ReadDialect>([readsV3, readsV2]);
+  const writes = createNegotiator<WriteDialect>([writesV1, writesV3]);
+  const ask = <T>(
+    request: (dialect: ReadDialect) => ApiRequest<T>,
+    options?: ReadOptions,
+  ): Promise<Result<T>> => reads.run((dialect) => send(request(dialect), options));
 
   const write = async <T>(
-    { forwarded }: Writes,
-    question: Question<T>,
+    { forwarded }: WriteDialect,
+    request: ApiRequest<T>,
     signal: AbortSignal,
   ): Promise<Result<T>> => {
-    if (forwarded) return send(question, { signal });
+    if (forwarded) return send(request, { signal });
     const elsewhere = async (address: NacosAddress): Promise<void> => {
       const limited = AbortSignal.any([signal, AbortSignal.timeout(othersTimeoutMs)]);
       // Failures are ignored, because only the server in use determines the result.
-      await send(question, { signal: limited, address }).catch(() => undefined);
+      await send(request, { signal: limited, address }).catch(() => undefined);
     };
     const others = settings.addresses.filter((address) => address !== http.address);
-    const [here] = await Promise.all([send(question, { signal }), ...others.map(elsewhere)]);
+    const [here] = await Promise.all([send(request, { signal }), ...others.map(elsewhere)]);
     return here;
   };
 
@@ -105,19 +113,19 @@ export function createApi(
   const pages = async <T>(
     project: string,
     { name, group }: Pick<PageQuery, 'name' | 'group'>,
-    question: (words: Dialect, query: PageQuery) => Question<Page<T>>,
-    how?: How,
+    request: (dialect: ReadDialect, query: PageQuery) => ApiRequest<Page<T>>,
+    options?: ReadOptions,
   ): Promise<Result<readonly T[]>> => {
     const namespace = namespaceOf(project);
-    let trouble: RegistryError = badAnswer('no page was read');
-    for (let reading = 0; reading < readings; reading += 1) {
+    let error: RegistryError = badAnswer('no page was read');
+    for (let reading = 0; reading < maxAttempts; reading += 1) {
       const services = new Set<string>();
       const items: T[] = [];
       const totals = new Set<number>();
       let last = 1;
       for (let number = 1; number <= last; number += 1) {
         const query = { project, namespace, number, size: settings.pageSize, name, group };
-        const read = await ask((words) => question(words, query), how);
+        const read = await ask((dialect) => request(dialect, query), options);
         if (!read.ok) return read;
         last = read.value.pages;
         totals.add(read.value.total);
@@ -125,12 +133,12 @@ export function createApi(
         for (const item of read.value.items) items.push(item);
       }
       if (totals.size === 1 && totals.has(services.size)) return { ok: true, value: items };
-      trouble = badAnswer(
+      error = badAnswer(
         `the pages of namespace '${namespace}' do not fit together: ` +
           `${services.size} services, the server counts ${[...totals].join(', then ')}`,
       );
     }
-    return { ok: false, error: trouble };
+    return { ok: false, error: error };
   };
 
   const known = new Set(['public']);
@@ -140,7 +148,7 @@ export function createApi(
    */
   const namespaceProblem = async (id: string): Promise<string | undefined> => {
     if (known.has(id)) return undefined;
-    const listed = await ask((words) => words.namespaces());
+    const listed = await ask((dialect) => dialect.namespaces());
     if (!listed.ok) return undefined;
     // At a 2.x server, the id of `public` is an empty text.
     for (const each of listed.value) known.add(each.id || 'public');
@@ -154,21 +162,31 @@ export function createApi(
   };
 
   return {
-    async all(project, how) {
-      const read = await pages(project, allServices, (words, query) => words.instances(query), how);
+    async all(project, options) {
+      const read = await pages(
+        project,
+        allServices,
+        (dialect, query) => dialect.instances(query),
+        options,
+      );
       if (!read.ok) return read;
       // Applications can use a namespace that nobody has created, or that the server has lost.
       if (read.value.length > 0) known.add(namespaceOf(project));
       const problem = await namespaceProblem(namespaceOf(project));
       return problem === undefined ? read : { ok: false, error: badAnswer(problem) };
     },
-    counts: (project, how) =>
-      pages(project, allServices, (words, query) => words.counts(query), how),
+    counts: (project, options) =>
+      pages(project, allServices, (dialect, query) => dialect.counts(query), options),
 
-    async service(place, how) {
-      const { project, group, name } = place;
+    async service(location, options) {
+      const { project, group, name } = location;
       const filter = { name: patternOf(name), group: patternOf(group) };
-      const found = await pages(project, filter, (words, query) => words.instances(query), how);
+      const found = await pages(
+        project,
+        filter,
+        (dialect, query) => dialect.instances(query),
+        options,
+      );
       if (!found.ok) return found;
       const own = found.value.filter(
         (each) => each.name === name && each.group === group && !isOfNacosSync(each.metadata),
@@ -177,89 +195,89 @@ export function createApi(
     },
 
     register: (instance, signal) =>
-      writes.speak((words) =>
-        write(words, words.register(instance, namespaceOf(instance.project)), signal),
+      writes.run((dialect) =>
+        write(dialect, dialect.register(instance, namespaceOf(instance.project)), signal),
       ),
     claim: (instance, signal) =>
-      writes.speak(async (words): Promise<Result<Held>> => {
+      writes.run(async (dialect): Promise<Result<Occupant>> => {
         const namespace = namespaceOf(instance.project);
-        const claimed = words.claim(instance, namespace);
-        const there = await write(words, claimed ?? words.renew(instance, namespace), signal);
+        const claimed = dialect.claim(instance, namespace);
+        const there = await write(dialect, claimed ?? dialect.renew(instance, namespace), signal);
         if (!there.ok) return there;
         if (there.value !== undefined) return { ok: true, value: there.value };
-        const registered = await write(words, words.register(instance, namespace), signal);
+        const registered = await write(dialect, dialect.register(instance, namespace), signal);
         return registered.ok ? { ok: true, value: instance } : registered;
       }),
     renew: (target, signal) =>
-      writes.speak((words) =>
-        write(words, words.renew(target, namespaceOf(target.project)), signal),
+      writes.run((dialect) =>
+        write(dialect, dialect.renew(target, namespaceOf(target.project)), signal),
       ),
     deregister: (target, signal) =>
-      writes.speak((words) =>
-        write(words, words.deregister(target, namespaceOf(target.project)), signal),
+      writes.run((dialect) =>
+        write(dialect, dialect.deregister(target, namespaceOf(target.project)), signal),
       ),
 
-    async isEdited(copy, signal) {
-      const said = await writes.speak(async (words): Promise<Result<boolean>> => {
-        const question = words.isEdited(copy, namespaceOf(copy.project));
-        return question === undefined ? { ok: true, value: false } : send(question, { signal });
+    async hasOverlay(copy, signal) {
+      const value = await writes.run(async (dialect): Promise<Result<boolean>> => {
+        const request = dialect.hasOverlay(copy, namespaceOf(copy.project));
+        return request === undefined ? { ok: true, value: false } : send(request, { signal });
       });
-      return said.ok && said.value;
+      return value.ok && value.value;
     },
-    uncover: (edited, signal) =>
-      ask((words) => words.uncover(edited, namespaceOf(edited.project)), { signal }),
+    clearOverlay: (edited, signal) =>
+      ask((dialect) => dialect.clearOverlay(edited, namespaceOf(edited.project)), { signal }),
 
     async state() {
-      const said = await ask((words) => words.state());
-      if (said.ok) return said.value;
+      const value = await ask((dialect) => dialect.state());
+      if (value.ok) return value.value;
       // A 2.x server without its console does not answer this call, and nor does a proxy that blocks
       // the console. There may be other servers.
-      return reads.current === dialect2 ? { version: '2.x', isOfCluster: true } : undefined;
+      return reads.current === readsV2 ? { version: '2.x', isClustered: true } : undefined;
     },
   };
 }
 
 const allServices = { name: '', group: '' } as const;
 
-interface Tongue<W> {
+interface Negotiator<W> {
   readonly current: W;
-  speak<T>(say: (words: W) => Promise<Result<T>>): Promise<Result<T>>;
+  run<T>(call: (dialect: W) => Promise<Result<T>>): Promise<Result<T>>;
 }
 
 /**
  * Uses the version of the API that the servers understand, even if it changes while the syncer
  * runs.
  */
-function createTongue<W>(versions: readonly [W, W]): Tongue<W> {
+function createNegotiator<W>(versions: readonly [W, W]): Negotiator<W> {
   let [current, other] = versions;
   return {
     get current() {
       return current;
     },
-    async speak(say) {
+    async run(call) {
       const [first, second] = [current, other];
-      const answer = await say(first);
+      const answer = await call(first);
       if (answer.ok || !isMissing(answer.error)) return answer;
-      const next = await say(second);
+      const next = await call(second);
       if (next.ok) [current, other] = [second, first];
-      return !next.ok && isMissing(next.error) ? noneHere(answer.error) : next;
+      return !next.ok && isMissing(next.error) ? notNacos(answer.error) : next;
     },
   };
 }
 
-function noneHere(trouble: RegistryError): { readonly ok: false; readonly error: RegistryError } {
+function notNacos(error: RegistryError): { readonly ok: false; readonly error: RegistryError } {
   const message =
     'no Nacos answers here; give the address of the server, not of its console (8848 and 8080 as a rule), ' +
     'with its context path';
-  return { ok: false, error: trouble.kind === 'refused' ? { ...trouble, message } : trouble };
+  return { ok: false, error: error.kind === 'refused' ? { ...error, message } : error };
 }
 
 /**
  * Returns whether the server lacks the call. 3.x answers 410 if it is disabled, and 501 if it is a
  * call of `/v1` that 3.x never had.
  */
-function isMissing(trouble: RegistryError): boolean {
-  return trouble.kind === 'refused' && [404, 410, 501].includes(trouble.status);
+function isMissing(error: RegistryError): boolean {
+  return error.kind === 'refused' && [404, 410, 501].includes(error.status);
 }
 
 /**

@@ -5,7 +5,7 @@ import { sleep } from '../../../support/clock.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fenced } from '../../writer/background-writes.fixture.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import { createAddressBook } from './registrar.ts';
+import { createRegistrar } from './registrar.ts';
 import type { NacosApi } from './api.ts';
 import { encodeInstance } from './codec.ts';
 import { createRecentWrites } from './recent-writes.ts';
@@ -13,8 +13,8 @@ import { identityFor } from './service-id.ts';
 import { copyOf, never, orders } from './site.fixture.ts';
 import type { NacosInstance } from './wire.ts';
 
-const copy = (id: number, aside = false): NacosInstance =>
-  encodeInstance(copyOf(id), identityFor(orders, ['default']), undefined, aside);
+const copy = (id: number, parked = false): NacosInstance =>
+  encodeInstance(copyOf(id), identityFor(orders, ['default']), undefined, parked);
 
 function setUp(listed: readonly NacosInstance[]) {
   const clock = new VirtualClock();
@@ -26,16 +26,16 @@ function setUp(listed: readonly NacosInstance[]) {
       await sleep(clock, 10);
       return { ok: true, value: value(instance) };
     };
-  const held = ({ intervalMs }: NacosInstance) => ({ intervalMs });
+  const occupant = ({ intervalMs }: NacosInstance) => ({ intervalMs });
   const api = {
     service: answer('list', () => listed),
-    renew: answer('renew', held),
-    claim: answer('claim', held),
+    renew: answer('renew', occupant),
+    claim: answer('claim', occupant),
     deregister: answer('deregister', () => undefined),
   } as unknown as NacosApi;
   const recent = createRecentWrites(clock);
   const { background, term } = fenced();
-  const book = createAddressBook({
+  const registrar = createRegistrar({
     api,
     recent,
     clock,
@@ -45,20 +45,20 @@ function setUp(listed: readonly NacosInstance[]) {
     heard: () => undefined,
   });
   const finish = (work: Promise<unknown>) => Promise.all([work, clock.advanceAsync(10_000)]);
-  return { book, recent, calls, term, finish };
+  return { registrar, recent, calls, term, finish };
 }
 
 it('reads a copy back without waiting for other writes to its service', async () => {
-  const { book, recent, calls, finish } = setUp([copy(1)]);
+  const { registrar, recent, calls, finish } = setUp([copy(1)]);
   for (const id of [1, 2]) recent.registered(copy(id));
-  await finish(book.shown(copy(1), new Set(['copy-1']), never));
+  await finish(registrar.shown(copy(1), new Set(['copy-1']), never));
   expect(calls).toEqual(['list']);
 });
 
 it('lists a service once for all removals that are under way', async () => {
   const copies = Array.from({ length: 30 }, (_, index) => copy(index + 1));
-  const { book, calls, finish } = setUp(copies);
-  await finish(Promise.all(copies.map((each) => book.list(each, never))));
+  const { registrar, calls, finish } = setUp(copies);
+  await finish(Promise.all(copies.map((each) => registrar.list(each, never))));
   expect(calls).toEqual(['list']);
 });
 
@@ -66,9 +66,9 @@ it.each([
   [true, ['renew', 'deregister', 'list', 'claim', 'deregister']],
   [false, ['list']],
 ])('removes stale copies and moves others only in the leader (%s)', async (leads, expected) => {
-  const { book, calls, term, finish } = setUp([copy(2, true)]);
+  const { registrar, calls, term, finish } = setUp([copy(2, true)]);
   term.leads = leads;
-  await finish(book.removeAgain(copy(1)));
-  await finish(book.advance(copy(2), 'copy-2', never));
+  await finish(registrar.removeAgain(copy(1)));
+  await finish(registrar.advance(copy(2), 'copy-2', never));
   expect(calls).toEqual(expected);
 });

@@ -6,7 +6,7 @@ import type { FailoverEvents } from '../../http/failover.ts';
 import { createRegistryHttp } from '../../http/client.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
-import { createTokenKeeper } from './login.ts';
+import { createTokenCache } from './login.ts';
 
 export interface Call {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -34,8 +34,8 @@ export interface HttpClient {
   close(): Promise<void>;
 }
 
-/** A call that 2.x has, and that needs no rights. */
-const greeting: Call = {
+/** A call that 2.x has, and that needs no permissions. */
+const probe: Call = {
   method: 'GET',
   path: '/v1/ns/operator/metrics',
   use: 'read',
@@ -71,7 +71,7 @@ export function createHttpClient(
     const first = await sendTo(address, usual, call, token, silence);
     // A 2.x server lacks calls of 3.x, and something else may answer outside its context path.
     const isThere =
-      !isMissing(first) || !isMissing(await sendTo(address, usual, greeting, token, silence));
+      !isMissing(first) || !isMissing(await sendTo(address, usual, probe, token, silence));
     const answer = isThere ? first : await sendTo(address, other, call, token, silence);
     if (answer.kind === 'ok') found.set(address, isThere ? usual : other);
     return isMissing(answer) ? first : answer;
@@ -101,7 +101,7 @@ export function createHttpClient(
     );
   };
 
-  const tokens = createTokenKeeper(settings.credentials, async (address, form) => {
+  const tokens = createTokenCache(settings.credentials, async (address, form) => {
     const login = (path: string): Promise<Answer> =>
       sendOnce(address, { method: 'POST', path, form, use: 'read' }, undefined);
     const answer = await login('/v3/auth/user/login');
@@ -115,8 +115,8 @@ export function createHttpClient(
     silence?: AbortSignal,
   ): Promise<Answer> => {
     const token = await tokens.get(address);
-    const trouble = token.kind === 'trouble' ? token.trouble : undefined;
-    if (trouble?.kind === 'failed' && trouble.failure.code !== 'bad-answer') return trouble;
+    const error = token.kind === 'trouble' ? token.trouble : undefined;
+    if (error?.kind === 'failed' && error.failure.code !== 'bad-answer') return error;
     // An open server needs no login, and may refuse it. So the call is sent without a token, too.
     const answer = await sendOnce(
       address,
@@ -128,7 +128,7 @@ export function createHttpClient(
     const refused = answer.kind === 'refused' && (answer.status === 401 || answer.status === 403);
     if (!refused) return answer;
     if (token.kind === 'trouble') return token.trouble;
-    if (token.value === undefined) return { ...answer, message: loginWanted(answer.message) };
+    if (token.value === undefined) return { ...answer, message: loginRequired(answer.message) };
     if (!tokens.forget(address, token.value)) return answer;
     const next = await tokens.get(address);
     if (next.kind === 'trouble') return next.trouble;
@@ -158,18 +158,18 @@ function isMissing(answer: Answer): boolean {
  * By default, a 3.x server requires a login for these calls, but its message only says that a user
  * was not found.
  */
-function loginWanted(said: string): string {
-  return `it asks for a login: give registry.credentials.account and .password (it said: ${said})`;
+function loginRequired(reason: string): string {
+  return `it asks for a login: give registry.credentials.account and .password (it said: ${reason})`;
 }
 
-interface Refusal {
+interface ErrorBody {
   readonly code?: unknown;
   readonly data?: unknown;
   readonly message?: unknown;
 }
 
 /**
- * Nacos returns the reason of a refusal as JSON (`{code, message, data}`), or as plain text if a
+ * Nacos returns the reason of a rejection as JSON (`{code, message, data}`), or as plain text if a
  * filter refused the call. `/v1` answers `ok`.
  */
 function answerOf(status: number, text: string): Answer {
@@ -183,12 +183,12 @@ function answerOf(status: number, text: string): Answer {
     }
   }
   if (status >= 200 && status < 300) return { kind: 'ok', body };
-  const { code, data, message } = (typeof body === 'object' ? (body ?? {}) : {}) as Refusal;
-  const said = [data, message].find((each) => typeof each === 'string' && each !== '');
+  const { code, data, message } = (typeof body === 'object' ? (body ?? {}) : {}) as ErrorBody;
+  const reason = [data, message].find((each) => typeof each === 'string' && each !== '');
   return {
     kind: 'refused',
     status,
     code: typeof code === 'number' ? String(code) : '',
-    message: (typeof said === 'string' ? said : text).trim().slice(0, 200),
+    message: (typeof reason === 'string' ? reason : text).trim().slice(0, 200),
   };
 }

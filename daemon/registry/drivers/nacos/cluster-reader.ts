@@ -1,22 +1,27 @@
 // Reads a cluster as one registry. The server in use does not know every application: one that registers over HTTP
-// with `/v2` or `/v3` may be listed only by the server that it has called, for as long as it runs (README.md, "Clusters").
+// with `/v2` or `/v3` may be listed only by the server that it has called, for as long as it runs.
 
 import type { Clock, Timer } from '../../../support/clock.ts';
 import type { Result } from '../../result.ts';
 import type { NacosApi } from './api.ts';
 import { isCopy, keyOf } from './codec.ts';
 import type { NacosAddress } from './options.ts';
-import { placeText, type NacosInstance, type ServiceCount, type ServicePlace } from './wire.ts';
+import {
+  locationKey,
+  type NacosInstance,
+  type ServiceCount,
+  type ServiceLocation,
+} from './wire.ts';
 
 /** The servers of a cluster agree one or two seconds after a write. A difference that is older is likely to last. */
-export const usualLagMs = 5_000;
-/** How often a service is read until then. With a higher value, removals are noticed later. */
-const againMs = 250;
+export const replicationLagMs = 5_000;
+/** How often a service is read while the servers disagree. */
+const retryIntervalMs = 250;
 /**
- * Another server may take this long, and three times as long as the one in use. A higher value lets a server that hangs
- * delay changes, once.
+ * Another server may take this long, and three times as long as the one in use.  A server that hangs delays changes by this
+ * much, once.
  */
-const patienceMs = 1_000;
+const otherTimeoutMs = 1_000;
 
 /** An application that another server lists, and the one in use does not, or only as unhealthy. */
 interface Elsewhere {
@@ -33,33 +38,33 @@ interface Other {
   state: 'answers' | 'away' | 'asked';
 }
 
-export interface WholeClusterParts {
+export interface ClusterReaderOptions {
   readonly api: Pick<NacosApi, 'all' | 'counts' | 'service'>;
   readonly clock: Clock;
   /** Returns the servers of the cluster that are not in use. */
   others(): Promise<readonly NacosAddress[]>;
   /** Called if a service has to be read again. */
-  changed(place: ServicePlace): void;
+  changed(location: ServiceLocation): void;
   /** Called with a copy that another server lists, and the one in use does not. It is in no result. */
   stray(copy: NacosInstance): void;
 }
 
 /** Like `NacosApi`, for all servers together. Only the server in use has to answer. */
-export class WholeCluster {
-  readonly #parts: WholeClusterParts;
+export class ClusterReader {
+  readonly #parts: ClusterReaderOptions;
   readonly #others = new Map<NacosAddress, Other>();
   /** By `keyOf`: applications that only the server in use lists. If it fails, they stay like those of any other. */
   readonly #onlyHere = new Map<string, NacosInstance>();
-  /** By `placeText`. */
+  /** By `locationKey`. */
   readonly #timers = new Map<string, Timer>();
 
-  constructor(parts: WholeClusterParts) {
+  constructor(parts: ClusterReaderOptions) {
     this.#parts = parts;
   }
 
   /** Number of applications that have been listed only by other servers for some time. */
   get elsewhere(): number {
-    const beforeMs = this.#parts.clock.monotonicMs() - usualLagMs;
+    const beforeMs = this.#parts.clock.monotonicMs() - replicationLagMs;
     const all = [...this.#others.values()].flatMap(({ lists }) => [...lists]);
     return new Set(all.filter(([, { sinceMs }]) => sinceMs <= beforeMs).map(([key]) => key)).size;
   }
@@ -71,10 +76,10 @@ export class WholeCluster {
     );
   }
 
-  service(place: ServicePlace): Promise<Result<readonly NacosInstance[]>> {
+  service(location: ServiceLocation): Promise<Result<readonly NacosInstance[]>> {
     return this.#instances(
-      (how) => this.#parts.api.service(place, how),
-      (instance) => placeText(instance) === placeText(place),
+      (how) => this.#parts.api.service(location, how),
+      (instance) => locationKey(instance) === locationKey(location),
     );
   }
 
@@ -84,9 +89,9 @@ export class WholeCluster {
     if (!own.ok) return own;
     const counts = new Map<string, ServiceCount>();
     for (const [server, list] of [own.value, ...others.map(({ list }) => list)].entries()) {
-      for (const { place, text } of list ?? []) {
-        const key = placeText(place);
-        counts.set(key, { place, text: `${counts.get(key)?.text ?? ''} ${server}:${text}` });
+      for (const { location, text } of list ?? []) {
+        const key = locationKey(location);
+        counts.set(key, { location, text: `${counts.get(key)?.text ?? ''} ${server}:${text}` });
       }
     }
     return { ok: true, value: [...counts.values()] };
@@ -128,8 +133,8 @@ export class WholeCluster {
           continue;
         }
         value.push(instance);
-        // Nobody tells us when another server catches up, or a lease ends.
-        if (isKept || nowMs - sinceMs < usualLagMs) this.#readAgain(instance);
+        // No push reports when another server catches up, or a lease ends.
+        if (isKept || nowMs - sinceMs < replicationLagMs) this.#readAgain(instance);
       }
     }
     return { ok: true, value };
@@ -171,7 +176,7 @@ export class WholeCluster {
     const beganMs = clock.monotonicMs();
     const own = await read();
     if (!own.ok) return { own, others: [] };
-    const limitMs = patienceMs + 3 * (clock.monotonicMs() - beganMs);
+    const limitMs = otherTimeoutMs + 3 * (clock.monotonicMs() - beganMs);
     const addresses = await this.#parts.others();
     for (const address of this.#others.keys()) {
       if (!addresses.includes(address)) this.#others.delete(address);
@@ -206,13 +211,13 @@ export class WholeCluster {
     return undefined;
   }
 
-  #readAgain({ project, group, name }: ServicePlace): void {
-    const place = { project, group, name };
-    const key = placeText(place);
+  #readAgain({ project, group, name }: ServiceLocation): void {
+    const location = { project, group, name };
+    const key = locationKey(location);
     if (this.#timers.has(key)) return;
-    const timer = this.#parts.clock.after(againMs, () => {
+    const timer = this.#parts.clock.after(retryIntervalMs, () => {
       this.#timers.delete(key);
-      this.#parts.changed(place);
+      this.#parts.changed(location);
     });
     this.#timers.set(key, timer);
   }

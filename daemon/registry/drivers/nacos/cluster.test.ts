@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { encodeInstance } from './codec.ts';
 import { identityFor } from './service-id.ts';
 import { copyOf, found, limit, never, orders, putAll, refOf, site } from './site.fixture.ts';
-import { usualLagMs } from './cluster-reader.ts';
+import { replicationLagMs } from './cluster-reader.ts';
 import { encodeRegistration } from './write-dialects.ts';
 
 const many = Array.from({ length: 8 }, (_each, index) => copyOf(index + 1));
@@ -30,7 +30,7 @@ describe.each([2, 3, 3.2] as const)('a cluster of two Nacos %d servers', (versio
   });
 
   it('replaces copies of an earlier syncer without a gap', async () => {
-    const { cluster, driver, answering, told } = await site({ servers: 2, version });
+    const { cluster, driver, answering, reported } = await site({ servers: 2, version });
     const metadata = JSON.stringify({
       sy: 'copy-1',
       'sy-from': 'sc|s|i1|1',
@@ -44,7 +44,7 @@ describe.each([2, 3, 3.2] as const)('a cluster of two Nacos %d servers', (versio
     const api = version === 2 ? 'v1/ns' : 'v3/client/ns';
     await fetch(`${cluster.urls[0]}/nacos/${api}/instance`, { method: 'POST', body });
     await answering();
-    await expect.poll(told, limit).toHaveLength(1);
+    await expect.poll(reported, limit).toHaveLength(1);
     const copy = copyOf(1);
     const renewed = await driver.renew([refOf(copy)], never);
     if (version !== 3.2) expect(renewed).toMatchObject({ value: { missing: [refOf(copy)] } });
@@ -56,24 +56,24 @@ describe.each([2, 3, 3.2] as const)('a cluster of two Nacos %d servers', (versio
 
 it('reports a removal soon, even if one of two servers is frozen', async () => {
   const options = { requestTimeoutMs: 60_000 };
-  const { cluster, removed, answering, told } = await site({ servers: 2, frozen: 1 }, options);
+  const { cluster, removed, answering, reported } = await site({ servers: 2, frozen: 1 }, options);
   await answering();
   const leave = cluster.connect({ name: 'orders', ip: '10.1.0.1' });
-  await expect.poll(() => told().length, limit).toBe(1);
+  await expect.poll(() => reported().length, limit).toBe(1);
   leave();
   await expect.poll(() => removed().length, limit).toBe(1);
   cluster.connect({ name: 'orders', ip: '10.1.0.2' });
-  await expect.poll(() => told().length, limit).toBe(2);
+  await expect.poll(() => reported().length, limit).toBe(2);
 });
 
 describe('servers behind one address', () => {
   it('do not remove an application that the second one does not know yet', async () => {
     const options = { servers: 2, balanced: true, lagMs: 700 };
-    const { cluster, driver, answering, removed, told, conditions } = await site(options);
+    const { cluster, driver, answering, removed, reported, conditions } = await site(options);
     await answering();
     await expect.poll(() => driver.facts().version, limit).toBe('3.0');
     const leaving = [1, 2, 3].map((id) => cluster.connect({ name: 'orders', ip: `10.0.0.${id}` }));
-    await expect.poll(() => told().length, limit).toBe(3);
+    await expect.poll(() => reported().length, limit).toBe(3);
     await new Promise((resolve) => setTimeout(resolve, 1_500));
     expect(removed()).toEqual([]);
     expect(conditions.at(-1)).toEqual({ state: 'answering' });
@@ -84,11 +84,11 @@ describe('servers behind one address', () => {
   });
 
   it('keep an application that only one of them ever knows, until it leaves', async () => {
-    const { cluster, removed, told, conditions } = await site({ servers: 3, balanced: true });
+    const { cluster, removed, reported, conditions } = await site({ servers: 3, balanced: true });
     cluster.connect({ name: 'orders', ip: '10.0.0.1' });
     const leave = cluster.keepAt(1, { name: 'orders', ip: '10.0.0.2' });
-    await expect.poll(told, limit).toHaveLength(2);
-    await new Promise((resolve) => setTimeout(resolve, usualLagMs + 2_000));
+    await expect.poll(reported, limit).toHaveLength(2);
+    await new Promise((resolve) => setTimeout(resolve, replicationLagMs + 2_000));
     expect(removed()).toEqual([]);
     expect(conditions.at(-1)).toEqual({ state: 'answering' });
     leave();
@@ -102,13 +102,15 @@ describe('a Nacos whose version changes while the syncer runs', () => {
     [3, 3.2],
     [3, 2],
   ] as const)('is read and written after a change from %d to %d', async (before, after) => {
-    const { cluster, driver, answering, conditions, told } = await site({ version: before });
+    const { cluster, driver, answering, conditions, reported } = await site({ version: before });
     await answering();
     await putAll(driver, [copyOf(1)]);
     cluster.options = { version: after };
     await putAll(driver, [copyOf(2)]);
     cluster.connect({ name: 'orders', ip: '10.0.0.9' });
-    await expect.poll(() => told().map((each) => each.instanceId), limit).toContain('10.0.0.9:80');
+    await expect
+      .poll(() => reported().map((each) => each.instanceId), limit)
+      .toContain('10.0.0.9:80');
     expect(found(cluster)).toEqual([3]);
     expect(conditions).not.toContainEqual(expect.objectContaining({ reason: 'bad-answer' }));
   });
@@ -178,14 +180,14 @@ it('removes copies that only a server which missed their removal still lists, bu
 });
 
 it('reports a removed copy again if a server that missed the removal restores it', async () => {
-  const { cluster, driver, answering, told } = await site({ servers: 2 });
+  const { cluster, driver, answering, reported } = await site({ servers: 2 });
   await answering();
   const [copy] = many;
   await putAll(driver, [copy!]);
-  await expect.poll(told, limit).toHaveLength(1);
+  await expect.poll(reported, limit).toHaveLength(1);
   cluster.options = { ...cluster.options, keepsRemoved: true };
   expect(await driver.removeInstance(refOf(copy!), 'sc', never)).toMatchObject({ ok: true });
-  await expect.poll(told, limit).toHaveLength(2);
+  await expect.poll(reported, limit).toHaveLength(2);
 });
 
 describe('an application that only another server of the cluster lists', () => {
@@ -194,7 +196,7 @@ describe('an application that only another server of the cluster lists', () => {
     const { cluster, ...rest } = await site({ servers: 2 });
     cluster.connect({ name: 'billing', ip: '10.0.0.1' });
     const leave = cluster.keepAt(1, { name: 'orders', ip: '10.0.0.2', metadata: lease });
-    const ids = () => rest.told().map(({ instanceId }) => instanceId);
+    const ids = () => rest.reported().map(({ instanceId }) => instanceId);
     await expect.poll(ids, limit).toContain('10.0.0.2:80');
     return { ...rest, cluster, leave, ids };
   };
@@ -219,14 +221,14 @@ describe('an application that only another server of the cluster lists', () => {
 });
 
 it('keeps an application for a lease if only the server in use listed it, and then sees it leave', async () => {
-  const { cluster, removed, conditions, told } = await site({ servers: 2 });
+  const { cluster, removed, conditions, reported } = await site({ servers: 2 });
   cluster.connect({ name: 'billing', ip: '10.0.0.1' });
   cluster.keepAt(0, {
     name: 'orders',
     ip: '10.0.0.2',
     metadata: { 'preserved.ip.delete.timeout': '6000' },
   });
-  await expect.poll(told, limit).toHaveLength(2);
+  await expect.poll(reported, limit).toHaveLength(2);
   cluster.stop(0);
   const stoppedMs = performance.now();
   await expect

@@ -9,14 +9,14 @@ import { anyInstance, anyKey } from '../../codec/instances.fixture.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import { serviceFrom } from '../../codec/service-content.ts';
 import {
-  comeForward,
+  unpark,
   decodeInstance,
   encodeInstance,
   isCopy,
   metadataLimit,
   normaliseInstance,
   sameRegistration,
-  standsAside,
+  isParked,
 } from './codec.ts';
 import { withoutShadowed } from './mirror.ts';
 import { fieldTable, instanceRows, serviceRows } from './field-table.ts';
@@ -85,10 +85,10 @@ describe('an instance', () => {
     'keeps $field, also when it stands aside',
     ({ field }) => {
       fc.assert(
-        fc.property(key, instance, fc.boolean(), (service, original, aside) => {
+        fc.property(key, instance, fc.boolean(), (service, original, parked) => {
           const wanted = normaliseInstance(original);
           const identity = identityFor(service, projects);
-          const there = throughServer(encodeInstance(wanted, identity, undefined, aside));
+          const there = throughServer(encodeInstance(wanted, identity, undefined, parked));
           expect(decodeInstance(there)[field]).toEqual(wanted[field]);
         }),
       );
@@ -132,15 +132,15 @@ describe('an instance', () => {
     expect(read).toEqual({ ...stampInstance({}, stamp, undefined), 'syncer-lost': 'big' });
   });
 
-  it('is hidden while it stands aside, and unchanged when it gets its address', () => {
+  it('is hidden while it is parked, and unchanged when it gets its address', () => {
     const content = { from: 'south', service: serviceFrom(plainKey, '', undefined, 'south') };
     const identity = identityFor(plainKey, projects);
-    const aside = encodeInstance(plainInstance, identity, content, true);
+    const parked = encodeInstance(plainInstance, identity, content, true);
     const forward = encodeInstance(plainInstance, identity, content);
-    expect(aside).toMatchObject({ enabled: false });
-    expect(standsAside(aside)).toBe(true);
-    expect(standsAside(forward)).toBe(false);
-    expect(sameRegistration(comeForward(throughServer(aside)), forward)).toBe(true);
+    expect(parked).toMatchObject({ enabled: false });
+    expect(isParked(parked)).toBe(true);
+    expect(isParked(forward)).toBe(false);
+    expect(sameRegistration(unpark(throughServer(parked)), forward)).toBe(true);
   });
 
   it('has its IPv6 address in brackets, and is shadowed by an application that has none', () => {
@@ -262,12 +262,11 @@ describe('an ordinary application', () => {
     const identity = identityFor(plainKey, projects);
     const copy = encodeInstance(original, identity, undefined);
     expect(copy).toMatchObject({ port: 8080, metadata: { secure: 'true' } });
-    const aside = encodeInstance(original, identity, undefined, true);
-    expect([copy, aside].map(throughServer).map((each) => decodeInstance(each).endpoints)).toEqual([
-      endpoints,
-      endpoints,
-    ]);
-    expect(standsAside(aside)).toBe(true);
+    const parked = encodeInstance(original, identity, undefined, true);
+    expect([copy, parked].map(throughServer).map((each) => decodeInstance(each).endpoints)).toEqual(
+      [endpoints, endpoints],
+    );
+    expect(isParked(parked)).toBe(true);
   });
 
   it('keeps the keys of nacos-sync as properties, and is not mistaken for one of its copies', () => {
@@ -347,7 +346,7 @@ describe('a service', () => {
     const ofDubbo = { ...plainKey, app: 'shop-orders', name: orderApi, version: '1.0.0' };
     const properties = { 'dubbo-service': `${orderApi}:1.0.0:` };
     const identity = identityFor({ ...ofDubbo, properties }, projects);
-    expect(identity.place).toMatchObject({
+    expect(identity.location).toMatchObject({
       group: 'DEFAULT_GROUP',
       name: `providers:${orderApi}:1.0.0:`,
     });

@@ -1,4 +1,4 @@
-// Converts instances between Nacos and the common model (README.md, "What becomes of each field").
+// Converts instances between Nacos and the common model.
 
 import type { HealthCheck, Instance, InstanceStatus } from '../../../model/service.ts';
 import { leaseSecondsOf, type StringMap } from '../../../model/service.ts';
@@ -19,7 +19,7 @@ import { sameEndpoints } from '../../codec/endpoints.ts';
 import { markForNacosSync } from '../../codec/nacos-sync.ts';
 import { contentTextOf, type ServiceContent } from '../../codec/service-content.ts';
 import { hash52 } from '../../../support/hash.ts';
-import { asideOf, dialOf, endpointsOf, isAside } from './endpoints.ts';
+import { parkingAddress, dialOf, endpointsOf, isParkingAddress } from './endpoints.ts';
 import {
   contentKeys,
   leaseKeys,
@@ -30,9 +30,9 @@ import {
   secureKey,
 } from './metadata-keys.ts';
 import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
-import { placeText, type NacosInstance, type ServicePlace } from './wire.ts';
+import { locationKey, type NacosInstance, type ServiceLocation } from './wire.ts';
 
-/** Limit of a server for all keys and values together (nacos.md, "Metadata"). */
+/** Limit of a server for all keys and values together (docs/protocols/nacos.md, "Metadata"). */
 export const metadataLimit = 1_024;
 /**
  * Reserved for the keys that identify the service, so that the lost properties depend only on the
@@ -50,8 +50,8 @@ function identityRoomOf(properties: StringMap): number {
 }
 /** Property that lists the omitted properties. */
 const lostKey = 'syncer-lost';
-const longestLost = 100;
-const usualCluster = 'DEFAULT';
+const maxLostLength = 100;
+const defaultCluster = 'DEFAULT';
 /**
  * Cluster of copies that consumers must not see. What an operator saves for a copy belongs to its
  * cluster, and would make it visible again.
@@ -95,50 +95,50 @@ export function decodeInstance(from: NacosInstance): Instance {
  * Returns the id of an instance in its service: the one that it was written with, or its address.
  */
 export function idOf({ ip, port, cluster, metadata }: NacosInstance): string {
-  const said = metadata[contentKeys.id];
-  return said ?? `${hostPort(ip, port)}${cluster === usualCluster ? '' : `@${cluster}`}`;
+  const value = metadata[contentKeys.id];
+  return value ?? `${hostPort(ip, port)}${cluster === defaultCluster ? '' : `@${cluster}`}`;
 }
 
-/** Returns a text that identifies an instance in the whole registry. */
+/** Returns a string that identifies an instance in the whole registry. */
 export function keyOf(instance: NacosInstance): string {
   return keyAt(instance, idOf(instance));
 }
 
 /** Returns `keyOf` the instance with this id in a service. */
-export function keyAt(place: ServicePlace, id: string): string {
-  return `${placeText(place)}\n${id}`;
+export function keyAt(location: ServiceLocation, id: string): string {
+  return `${locationKey(location)}\n${id}`;
 }
 
 /**
  * Returns the registration of `instance` in the service `identity`, with as much of the service's
- * `content` as fits. With `aside`, it gets an address that nobody calls, because its own is taken.
+ * `content` as fits. A `parked` copy gets an address that nobody calls, because its own is taken.
  */
 export function encodeInstance(
   instance: Instance,
   identity: Identity,
   content: ServiceContent | undefined,
-  aside = false,
+  parked = false,
 ): NacosInstance {
   const { instanceId, endpoints, status } = instance;
-  const dial = aside ? undefined : dialOf(endpoints);
-  const { ip, port } = dial ?? asideOf(instanceId);
+  const dial = parked ? undefined : dialOf(endpoints);
+  const { ip, port } = dial ?? parkingAddress(instanceId);
   const properties = propertiesToMetadata(instance.properties);
   const secure: StringMap = dial?.secure === true ? { [secureKey]: 'true' } : {};
-  const said = endpointsOf({ ip, port }, { ...properties, ...secure });
+  const value = endpointsOf({ ip, port }, { ...properties, ...secure });
   const enabled = status === 'UP' && dial !== undefined;
   const metadata: StringMap = {
     ...properties,
     ...secure,
     ...identityMetadata(identity, properties),
     ...ownMetadata(instance, {
-      endpoints: !sameEndpoints(said, endpoints),
+      endpoints: !sameEndpoints(value, endpoints),
       hostName: instance.hostName !== ip,
       status: !enabled,
     }),
   };
   const weight = Number(instance.properties[nativeKeys.weight] ?? 1);
   return {
-    ...identity.place,
+    ...identity.location,
     ip,
     port,
     cluster: enabled ? clusterOf(instance) : hiddenCluster,
@@ -147,7 +147,7 @@ export function encodeInstance(
     enabled,
     ephemeral: true,
     metadata: withContent(metadata, content),
-    intervalMs: markOf(instanceId, leaseMsOf(instance)),
+    intervalMs: ownerMark(instanceId, leaseMsOf(instance)),
     leaseMs: leaseMsOf(instance),
   };
 }
@@ -157,8 +157,8 @@ export function withContent(metadata: StringMap, content: ServiceContent | undef
   const { [contentKeys.service]: _old, ...rest } = metadata;
   if (content === undefined) return rest;
   const room = metadataLimit - lengthOf(rest) - contentKeys.service.length;
-  const whole = { ...rest, [contentKeys.service]: contentTextOf(content, room) };
-  return lengthOf(whole) <= metadataLimit ? whole : rest;
+  const complete = { ...rest, [contentKeys.service]: contentTextOf(content, room) };
+  return lengthOf(complete) <= metadataLimit ? complete : rest;
 }
 
 /**
@@ -186,7 +186,7 @@ export function normaliseInstance(instance: Instance): Instance {
     lost.push(key);
     const gone = new Set(lost);
     const rest = Object.entries(filled.properties).filter(([each]) => !gone.has(each));
-    const names = lost.sort().join(',').slice(0, longestLost);
+    const names = lost.sort().join(',').slice(0, maxLostLength);
     properties = { ...Object.fromEntries(rest), [lostKey]: names };
     if (sizeOf(properties) <= room) break;
   }
@@ -195,10 +195,10 @@ export function normaliseInstance(instance: Instance): Instance {
 
 /** Returns whether both registrations have the same content. */
 export function sameRegistration(left: NacosInstance, right: NacosInstance): boolean {
-  return registrationText(left) === registrationText(right);
+  return registrationJson(left) === registrationJson(right);
 }
 
-function registrationText(instance: NacosInstance): string {
+function registrationJson(instance: NacosInstance): string {
   const { ip, port, cluster, weight, enabled, ephemeral, metadata } = instance;
   return JSON.stringify([ip, port, cluster, weight, enabled, ephemeral, sorted(metadata)]);
 }
@@ -217,15 +217,15 @@ export function stampIn({ metadata }: NacosInstance): ReturnType<typeof readInst
  * consumer names none.
  */
 function clusterOf({ properties }: Pick<Instance, 'properties'>): string {
-  const said = properties[nativeKeys.cluster] ?? '';
-  return /^[\da-zA-Z-]{1,64}$/.test(said) ? said : usualCluster;
+  const value = properties[nativeKeys.cluster] ?? '';
+  return /^[\da-zA-Z-]{1,64}$/.test(value) ? value : defaultCluster;
 }
 
 /**
  * Returns a heartbeat interval that identifies the instance. It is the only field that the answer
  * to a write contains, and it never comes from a cache.
  */
-export function markOf(instanceId: string, leaseMs: number): number {
+export function ownerMark(instanceId: string, leaseMs: number): number {
   // Between half of the lease and the whole lease. Applications have much shorter intervals.
   const half = Math.floor(leaseMs / 2);
   return half + (hash52(instanceId) % (leaseMs - half));
@@ -254,7 +254,7 @@ function ownMetadata(
     ...(dataCenterInfo === undefined
       ? {}
       : { [contentKeys.dataCenter]: dataCenterText(dataCenterInfo) }),
-    [leaseKeys.interval]: String(markOf(instanceId, leaseMs)),
+    [leaseKeys.interval]: String(ownerMark(instanceId, leaseMs)),
     [leaseKeys.unhealthy]: String(leaseMs),
     [leaseKeys.gone]: String(leaseMs),
     ...(readInstanceStamp(instance.properties) === undefined ? {} : markForNacosSync),
@@ -273,17 +273,17 @@ function nativeStatus(from: NacosInstance): InstanceStatus {
   return from.healthy ? 'UP' : 'DOWN';
 }
 
-/** A copy keeps its status if an operator hides it from consumers (README.md, "Status"). */
+/** A copy keeps its status if an operator hides it from consumers. */
 function modelledStatus({ healthy, metadata }: NacosInstance): InstanceStatus {
-  const said = metadata[contentKeys.status];
-  if (said !== undefined && statuses.has(said)) return said as InstanceStatus;
+  const value = metadata[contentKeys.status];
+  if (value !== undefined && statuses.has(value)) return value as InstanceStatus;
   return healthy ? 'UP' : 'DOWN';
 }
 
 function fieldProperties({ weight, cluster }: NacosInstance): StringMap {
   return {
     ...(weight === 1 ? {} : { [nativeKeys.weight]: String(weight) }),
-    ...(cluster === usualCluster ? {} : { [nativeKeys.cluster]: cluster }),
+    ...(cluster === defaultCluster ? {} : { [nativeKeys.cluster]: cluster }),
   };
 }
 
@@ -296,17 +296,17 @@ export function sorted(map: StringMap): readonly (readonly [string, string])[] {
   return Object.entries(map).sort(([left], [right]) => (left < right ? -1 : 1));
 }
 
-/** Returns whether a copy stands aside because its address was taken. */
-export function standsAside(instance: NacosInstance): boolean {
+/** Returns whether a copy is parked because its address was taken. */
+export function isParked(instance: NacosInstance): boolean {
   const endpoints = listIn(instance.metadata[contentKeys.endpoints]);
-  return isAside(instance) && endpoints !== undefined && dialOf(endpoints) !== undefined;
+  return isParkingAddress(instance) && endpoints !== undefined && dialOf(endpoints) !== undefined;
 }
 
-/** Returns the registration that a copy that stands aside would have at its own address. */
-export function comeForward(aside: NacosInstance): NacosInstance {
-  const identity = identityOf(aside, aside.metadata);
-  const instance = encodeInstance(decodeInstance(aside), identity, undefined);
-  const text = aside.metadata[contentKeys.service];
+/** Returns the registration that a copy that is parked would have at its own address. */
+export function unpark(parked: NacosInstance): NacosInstance {
+  const identity = identityOf(parked, parked.metadata);
+  const instance = encodeInstance(decodeInstance(parked), identity, undefined);
+  const text = parked.metadata[contentKeys.service];
   if (text === undefined) return instance;
   const metadata = { ...instance.metadata, [contentKeys.service]: text };
   return lengthOf(metadata) <= metadataLimit ? { ...instance, metadata } : instance;

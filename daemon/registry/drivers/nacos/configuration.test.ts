@@ -22,18 +22,18 @@ describe('the configuration of a Nacos', () => {
   });
 
   it('reports an instance without weight as out of service', async () => {
-    const { cluster, told } = await site({});
+    const { cluster, reported } = await site({});
     cluster.connect({ name: 'orders', ip: '10.0.0.1', weight: 0 });
-    await expect.poll(told, limit).toMatchObject([{ status: 'OUTOFSERVICE' }]);
+    await expect.poll(reported, limit).toMatchObject([{ status: 'OUTOFSERVICE' }]);
   });
 
   it.each(['', '/nacos'])(
     'finds the context path %j if the configured address has none',
     async (path) => {
-      const { cluster, driver, answering, told } = await site({ contextPath: path });
+      const { cluster, driver, answering, reported } = await site({ contextPath: path });
       cluster.connect({ name: 'orders', ip: '10.0.0.1' });
       await answering();
-      expect(told()).toHaveLength(1);
+      expect(reported()).toHaveLength(1);
       await putAll(driver, [copyOf(2)]);
       expect(found(cluster)).toEqual([2]);
     },

@@ -18,7 +18,7 @@ const chassisKey = 'scb-endpoint';
 
 /** Returns the endpoints for the address of an instance, in the format of ServiceComb. */
 export function endpointsOf({ ip, port }: Address, metadata: StringMap): readonly string[] {
-  if (isAside({ ip, port }) || ip === '' || port === 0) return [];
+  if (isParkingAddress({ ip, port }) || ip === '' || port === 0) return [];
   const chassis = metadata[chassisKey] ?? '';
   if (chassis !== '') return chassis.split(',');
   const secure = metadata[secureKey] === 'true';
@@ -45,7 +45,7 @@ export function dialOf(
  * Returns an address in 0.0.0.0/8 that nobody calls, derived from the id. It is used for a copy
  * that has no address, or whose address is taken.
  */
-export function asideOf(instanceId: string): Address {
+export function parkingAddress(instanceId: string): Address {
   const number = hash52(instanceId);
   const byte = (shift: number): number => Math.floor(number / 2 ** shift) % 256;
   return {
@@ -54,8 +54,8 @@ export function asideOf(instanceId: string): Address {
   };
 }
 
-/** Returns whether `asideOf` created the address. */
-export function isAside({ ip }: Address): boolean {
+/** Returns whether `parkingAddress` created the address. */
+export function isParkingAddress({ ip }: Address): boolean {
   return /^0\.\d+\.\d+\.\d+$/.test(ip);
 }
 

@@ -18,7 +18,7 @@ export interface Registered {
   readonly metadata: Readonly<Record<string, string>>;
 }
 
-interface Asked {
+interface FakeRequest {
   readonly method: string;
   readonly path: string;
   readonly form: URLSearchParams;
@@ -41,13 +41,13 @@ export interface FakeClusterOptions {
   readonly contextPath?: string;
   /** Ids by name. */
   readonly namespaces?: Readonly<Record<string, string>>;
-  /** Returns the HTTP status of a refusal, or `undefined` to answer normally. */
-  refuse?: (asked: Asked) => number | undefined;
+  /** Returns the HTTP status of a rejection, or `undefined` to answer normally. */
+  refuse?: (call: FakeRequest) => number | undefined;
 }
 
 export interface FakeCluster {
   readonly urls: readonly string[];
-  readonly calls: Asked[];
+  readonly calls: FakeRequest[];
   options: FakeClusterOptions;
   /** Returns the instances of a service that a consumer with an SDK sees at this server. */
   consumed(server: number, name: string): readonly Registered[];
@@ -84,7 +84,7 @@ export interface FakeCluster {
 /** By client, then by service, because a client has one instance in a service. */
 type Store = Map<string, Map<string, Registered>>;
 
-const usual = {
+const defaults = {
   namespace: 'public',
   group: 'DEFAULT_GROUP',
   port: 80,
@@ -98,8 +98,8 @@ const missing = Symbol('no such call');
 export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<FakeCluster> {
   const count = given.servers ?? 1;
   const stores: Store[] = Array.from({ length: count }, (): Store => new Map());
-  const calls: Asked[] = [];
-  const heard = new Set<string>();
+  const calls: FakeRequest[] = [];
+  const renewed = new Set<string>();
   const unlisted = new Set<string>();
   const edited = new Map<string, Registered>();
   const servers: Server[] = [];
@@ -120,9 +120,9 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
   const write = (at: number, client: string, service: string, instance?: Registered): void => {
     if (cluster.options.missesWrites === true) unlisted.add(client);
     else unlisted.clear();
-    const tells = at === responsible(client);
+    const replicates = at === responsible(client);
     for (const [index, store] of stores.entries()) {
-      if (index === at || tells) put(store, client, service, instance);
+      if (index === at || replicates) put(store, client, service, instance);
     }
   };
 
@@ -131,8 +131,8 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
       unlisted.has(client) ? [] : [...own.values()],
     );
 
-  const answer = (here: number, asked: Asked): unknown => {
-    const { method, path, form } = asked;
+  const answer = (here: number, call: FakeRequest): unknown => {
+    const { method, path, form } = call;
     const { version = 3, namespaces = {} } = cluster.options;
     const [, api = ''] = path.split('/');
     if (api === 'v3' && version === 2) return missing;
@@ -157,8 +157,8 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
       if (api === 'v3') {
         return data({ totalCount: items.length, pagesAvailable: 1, pageItems: items });
       }
-      const whole = text('withInstances') === 'true';
-      return whole ? items : { count: items.length, serviceList: items };
+      const complete = text('withInstances') === 'true';
+      return complete ? items : { count: items.length, serviceList: items };
     }
     if (path === `/v${api === 'v3' ? '3/admin' : '1'}/ns/instance/metadata/batch`) {
       if (api === 'v1' && version !== 2) return 410;
@@ -175,13 +175,13 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
     const at = api === 'v1' ? responsible(client) : here;
     const service = [namespace, text('groupName'), text('serviceName')].join('\n');
     const there = stores[at]?.get(client)?.get(service);
-    heard.add(client);
+    renewed.add(client);
     const ok = api === 'v1' ? 'ok' : data('ok');
     if (method === 'DELETE') {
       if (cluster.options.keepsRemoved !== true) write(at, client, service);
       return ok;
     }
-    const said = (from: Readonly<Record<string, unknown>>): Registered => ({
+    const result = (from: Readonly<Record<string, unknown>>): Registered => ({
       namespace,
       group: text('groupName'),
       name: text('serviceName'),
@@ -195,13 +195,13 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
         : from.metadata) as Registered['metadata'],
     });
     if (method === 'POST' && text('heartBeat') !== 'true') {
-      write(at, client, service, said(Object.fromEntries(form)));
+      write(at, client, service, result(Object.fromEntries(form)));
       return ok;
     }
     if (api === 'v3') return there === undefined ? { code: 21_003, data: null } : ok;
     const beat = text('beat');
     if (there === undefined && beat !== '') {
-      write(at, client, service, said(JSON.parse(beat) as Record<string, unknown>));
+      write(at, client, service, result(JSON.parse(beat) as Record<string, unknown>));
     }
     const now = stores[at]?.get(client)?.get(service);
     const { cluster: named = text('clusterName', 'DEFAULT') } = JSON.parse(beat || '{}') as {
@@ -224,30 +224,31 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
     connect(instance) {
       connections += 1;
       const client = `connection-${connections}`;
-      const whole = { ...usual, ...instance };
-      const service = [whole.namespace, whole.group, whole.name].join('\n');
-      const tell = (told?: Registered): void => {
+      const complete = { ...defaults, ...instance };
+      const service = [complete.namespace, complete.group, complete.name].join('\n');
+      const replicate = (value?: Registered): void => {
         const [first, ...others] = stores;
-        if (first !== undefined) put(first, client, service, told);
-        const tellOthers = (): void => others.forEach((store) => put(store, client, service, told));
+        if (first !== undefined) put(first, client, service, value);
+        const replicateToOthers = (): void =>
+          others.forEach((store) => put(store, client, service, value));
         const { lagMs } = cluster.options;
-        if (lagMs === undefined) tellOthers();
-        else setTimeout(tellOthers, lagMs).unref();
+        if (lagMs === undefined) replicateToOthers();
+        else setTimeout(replicateToOthers, lagMs).unref();
       };
-      tell(whole);
-      return () => tell();
+      replicate(complete);
+      return () => replicate();
     },
     keepAt(server, instance) {
-      const whole = { ...usual, ...instance };
-      const service = [whole.namespace, whole.group, whole.name].join('\n');
+      const complete = { ...defaults, ...instance };
+      const service = [complete.namespace, complete.group, complete.name].join('\n');
       const keep = (kept?: Registered): void =>
         put(
           stores[server] ?? new Map<string, Map<string, Registered>>(),
-          `${whole.ip}:${whole.port}`,
+          `${complete.ip}:${complete.port}`,
           service,
           kept,
         );
-      keep(whole);
+      keep(complete);
       return () => keep();
     },
     restart(server) {
@@ -262,10 +263,10 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
     forgetSilent() {
       for (const store of stores) {
         for (const client of store.keys()) {
-          if (!heard.has(client) && !client.startsWith('connection')) store.delete(client);
+          if (!renewed.has(client) && !client.startsWith('connection')) store.delete(client);
         }
       }
-      heard.clear();
+      renewed.clear();
     },
     stop: (server) => servers[server]?.close().closeAllConnections(),
     close() {
@@ -279,16 +280,16 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
   for (let index = 0; index < (given.balanced === true ? 1 : count); index += 1) {
     const server = createServer((request, response) => {
       if (index === cluster.options.frozen) return;
-      void askedBy(request).then((asked) => {
+      void readRequest(request).then((call) => {
         const { contextPath = '/nacos', refuse } = cluster.options;
-        const inside = asked.path.startsWith(`${contextPath}/v`);
-        const own = { ...asked, path: asked.path.slice(contextPath.length) };
+        const inside = call.path.startsWith(`${contextPath}/v`);
+        const own = { ...call, path: call.path.slice(contextPath.length) };
         calls.push(own);
-        const said = inside
+        const result = inside
           ? (refuse?.(own) ?? answer(given.balanced === true ? turn++ % count : index, own))
           : missing;
-        response.statusCode = said === missing ? 404 : typeof said === 'number' ? said : 200;
-        response.end(typeof said === 'string' ? said : JSON.stringify(said));
+        response.statusCode = result === missing ? 404 : typeof result === 'number' ? result : 200;
+        response.end(typeof result === 'string' ? result : JSON.stringify(result));
       });
     }).listen(0, '127.0.0.1');
     servers.push(server);
@@ -314,7 +315,7 @@ function listing(
   return [...services.values()]
     .filter(([first]) => pattern.test(first?.name ?? ''))
     .map((instances) => {
-      const [{ group, name } = usual as never] = instances;
+      const [{ group, name } = defaults as never] = instances;
       const ipCount = instances.length;
       if (form.get('withInstances') !== 'true') {
         return { groupName: group, name, ipCount, healthyInstanceCount: ipCount };
@@ -333,7 +334,7 @@ function listing(
     });
 }
 
-async function askedBy(request: IncomingMessage): Promise<Asked> {
+async function readRequest(request: IncomingMessage): Promise<FakeRequest> {
   const chunks: Buffer[] = [];
   for await (const chunk of request) chunks.push(chunk as Buffer);
   const url = new URL(request.url ?? '', 'http://nacos');

@@ -1,5 +1,5 @@
-// How Nacos stores each field of the common model. README.md contains this as a table, and the
-// property tests check the codec against it.
+// How Nacos stores each field of the common model. registry/fields.md is generated from these rows, and the
+// property tests check the codec against them.
 
 import { fieldTableOf, serviceRowsOf, type FieldRows } from '../../codec/field-rows.ts';
 

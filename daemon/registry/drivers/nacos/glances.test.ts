@@ -5,7 +5,7 @@ import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { createGlances } from './glances.ts';
 
-const place = { project: 'default', group: 'DEFAULT_GROUP', name: 'orders' };
+const location = { project: 'default', group: 'DEFAULT_GROUP', name: 'orders' };
 
 it.each(['pushed', 'only counted'])(
   'reads a change that is %s within a second, although the last answer was slow',
@@ -17,7 +17,7 @@ it.each(['pushed', 'only counted'])(
     const glances = createGlances({
       servers: {
         async counts() {
-          const value = [{ place, text }];
+          const value = [{ location, text }];
           await sleep(clock, answerMs);
           return { ok: true, value };
         },
@@ -39,7 +39,7 @@ it.each(['pushed', 'only counted'])(
     await clock.advanceAsync(500);
     answerMs = 0;
     await clock.advanceAsync(2_450);
-    if (how === 'pushed') glances.changed(place);
+    if (how === 'pushed') glances.changed(location);
     else text = '2';
     await clock.advanceAsync(1_000);
     expect(seen).toBe(1);

@@ -1,6 +1,6 @@
 // Between two full readings, reads only the services that changed: those that the registry reports,
 // and those whose number of instances differs from the last count. That is enough while the
-// registry pushes its changes (README.md, "Push").
+// registry pushes its changes.
 
 import type { Clock } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
@@ -8,8 +8,13 @@ import type { Random } from '../../../support/random.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { createRoundLoop } from '../../informer/poll-loop.ts';
 import type { NacosSettings } from './options.ts';
-import type { WholeCluster } from './cluster-reader.ts';
-import { placeText, type NacosInstance, type ServiceCount, type ServicePlace } from './wire.ts';
+import type { ClusterReader } from './cluster-reader.ts';
+import {
+  locationKey,
+  type NacosInstance,
+  type ServiceCount,
+  type ServiceLocation,
+} from './wire.ts';
 
 /** Shortest time between two counts. With a higher value, new services are found later. */
 const countsMinMs = 500;
@@ -28,20 +33,20 @@ export function mostWorkMs(calls: number, items: number): number {
   return 20 * calls + 0.1 * items;
 }
 
-/** By `placeText`. */
+/** By `locationKey`. */
 type Counts = ReadonlyMap<string, ServiceCount>;
 
 export interface Glances {
   start(): void;
   stop(): Promise<void>;
   /** Something changed in this service. */
-  changed(place: ServicePlace): void;
+  changed(location: ServiceLocation): void;
   /** Called before a full reading. Notes the counts, with which later ones are compared. */
   wholeReading(): Promise<void>;
 }
 
 export interface GlancesParts {
-  readonly servers: Pick<WholeCluster, 'counts' | 'service'>;
+  readonly servers: Pick<ClusterReader, 'counts' | 'service'>;
   readonly settings: Pick<NacosSettings, 'projects'>;
   readonly clock: Clock;
   readonly random: Random;
@@ -51,7 +56,7 @@ export interface GlancesParts {
   /** Runs `work` while nothing else reads, so that no older result is applied later. */
   alone(work: () => Promise<void>): Promise<void>;
   /** Applies the current lists of these services. */
-  seen(places: readonly ServicePlace[], instances: readonly NacosInstance[]): Promise<void>;
+  seen(locations: readonly ServiceLocation[], instances: readonly NacosInstance[]): Promise<void>;
   /**
    * Called when everything that changed before `beganMs` was read. Without `all`, that is only what
    * the registry reported.
@@ -65,7 +70,7 @@ export interface GlancesParts {
 export function createGlances(parts: GlancesParts): Glances {
   const { servers, clock } = parts;
   const now = (): number => clock.monotonicMs();
-  let changed = new Map<string, ServicePlace>();
+  let changed = new Map<string, ServiceLocation>();
   let counts: Counts | undefined;
   let countsDueMs = 0;
   /** The most that the present glance can have cost the server. */
@@ -78,7 +83,7 @@ export function createGlances(parts: GlancesParts): Glances {
     for (const project of parts.settings.projects) {
       const read = await servers.counts(project);
       if (!read.ok) return undefined;
-      for (const each of read.value) all.push([placeText(each.place), each]);
+      for (const each of read.value) all.push([locationKey(each.location), each]);
     }
     const workMs = Math.min(
       now() - startedMs,
@@ -98,23 +103,23 @@ export function createGlances(parts: GlancesParts): Glances {
       const before = counts;
       counts = await count();
       if (before === undefined || counts === undefined) return false;
-      for (const [key, place] of differing(before, counts)) changed.set(key, place);
+      for (const [key, location] of differing(before, counts)) changed.set(key, location);
     }
     // The changed services stay noted until the full reading.
     if (changed.size > mostAlone) return false;
-    const places = [...changed.values()];
+    const locations = [...changed.values()];
     changed = new Map();
     const instances: NacosInstance[] = [];
-    const unread: ServicePlace[] = [];
-    await eachLimited(places, parallel, async (place) => {
-      const read = await servers.service(place);
+    const unread: ServiceLocation[] = [];
+    await eachLimited(locations, parallel, async (location) => {
+      const read = await servers.service(location);
       if (read.ok) instances.push(...read.value);
-      else unread.push(place);
+      else unread.push(location);
     });
-    mostMs += mostWorkMs(places.length, instances.length);
-    for (const place of unread) changed.set(placeText(place), place);
+    mostMs += mostWorkMs(locations.length, instances.length);
+    for (const location of unread) changed.set(locationKey(location), location);
     if (unread.length > 0) return false;
-    if (places.length > 0) await parts.seen(places, instances);
+    if (locations.length > 0) await parts.seen(locations, instances);
     parts.looked(beganMs, counting);
     return true;
   };
@@ -134,8 +139,8 @@ export function createGlances(parts: GlancesParts): Glances {
   return {
     start: () => loop.start(),
     stop: () => loop.stop(),
-    changed(place) {
-      changed.set(placeText(place), place);
+    changed(location) {
+      changed.set(locationKey(location), location);
       loop.wake();
     },
     async wholeReading() {
@@ -146,8 +151,8 @@ export function createGlances(parts: GlancesParts): Glances {
 }
 
 /** Returns the services that are new, gone, or have another number of instances. */
-function differing(before: Counts, after: Counts): readonly (readonly [string, ServicePlace])[] {
+function differing(before: Counts, after: Counts): readonly (readonly [string, ServiceLocation])[] {
   const changed = [...after].filter(([key, { text }]) => before.get(key)?.text !== text);
   const gone = [...before].filter(([key]) => !after.has(key));
-  return [...changed, ...gone].map(([key, { place }]) => [key, place]);
+  return [...changed, ...gone].map(([key, { location }]) => [key, location]);
 }

@@ -1,4 +1,4 @@
-// Tests the driver with a server that returns garbage, incomplete answers and refusals. They never
+// Tests the driver with a server that returns garbage, incomplete answers and rejections. They never
 // remove anything, and never overwrite the address of an application.
 
 import { createServer, type RequestListener, type Server } from 'node:http';
@@ -86,7 +86,7 @@ describe('a Nacos that misbehaves', () => {
     expect(changes.flatMap(({ removedInstances }) => removedInstances)).toEqual([]);
   });
 
-  it('refuses the login: the driver reports missing rights, but no removal', async () => {
+  it('refuses the login: the driver reports missing permissions, but no removal', async () => {
     const port = await serve((_request, response) => {
       response.statusCode = 403;
       response.end(JSON.stringify({ status: 403, message: 'Code: 401, Message: token invalid!' }));
@@ -204,7 +204,7 @@ describe('a Nacos that misbehaves', () => {
     expect(changes).toEqual([]);
   });
 
-  it('has an unlisted application at the address of a copy: the copy stands aside', async () => {
+  it('has an unlisted application at the address of a copy: the copy is parked', async () => {
     const posts: URLSearchParams[] = [];
     const port = await serve((request, response) => {
       if (request.method === 'PUT') {

@@ -9,7 +9,7 @@ import {
   type OptionValues,
   type BuiltInEnvironment,
 } from '../../plugin/definition.ts';
-import { createAddressBook } from './registrar.ts';
+import { createRegistrar } from './registrar.ts';
 import { createApi } from './api.ts';
 import { encodeInstance, normaliseInstance } from './codec.ts';
 import * as fieldRows from './field-table.ts';
@@ -19,12 +19,12 @@ import { createLeftBehind, type LeftBehind } from './left-behind.ts';
 import { contentKeys } from './metadata-keys.ts';
 import { Mirror } from './mirror.ts';
 import { nacos, nacosSettings } from './options.ts';
-import { createPushFeed } from './push/subscriptions.ts';
+import { createSubscriptions } from './push/subscriptions.ts';
 import { createReader, type Reader } from './source.ts';
 import { createRecentWrites } from './recent-writes.ts';
 import { identityFor } from './service-id.ts';
 import { createServiceWriter } from './service-writer.ts';
-import type { ServicePlace } from './wire.ts';
+import type { ServiceLocation } from './wire.ts';
 
 export const driver = defineDriver({
   ...nacos,
@@ -47,13 +47,13 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   });
   const api = createApi(http, settings);
   const mirror = new Mirror();
-  const push = createPushFeed({
+  const push = createSubscriptions({
     ...environment,
     settings,
     address: () => http.address,
     token: (address) => http.token(address),
     events: {
-      changed: (place) => reader.changed(place),
+      changed: (location) => reader.changed(location),
       covering: () => reader.feed.loop.wake(),
       lost: () => reader.feed.loop.wake(),
     },
@@ -73,9 +73,9 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   const catalogue = createServiceCatalogue(mirror);
   const lock = createKeyedLock();
   const recent = createRecentWrites(clock);
-  const readAgain = ({ project, group, name }: ServicePlace): void =>
+  const readAgain = ({ project, group, name }: ServiceLocation): void =>
     reader.changed({ project, group, name });
-  const book = createAddressBook({
+  const registrar = createRegistrar({
     ...environment,
     api,
     mirror,
@@ -87,7 +87,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     },
   });
   const silenceMs = settings.longestSilenceSeconds * 1_000;
-  const leftBehind: LeftBehind = createLeftBehind({ book, clock, silenceMs, readAgain });
+  const leftBehind: LeftBehind = createLeftBehind({ registrar, clock, silenceMs, readAgain });
   const { projects } = settings;
 
   return {
@@ -126,11 +126,11 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       carried: (copy, service, content) =>
         encodeInstance(copy, identityFor(service, projects), content).metadata[contentKeys.service],
     }),
-    ...createServiceWriter({ book, mirror, catalogue, lock, projects }),
+    ...createServiceWriter({ registrar, mirror, catalogue, lock, projects }),
     ...createInstanceWriter({
       api,
       mirror,
-      book,
+      registrar,
       recent,
       catalogue,
       lock,

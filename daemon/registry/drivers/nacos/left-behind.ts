@@ -3,12 +3,12 @@
 
 import type { Clock } from '../../../support/clock.ts';
 import { isWrittenAfter } from '../../writer/ownership.ts';
-import type { AddressBook } from './registrar.ts';
+import type { Registrar } from './registrar.ts';
 import { keyOf, stampIn } from './codec.ts';
-import type { NacosInstance, ServicePlace } from './wire.ts';
+import type { NacosInstance, ServiceLocation } from './wire.ts';
 
 /** Delay before a service is read again if a removal has failed. */
-const againMs = 1_000;
+const retryIntervalMs = 1_000;
 
 export interface LeftBehind {
   /** Call this when all servers should know that a copy was removed. */
@@ -18,15 +18,15 @@ export interface LeftBehind {
 }
 
 export interface LeftBehindParts {
-  readonly book: Pick<AddressBook, 'removeAgain'>;
+  readonly registrar: Pick<Registrar, 'removeAgain'>;
   readonly clock: Clock;
   /** After this time without a renewal, every server drops a copy by itself. */
   readonly silenceMs: number;
-  readAgain(place: ServicePlace): void;
+  readAgain(location: ServiceLocation): void;
 }
 
 export function createLeftBehind(parts: LeftBehindParts): LeftBehind {
-  const { book, clock, silenceMs } = parts;
+  const { registrar, clock, silenceMs } = parts;
   /** Oldest first. */
   const removals = new Map<string, { readonly epoch: number; readonly atMs: number }>();
   return {
@@ -45,8 +45,8 @@ export function createLeftBehind(parts: LeftBehindParts): LeftBehind {
       const stamp = stampIn(copy);
       if (removal === undefined || stamp === undefined || isWrittenAfter(stamp, removal.epoch))
         return;
-      void book.removeAgain(copy).then(({ ok }) => {
-        if (!ok) clock.after(againMs, () => parts.readAgain(copy));
+      void registrar.removeAgain(copy).then(({ ok }) => {
+        if (!ok) clock.after(retryIntervalMs, () => parts.readAgain(copy));
       });
     },
   };

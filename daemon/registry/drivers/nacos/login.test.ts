@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Answer } from './client.ts';
-import { createTokenKeeper } from './login.ts';
+import { createTokenCache } from './login.ts';
 
 const address = { origin: 'http://a', basePath: '/nacos', shown: 'http://a/nacos' };
 const refused: Answer = { kind: 'refused', status: 403, code: '', message: 'unknown user' };
@@ -16,14 +16,14 @@ describe('a login token', () => {
   const keeper = (...answers: Answer[]) => {
     let logins = 0;
     const last = answers.at(-1) ?? refused;
-    const kept = createTokenKeeper({ name: 'nacos', password: 'p' }, async () => {
+    const kept = createTokenCache({ name: 'nacos', password: 'p' }, async () => {
       logins += 1;
       return answers.shift() ?? last;
     });
     return { kept, logins: () => logins };
   };
 
-  it('is requested again after a refusal, with growing pauses', async () => {
+  it('is requested again after a rejection, with growing pauses', async () => {
     const { kept, logins } = keeper(refused);
     const atSeconds: number[] = [];
     for (let second = 0; second < 200; second += 1) {
@@ -44,7 +44,7 @@ describe('a login token', () => {
     expect((await kept.get(address)).kind).toBe('trouble');
   });
 
-  it('is renewed once if a server refuses it, because another token does not add rights', async () => {
+  it('is renewed once if a server refuses it, because another token does not add permissions', async () => {
     const { kept, logins } = keeper(token('first'), token('second'));
     await kept.get(address);
     expect(kept.forget(address, 'first')).toBe(true);

@@ -1,4 +1,4 @@
-// Keeps a login token for each server (nacos.md, "Login"). registry/http/login.ts decides when to
+// Keeps a login token for each server (docs/protocols/nacos.md, "Login"). registry/http/login.ts decides when to
 // log in.
 
 import { LoginKeeper, type LoggedIn, type Login } from '../../http/login.ts';
@@ -7,28 +7,28 @@ import type { Answer } from './client.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 
 /**
- * A token is renewed when this share of its lifetime is left. A higher value causes more logins.
+ * A token is renewed when this share of its lifetime is left.
  */
 const renewedAtShare = 0.2;
 /**
  * After a refused login, the driver waits for the first of these times. It doubles the pause after
- * each further refusal, up to the second.
+ * each further rejection, up to the second.
  */
-const [firstPauseMs, longestPauseMs] = [2_000, 60_000];
+const [firstPauseMs, maxPauseMs] = [2_000, 60_000];
 /** If a call is refused with a newer token, it lacks a right, and another login would not help. */
 const freshMs = 10_000;
 
-export interface TokenKeeper {
+export interface TokenCache {
   get(address: NacosAddress): Promise<Login>;
   /** Called when the server refused the token. Returns false if another login would not help. */
   forget(address: NacosAddress, token: string): boolean;
 }
 
 /** Returns the keeper. `login` sends the form of a login to a server. */
-export function createTokenKeeper(
+export function createTokenCache(
   credentials: NacosSettings['credentials'],
   login: (address: NacosAddress, form: URLSearchParams) => Promise<Answer>,
-): TokenKeeper {
+): TokenCache {
   const servers = new Map<string, LoginKeeper>();
   /** When a refused token last caused another login. */
   const forgottenMs = new Map<string, number>();
@@ -48,8 +48,8 @@ export function createTokenKeeper(
       }
       const isSilent = answer.kind === 'failed' && answer.failure.code !== 'bad-answer';
       const pauseMs = isSilent ? 0 : nextPauseMs;
-      if (!isSilent) nextPauseMs = Math.min(longestPauseMs, 2 * pauseMs);
-      return { trouble: troubleIn(answer, name), pauseMs };
+      if (!isSilent) nextPauseMs = Math.min(maxPauseMs, 2 * pauseMs);
+      return { trouble: loginError(answer, name), pauseMs };
     };
     return new LoginKeeper(logIn, () => performance.now());
   };
@@ -79,7 +79,7 @@ export function createTokenKeeper(
  * A 3.1.0 server answers a wrong password with 500, and a 2.2.4 server answers without an HTTP
  * status. To an unknown user, the first answers 403 and the second 500.
  */
-function troubleIn(answer: Answer, name: string): RegistryError {
+function loginError(answer: Answer, name: string): RegistryError {
   const what = `login of '${name}' (registry.credentials; a wrong password is answered so too)`;
   if (answer.kind === 'ok') return badAnswer('a login that gives no accessToken');
   if (answer.kind === 'refused') return { ...answer, message: `${what}: ${answer.message}` };

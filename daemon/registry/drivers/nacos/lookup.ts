@@ -13,8 +13,8 @@ import type { NacosApi } from './api.ts';
 import { idOf } from './codec.ts';
 import { withoutShadowed, type Entry } from './mirror.ts';
 import type { NacosAddress } from './options.ts';
-import { usualLagMs } from './cluster-reader.ts';
-import type { NacosInstance, ServicePlace } from './wire.ts';
+import { replicationLagMs } from './cluster-reader.ts';
+import type { NacosInstance, ServiceLocation } from './wire.ts';
 
 /** Services that are looked up in parallel. */
 const parallel = 6;
@@ -54,10 +54,10 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
   let isLagging = false;
 
   const list = async (
-    place: ServicePlace,
+    location: ServiceLocation,
     how: { readonly address?: NacosAddress } = {},
   ): Promise<Result<ReadonlyMap<string, NacosInstance>>> => {
-    const listed = await api.service(place, how);
+    const listed = await api.service(location, how);
     if (!listed.ok) return listed;
     const own = withoutShadowed(listed.value).map((each) => [idOf(each), each] as const);
     return { ok: true, value: new Map(own) };
@@ -70,11 +70,11 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
     const patchy: Entry[] = [];
     const present: NacosInstance[] = [];
     let trouble: RegistryError | undefined;
-    const services = Map.groupBy(entries, ({ place }) => JSON.stringify(place));
+    const services = Map.groupBy(entries, ({ location }) => JSON.stringify(location));
     await eachLimited([...services.values()], parallel, async (members) => {
-      const place = members[0]?.place;
-      if (place === undefined) return;
-      const here = await list(place);
+      const location = members[0]?.location;
+      if (location === undefined) return;
+      const here = await list(location);
       if (!here.ok) {
         trouble = here.error;
         return;
@@ -87,13 +87,13 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
       if (missing.length === 0) return;
       const there = new Set<string>();
       for (const address of parts.others()) {
-        const other = await list(place, { address });
+        const other = await list(location, { address });
         if (other.ok) for (const id of other.value.keys()) there.add(id);
       }
       // Copies are written so that every server learns of them.
       const sought = missing.filter(({ from }) => from === undefined && parts.isCommonAddress());
       const lists = await askAllBehind(
-        () => list(place),
+        () => list(location),
         (all) => sought.every(({ instanceId }) => all.some((each) => each.has(instanceId))),
       );
       if (!lists.ok) {
@@ -124,7 +124,7 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
       const asked = await ask(entries);
       if (isNoted === undefined) return asked;
       const isOld = (entry: Entry): boolean =>
-        nowMs - (news.get(instanceKey(entry)) ?? -Infinity) >= usualLagMs;
+        nowMs - (news.get(instanceKey(entry)) ?? -Infinity) >= replicationLagMs;
       const absent = asked.absent.filter(isOld);
       for (const [key, { lastMs }] of patchyTimes) {
         if (nowMs - lastMs > agreedAfterMs) patchyTimes.delete(key);
@@ -133,11 +133,11 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
       const leaving = asked.patchy.filter((entry) => {
         const sinceMs = patchyTimes.get(entry.key)?.sinceMs ?? nowMs;
         if (isOld(entry)) patchyTimes.set(entry.key, { sinceMs, lastMs: nowMs });
-        return nowMs - sinceMs < usualLagMs;
+        return nowMs - sinceMs < replicationLagMs;
       });
       const sinceMs = ({ key }: Entry): number => elsewhereSince.get(key) ?? nowMs;
       const lagging = asked.elsewhere.filter(
-        (entry) => !isNoted(entry) && nowMs - sinceMs(entry) < usualLagMs,
+        (entry) => !isNoted(entry) && nowMs - sinceMs(entry) < replicationLagMs,
       );
       elsewhereSince = new Map(lagging.map((entry) => [entry.key, sinceMs(entry)]));
       isLagging = lagging.length + leaving.length > 0 || absent.length < asked.absent.length;
@@ -148,7 +148,7 @@ export function createSecondLook(parts: SecondLookParts): SecondLook {
     noteNews(instances) {
       const nowMs = clock.monotonicMs();
       for (const [ids, atMs] of news) {
-        if (nowMs - atMs < usualLagMs) break;
+        if (nowMs - atMs < replicationLagMs) break;
         news.delete(ids);
       }
       for (const instance of instances) {

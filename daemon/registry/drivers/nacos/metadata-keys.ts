@@ -1,6 +1,6 @@
 // The metadata keys for everything that Nacos has no field for, and how to distinguish them from
 // those of an application. They are short, because all keys and values of an instance may have only
-// 1,024 characters together (nacos.md, "Metadata").
+// 1,024 characters together (docs/protocols/nacos.md, "Metadata").
 
 import type { StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
@@ -37,7 +37,7 @@ export const leaseKeys = {
 } as const;
 
 /** Prefix for a property whose key is one of ours. */
-const keptPrefix = 'sy-k:';
+const escapePrefix = 'sy-k:';
 
 const leases = new Set<string>(Object.values(leaseKeys));
 const ours = new Set<string>([
@@ -61,12 +61,12 @@ const packed = [
 export function propertiesToMetadata(properties: StringMap): StringMap {
   const entries = Object.entries(properties);
   const stamp = packed.map((key) => properties[key]);
-  if (stamp.some((part) => part === undefined)) return Object.fromEntries(entries.map(setAside));
+  if (stamp.some((part) => part === undefined)) return Object.fromEntries(entries.map(escapeKey));
   const health = properties[stampKeys.originHealth];
   const parts = health === undefined ? stamp : [...stamp, health];
   const rest = entries.filter(([key]) => !isStampKey(key));
   return Object.fromEntries([
-    ...rest.map(setAside),
+    ...rest.map(escapeKey),
     [contentKeys.from, parts.map((part) => escaped(part ?? '')).join('|')],
   ]);
 }
@@ -75,7 +75,7 @@ export function propertiesToMetadata(properties: StringMap): StringMap {
 export function metadataToProperties(metadata: StringMap): StringMap {
   const own = Object.entries(metadata).flatMap(([key, value]): [string, string][] => {
     if (taken.has(key)) return [];
-    return [[key.startsWith(keptPrefix) ? key.slice(keptPrefix.length) : key, value]];
+    return [[key.startsWith(escapePrefix) ? key.slice(escapePrefix.length) : key, value]];
   });
   return { ...Object.fromEntries(own), ...unpacked(metadata[contentKeys.from]) };
 }
@@ -100,8 +100,10 @@ export function lengthOf(metadata: StringMap): number {
   return length + Math.ceil((bytes - length) / 5);
 }
 
-function setAside([key, value]: [string, string]): [string, string] {
-  return taken.has(key) || key.startsWith(keptPrefix) ? [keptPrefix + key, value] : [key, value];
+function escapeKey([key, value]: [string, string]): [string, string] {
+  return taken.has(key) || key.startsWith(escapePrefix)
+    ? [escapePrefix + key, value]
+    : [key, value];
 }
 
 function isStampKey(key: string): boolean {

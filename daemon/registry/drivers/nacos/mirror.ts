@@ -11,14 +11,14 @@ import {
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { decodeInstance, idOf, isServing, keyAt, keyOf, stampIn } from './codec.ts';
-import { isAside, sameAddress } from './endpoints.ts';
+import { isParkingAddress, sameAddress } from './endpoints.ts';
 import { contentKeys } from './metadata-keys.ts';
 import { identityOf, parseServiceId, type Identity } from './service-id.ts';
-import { placeText, type Address, type NacosInstance, type ServicePlace } from './wire.ts';
+import { locationKey, type Address, type NacosInstance, type ServiceLocation } from './wire.ts';
 
 /** An instance as it was last listed. */
 export interface Entry extends ListedEntry {
-  readonly place: ServicePlace;
+  readonly location: ServiceLocation;
   readonly address: Address;
   /** A copy that an operator has hidden from consumers. */
   readonly hidden: boolean;
@@ -28,7 +28,7 @@ export class Mirror extends ListedView<Entry, Identity> {
   #others = 0;
   /** Keys of copies that were removed but are still listed. */
   readonly #doubted = new Set<string>();
-  /** Addresses of applications, with their places. `undefined` if they must be determined again. */
+  /** Addresses of applications, with their locations. `undefined` if they must be determined again. */
   #natives: ReadonlySet<string> | undefined;
 
   /**
@@ -42,21 +42,21 @@ export class Mirror extends ListedView<Entry, Identity> {
   get hidden(): number {
     return [...this.entries()].filter(({ hidden }) => hidden).length;
   }
-  entry(place: ServicePlace, id: string): Entry | undefined {
-    return this.entryAt(keyAt(place, id));
+  entry(location: ServiceLocation, id: string): Entry | undefined {
+    return this.entryAt(keyAt(location, id));
   }
   entryOf(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): Entry | undefined {
     const identity = parseServiceId(ref.serviceId);
-    return identity === undefined ? undefined : this.entry(identity.place, ref.instanceId);
+    return identity === undefined ? undefined : this.entry(identity.location, ref.instanceId);
   }
   /** Returns whether an application has this address in the service. */
-  hasNativeAt(place: ServicePlace, address: Address): boolean {
+  hasNativeAt(location: ServiceLocation, address: Address): boolean {
     this.#natives ??= new Set(
       [...this.entries()]
         .filter(({ from, listed }) => from === undefined && listed)
-        .map((entry) => addressText(entry.place, entry.address)),
+        .map((entry) => addressText(entry.location, entry.address)),
     );
-    return this.#natives.has(addressText(place, address));
+    return this.#natives.has(addressText(location, address));
   }
   /**
    * Call this some time after a copy was removed. If it is still listed, a server missed the
@@ -68,13 +68,13 @@ export class Mirror extends ListedView<Entry, Identity> {
     this.#doubted.add(entry.key);
     return true;
   }
-  /** Returns the places of all services in the view, those with applications first. */
-  places(): readonly ServicePlace[] {
-    const natives = new Map<string, ServicePlace>();
-    const copies = new Map<string, ServicePlace>();
+  /** Returns the locations of all services in the view, those with applications first. */
+  locations(): readonly ServiceLocation[] {
+    const natives = new Map<string, ServiceLocation>();
+    const copies = new Map<string, ServiceLocation>();
     for (const { identity, service } of this.services()) {
       const isCopy = service !== undefined && readServiceStamp(service.properties) !== undefined;
-      (isCopy ? copies : natives).set(placeText(identity.place), identity.place);
+      (isCopy ? copies : natives).set(locationKey(identity.location), identity.location);
     }
     return [...new Map([...natives, ...copies]).values()];
   }
@@ -86,10 +86,13 @@ export class Mirror extends ListedView<Entry, Identity> {
   }
 
   /** Applies the lists of these services only. */
-  applyServices(places: readonly ServicePlace[], instances: readonly NacosInstance[]): Applied {
-    const texts = new Set(places.map(placeText));
+  applyServices(
+    locations: readonly ServiceLocation[],
+    instances: readonly NacosInstance[],
+  ): Applied {
+    const texts = new Set(locations.map(locationKey));
     const before = [...this.services()].flatMap(({ identity, members }) =>
-      texts.has(placeText(identity.place)) ? [...members] : [],
+      texts.has(locationKey(identity.location)) ? [...members] : [],
     );
     return this.#replace(new Set(before), instances);
   }
@@ -132,7 +135,7 @@ function* readingsOf(
       key,
       content,
       listed,
-      place: { project: from.project, group: from.group, name: from.name },
+      location: { project: from.project, group: from.group, name: from.name },
       address: { ip: from.ip, port: from.port },
       leaseMs: Math.max(kept.leaseMs, from.leaseMs),
       from: origin,
@@ -153,7 +156,7 @@ function* readingsOf(
  */
 export function withoutShadowed(instances: readonly NacosInstance[]): readonly NacosInstance[] {
   const isCopy = ({ metadata }: NacosInstance): boolean => contentKeys.from in metadata;
-  const copies = instances.filter((each) => isCopy(each) && !isAside(each));
+  const copies = instances.filter((each) => isCopy(each) && !isParkingAddress(each));
   if (copies.length === 0 || copies.length === instances.length) return instances;
   const natives = new Set(
     instances.filter((each) => !isCopy(each)).map((each) => addressText(each, each)),
@@ -181,6 +184,6 @@ function rankOf({ enabled, healthy, ip, port }: NacosInstance): string {
 }
 
 /** Some clients register an IPv6 address with brackets, others without. */
-function addressText(place: ServicePlace, { ip, port }: Address): string {
-  return `${placeText(place)}\n${ip.replace(/^\[|\]$/g, '')}\n${port}`;
+function addressText(location: ServiceLocation, { ip, port }: Address): string {
+  return `${locationKey(location)}\n${ip.replace(/^\[|\]$/g, '')}\n${port}`;
 }

@@ -43,7 +43,7 @@ async function world(options: FakeClusterOptions = {}) {
     { changed: (change) => changes.push(change), condition: () => undefined },
     { known: 0 },
   );
-  const told = (): readonly string[] =>
+  const reported = (): readonly string[] =>
     changes.flatMap(({ instances }) =>
       instances.map(({ serviceId, instanceId }) => `${serviceId}/${instanceId}`),
     );
@@ -51,18 +51,18 @@ async function world(options: FakeClusterOptions = {}) {
     changes.flatMap(({ removedInstances }) => removedInstances);
   // From now on, the next full reading is half a minute away.
   await expect.poll(() => driver.facts().intervalMs, limit).toBe(30_000);
-  return { driver, nacos, pushing, leave, told, removed };
+  return { driver, nacos, pushing, leave, reported, removed };
 }
 
 describe('a server that pushes its changes', () => {
   it('causes a reading of the changed service only', async () => {
-    const { told, removed, pushing, nacos, leave } = await world();
+    const { reported, removed, pushing, nacos, leave } = await world();
     const before = nacos.calls.length;
     // Replace the instance, so that the number of instances stays the same.
     leave();
     nacos.connect({ name: 'orders', ip: '10.0.0.3' });
-    pushing.say(pushOf('orders'));
-    await expect.poll(told, limit).toContain('orders/10.0.0.3:80');
+    pushing.send(pushOf('orders'));
+    await expect.poll(reported, limit).toContain('orders/10.0.0.3:80');
     await expect
       .poll(removed, limit)
       .toMatchObject([{ instanceId: '10.0.0.1:80', proof: 'tombstone' }]);
@@ -76,7 +76,7 @@ describe('a server that pushes its changes', () => {
   it('pushes an empty list: nothing is removed while the registry lists it', async () => {
     const { removed, pushing, nacos } = await world();
     const before = nacos.calls.length;
-    pushing.say(pushOf('orders', []));
+    pushing.send(pushOf('orders', []));
     const reads = (): number =>
       nacos.calls.slice(before).filter(({ form }) => form.get('withInstances') === 'true').length;
     await expect.poll(reads, limit).toBeGreaterThan(0);
@@ -85,31 +85,31 @@ describe('a server that pushes its changes', () => {
   });
 
   it('does not push new services and instances: their numbers show them', async () => {
-    const { told, nacos } = await world();
+    const { reported, nacos } = await world();
     nacos.connect({ name: 'shipping', ip: '10.0.0.5' });
-    await expect.poll(told, limit).toContain('shipping/10.0.0.5:80');
+    await expect.poll(reported, limit).toContain('shipping/10.0.0.5:80');
     nacos.connect({ name: 'orders', ip: '10.0.0.4' });
-    await expect.poll(told, limit).toContain('orders/10.0.0.4:80');
+    await expect.poll(reported, limit).toContain('orders/10.0.0.4:80');
   });
 
   it('may know them before the one that lists them behind the same address: that is asked again', async () => {
-    const { told, pushing, nacos } = await world({ servers: 2, balanced: true });
+    const { reported, pushing, nacos } = await world({ servers: 2, balanced: true });
     const [orders] = nacos.consumed(0, 'orders');
-    pushing.say(pushOf('orders'));
+    pushing.send(pushOf('orders'));
     await new Promise((resolve) => setTimeout(resolve, 500));
     nacos.edit({ ...orders!, metadata: { zone: 'b' } });
     await expect
-      .poll(() => told().filter((each) => each === 'orders/10.0.0.1:80').length, limit)
+      .poll(() => reported().filter((each) => each === 'orders/10.0.0.1:80').length, limit)
       .toBe(2);
   });
 
   it('is read completely again when it stops pushing', async () => {
-    const { driver, nacos, pushing, removed, told, leave } = await world();
+    const { driver, nacos, pushing, removed, reported, leave } = await world();
     pushing.close();
     await expect.poll(() => driver.facts().intervalMs, limit).toBeLessThan(5_001);
     leave();
     nacos.connect({ name: 'orders', ip: '10.0.0.3' });
-    await expect.poll(told, limit).toContain('orders/10.0.0.3:80');
+    await expect.poll(reported, limit).toContain('orders/10.0.0.3:80');
     await expect.poll(() => removed().length, limit).toBe(1);
   });
 });

@@ -1,4 +1,4 @@
-// The read calls of Nacos 3.x and 2.x, each with a decoder for its answer (nacos.md). The writes
+// The read calls of Nacos 3.x and 2.x, each with a decoder for its answer (docs/protocols/nacos.md). The writes
 // are in write-dialects.ts.
 
 import { objectOf } from '../../http/json.ts';
@@ -15,9 +15,9 @@ import {
 } from './wire.ts';
 
 /**
- * A call, and the decoder of its answer. `decode` throws an `AnswerError` if the answer is invalid.
+ * A request and the decoder of its response. `decode` throws an `AnswerError` if the response is invalid.
  */
-export interface Question<T> {
+export interface ApiRequest<T> {
   readonly call: Call;
   decode(body: unknown): T;
 }
@@ -39,23 +39,22 @@ export interface ServerState {
   /** `undefined` if the server does not report it. */
   readonly version: string | undefined;
   /** Whether there are other servers, which learn of each write a moment later. */
-  readonly isOfCluster: boolean;
+  readonly isClustered: boolean;
 }
 
-export interface Dialect {
-  instances(query: PageQuery): Question<Page<NacosInstance>>;
-  counts(query: PageQuery): Question<Page<ServiceCount>>;
-  namespaces(): Question<readonly Namespace[]>;
-  state(): Question<ServerState>;
+export interface ReadDialect {
+  instances(query: PageQuery): ApiRequest<Page<NacosInstance>>;
+  counts(query: PageQuery): ApiRequest<Page<ServiceCount>>;
+  namespaces(): ApiRequest<readonly Namespace[]>;
+  state(): ApiRequest<ServerState>;
   /**
-   * Removes this metadata from what an operator has edited at the address. Their weight, and whether
-   * the instance is enabled, stay.
+   * Removes this metadata from the operator's overlay at the address. The weight and `enabled` stay.
    */
-  uncover(edited: NacosInstance, namespace: string): Question<void>;
+  clearOverlay(edited: NacosInstance, namespace: string): ApiRequest<void>;
 }
 
 /** Nacos 3.x. */
-export const dialect3: Dialect = {
+export const readsV3: ReadDialect = {
   instances: (query) => ({
     call: read('/v3/admin/ns/service/list', { ...pageForm(query), withInstances: 'true' }),
     decode: (body) => decodeInstances(decodeData(body), query.project),
@@ -72,7 +71,7 @@ export const dialect3: Dialect = {
     call: read('/v3/admin/core/state', {}),
     decode: (body) => stateIn(decodeData(body)),
   }),
-  uncover: (edited, namespace) => ({
+  clearOverlay: (edited, namespace) => ({
     call: {
       method: 'DELETE',
       path: '/v3/admin/ns/instance/metadata/batch',
@@ -87,7 +86,7 @@ export const dialect3: Dialect = {
 const everything = { pageNo: '1', pageSize: '1000000' } as const;
 
 /** Nacos 2.2 to 2.5. */
-export const dialect2: Dialect = {
+export const readsV2: ReadDialect = {
   instances: (query) => ({
     call: read('/v1/ns/catalog/services', {
       ...pageForm(query),
@@ -117,7 +116,7 @@ export const dialect2: Dialect = {
     decode: (body) => decodeNamespaces(objectOf(body, 'answer').data),
   }),
   state: () => ({ call: read('/v1/console/server/state', {}), decode: stateIn }),
-  uncover: (edited, namespace) => ({
+  clearOverlay: (edited, namespace) => ({
     call: {
       method: 'DELETE',
       path: '/v1/ns/instance/metadata/batch',
@@ -156,10 +155,10 @@ function pageForm({ namespace, number, size, name, group }: PageQuery): Record<s
 }
 
 function stateIn(state: unknown): ServerState {
-  const said = objectOf(state, 'state');
+  const value = objectOf(state, 'state');
   return {
-    version: typeof said.version === 'string' ? said.version : undefined,
+    version: typeof value.version === 'string' ? value.version : undefined,
     // 2.x uses the second name.
-    isOfCluster: said.startup_mode === 'cluster' || said.standalone_mode === 'cluster',
+    isClustered: value.startup_mode === 'cluster' || value.standalone_mode === 'cluster',
   };
 }

@@ -1,11 +1,11 @@
 // Remembers what we wrote a moment ago, and a hash of it for longer. A server's lists show it after half a second, and
-// those of the other servers after two (README.md, "Reading"). Until then, this memory counts.
+// those of the other servers after two. Until then, this memory counts.
 
 import type { Clock } from '../../../support/clock.ts';
 import { hash52 } from '../../../support/hash.ts';
 import { idOf, sameRegistration, sorted, stampIn } from './codec.ts';
 import { sameAddress } from './endpoints.ts';
-import type { Address, NacosInstance, ServicePlace } from './wire.ts';
+import type { Address, NacosInstance, ServiceLocation } from './wire.ts';
 
 /**
  * After this time, the lists count, even if they lack a write. With a higher value, our own memory
@@ -22,25 +22,29 @@ interface Write {
 
 export interface RecentWrites {
   registered(instance: NacosInstance): void;
-  removed(target: ServicePlace & Address): void;
+  removed(target: ServiceLocation & Address): void;
   /** Returns the list of a service, updated with recent writes. */
-  over(place: ServicePlace, listed: readonly NacosInstance[]): readonly NacosInstance[];
+  over(location: ServiceLocation, listed: readonly NacosInstance[]): readonly NacosInstance[];
   /**
    * Returns whether the list contains all recent writes that concern the copies `ids`. It would never contain all writes to a
    * service that keeps changing.
    */
-  shownBy(place: ServicePlace, ids: ReadonlySet<string>, listed: readonly NacosInstance[]): boolean;
+  shownBy(
+    location: ServiceLocation,
+    ids: ReadonlySet<string>,
+    listed: readonly NacosInstance[],
+  ): boolean;
   /**
    * Returns whether the registry shows something older at this address than we have written. An
    * operator has then edited a copy there, and Nacos shows that metadata whoever has the address.
    */
-  isCovered(there: NacosInstance): boolean;
+  isOverlaid(there: NacosInstance): boolean;
   /** Returns whether something was recently written or removed at this address. */
-  isAt(target: ServicePlace & Address): boolean;
+  isAt(target: ServiceLocation & Address): boolean;
   /** Returns whether our last write to this address, however long ago, was a registration. */
-  isOurs(target: ServicePlace & Address): boolean;
+  isOurs(target: ServiceLocation & Address): boolean;
   /** Returns what was recently written with this id. */
-  byId(place: ServicePlace, id: string): NacosInstance | undefined;
+  byId(location: ServiceLocation, id: string): NacosInstance | undefined;
 }
 
 export function createRecentWrites(clock: Clock): RecentWrites {
@@ -50,7 +54,7 @@ export function createRecentWrites(clock: Clock): RecentWrites {
   const latest = new Map<string, { readonly hash: number; readonly epoch: number }>();
 
   const add = (
-    { project, group, name, ip, port }: ServicePlace & Address,
+    { project, group, name, ip, port }: ServiceLocation & Address,
     instance: NacosInstance | undefined,
   ): void => {
     forgetOld();
@@ -77,8 +81,8 @@ export function createRecentWrites(clock: Clock): RecentWrites {
       writes.delete(address);
     }
   };
-  const inService = (place: ServicePlace): readonly Write[] => {
-    const writes = services.get(keyOf(place));
+  const inService = (location: ServiceLocation): readonly Write[] => {
+    const writes = services.get(keyOf(location));
     if (writes === undefined) return [];
     forgetIn(writes);
     return [...writes.values()];
@@ -93,21 +97,21 @@ export function createRecentWrites(clock: Clock): RecentWrites {
       add(target, undefined);
       latest.delete(addressOf(target));
     },
-    isCovered(there) {
+    isOverlaid(there) {
       const written = latest.get(addressOf(there));
       const { hash, epoch } = writtenIn(there);
       // With a higher epoch, another syncer of this site has written it.
       return written !== undefined && written.hash !== hash && written.epoch >= epoch;
     },
-    over(place, listed) {
-      const recent = inService(place);
+    over(location, listed) {
+      const recent = inService(location);
       const rest = listed.filter(
         (each) => !recent.some(({ address }) => sameAddress(address, each)),
       );
       return [...rest, ...recent.flatMap(({ instance }) => instance ?? [])];
     },
-    shownBy(place, ids, listed) {
-      return inService(place).every(({ address, instance }) => {
+    shownBy(location, ids, listed) {
+      return inService(location).every(({ address, instance }) => {
         const found = listed.find((each) => sameAddress(each, address));
         if (![instance, found].some((each) => each !== undefined && ids.has(idOf(each))))
           return true;
@@ -117,14 +121,14 @@ export function createRecentWrites(clock: Clock): RecentWrites {
     },
     isAt: (target) => inService(target).some(({ address }) => sameAddress(address, target)),
     isOurs: (target) => latest.has(addressOf(target)),
-    byId: (place, id) =>
-      inService(place)
+    byId: (location, id) =>
+      inService(location)
         .flatMap(({ instance }) => instance ?? [])
         .findLast((instance) => idOf(instance) === id),
   };
 }
 
-function addressOf(target: ServicePlace & Address): string {
+function addressOf(target: ServiceLocation & Address): string {
   return `${keyOf(target)}\n${target.ip}\n${target.port}`;
 }
 
@@ -135,6 +139,6 @@ function writtenIn(instance: NacosInstance): { readonly hash: number; readonly e
   };
 }
 
-function keyOf({ project, group, name }: ServicePlace): string {
+function keyOf({ project, group, name }: ServiceLocation): string {
   return `${project}\n${group}\n${name}`;
 }

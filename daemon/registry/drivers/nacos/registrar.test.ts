@@ -8,12 +8,12 @@ import { copyOf, limit, never, orders, putAll, refOf, site } from './site.fixtur
 import { encodeRegistration } from './write-dialects.ts';
 
 describe('an application at the address of a copy', () => {
-  it('makes the copy stand aside until it leaves, if it registered over gRPC', async () => {
-    const { cluster, driver, answering, changes, told } = await site({});
+  it('parks the copy until it leaves, if it registered over gRPC', async () => {
+    const { cluster, driver, answering, changes, reported } = await site({});
     await answering();
     const copy = copyOf(1);
     await putAll(driver, [copy]);
-    await expect.poll(told, limit).toHaveLength(1);
+    await expect.poll(reported, limit).toHaveLength(1);
     const leave = cluster.connect({ name: 'orders', ip: '10.0.0.1' });
     const missed = () => changes.flatMap(({ removedInstances }) => removedInstances);
     await expect.poll(missed, limit).toMatchObject([{ instanceId: 'copy-1', proof: 'absence' }]);
@@ -66,9 +66,14 @@ describe('an application at the address of a copy', () => {
     const { cluster, driver, answering } = await site({ version: 3.2 });
     await answering();
     await putAll(driver, [copyOf(1)]);
-    const place = { serviceName: 'orders', groupName: 'DEFAULT_GROUP', ip: '10.0.0.1', port: '80' };
+    const location = {
+      serviceName: 'orders',
+      groupName: 'DEFAULT_GROUP',
+      ip: '10.0.0.1',
+      port: '80',
+    };
     const more = { clusterName: 'DEFAULT', weight: '1', metadata: '{"own":"yes"}' };
-    const body = new URLSearchParams({ ...place, ...more });
+    const body = new URLSearchParams({ ...location, ...more });
     await fetch(`${cluster.urls[0]}/nacos/v3/client/ns/instance`, { method: 'POST', body });
     await putAll(driver, [copyOf(1, { hostName: 'changed' })]);
     expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: { own: 'yes' } }]);
@@ -84,14 +89,14 @@ describe('an application at the address of a copy', () => {
   ] as const)(
     'is not taken for a copy that an operator of a Nacos %d has edited there, with metadata %s',
     async (version, metadata) => {
-      const { cluster, driver, answering, told } = await site({ version });
+      const { cluster, driver, answering, reported } = await site({ version });
       await answering();
       await putAll(driver, [copyOf(1)]);
       const [copy] = cluster.consumed(0, 'orders');
       cluster.edit(copy!);
       const application = { serviceName: 'orders', groupName: 'DEFAULT_GROUP', ip: '10.0.0.1' };
-      const place = { port: '80', weight: '1', clusterName: 'DEFAULT' };
-      const body = new URLSearchParams({ ...application, ...place, metadata });
+      const location = { port: '80', weight: '1', clusterName: 'DEFAULT' };
+      const body = new URLSearchParams({ ...application, ...location, metadata });
       await fetch(`${cluster.urls[0]}/nacos/v1/ns/instance`, { method: 'POST', body });
       expect(await driver.renew([refOf(copyOf(1))], never)).toMatchObject({
         value: { missing: [refOf(copyOf(1))] },
@@ -101,22 +106,24 @@ describe('an application at the address of a copy', () => {
       });
       expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: JSON.parse(metadata) }]);
       await expect
-        .poll(() => told().map((each) => each.instanceId), limit)
+        .poll(() => reported().map((each) => each.instanceId), limit)
         .toContain('10.0.0.1:80');
     },
   );
 
   it('is found if it registered over gRPC, and an operator has edited the copy', async () => {
-    const { cluster, driver, answering, told } = await site({});
+    const { cluster, driver, answering, reported } = await site({});
     const copy = encodeInstance(copyOf(1), identityFor(orders, ['default']), undefined);
     const body = new URLSearchParams(encodeRegistration(copy, 'public'));
     await fetch(`${cluster.urls[0]}/nacos/v1/ns/instance`, { method: 'POST', body });
     cluster.edit(cluster.consumed(0, 'orders')[0]!);
     cluster.connect({ name: 'orders', ip: '10.0.0.1', metadata: { zone: 'a' } });
     await answering();
-    expect(told()).toMatchObject([{ instanceId: 'copy-1' }]);
+    expect(reported()).toMatchObject([{ instanceId: 'copy-1' }]);
     await driver.removeInstance(refOf(copyOf(1)), 'sc', never);
-    await expect.poll(() => told().map((each) => each.instanceId), limit).toContain('10.0.0.1:80');
+    await expect
+      .poll(() => reported().map((each) => each.instanceId), limit)
+      .toContain('10.0.0.1:80');
     expect(cluster.consumed(0, 'orders')).toMatchObject([{ metadata: { zone: 'a' } }]);
   });
 });
@@ -142,7 +149,7 @@ describe('two copies with one address', () => {
 
   it.each([
     ['has the address', [first, second]],
-    ['stands aside', [second, first]],
+    ['is parked', [second, first]],
   ])('are both gone if they are removed at once, first the one that %s', async (_which, copies) => {
     const { cluster, driver, answering } = await site({});
     await answering();

@@ -1,6 +1,6 @@
 // Knows who has which address in a service. Nacos identifies an HTTP registration only by its
 // address: a second one replaces the first, whoever wrote it, and a removal removes whatever is
-// there (README.md, "Whose is an address"). So a copy is written only to an address that is free or
+// there. So a copy is written only to an address that is free or
 // its own. Otherwise it is put aside, at an address that nobody calls.
 
 import { sleep, type Clock } from '../../../support/clock.ts';
@@ -17,41 +17,33 @@ import {
 } from '../../http/write-failure.ts';
 import type { WriteResult } from '../../driver.ts';
 import type { NacosApi } from './api.ts';
-import {
-  comeForward,
-  idOf,
-  isCopy,
-  keyOf,
-  sameRegistration,
-  stampIn,
-  standsAside,
-} from './codec.ts';
-import { isAside, sameAddress } from './endpoints.ts';
+import { unpark, idOf, isCopy, keyOf, sameRegistration, stampIn, isParked } from './codec.ts';
+import { isParkingAddress, sameAddress } from './endpoints.ts';
 import type { Mirror } from './mirror.ts';
 import type { RecentWrites } from './recent-writes.ts';
 import { createServiceLists } from './service-lists.ts';
-import type { NacosInstance, ServicePlace } from './wire.ts';
-import type { Held } from './write-dialects.ts';
+import type { NacosInstance, ServiceLocation } from './wire.ts';
+import type { Occupant } from './write-dialects.ts';
 
 /** A copy to be written. */
-interface Settlement {
+interface Placement {
   /** The copy at its own address. */
   readonly wanted: NacosInstance;
   /**
    * The same copy at an address that nobody calls. Without it, nothing is written if the address of
    * the copy is taken.
    */
-  readonly aside?: NacosInstance;
+  readonly parked?: NacosInstance;
   /** The copy as it is registered now. */
   readonly there: NacosInstance | undefined;
 }
 
-export interface AddressBook {
+export interface Registrar {
   /** Returns the instances of the service: the server's list, updated with our recent writes. */
-  list(place: ServicePlace, signal: AbortSignal): Promise<Result<readonly NacosInstance[]>>;
+  list(location: ServiceLocation, signal: AbortSignal): Promise<Result<readonly NacosInstance[]>>;
   /** Returns only the server's list, as soon as it contains our writes of the copies `ids`. */
   shown(
-    place: ServicePlace,
+    location: ServiceLocation,
     ids: ReadonlySet<string>,
     signal: AbortSignal,
   ): Promise<Result<readonly NacosInstance[]>>;
@@ -59,9 +51,9 @@ export interface AddressBook {
    * Registers a copy at its own address, or aside if that is taken, and removes it from its
    * previous address.
    */
-  settle(settlement: Settlement, signal: AbortSignal): Promise<WriteResult<void>>;
+  settle(placement: Placement, signal: AbortSignal): Promise<WriteResult<void>>;
   /**
-   * Removes a copy. If another copy stands aside for its address, that one takes the address
+   * Removes a copy. If another copy is parked for its address, that one takes the address
    * without a gap.
    */
   leave(
@@ -71,12 +63,12 @@ export interface AddressBook {
   ): Promise<WriteResult<void>>;
   /** Removes a copy that a server still lists after its removal, unless we have written to its address since. */
   removeAgain(copy: NacosInstance): Promise<WriteResult<void>>;
-  /** Moves a copy that stands aside to its own address, if that is free now. */
-  advance(place: ServicePlace, id: string, signal: AbortSignal): Promise<WriteResult<void>>;
+  /** Moves a copy that is parked to its own address, if that is free now. */
+  advance(location: ServiceLocation, id: string, signal: AbortSignal): Promise<WriteResult<void>>;
 }
 
 /** If a list does not contain a write yet, it is read again after this time. */
-const lookAgainMs = 50;
+const listRetryMs = 50;
 /**
  * After this time, all servers of a cluster should know of a removal. With a higher value, copies
  * that a server still has are found later.
@@ -84,10 +76,10 @@ const lookAgainMs = 50;
 const heardMs = 5_000;
 /** For this long, a server that has just started may not know instances that the others list. */
 const learningMs = 3_000;
-/** The most entries of `strangerSince`. Some are never looked up again. */
-const mostStrangers = 10_000;
+/** The most entries of `unknownSince`. Some are never looked up again. */
+const maxUnknown = 10_000;
 
-export interface AddressBookParts {
+export interface RegistrarOptions {
   readonly api: NacosApi;
   readonly mirror: Pick<Mirror, 'hasNativeAt'>;
   readonly recent: RecentWrites;
@@ -98,7 +90,7 @@ export interface AddressBookParts {
   readonly heard: (copy: NacosInstance) => void;
 }
 
-export function createAddressBook(parts: AddressBookParts): AddressBook {
+export function createRegistrar(parts: RegistrarOptions): Registrar {
   const { api, mirror, recent, lock, clock } = parts;
   const serviceList = createServiceLists(api);
   /** A write that the fence refuses is no failure: the leader will find the same reason for it. */
@@ -110,7 +102,7 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     return result === 'fenced' ? done : result;
   };
   /** When we first noticed that a copy is listed although its own server does not know it. */
-  const strangerSince = new Map<string, number>();
+  const unknownSince = new Map<string, number>();
   /** Runs `work` with the locks of these copies. They are taken in order, because two copies may swap addresses. */
   const alone = <T>(copies: readonly NacosInstance[], work: () => Promise<T>): Promise<T> => {
     const keys = [...new Set(copies.map(addressLockOf))].sort();
@@ -118,11 +110,11 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
   };
   /** Returns a copy as it is now. While it waited for the lock, it may have inherited its address. */
   const present = (copy: NacosInstance): NacosInstance =>
-    isAside(copy) ? (recent.byId(copy, idOf(copy)) ?? copy) : copy;
+    isParkingAddress(copy) ? (recent.byId(copy, idOf(copy)) ?? copy) : copy;
 
-  const list: AddressBook['list'] = async (place, signal) => {
-    const listed = await serviceList(place, signal);
-    return listed.ok ? { ok: true, value: recent.over(place, listed.value) } : listed;
+  const list: Registrar['list'] = async (location, signal) => {
+    const listed = await serviceList(location, signal);
+    return listed.ok ? { ok: true, value: recent.over(location, listed.value) } : listed;
   };
 
   const register = async (
@@ -149,9 +141,9 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     return done;
   };
 
-  const vacate: AddressBook['leave'] = (copy, all, signal) => {
-    const heir = recent.over(copy, all).find((each) => isHeir(each, copy));
-    return withdraw(copy, heir, signal);
+  const vacate: Registrar['leave'] = (copy, all, signal) => {
+    const successor = recent.over(copy, all).find((each) => isSuccessor(each, copy));
+    return withdraw(copy, successor, signal);
   };
 
   /**
@@ -161,9 +153,10 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
   const renew = async (
     copy: NacosInstance,
     signal: AbortSignal,
-  ): Promise<Result<Held | undefined>> => {
-    const held = await api.renew(copy, signal);
-    if (!held.ok || held.value === undefined || held.value.intervalMs !== undefined) return held;
+  ): Promise<Result<Occupant | undefined>> => {
+    const occupant = await api.renew(copy, signal);
+    if (!occupant.ok || occupant.value === undefined || occupant.value.intervalMs !== undefined)
+      return occupant;
     for (;;) {
       const listed = await serviceList(copy, signal);
       if (!listed.ok) return listed;
@@ -172,42 +165,42 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
       );
       if (isOurs) return { ok: true, value: { intervalMs: copy.intervalMs } };
       if (!recent.isAt(copy)) return { ok: true, value: { intervalMs: 0 } };
-      await sleep(clock, lookAgainMs, signal);
+      await sleep(clock, listRetryMs, signal);
     }
   };
 
   /** Removes a copy, unless something else is registered at its address by now. */
   const withdraw = async (
     copy: NacosInstance,
-    heir: NacosInstance | undefined,
+    successor: NacosInstance | undefined,
     signal: AbortSignal,
   ): Promise<WriteResult<void>> => {
-    let held = await renew(copy, signal);
-    const isElsewhere = held.ok && !isMarked(held.value, copy.intervalMs);
-    if (isElsewhere && (await api.isEdited(copy, signal))) await api.uncover(copy, signal);
-    if (held.ok && held.value === undefined) {
+    let occupant = await renew(copy, signal);
+    const isElsewhere = occupant.ok && !isMarked(occupant.value, copy.intervalMs);
+    if (isElsewhere && (await api.hasOverlay(copy, signal))) await api.clearOverlay(copy, signal);
+    if (occupant.ok && occupant.value === undefined) {
       // The copy is listed, but its own server does not know it. That server has just started, and
       // may still learn of it from the others.
-      if (!isStranger(copy)) return unsettled(copy);
+      if (!hasBeenUnknown(copy)) return unsettled(copy);
       // It did not. The others only believe this server, so it must know the copy before it can
       // remove it.
-      held = await api.claim(copy, signal);
+      occupant = await api.claim(copy, signal);
     }
-    if (!held.ok) return failedBy(held.error, `look for ${idOf(copy)}`);
-    strangerSince.delete(keyOf(copy));
+    if (!occupant.ok) return failedBy(occupant.error, `look for ${idOf(copy)}`);
+    unknownSince.delete(keyOf(copy));
     // An application has the address now, so the copy no longer exists.
-    if (!isMarked(held.value, copy.intervalMs)) return done;
-    if (heir === undefined) return deregister(copy, signal);
-    const taken = await register(comeForward(heir), signal);
-    return taken.ok ? deregister(heir, signal) : taken;
+    if (!isMarked(occupant.value, copy.intervalMs)) return done;
+    if (successor === undefined) return deregister(copy, signal);
+    const taken = await register(unpark(successor), signal);
+    return taken.ok ? deregister(successor, signal) : taken;
   };
 
   /** Returns whether the copy's own server has not known it for some time. */
-  const isStranger = (copy: NacosInstance): boolean => {
+  const hasBeenUnknown = (copy: NacosInstance): boolean => {
     const nowMs = clock.monotonicMs();
-    const sinceMs = strangerSince.get(keyOf(copy)) ?? nowMs;
-    if (strangerSince.size >= mostStrangers) strangerSince.clear();
-    strangerSince.set(keyOf(copy), sinceMs);
+    const sinceMs = unknownSince.get(keyOf(copy)) ?? nowMs;
+    if (unknownSince.size >= maxUnknown) unknownSince.clear();
+    unknownSince.set(keyOf(copy), sinceMs);
     return nowMs - sinceMs >= learningMs;
   };
 
@@ -221,18 +214,18 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     signal: AbortSignal,
   ): Promise<WriteResult<boolean>> => {
     const isThere = there !== undefined && sameAddress(there, wanted);
-    if (isAside(wanted) && !isThere) return { ok: true, value: false };
+    if (isParkingAddress(wanted) && !isThere) return { ok: true, value: false };
     if (mirror.hasNativeAt(wanted, wanted)) return giveWay(wanted, signal);
-    if (isThere && recent.isCovered(there)) await api.uncover(there, signal);
+    if (isThere && recent.isOverlaid(there)) await api.clearOverlay(there, signal);
     const claims = !isThere && wanted.enabled;
-    const held = await (claims
+    const occupant = await (claims
       ? api.claim(wanted, signal)
       : renew(isThere ? there : wanted, signal));
-    if (!held.ok) return registrationFailed(held.error, `register ${idOf(wanted)}`);
-    if (held.value !== undefined) {
+    if (!occupant.ok) return registrationFailed(occupant.error, `register ${idOf(wanted)}`);
+    if (occupant.value !== undefined) {
       const isOurs = isThere
-        ? isMarked(held.value, there.intervalMs)
-        : held.value.intervalMs === wanted.intervalMs;
+        ? isMarked(occupant.value, there.intervalMs)
+        : occupant.value.intervalMs === wanted.intervalMs;
       if (!isOurs) return { ok: true, value: false };
       // A claim that meets our earlier registration changes nothing, neither its content nor a list that lacks it.
       const isNew = claims && !recent.isOurs(wanted);
@@ -263,10 +256,10 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
     return left.ok ? { ok: true, value: false } : left;
   };
 
-  const settle: AddressBook['settle'] = async ({ wanted, aside, there }, signal) => {
+  const settle: Registrar['settle'] = async ({ wanted, parked, there }, signal) => {
     const occupied = await occupy(wanted, there, signal);
     if (!occupied.ok) return occupied;
-    const written = occupied.value ? wanted : aside;
+    const written = occupied.value ? wanted : parked;
     if (written === undefined) return done;
     const registered = occupied.value ? done : await register(written, signal);
     if (!registered.ok || there === undefined || sameAddress(there, written)) return registered;
@@ -279,10 +272,10 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
 
   return {
     list,
-    settle(settlement, signal) {
-      const { wanted, there } = settlement;
+    settle(placement, signal) {
+      const { wanted, there } = placement;
       return alone([wanted, there ?? wanted], () =>
-        settle({ ...settlement, there: there && present(there) }, signal),
+        settle({ ...placement, there: there && present(there) }, signal),
       );
     },
     leave: (copy, all, signal) => alone([copy], () => vacate(present(copy), all, signal)),
@@ -293,23 +286,23 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
           : inBackground((signal) => withdraw(copy, undefined, signal)),
       ),
 
-    async shown(place, ids, signal) {
+    async shown(location, ids, signal) {
       for (;;) {
-        const listed = await serviceList(place, signal);
-        if (!listed.ok || recent.shownBy(place, ids, listed.value)) return listed;
-        await sleep(clock, lookAgainMs, signal);
+        const listed = await serviceList(location, signal);
+        if (!listed.ok || recent.shownBy(location, ids, listed.value)) return listed;
+        await sleep(clock, listRetryMs, signal);
       }
     },
 
-    async advance(place, id, asking) {
-      const all = await list(place, asking);
-      if (!all.ok) return failedBy(all.error, `read ${place.name}`);
+    async advance(location, id, asking) {
+      const all = await list(location, asking);
+      if (!all.ok) return failedBy(all.error, `read ${location.name}`);
       const there = all.value.find((each) => idOf(each) === id);
-      if (there === undefined || !standsAside(there)) return done;
+      if (there === undefined || !isParked(there)) return done;
       const move = async (signal: AbortSignal): Promise<WriteResult<void>> => {
         // It may have been written or removed while it waited for the lock.
-        if (!recent.over(place, [there]).includes(there)) return done;
-        const stands = await occupy(comeForward(there), undefined, signal);
+        if (!recent.over(location, [there]).includes(there)) return done;
+        const stands = await occupy(unpark(there), undefined, signal);
         if (!stands.ok) return stands;
         return stands.value ? deregister(there, signal) : done;
       };
@@ -320,11 +313,11 @@ export function createAddressBook(parts: AddressBookParts): AddressBook {
 }
 
 /**
- * Returns the key of the lock for a copy's own address. A copy that stands aside needs it too,
+ * Returns the key of the lock for a copy's own address. A copy that is parked needs it too,
  * because whoever leaves that address moves the copy there.
  */
 function addressLockOf(copy: NacosInstance): string {
-  const { ip, port } = standsAside(copy) ? comeForward(copy) : copy;
+  const { ip, port } = isParked(copy) ? unpark(copy) : copy;
   return JSON.stringify([copy.project, copy.group, copy.name, ip, port]);
 }
 
@@ -339,27 +332,27 @@ function unsettled(copy: NacosInstance): Failed {
 /**
  * Returns whether the registration has this mark. Returns true if the server does not return marks.
  */
-export function isMarked(held: Held | undefined, intervalMs: number): boolean {
-  return held !== undefined && (held.intervalMs ?? intervalMs) === intervalMs;
+export function isMarked(occupant: Occupant | undefined, intervalMs: number): boolean {
+  return occupant !== undefined && (occupant.intervalMs ?? intervalMs) === intervalMs;
 }
 
 /**
- * Returns whether `each` is a copy of the same origin that stands aside because `copy` has its
+ * Returns whether `each` is a copy of the same origin that is parked because `copy` has its
  * address.
  */
-function isHeir(each: NacosInstance, copy: NacosInstance): boolean {
-  if (isAside(copy) || !standsAside(each) || idOf(each) === idOf(copy)) return false;
+function isSuccessor(each: NacosInstance, copy: NacosInstance): boolean {
+  if (isParkingAddress(copy) || !isParked(each) || idOf(each) === idOf(copy)) return false;
   const sameOrigin = stampIn(each)?.originCluster === stampIn(copy)?.originCluster;
-  return sameOrigin && sameAddress(comeForward(each), copy);
+  return sameOrigin && sameAddress(unpark(each), copy);
 }
 
 /** Copies must be able to expire, so a service with persistent instances refuses them. */
-function registrationFailed(trouble: RegistryError, what: string): Failed {
-  if (trouble.kind === 'refused') {
-    const { message } = trouble;
+function registrationFailed(error: RegistryError, what: string): Failed {
+  if (error.kind === 'refused') {
+    const { message } = error;
     if (message.includes("can't register ephemeral instance"))
       return conflict(`${what}: ${message}`);
     if (message.includes("'Metadata' is illegal")) return tooLarge(`${what}: ${message}`);
   }
-  return failedBy(trouble, what);
+  return failedBy(error, what);
 }

@@ -4,11 +4,11 @@
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
 import { dubboServiceKey } from '../../codec/dubbo.ts';
 import { createServiceIds, usualKey } from '../../codec/service-ids.ts';
-import type { ServicePlace } from './wire.ts';
+import type { ServiceLocation } from './wire.ts';
 
 /** A service, as its id describes it. */
 export interface Identity {
-  readonly place: ServicePlace;
+  readonly location: ServiceLocation;
   readonly key: ServiceKey;
 }
 
@@ -25,33 +25,36 @@ export const identityKeys = {
 
 const defaultGroup = 'DEFAULT_GROUP';
 const defaultProject = 'default';
-/** What Nacos accepts as a group (nacos.md, "Checks"). */
+/** What Nacos accepts as a group (docs/protocols/nacos.md, "Checks"). */
 const groupPattern = /^[\w.:-]{1,128}$/;
 
-const ids = createServiceIds<Pick<Identity, 'place'>>({
+const ids = createServiceIds<Pick<Identity, 'location'>>({
   keys: identityKeys,
   // A group corresponds to an app.
-  usualKeyAt: ({ place: { project, group, name } }) => ({
+  usualKeyAt: ({ location: { project, group, name } }) => ({
     ...usualKey,
     project,
     name,
     app: group === defaultGroup ? usualKey.app : group,
   }),
-  textsOf: ({ place: { project, group, name } }) => [
+  textsOf: ({ location: { project, group, name } }) => [
     name,
     group === defaultGroup ? '' : group,
     project === defaultProject ? '' : project,
   ],
   placeIn([name = '', group = '', project = '']) {
     if (name === '') return undefined;
-    return { place: { project: project || defaultProject, group: group || defaultGroup, name } };
+    return { location: { project: project || defaultProject, group: group || defaultGroup, name } };
   },
 });
 export const { identityMetadata, serviceIdOf, parseServiceId } = ids;
 
-/** Returns the service of an instance with this place and metadata. */
-export function identityOf({ project, group, name }: ServicePlace, metadata: StringMap): Identity {
-  return ids.identityOf({ place: { project, group, name } }, metadata);
+/** Returns the service of an instance with this location and metadata. */
+export function identityOf(
+  { project, group, name }: ServiceLocation,
+  metadata: StringMap,
+): Identity {
+  return ids.identityOf({ location: { project, group, name } }, metadata);
 }
 
 /**
@@ -66,7 +69,7 @@ export function identityFor(
   const ofDubbo = properties?.[dubboServiceKey];
   const isGroup = groupPattern.test(app) && app !== 'default' && app !== defaultGroup;
   return {
-    place: {
+    location: {
       project: projects.includes(project) ? project : (projects[0] ?? defaultProject),
       ...(ofDubbo === undefined
         ? { group: isGroup ? app : defaultGroup, name }
@@ -77,7 +80,7 @@ export function identityFor(
 }
 
 /**
- * Returns why Nacos refuses this name of a service, or `undefined` if it does not (nacos.md,
+ * Returns why Nacos refuses this name of a service, or `undefined` if it does not (docs/protocols/nacos.md,
  * "Checks").
  */
 export function nameProblem(name: string): string | undefined {

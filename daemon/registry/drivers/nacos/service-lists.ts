@@ -3,14 +3,14 @@
 
 import { createSharedRead } from '../../../support/single-flight.ts';
 import type { NacosApi } from './api.ts';
-import type { ServicePlace } from './wire.ts';
+import type { ServiceLocation } from './wire.ts';
 
 type Listing = ReturnType<NacosApi['service']>;
 
 /** Returns a function whose results were read after its call. */
 export function createServiceLists(
   api: Pick<NacosApi, 'service'>,
-): (place: ServicePlace, signal: AbortSignal) => Listing {
+): (location: ServiceLocation, signal: AbortSignal) => Listing {
   const shared = new Map<string, { readonly read: () => Listing; callers: number }>();
   return async ({ project, group, name }, signal) => {
     signal.throwIfAborted();

@@ -1,4 +1,4 @@
-// Writes the services of Nacos: a service is all instances at one place with the same identity
+// Writes the services of Nacos: a service is all instances at one location with the same identity
 // (registry/writer/services.ts). Its other content is in the metadata of its copies.
 
 import type { Service } from '../../../model/service.ts';
@@ -7,7 +7,7 @@ import { createImpliedServices, type ServiceWriter } from '../../writer/services
 import type { KeyedLock } from '../../../support/keyed-lock.ts';
 import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
 import { done, failedAs, failedBy, type Failed } from '../../http/write-failure.ts';
-import type { AddressBook } from './registrar.ts';
+import type { Registrar } from './registrar.ts';
 import { idOf, isCopy, withContent } from './codec.ts';
 import { lockOf } from './sink.ts';
 import type { Mirror } from './mirror.ts';
@@ -25,7 +25,7 @@ import type { NacosInstance } from './wire.ts';
 const parallel = 6;
 
 export interface ServiceWriterParts {
-  readonly book: AddressBook;
+  readonly registrar: Registrar;
   readonly mirror: Mirror;
   readonly catalogue: ServiceCatalogue;
   readonly lock: KeyedLock;
@@ -34,7 +34,7 @@ export interface ServiceWriterParts {
 }
 
 export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
-  const { book, mirror, catalogue, lock, projects } = parts;
+  const { registrar, mirror, catalogue, lock, projects } = parts;
   return createImpliedServices<Identity, NacosInstance>({
     catalogue,
     lock,
@@ -46,7 +46,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
 
     async instancesOf(identity, signal) {
       const serviceId = serviceIdOf(identity);
-      const list = await book.list(identity.place, signal);
+      const list = await registrar.list(identity.location, signal);
       if (!list.ok) return failedBy(list.error, `look for service ${serviceId}`);
       return { ok: true, value: list.value.filter((each) => serviceIdIn(each) === serviceId) };
     },
@@ -56,10 +56,10 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
       const content = catalogue.contentOf(serviceId);
       let failed: Failed | undefined;
       await eachLimited(instances, parallel, (each) =>
-        lock.run(lockOf(identity.place, idOf(each)), async () => {
+        lock.run(lockOf(identity.location, idOf(each)), async () => {
           if (failed !== undefined) return;
           // `putInstance` may have changed it meanwhile.
-          const list = await book.list(each, signal);
+          const list = await registrar.list(each, signal);
           if (!list.ok) {
             failed = failedBy(list.error, `read service ${serviceId}`);
             return;
@@ -67,13 +67,13 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
           const there = list.value.find((other) => idOf(other) === idOf(each));
           if (there === undefined || !isCopy(there)) return;
           const wanted = { ...there, metadata: withContent(there.metadata, content) };
-          const result = await book.settle({ wanted, there }, signal);
+          const result = await registrar.settle({ wanted, there }, signal);
           if (!result.ok) failed = result;
         }),
       );
       if (failed !== undefined) return failed;
       // Wait until readers see the change.
-      const shown = await book.shown(identity.place, new Set(instances.map(idOf)), signal);
+      const shown = await registrar.shown(identity.location, new Set(instances.map(idOf)), signal);
       return shown.ok ? done : failedBy(shown.error, `read service ${serviceId}`);
     },
   });

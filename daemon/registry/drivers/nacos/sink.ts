@@ -8,18 +8,18 @@ import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
 import type { RegistryError } from '../../result.ts';
 import { failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
 import type { InstanceRef } from '../../driver.ts';
-import { isMarked, type AddressBook } from './registrar.ts';
+import { isMarked, type Registrar } from './registrar.ts';
 import type { NacosApi } from './api.ts';
 import {
   decodeInstance,
   encodeInstance,
   idOf,
-  markOf,
+  ownerMark,
   metadataLimit,
   normaliseInstance,
   stampIn,
 } from './codec.ts';
-import { isAside } from './endpoints.ts';
+import { isParkingAddress } from './endpoints.ts';
 import { contentKeys, lengthOf } from './metadata-keys.ts';
 import type { Mirror } from './mirror.ts';
 import type { RecentWrites } from './recent-writes.ts';
@@ -32,7 +32,7 @@ const renewParallel = 8;
 export interface InstanceWriterParts {
   readonly api: NacosApi;
   readonly mirror: Mirror;
-  readonly book: AddressBook;
+  readonly registrar: Registrar;
   readonly recent: RecentWrites;
   readonly catalogue: ServiceCatalogue;
   readonly lock: KeyedLock;
@@ -47,24 +47,24 @@ interface Found {
 }
 
 export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
-  const { api, mirror, book, recent, catalogue } = parts;
+  const { api, mirror, registrar, recent, catalogue } = parts;
 
   return createCopyWriter<Identity, Found>({
     lock: parts.lock,
     identityOf: ({ serviceId }) => parseServiceId(serviceId),
-    lockOf: ({ place }, { instanceId }) => lockOf(place, instanceId),
+    lockOf: ({ location }, { instanceId }) => lockOf(location, instanceId),
     stampIn: ({ instance }) => stampIn(instance),
 
     // Saves a call if the view is complete and does not contain the copy to be written.
-    async find({ instanceId: id }, { place }, { to }, signal) {
+    async find({ instanceId: id }, { location }, { to }, signal) {
       if (to === 'put') {
-        const written = recent.byId(place, id);
+        const written = recent.byId(location, id);
         if (written !== undefined) return { ok: true, value: { instance: written, list: [] } };
-        if (parts.isWhole() && mirror.entry(place, id) === undefined) {
+        if (parts.isWhole() && mirror.entry(location, id) === undefined) {
           return { ok: true, value: undefined };
         }
       }
-      const list = await book.list(place, signal);
+      const list = await registrar.list(location, signal);
       if (!list.ok) return list;
       const found = allOf(list.value, id).map((instance) => ({ instance, list: list.value }));
       return { ok: true, value: found };
@@ -77,12 +77,12 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
         const wanted = encodeInstance(normal, identity, content);
         const refusal = refusalOfHostName(copy) ?? refusalOfSize(wanted, copy.instanceId);
         if (refusal !== undefined) return refusal;
-        const aside = encodeInstance(normal, identity, content, true);
-        return book.settle({ wanted, aside, there: there?.instance }, signal);
+        const parked = encodeInstance(normal, identity, content, true);
+        return registrar.settle({ wanted, parked, there: there?.instance }, signal);
       };
     },
 
-    remove: ({ instance, list }, _ref, signal) => book.leave(instance, list, signal),
+    remove: ({ instance, list }, _ref, signal) => registrar.leave(instance, list, signal),
 
     async renew(refs, signal) {
       const missing: InstanceRef[] = [];
@@ -91,8 +91,8 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
         // Stop only if the server itself does not answer. If it reports a failure for one copy, the
         // others still have to be renewed.
         if (trouble?.kind === 'failed') return;
-        const place = parseServiceId(ref.serviceId)?.place;
-        const target = place && (recent.byId(place, ref.instanceId) ?? listedIn(mirror, ref));
+        const location = parseServiceId(ref.serviceId)?.location;
+        const target = location && (recent.byId(location, ref.instanceId) ?? listedIn(mirror, ref));
         if (target === undefined) {
           missing.push(ref);
           return;
@@ -103,14 +103,14 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
         else if (!isMarked(renewed.value, target.intervalMs)) missing.push(ref);
         // This only tries to get the copy's own address. Failures are reported when the copy is
         // written.
-        else if (isAside(target)) await book.advance(target, ref.instanceId, signal);
+        else if (isParkingAddress(target)) await registrar.advance(target, ref.instanceId, signal);
       });
       return trouble === undefined ? { ok: true, value: missing } : failedBy(trouble, 'renew');
     },
 
     // Returns what was just written, as soon as the list contains it.
-    async read({ instanceId }, { place }, signal) {
-      const list = await book.shown(place, new Set([instanceId]), signal);
+    async read({ instanceId }, { location }, signal) {
+      const list = await registrar.shown(location, new Set([instanceId]), signal);
       if (!list.ok) return list;
       const [found] = allOf(list.value, instanceId);
       return { ok: true, value: found && decodeInstance(found) };
@@ -119,7 +119,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
 }
 
 /** Returns the key of the lock that all writes to an instance share. */
-export function lockOf({ project, group, name }: Identity['place'], id: string): string {
+export function lockOf({ project, group, name }: Identity['location'], id: string): string {
   return JSON.stringify([project, group, name, id]);
 }
 
@@ -128,8 +128,8 @@ function listedIn(mirror: Mirror, ref: InstanceRef) {
   // A copy that is no longer listed is registered again, because an application may have its
   // address now.
   if (entry?.from === undefined || !entry.listed) return undefined;
-  const intervalMs = markOf(entry.instanceId, entry.leaseMs);
-  return { ...entry.place, ...entry.address, intervalMs };
+  const intervalMs = ownerMark(entry.instanceId, entry.leaseMs);
+  return { ...entry.location, ...entry.address, intervalMs };
 }
 
 /**

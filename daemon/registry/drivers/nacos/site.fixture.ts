@@ -55,9 +55,9 @@ export async function site(options: FakeClusterOptions, more: object = {}) {
     { known: 0 },
   );
   const { changes, conditions } = run;
-  const told = (): readonly Instance[] => changes.flatMap(({ instances }) => instances);
+  const reported = (): readonly Instance[] => changes.flatMap(({ instances }) => instances);
   const answering = () => expect.poll(() => conditions.at(-1)?.state, limit).toBe('answering');
-  return { ...run, cluster, told, answering };
+  return { ...run, cluster, reported, answering };
 }
 
 export async function putAll(driver: RegistryDriver, copies: readonly Instance[]): Promise<void> {

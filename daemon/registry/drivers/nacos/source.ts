@@ -15,9 +15,9 @@ import { createGlances, mostWorkMs } from './glances.ts';
 import type { Entry, Mirror } from './mirror.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import { createSecondLook } from './lookup.ts';
-import type { PushFeed } from './push/subscriptions.ts';
-import { WholeCluster } from './cluster-reader.ts';
-import type { NacosInstance, ServicePlace } from './wire.ts';
+import type { Subscriptions } from './push/subscriptions.ts';
+import { ClusterReader } from './cluster-reader.ts';
+import type { NacosInstance, ServiceLocation } from './wire.ts';
 
 /**
  * Time between two full readings while the registry pushes. They find what the pushes missed. A
@@ -26,10 +26,10 @@ import type { NacosInstance, ServicePlace } from './wire.ts';
 const repairMs = 30_000;
 /**
  * The shortest time between two full readings that pushes cause: `pauseFactor` times the cost of
- * one, but at most `longestPauseMs`.
+ * one, but at most `maxPauseMs`.
  */
 const pauseFactor = 10;
-const longestPauseMs = 5_000;
+const maxPauseMs = 5_000;
 
 /**
  * After a push, the other servers of a cluster list the change within this time. With a lower value,
@@ -44,7 +44,7 @@ export interface Reader {
   /** A connection was refused or interrupted, or another server is in use. */
   interrupted(): void;
   /** The registry reported a change in this service. */
-  changed(place: ServicePlace): void;
+  changed(location: ServiceLocation): void;
   /** The version that the server reports. */
   readonly version: string;
   /** Number of applications that only other servers of the cluster list. */
@@ -54,7 +54,7 @@ export interface Reader {
 export interface ReaderParts {
   readonly api: NacosApi;
   readonly mirror: Mirror;
-  readonly push: Pick<PushFeed, 'covers' | 'want'>;
+  readonly push: Pick<Subscriptions, 'covers' | 'want'>;
   readonly settings: NacosSettings;
   readonly clock: Clock;
   readonly random: Random;
@@ -71,7 +71,7 @@ export interface ReaderParts {
 export function createReader(parts: ReaderParts): Reader {
   const { api, mirror, push, settings, clock } = parts;
   const now = (): number => clock.monotonicMs();
-  const isCommonAddress = (): boolean => isOfCluster && settings.addresses.length === 1;
+  const isCommonAddress = (): boolean => isClustered && settings.addresses.length === 1;
   const secondLook = createSecondLook({
     ...parts,
     isCommonAddress,
@@ -85,29 +85,29 @@ export function createReader(parts: ReaderParts): Reader {
     view: mirror,
     look: secondLook.look,
     round: () => alone(round),
-    servicesChanged: () => push.want(mirror.places()),
+    servicesChanged: () => push.want(mirror.locations()),
   });
   const { loop } = feed;
   let version: string | undefined;
-  let isOfCluster = false;
+  let isClustered = false;
   /** Before this time, many changes do not cause a full reading. */
   let readAgainMs = -Infinity;
 
   /** A server that does not say what it is, is asked again in each round. */
   let isStateDue = true;
-  const servers = new WholeCluster({
+  const servers = new ClusterReader({
     ...parts,
     async others() {
       if (isStateDue && version === undefined) {
         isStateDue = false;
         const state = await api.state();
         version = state?.version;
-        isOfCluster = state?.isOfCluster ?? isOfCluster;
+        isClustered = state?.isClustered ?? isClustered;
       }
       // The others of a server that stands alone are other registries.
-      return isOfCluster ? parts.others() : [];
+      return isClustered ? parts.others() : [];
     },
-    changed: (place) => glances.changed(place),
+    changed: (location) => glances.changed(location),
   });
 
   const readAll = async (): Promise<Result<readonly NacosInstance[]>> => {
@@ -133,7 +133,7 @@ export function createReader(parts: ReaderParts): Reader {
       return;
     }
     const mostMs = mostWorkMs(1, mirror.listed);
-    readAgainMs = beganMs + Math.min(longestPauseMs, pauseFactor * Math.min(readMs, mostMs));
+    readAgainMs = beganMs + Math.min(maxPauseMs, pauseFactor * Math.min(readMs, mostMs));
     feed.readWhole(beganMs);
     loop.succeeded(readMs, { mostMs, shortestMs: glancesDo() ? repairMs : 0 });
   };
@@ -162,9 +162,9 @@ export function createReader(parts: ReaderParts): Reader {
       if (all) feed.times.readAll(beganMs);
       else feed.times.readNews(beganMs);
     },
-    async seen(places, instances) {
+    async seen(locations, instances) {
       // A glance is not a full reading, so this passes the time of the last one.
-      const trouble = await take(mirror.applyServices(places, instances), feed.lastWholeMs);
+      const trouble = await take(mirror.applyServices(locations, instances), feed.lastWholeMs);
       if (trouble === undefined) feed.judge();
       if (trouble !== undefined || !feed.answering) loop.wake();
     },
@@ -176,7 +176,7 @@ export function createReader(parts: ReaderParts): Reader {
    */
   const take = async (applied: Applied, lastFullMs: number): Promise<RegistryError | undefined> => {
     // Several servers may share one address, and some may not know a recent change yet.
-    if (isOfCluster) secondLook.noteNews(applied.instances);
+    if (isClustered) secondLook.noteNews(applied.instances);
     feed.took(applied);
     const trouble = await feed.settle(lastFullMs);
     if (secondLook.isLagging) loop.wake();
@@ -201,11 +201,11 @@ export function createReader(parts: ReaderParts): Reader {
       // Earlier readings prove nothing now.
       if (feed.answering) loop.wake();
     },
-    changed(place) {
+    changed(location) {
       feed.times.told();
-      glances.changed(place);
+      glances.changed(location);
       // Behind a common address, another server than the one that pushes may answer.
-      if (isCommonAddress()) clock.after(othersListMs, () => glances.changed(place));
+      if (isCommonAddress()) clock.after(othersListMs, () => glances.changed(location));
     },
     get version() {
       return version ?? 'unknown';

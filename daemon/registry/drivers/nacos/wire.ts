@@ -1,28 +1,27 @@
-// Reads Nacos' JSON (nacos.md). Throws an `AnswerError` that names the place if an answer has the
+// Reads Nacos' JSON (docs/protocols/nacos.md). Throws an `AnswerError` that names the field if a response has the
 // wrong shape.
 
 import type { StringMap } from '../../../model/service.ts';
 import { AnswerError, emptyMap, listOf, objectOf, positive, type Json } from '../../http/json.ts';
 import { leaseKeys } from './metadata-keys.ts';
 
-/** The place of a service: a namespace (by its project), a group and a name. */
-export interface ServicePlace {
+/** The location of a service: a namespace (by its project), a group and a name. */
+export interface ServiceLocation {
   readonly project: string;
   readonly group: string;
   readonly name: string;
 }
 
 /**
- * Returns the place of a service as one text. No name or group contains a line break (nacos.md,
+ * Returns the location as one string. No name or group contains a line break (docs/protocols/nacos.md,
  * "Checks").
  */
-export function placeText({ project, group, name }: ServicePlace): string {
+export function locationKey({ project, group, name }: ServiceLocation): string {
   return [project, group, name].join('\n');
 }
 
 /**
- * The address of an instance in its service. A client can have only one instance at an address
- * (README.md).
+ * The address of an instance in its service. A client can have only one instance at an address.
  */
 export interface Address {
   readonly ip: string;
@@ -30,7 +29,7 @@ export interface Address {
 }
 
 /** An instance as a Nacos server lists it. */
-export interface NacosInstance extends ServicePlace, Address {
+export interface NacosInstance extends ServiceLocation, Address {
   readonly cluster: string;
   readonly weight: number;
   readonly healthy: boolean;
@@ -56,7 +55,7 @@ export interface Page<T> {
 
 /** The number of instances of a service. */
 export interface ServiceCount {
-  readonly place: ServicePlace;
+  readonly location: ServiceLocation;
   /** All instances and the healthy ones, as `3/2`. */
   readonly text: string;
 }
@@ -67,16 +66,16 @@ export interface Namespace {
   readonly name: string;
 }
 
-/** The defaults of a server if a registration contains no times (nacos.md, "Lease"). */
-const usualIntervalMs = 5_000;
-const usualLeaseMs = 30_000;
+/** The defaults of a server if a registration contains no times (docs/protocols/nacos.md, "Lease"). */
+const defaultIntervalMs = 5_000;
+const defaultLeaseMs = 30_000;
 
 /** Returns `data` of a successful answer of the v3 API. */
 export function decodeData(body: unknown): unknown {
   const { code, message, data } = objectOf(body, 'answer');
   if (code === 0) return data;
-  const said = typeof data === 'string' ? data : String(message);
-  throw new AnswerError(`code ${String(code)}: ${said.slice(0, 200)}`);
+  const value = typeof data === 'string' ? data : String(message);
+  throw new AnswerError(`code ${String(code)}: ${value.slice(0, 200)}`);
 }
 
 /**
@@ -88,7 +87,7 @@ const mcpGroup = 'mcp-endpoints';
 /** Returns a page of services with their instances, without those that belong to Nacos itself. */
 export function decodeInstances(data: unknown, project: string): Page<NacosInstance> {
   return decodePage(data, (service) => {
-    const place = {
+    const location = {
       project,
       group: text(service, 'groupName'),
       name: text(service, 'serviceName'),
@@ -96,33 +95,34 @@ export function decodeInstances(data: unknown, project: string): Page<NacosInsta
     const items = Object.entries(objectOf(service.clusterMap, 'clusterMap')).flatMap(
       ([cluster, of]) =>
         listOf(objectOf(of, 'cluster').hosts, 'hosts').map((host) =>
-          decodeHost(host, cluster, place),
+          decodeHost(host, cluster, location),
         ),
     );
-    const isOwn = ({ ephemeral }: NacosInstance): boolean => place.group === mcpGroup && !ephemeral;
-    return { place, items: items.filter((each) => !isOwn(each)) };
+    const isOwn = ({ ephemeral }: NacosInstance): boolean =>
+      location.group === mcpGroup && !ephemeral;
+    return { location, items: items.filter((each) => !isOwn(each)) };
   });
 }
 
 /** Returns a page of services with the numbers of their instances. */
 export function decodeCounts(data: unknown, project: string): Page<ServiceCount> {
   return decodePage(data, (service) => {
-    const place = { project, group: text(service, 'groupName'), name: text(service, 'name') };
-    const said = `${count(service, 'ipCount')}/${count(service, 'healthyInstanceCount')}`;
-    return { place, items: [{ place, text: said }] };
+    const location = { project, group: text(service, 'groupName'), name: text(service, 'name') };
+    const value = `${count(service, 'ipCount')}/${count(service, 'healthyInstanceCount')}`;
+    return { location, items: [{ location, text: value }] };
   });
 }
 
 function decodePage<T>(
   data: unknown,
-  decode: (service: Json) => { readonly place: ServicePlace; readonly items: readonly T[] },
+  decode: (service: Json) => { readonly location: ServiceLocation; readonly items: readonly T[] },
 ): Page<T> {
   const page = objectOf(data, 'page');
   const services: string[] = [];
   const items: T[] = [];
   for (const item of listOf(page.pageItems, 'pageItems')) {
-    const { place, items: own } = decode(objectOf(item, 'service'));
-    services.push(`${place.group}@@${place.name}`);
+    const { location, items: own } = decode(objectOf(item, 'service'));
+    services.push(`${location.group}@@${location.name}`);
     for (const each of own) items.push(each);
   }
   return {
@@ -136,21 +136,21 @@ function decodePage<T>(
 /** Returns the namespaces that were created. Applications may use others. */
 export function decodeNamespaces(data: unknown): readonly Namespace[] {
   return listOf(data, 'namespaces').map((each) => {
-    const said = objectOf(each, 'namespace');
-    return { id: text(said, 'namespace'), name: text(said, 'namespaceShowName') };
+    const value = objectOf(each, 'namespace');
+    return { id: text(value, 'namespace'), name: text(value, 'namespaceShowName') };
   });
 }
 
 /** Decodes an instance. 2.x returns its times only in the metadata. */
-function decodeHost(value: unknown, cluster: string, place: ServicePlace): NacosInstance {
+function decodeHost(value: unknown, cluster: string, location: ServiceLocation): NacosInstance {
   const host = objectOf(value, 'host');
   // Over gRPC, a server accepts an instance without an address.
   const ip = text({ ip: '', ...host }, 'ip');
   const port = count(host, 'port');
   const metadata = mapOf(host.metadata);
-  const said = (key: string): number | undefined => positive(Number(metadata[key]));
+  const metadataMs = (key: string): number | undefined => positive(Number(metadata[key]));
   return {
-    ...place,
+    ...location,
     ip,
     port,
     cluster: typeof host.clusterName === 'string' ? host.clusterName : cluster,
@@ -160,8 +160,10 @@ function decodeHost(value: unknown, cluster: string, place: ServicePlace): Nacos
     ephemeral: host.ephemeral !== false,
     metadata,
     intervalMs:
-      positive(host.instanceHeartBeatInterval) ?? said(leaseKeys.interval) ?? usualIntervalMs,
-    leaseMs: positive(host.ipDeleteTimeout) ?? said(leaseKeys.gone) ?? usualLeaseMs,
+      positive(host.instanceHeartBeatInterval) ??
+      metadataMs(leaseKeys.interval) ??
+      defaultIntervalMs,
+    leaseMs: positive(host.ipDeleteTimeout) ?? metadataMs(leaseKeys.gone) ?? defaultLeaseMs,
   };
 }
 

@@ -1,42 +1,42 @@
 // Writes, renews and removes copies. Each address has one responsible server. Only that one keeps
-// its lease and informs the others, so every call has to reach it (README.md, "Clusters").
+// its lease and informs the others, so every call has to reach it.
 
 import { AnswerError, objectOf } from '../../http/json.ts';
-import type { Question } from './read-dialects.ts';
+import type { ApiRequest } from './read-dialects.ts';
 import type { Call } from './client.ts';
-import { decodeData, type Address, type NacosInstance, type ServicePlace } from './wire.ts';
+import { decodeData, type Address, type NacosInstance, type ServiceLocation } from './wire.ts';
 
 /** The registration at an address in a service. */
-export interface Held {
+export interface Occupant {
   /**
-   * Its heartbeat interval, which identifies a copy (`markOf`). `undefined` if the server does not
+   * Its heartbeat interval, which identifies a copy (`ownerMark`). `undefined` if the server does not
    * return it.
    */
   readonly intervalMs: number | undefined;
 }
 
-export interface Writes {
+export interface WriteDialect {
   /** Whether the server forwards each call to the responsible one. */
   readonly forwarded: boolean;
   /** Registers an instance, and replaces any other at its address. */
-  register(instance: NacosInstance, namespace: string): Question<void>;
+  register(instance: NacosInstance, namespace: string): ApiRequest<void>;
   /** Registers an instance if its address is free. `undefined` if the server has no such call. */
-  claim(instance: NacosInstance, namespace: string): Question<Held | undefined> | undefined;
+  claim(instance: NacosInstance, namespace: string): ApiRequest<Occupant | undefined> | undefined;
   /** Renews the registration at the address. The answer is `undefined` if there is none. */
-  renew(target: ServicePlace & Address, namespace: string): Question<Held | undefined>;
+  renew(target: ServiceLocation & Address, namespace: string): ApiRequest<Occupant | undefined>;
   /**
-   * Asks whether an operator has edited this copy. Then whoever has its address now is listed with
-   * its metadata. `undefined` if the server has no such call.
+   * Asks whether an operator has saved an overlay for this copy. Any occupant of its address is then listed with the
+   * copy's metadata. `undefined` if the server has no such call.
    */
-  isEdited(copy: NacosInstance, namespace: string): Question<boolean> | undefined;
+  hasOverlay(copy: NacosInstance, namespace: string): ApiRequest<boolean> | undefined;
   /** Removes the registration at the address, whoever wrote it over HTTP. */
-  deregister(target: ServicePlace & Address, namespace: string): Question<void>;
+  deregister(target: ServiceLocation & Address, namespace: string): ApiRequest<void>;
 }
 
-const beatGood = 10_200;
+const beatOk = 10_200;
 const beatUnknown = 20_404;
 /**
- * An operator's edit belongs to an address in one cluster, and a heartbeat may name any cluster.
+ * An overlay belongs to an address in one cluster, and a heartbeat may name any cluster.
  * This one has no instances, so the answer shows the registration itself.
  */
 const unedited = 'syncer';
@@ -45,11 +45,11 @@ const unedited = 'syncer';
  * For versions up to 3.1. These calls are enabled by default, because applications with an SDK 1.x
  * use them too.
  */
-export const writes1: Writes = {
+export const writesV1: WriteDialect = {
   forwarded: true,
   register: (instance, namespace) => ({
     call: write('POST', '/v1/ns/instance', encodeRegistration(instance, namespace)),
-    decode: saysOk,
+    decode: expectOk,
   }),
   claim: (instance, namespace) => {
     const { group, name, ip, port, cluster, weight, metadata } = instance;
@@ -57,35 +57,35 @@ export const writes1: Writes = {
     return beatOf(instance, namespace, { beat: JSON.stringify(beat) });
   },
   renew: (target, namespace) => beatOf(target, namespace, { clusterName: unedited }),
-  isEdited: (copy, namespace) => ({
+  hasOverlay: (copy, namespace) => ({
     call: beatCall(copy, namespace, { clusterName: copy.cluster }),
     // The answer contains the edited interval even if nothing is registered over HTTP.
     decode: (body) => Number(objectOf(body, 'answer').clientBeatInterval) === copy.intervalMs,
   }),
   deregister: (target, namespace) => ({
     call: write('DELETE', '/v1/ns/instance', targetForm(target, namespace)),
-    decode: saysOk,
+    decode: expectOk,
   }),
 };
 
 function beatOf(
-  target: ServicePlace & Address,
+  target: ServiceLocation & Address,
   namespace: string,
   more: Readonly<Record<string, string>>,
-): Question<Held | undefined> {
+): ApiRequest<Occupant | undefined> {
   return {
     call: beatCall(target, namespace, more),
     decode(body) {
       const { code, clientBeatInterval } = objectOf(body, 'answer');
       if (code === beatUnknown) return undefined;
-      if (code !== beatGood) throw new AnswerError(`code ${String(code)} to a renewal`);
+      if (code !== beatOk) throw new AnswerError(`code ${String(code)} to a renewal`);
       return { intervalMs: Number(clientBeatInterval) };
     },
   };
 }
 
 function beatCall(
-  target: ServicePlace & Address,
+  target: ServiceLocation & Address,
   namespace: string,
   more: Readonly<Record<string, string>>,
 ): Call {
@@ -95,14 +95,14 @@ function beatCall(
 const instanceUnknown = 21_003;
 
 /** For 3.2 and later, which have no `/v1`. The first of these versions do not forward writes. */
-export const writes3: Writes = {
+export const writesV3: WriteDialect = {
   forwarded: false,
   register: (instance, namespace) => ({
     call: write('POST', '/v3/client/ns/instance', encodeRegistration(instance, namespace)),
-    decode: isGood,
+    decode: expectSuccess,
   }),
   claim: () => undefined,
-  isEdited: () => undefined,
+  hasOverlay: () => undefined,
   renew: (target, namespace) => ({
     call: write('POST', '/v3/client/ns/instance', {
       ...targetForm(target, namespace),
@@ -110,13 +110,13 @@ export const writes3: Writes = {
     }),
     decode(body) {
       if (objectOf(body, 'answer').code === instanceUnknown) return undefined;
-      isGood(body);
+      expectSuccess(body);
       return { intervalMs: undefined };
     },
   }),
   deregister: (target, namespace) => ({
     call: write('DELETE', '/v3/client/ns/instance', targetForm(target, namespace)),
-    decode: isGood,
+    decode: expectSuccess,
   }),
 };
 
@@ -124,11 +124,11 @@ function write(method: Call['method'], path: string, form: Readonly<Record<strin
   return { method, path, form: new URLSearchParams(form), use: 'write' };
 }
 
-function isGood(body: unknown): void {
+function expectSuccess(body: unknown): void {
   decodeData(body);
 }
 
-function saysOk(body: unknown): void {
+function expectOk(body: unknown): void {
   if (body === 'ok') return;
   throw new AnswerError(
     `${(JSON.stringify(body) as string | undefined) ?? 'nothing'} instead of ok`,
@@ -151,7 +151,7 @@ export function encodeRegistration(
 
 /** Returns the fields that identify an instance. `/v1` also reads the group from the name. */
 function targetForm(
-  { group, name, ip, port }: ServicePlace & Address,
+  { group, name, ip, port }: ServiceLocation & Address,
   namespace: string,
 ): Readonly<Record<string, string>> {
   return {

@@ -65,12 +65,12 @@ export type Node = TreeNode<Content>;
 const notInterfaces = new Set(['config', 'mapping', 'metadata']);
 
 /**
- * `interestIn` returns the part of a node that matters, and `read` parses it. `mayRefuse` is false
- * for the syncer's own notes, because nothing can be decided without them.
+ * `interestIn` returns the part of a node that matters, and `read` parses it. `mayBeDenied` is false
+ * for the syncer's own records, because nothing can be decided without them.
  */
 export function createContents(roots: Roots): {
   interestIn(path: string): Interest | undefined;
-  mayRefuse(path: string): boolean;
+  mayBeDenied(path: string): boolean;
   /** Whether the folder of a service, or the node of an instance, would contain this instance. */
   wouldHold(path: string, instance: Pick<Instance, 'serviceId' | 'instanceId'>): boolean;
   read(path: string, data: Buffer): Content;
@@ -100,7 +100,7 @@ export function createContents(roots: Roots): {
   };
   return {
     interestIn,
-    mayRefuse: (path) => below(roots.own, path) === undefined,
+    mayBeDenied: (path) => below(roots.own, path) === undefined,
     wouldHold(path, { serviceId, instanceId }) {
       const name = nameIn(serviceId);
       const [interfaceName] = below(roots.dubbo, path) ?? [];

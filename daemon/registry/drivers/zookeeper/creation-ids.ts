@@ -6,17 +6,17 @@ import { eachLimited } from '../../each-limited.ts';
 import { instanceKey } from '../../codec/instance-fields.ts';
 import type { ZooKeeperClient } from './client/client.ts';
 import type { Node } from './content.ts';
-import { isRefused } from './failures.ts';
-import type { View } from './node-index.ts';
+import { isDenied } from './failures.ts';
+import type { NodeIndex } from './node-index.ts';
 
 /** Nodes to read after each round. A higher value delays the next round more. */
 const perRound = 500;
 const parallel = 32;
 
-export interface Registrations {
+export interface CreationIds {
   /** Call this with the witnesses of the last run. */
   start(witnesses: readonly string[]): void;
-  /** Call this before the first reading is reported. Reads the nodes of these witnesses. */
+  /** Call this before the first read is reported. Reads the nodes of these witnesses. */
   compare(): Promise<void>;
   /** Reads some of the others. */
   readSome(): Promise<void>;
@@ -24,21 +24,21 @@ export interface Registrations {
   witnesses(): readonly string[] | undefined;
 }
 
-export function createRegistrations(
-  view: Pick<View, 'undated' | 'date'>,
+export function createCreationIds(
+  index: Pick<NodeIndex, 'undated' | 'date'>,
   client: Pick<ZooKeeperClient, 'exists'>,
   present: () => readonly string[],
-): Registrations {
+): CreationIds {
   let known: readonly string[] = [];
   let isCompared = false;
 
   const read = (nodes: readonly Node[]): Promise<void> =>
     eachLimited(nodes, parallel, async (node) => {
       const stat = await client.exists(node.path).catch((error: unknown) => {
-        if (!isRefused(error)) throw error;
+        if (!isDenied(error)) throw error;
         return undefined;
       });
-      view.date(node, stat?.created ?? 0n);
+      index.date(node, stat?.created ?? 0n);
     });
 
   return {
@@ -47,13 +47,13 @@ export function createRegistrations(
       if (isCompared) return;
       const keys = new Set(known.map((witness) => witness.slice(witness.indexOf(' ') + 1)));
       await read(
-        [...view.undated].filter(
+        [...index.undated].filter(
           ({ value }) => value.is === 'native' && keys.has(instanceKey(value.native.instance)),
         ),
       );
       isCompared = true;
     },
-    readSome: () => read([...view.undated].slice(0, perRound)),
-    witnesses: () => (view.undated.size === 0 ? present() : undefined),
+    readSome: () => read([...index.undated].slice(0, perRound)),
+    witnesses: () => (index.undated.size === 0 ? present() : undefined),
   };
 }

@@ -12,63 +12,68 @@ import { troubleOf } from './failures.ts';
 import type { Tree } from './tree.ts';
 
 /** How often to read what no watch reports. */
-const againMs = 30_000;
+const recheckMs = 30_000;
 
-export interface Refusals {
+export interface DeniedPaths {
   /** Call this with the instances (`serviceId/instanceId`) that the last run exported. */
   start(exported: readonly string[]): void;
   /** Call this before a reading. */
   reading(nowMs: number): void;
-  /** Returns why the result of a reading may be out of date. */
+  /** Returns why the result of a read may be out of date. */
   lackIn(snapshot: Snapshot): ReadingTrouble | undefined;
 }
 
-export interface RefusalsParts {
-  readonly tree: Pick<Tree<Content>, 'refused' | 'lookAgain'>;
+export interface DeniedPathsOptions {
+  readonly tree: Pick<Tree<Content>, 'denied' | 'markUnwatchedDirty'>;
   readonly wouldHold: (
     path: string,
     instance: Pick<Instance, 'serviceId' | 'instanceId'>,
   ) => boolean;
   readonly logger: Logger;
-  /** What to do about missing rights, for people. */
+  /** What to do about missing permissions, for people. */
   readonly rights: string;
 }
 
-export function createRefusals({ tree, wouldHold, logger, rights }: RefusalsParts): Refusals {
-  const { refused } = tree;
+export function createDeniedPaths({
+  tree,
+  wouldHold,
+  logger,
+  rights,
+}: DeniedPathsOptions): DeniedPaths {
+  const { denied } = tree;
   let remembered: readonly string[] = [];
   let triedAtMs = -Infinity;
-  let told = 0;
+  let loggedCount = 0;
 
-  /** Finds rights that were lost while no syncer was running. */
+  /** Finds permissions that were lost while no syncer was running. */
   const compare = ({ instances }: Snapshot): void => {
     const present = new Set(instances.map(instanceKey));
     for (const key of remembered) {
       if (present.has(key)) continue;
       const slash = key.indexOf('/');
       const ref = { serviceId: key.slice(0, slash), instanceId: key.slice(slash + 1) };
-      for (const path of refused.keys()) if (wouldHold(path, ref)) refused.set(path, true);
+      for (const path of denied.keys()) if (wouldHold(path, ref)) denied.set(path, true);
     }
   };
 
   return {
     start: (exported) => void (remembered = exported),
     reading(nowMs) {
-      if (nowMs - triedAtMs < againMs) return;
+      if (nowMs - triedAtMs < recheckMs) return;
       triedAtMs = nowMs;
-      tree.lookAgain();
+      tree.markUnwatchedDirty();
     },
     lackIn(snapshot) {
-      if (refused.size > 0) compare(snapshot);
+      if (denied.size > 0) compare(snapshot);
       remembered = [];
-      if (refused.size > told) {
-        const some = [...refused.keys()].slice(0, 10);
-        logger.warn({ count: refused.size, some }, 'these nodes cannot be read; all others are');
+      if (denied.size > loggedCount) {
+        const some = [...denied.keys()].slice(0, 10);
+        logger.warn({ count: denied.size, some }, 'these nodes cannot be read; all others are');
       }
-      told = refused.size;
-      const lost = [...refused].find(([, wasRead]) => wasRead)?.[0];
+      loggedCount = denied.size;
+      const lost = [...denied].find(([, wasRead]) => wasRead)?.[0];
       if (lost === undefined) return undefined;
-      return troubleOf(new ZooKeeperError(errors.noRights, `read ${lost}`), rights);
+      return troubleOf(new ZooKeeperError(errors.noAuth, `read ${lost}`), rights);
     },
   };
 }

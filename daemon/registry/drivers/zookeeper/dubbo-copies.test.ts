@@ -4,8 +4,8 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../../model/service.ts';
 import { fenced } from '../../writer/background-writes.fixture.ts';
 import { instanceKey } from '../../codec/instance-fields.ts';
-import { Memory } from './fake-server.fixture.ts';
-import { createRegistrations } from './creation-ids.ts';
+import { FakeServer } from './fake-server.fixture.ts';
+import { createCreationIds } from './creation-ids.ts';
 import {
   dubboInstance,
   never,
@@ -17,23 +17,23 @@ import {
   url,
 } from './site.fixture.ts';
 
-let memory: Memory;
+let server: FakeServer;
 let syncer: ReturnType<typeof syncerAt>;
 beforeEach(() => {
-  memory = new Memory();
-  syncer = syncerAt(memory);
+  server = new FakeServer();
+  syncer = syncerAt(server);
 });
 
 /** Returns a provider of another ZooKeeper, as other registries know it. */
 async function foreignProvider(
   path = `${providers}/${url(20_880)}`,
 ): Promise<{ service: Service; instance: Instance }> {
-  const elsewhere = new Memory();
+  const elsewhere = new FakeServer();
   elsewhere.put(path, '');
   const there = syncerAt(elsewhere);
   await there.look();
-  const [service] = there.view.snapshot.services;
-  const [instance] = there.view.snapshot.instances;
+  const [service] = there.index.snapshot.services;
+  const [instance] = there.index.snapshot.instances;
   return { service: service!, instance: instance! };
 }
 
@@ -46,7 +46,7 @@ describe('a Dubbo provider', () => {
       properties: { application: 'shop-orders', serialization: 'hessian2', version: '1.0.0' },
     });
     expect(await syncer.put(service, instance)).toMatchObject({ ok: true });
-    const [name = '', ...others] = memory.below(providers);
+    const [name = '', ...others] = server.below(providers);
     expect(others).toEqual([]);
     expect(decodeURIComponent(name)).toBe(
       `dubbo://10.0.0.5:20880/${orderApi}?application=shop-orders&interface=${orderApi}&release=3.3.6` +
@@ -54,14 +54,14 @@ describe('a Dubbo provider', () => {
         '&timestamp=1797610771002&version=1.0.0',
     );
     // No other reader of `/services` could read it.
-    expect(memory.below('/services')).toEqual([]);
+    expect(server.below('/services')).toEqual([]);
   });
 
   it.each(['2001:db8::5', '[2001:db8::5]'])('can have the address %s', async (host) => {
     const name = decodeURIComponent(url(1)).replace('10.0.0.5', host);
-    memory.put(`${providers}/${encodeURIComponent(name)}`, '');
+    server.put(`${providers}/${encodeURIComponent(name)}`, '');
     await syncer.look();
-    const [instance] = syncer.view.snapshot.instances;
+    const [instance] = syncer.index.snapshot.instances;
     expect(instance?.endpoints).toEqual(['dubbo://[2001:db8::5]:1']);
   });
 
@@ -72,41 +72,41 @@ describe('a Dubbo provider', () => {
     const { service, instance } = await foreignProvider(`${folder}/${inside}`);
     expect(service.name).toBe(name);
     expect(await syncer.put(service, instance)).toMatchObject({ ok: true });
-    expect(memory.below(folder)).toHaveLength(1);
+    expect(server.below(folder)).toHaveLength(1);
   });
 
   it('shows a later run that the ZooKeeper has kept its data', async () => {
-    memory.put(`${providers}/${url(1)}`, '');
-    memory.put(`${providers}/${url(2)}`, '');
+    server.put(`${providers}/${url(1)}`, '');
+    server.put(`${providers}/${url(2)}`, '');
     const witnessesAfter = async (...known: readonly string[]): Promise<readonly string[]> => {
-      const { view, look } = syncerAt(memory);
+      const { index, look } = syncerAt(server);
       await look();
-      const { instances, registered } = view.snapshot;
-      const registrations = createRegistrations(view, memory, () =>
+      const { instances, registered } = index.snapshot;
+      const creationIds = createCreationIds(index, server, () =>
         instances.map((each) => `${registered?.(each) ?? ''} ${instanceKey(each)}`),
       );
-      registrations.start(known);
-      await registrations.compare();
+      creationIds.start(known);
+      await creationIds.compare();
       if (known.length === 0) {
-        expect(registrations.witnesses()).toBeUndefined();
-        await registrations.readSome();
+        expect(creationIds.witnesses()).toBeUndefined();
+        await creationIds.readSome();
       }
-      return registrations.witnesses() ?? [];
+      return creationIds.witnesses() ?? [];
     };
     const witnesses = await witnessesAfter();
     expect(witnesses.every((witness) => /^\d+ /.test(witness))).toBe(true);
     expect(await witnessesAfter(...witnesses)).toEqual(witnesses);
-    memory.remove(`${providers}/${url(1)}`);
-    memory.put(`${providers}/${url(1)}`, '');
+    server.remove(`${providers}/${url(1)}`);
+    server.put(`${providers}/${url(1)}`, '');
     expect(await witnessesAfter(...witnesses)).not.toContain(witnesses[0]);
   });
 
   it('is one service for each group and version, as at a Nacos', async () => {
     for (const more of ['&group=member', '&group=vip', '&version=2.0-beta', '']) {
-      memory.put(`${providers}/${url(1, more)}`, '');
+      server.put(`${providers}/${url(1, more)}`, '');
     }
     await syncer.look();
-    const names = syncer.view.snapshot.services.map(({ name, properties }) => [
+    const names = syncer.index.snapshot.services.map(({ name, properties }) => [
       name.slice(orderApi.length),
       properties['dubbo-service']?.slice(orderApi.length),
     ]);
@@ -122,30 +122,30 @@ describe('a Dubbo provider', () => {
     const { service, instance } = await foreignProvider();
     const { term } = fenced(syncer.background);
     await syncer.put(service, instance);
-    const [name = ''] = memory.below(providers);
-    memory.remove(`${providers}/${name}`);
+    const [name = ''] = server.below(providers);
+    server.remove(`${providers}/${name}`);
     term.leads = false;
     await syncer.look();
-    expect(memory.below(providers)).toEqual([]);
+    expect(server.below(providers)).toEqual([]);
     term.leads = true;
     await syncer.look();
-    expect(memory.below(providers)).toEqual([name]);
+    expect(server.below(providers)).toEqual([name]);
   });
 
   it('is copied at application level only while all natives of its interface are there', async () => {
     const { service, instance } = await foreignProvider();
     const copies = (): readonly string[] =>
-      memory.below('/services/shop-orders').filter((name) => name.startsWith('syncer-'));
-    memory.put(`${providers}/${url(1)}`, '');
-    memory.put('/services/shop-orders/10.0.0.5:1', dubboInstance(1));
-    memory.put(`/dubbo/mapping/${orderApi}`, 'other-app,shop-orders');
+      server.below('/services/shop-orders').filter((name) => name.startsWith('syncer-'));
+    server.put(`${providers}/${url(1)}`, '');
+    server.put('/services/shop-orders/10.0.0.5:1', dubboInstance(1));
+    server.put(`/dubbo/mapping/${orderApi}`, 'other-app,shop-orders');
     expect(await syncer.put(service, instance)).toMatchObject({ ok: true });
     expect(copies()).toEqual(['syncer-copy-c1']);
-    const copy = JSON.parse(memory.text('/services/shop-orders/syncer-copy-c1')) as {
+    const copy = JSON.parse(server.text('/services/shop-orders/syncer-copy-c1')) as {
       payload: { metadata: Record<string, string> };
     };
     const revision = copy.payload.metadata['dubbo.metadata.revision'] ?? '';
-    expect(JSON.parse(memory.text(`/dubbo/metadata/shop-orders/${revision}`))).toMatchObject({
+    expect(JSON.parse(server.text(`/dubbo/metadata/shop-orders/${revision}`))).toMatchObject({
       app: 'shop-orders',
       revision,
       services: {
@@ -154,31 +154,31 @@ describe('a Dubbo provider', () => {
     });
 
     // This provider uses 2.7. Consumers of Dubbo 3 would call only the copy.
-    memory.put(`${providers}/${url(2)}`, '');
+    server.put(`${providers}/${url(2)}`, '');
     await syncer.look();
     expect(copies()).toEqual([]);
-    expect(memory.below('/dubbo/metadata/shop-orders')).toEqual([]);
-    expect(memory.below(providers)).toHaveLength(3);
-    memory.remove(`${providers}/${url(2)}`);
+    expect(server.below('/dubbo/metadata/shop-orders')).toEqual([]);
+    expect(server.below(providers)).toHaveLength(3);
+    server.remove(`${providers}/${url(2)}`);
     await syncer.look();
     expect(copies()).toEqual(['syncer-copy-c1']);
 
     const ref = { ...service, serviceId: service.serviceId, instanceId: 'c1' };
     expect(await syncer.removeInstance(ref, 'b', never)).toMatchObject({ ok: true });
     await syncer.look();
-    expect([...copies(), ...memory.below('/dubbo/metadata/shop-orders')]).toEqual([]);
-    expect(memory.below(providers)).toEqual([url(1)]);
+    expect([...copies(), ...server.below('/dubbo/metadata/shop-orders')]).toEqual([]);
+    expect(server.below(providers)).toEqual([url(1)]);
   });
 
   it('is removed although it was written before its start time, by the clock of its site', async () => {
     const { service, instance } = await foreignProvider();
     syncer.wall.ms = 1_797_610_770_000;
     expect(await syncer.put(service, instance)).toMatchObject({ ok: true });
-    expect(decodeURIComponent(memory.below(providers)[0] ?? '')).not.toContain('timestamp');
+    expect(decodeURIComponent(server.below(providers)[0] ?? '')).not.toContain('timestamp');
     syncer.wall.ms += 5_000;
     const ref = { ...service, instanceId: 'c1' };
     expect(await syncer.removeInstance(ref, 'b', never)).toMatchObject({ ok: true });
-    expect(memory.below(providers)).toEqual([]);
+    expect(server.below(providers)).toEqual([]);
   });
 
   it('leaves its folder behind, because consumers here would not notice a new one', async () => {
@@ -189,28 +189,28 @@ describe('a Dubbo provider', () => {
       const ref = { domain: 'default', project: 'default', serviceId, instanceId: 'c1' };
       expect(await syncer.removeInstance(ref, 'b', never)).toMatchObject({ ok: true });
     }
-    memory.sweep();
-    expect(memory.paths).toContain(providers);
-    expect(memory.paths).not.toContain('/services');
+    server.sweep();
+    expect(server.paths).toContain(providers);
+    expect(server.paths).not.toContain('/services');
   });
 
   it('leaves a folder behind that an earlier version created, and replaces no other', async () => {
     const { service, instance } = await foreignProvider();
     const folders = ['/dubbo', `/dubbo/${orderApi}`, providers];
-    await memory.write(
+    await server.write(
       ...folders.map((path) => {
         return { kind: 'create', path, data: Buffer.alloc(0), mode: 'container' } as const;
       }),
     );
     const others = '/dubbo/com.example.Other/providers';
-    memory.put(others, '');
-    const before = await memory.exists(others);
+    server.put(others, '');
+    const before = await server.exists(others);
     expect(await syncer.put(service, instance)).toMatchObject({ ok: true });
     const ref = { ...service, instanceId: 'c1' };
     expect(await syncer.removeInstance(ref, 'b', never)).toMatchObject({ ok: true });
     await syncer.look();
-    memory.sweep();
-    expect(memory.paths).toContain(providers);
-    expect(await memory.exists(others)).toEqual(before);
+    server.sweep();
+    expect(server.paths).toContain(providers);
+    expect(await server.exists(others)).toEqual(before);
   });
 });

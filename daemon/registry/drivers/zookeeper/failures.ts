@@ -1,17 +1,17 @@
-// Converts ZooKeeper's errors, and missing answers, to the results of readings and writes.
+// Converts ZooKeeper's errors, and missing answers, to the results of reads and writes.
 
 import { classifyError } from '../../http/call-failure.ts';
 import type { ReadingTrouble } from '../../informer/snapshot-feed.ts';
 import type { Failed } from '../../http/write-failure.ts';
 import { errors, ZooKeeperError } from './client/protocol.ts';
 
-/** Returns why a reading failed. */
+/** Returns why a read failed. */
 export function troubleOf(error: unknown, rights: string): ReadingTrouble {
   if (error instanceof ZooKeeperError) {
     const other = error.code === errors.noNode ? 'bad-answer' : 'server-error';
     return {
-      reason: isRefused(error) ? 'refused-rights' : other,
-      detail: isRefused(error) ? `${rights}: ${error.message}` : error.message,
+      reason: isDenied(error) ? 'refused-rights' : other,
+      detail: isDenied(error) ? `${rights}: ${error.message}` : error.message,
       interrupts: false,
     };
   }
@@ -24,7 +24,7 @@ export function failureOf(error: unknown, rights: string): Failed {
   const refused = (failure: Failed['failure']): Failed => ({ ok: false, failure });
   if (error instanceof ZooKeeperError) {
     const detail = error.message;
-    if (isRefused(error))
+    if (isDenied(error))
       return refused({ code: 'rights', retry: true, detail: `${rights}: ${detail}` });
     const code = error.code === errors.quota ? 'quota' : 'server-error';
     return refused({ code, retry: true, detail });
@@ -34,10 +34,10 @@ export function failureOf(error: unknown, rights: string): Failed {
 }
 
 /** Returns true if our user may not do this. */
-export function isRefused(error: unknown): boolean {
+export function isDenied(error: unknown): boolean {
   return (
     error instanceof ZooKeeperError &&
-    [errors.noRights, errors.authFailed, errors.loginRequired].some((code) => code === error.code)
+    [errors.noAuth, errors.authFailed, errors.loginRequired].some((code) => code === error.code)
   );
 }
 

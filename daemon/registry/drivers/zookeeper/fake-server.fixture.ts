@@ -21,31 +21,31 @@ interface Held {
 }
 
 /** `jute.maxbuffer`, in bytes. */
-const longestRequest = 0xfffff;
+const maxRequestBytes = 0xfffff;
 
-export type MemoryClient = Pick<
+export type FakeClient = Pick<
   ZooKeeperClient,
   'children' | 'get' | 'exists' | 'sync' | 'watchTree' | 'write' | 'acl'
 >;
 
-export class Memory implements MemoryClient {
+export class FakeServer implements FakeClient {
   #nodes = new Map<string, Held>([['/', { data: Buffer.alloc(0), version: 0, created: 0n }]]);
   #last = 0n;
   #isCut = false;
   /** Behaves like a server before 3.6, where each watch reports one change of one node. */
-  isOld = false;
-  /** The rights in each folder. */
-  rights: readonly Acl[] = openAcl;
+  isLegacy = false;
+  /** The permissions in each folder. */
+  permissions: readonly Acl[] = openAcl;
   /** Whether a quota allows no more nodes. */
   isFull = false;
   /**
    * Nodes of another user, who lets us neither read nor change them. Like a server since 3.8.4, this
    * one does not report their changes.
    */
-  readonly refused = new Set<string>();
+  readonly denied = new Set<string>();
   readonly #watches = { node: new Set<string>(), children: new Set<string>() };
   /** Called for each change that a watch reports. */
-  told: (event: NodeEvent) => void = () => undefined;
+  onEvent: (event: NodeEvent) => void = () => undefined;
   /** Called after a new connection. */
   connected: () => void = () => undefined;
 
@@ -105,11 +105,11 @@ export class Memory implements MemoryClient {
     return this.#nodes.has(path) ? this.#statOf(path) : undefined;
   }
   async acl(): Promise<readonly Acl[]> {
-    return this.rights;
+    return this.permissions;
   }
   sync = async (): Promise<void> => undefined;
   async watchTree(): Promise<void> {
-    if (!this.isOld) return;
+    if (!this.isLegacy) return;
     // It closes the connection of a client that asks for what it does not know.
     this.#isCut = true;
     throw new ZooKeeperError(errors.unimplemented, 'watch');
@@ -120,7 +120,7 @@ export class Memory implements MemoryClient {
       (sum, write) => sum + write.path.length + ('data' in write ? write.data.length : 0),
       0,
     );
-    if (bytes > longestRequest) throw new Error('the server closed the connection');
+    if (bytes > maxRequestBytes) throw new Error('the server closed the connection');
     const before = new Map([...this.#nodes].map(([path, held]) => [path, { ...held }]));
     const events: NodeEvent[] = [];
     this.#last += 1n;
@@ -144,15 +144,15 @@ export class Memory implements MemoryClient {
 
   #tell(event: NodeEvent): void {
     const { type, path } = event;
-    if (this.refused.has(path)) return;
-    if (!this.isOld) {
-      this.told(event);
+    if (this.denied.has(path)) return;
+    if (!this.isLegacy) {
+      this.onEvent(event);
       return;
     }
-    if (this.#watches.node.delete(path)) this.told(event);
+    if (this.#watches.node.delete(path)) this.onEvent(event);
     const folder = parentOf(path);
     if (type !== 'changed' && this.#watches.children.delete(folder)) {
-      this.told({ type: 'children', path: folder });
+      this.onEvent({ type: 'children', path: folder });
     }
   }
 
@@ -181,7 +181,7 @@ export class Memory implements MemoryClient {
   }
   #allow(path: string): void {
     this.#at(path);
-    if (this.refused.has(path)) throw new ZooKeeperError(errors.noRights, path);
+    if (this.denied.has(path)) throw new ZooKeeperError(errors.noAuth, path);
   }
   #at(path: string): Held {
     const held = this.#nodes.get(path);

@@ -1,7 +1,7 @@
 // Tests where copies are written for consumers of Spring Cloud and java-chassis.
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { Memory } from './fake-server.fixture.ts';
+import { FakeServer } from './fake-server.fixture.ts';
 import {
   chassisInstance,
   dubboInstance,
@@ -11,55 +11,55 @@ import {
   syncerAt,
 } from './site.fixture.ts';
 
-let memory: Memory;
+let server: FakeServer;
 let syncer: ReturnType<typeof syncerAt>;
 beforeEach(() => {
-  memory = new Memory();
-  syncer = syncerAt(memory);
+  server = new FakeServer();
+  syncer = syncerAt(server);
 });
 
 describe('an application that is called over HTTP', () => {
   it('is not written for consumers if Dubbo has registered it at another kind of registry', async () => {
     const properties = { ...restInstance.properties, 'dubbo.metadata.revision': '971d' };
     expect(await syncer.put(plain, { ...restInstance, properties })).toMatchObject({ ok: true });
-    expect([...memory.below('/services'), ...memory.below('/servicecomb/registry')]).toEqual([]);
+    expect([...server.below('/services'), ...server.below('/servicecomb/registry')]).toEqual([]);
   });
 
   it('is copied in each layout that is used here, and in no other', async () => {
-    memory.put('/services/stock/6a156682', springInstance);
+    server.put('/services/stock/6a156682', springInstance);
     expect(await syncer.put(plain, restInstance)).toMatchObject({ ok: true });
-    expect(memory.below('/servicecomb/registry')).toEqual([]);
-    expect(JSON.parse(memory.text('/services/stock/syncer-copy-c1'))).toMatchObject({
+    expect(server.below('/servicecomb/registry')).toEqual([]);
+    expect(JSON.parse(server.text('/services/stock/syncer-copy-c1'))).toMatchObject({
       address: '10.9.0.1',
       port: 8443,
       sslPort: 8443,
       payload: { metadata: { zone: 'z2', instance_status: 'OUT_OF_SERVICE' } },
     });
-    const { instances } = syncer.view.snapshot;
+    const { instances } = syncer.index.snapshot;
     expect(instances.filter(({ instanceId }) => instanceId !== 'c1')).toMatchObject([
       { instanceId: '6a156682', endpoints: ['rest://10.0.0.6:8080'], properties: { zone: 'z1' } },
     ]);
   });
 
   it('stays when the last application of its service leaves', async () => {
-    memory.put('/services/stock/6a156682', springInstance);
+    server.put('/services/stock/6a156682', springInstance);
     expect(await syncer.put({ ...plain, version: '0.0.1' }, restInstance)).toMatchObject({
       ok: true,
     });
     await syncer.look();
-    expect(memory.below('/services/stock')).toEqual(['6a156682', 'syncer-copy-c1']);
-    memory.remove('/services/stock/6a156682');
+    expect(server.below('/services/stock')).toEqual(['6a156682', 'syncer-copy-c1']);
+    server.remove('/services/stock/6a156682');
     await syncer.look();
-    expect(memory.below('/services/stock')).toEqual(['syncer-copy-c1']);
-    const { services, instances } = syncer.view.snapshot;
+    expect(server.below('/services/stock')).toEqual(['syncer-copy-c1']);
+    const { services, instances } = syncer.index.snapshot;
     expect(services).toMatchObject([{ serviceId: 'stock' }]);
     expect(instances).toMatchObject([{ instanceId: 'c1' }]);
   });
 
   it('is called where its own consumers call it if it has a port for TLS, too', async () => {
-    memory.put('/services/stock/1', springInstance.replace('"sslPort":null', '"sslPort":8443'));
+    server.put('/services/stock/1', springInstance.replace('"sslPort":null', '"sslPort":8443'));
     await syncer.look();
-    expect(syncer.view.snapshot.instances).toMatchObject([
+    expect(syncer.index.snapshot.instances).toMatchObject([
       { endpoints: ['rest://10.0.0.6:8443?sslEnabled=true'] },
     ]);
   });
@@ -69,41 +69,41 @@ describe('an application that is called over HTTP', () => {
       ok: true,
     });
     const path = '/servicecomb/registry/production/default/stock/syncer-copy-c1';
-    expect(JSON.parse(memory.text(path))).toMatchObject({ payload: { version: '1.4.32767.7356' } });
+    expect(JSON.parse(server.text(path))).toMatchObject({ payload: { version: '1.4.32767.7356' } });
   });
 
   it('is beside an application of its kind without a port', async () => {
-    memory.put('/services/stock/1', springInstance.replace('"port":8080', '"port":null'));
+    server.put('/services/stock/1', springInstance.replace('"port":8080', '"port":null'));
     expect(await syncer.put(plain, restInstance)).toMatchObject({ ok: true });
-    expect(memory.below('/services/stock')).toEqual(['1', 'syncer-copy-c1']);
+    expect(server.below('/services/stock')).toEqual(['1', 'syncer-copy-c1']);
   });
 
   it('leaves a folder that Dubbo uses, and returns later', async () => {
-    syncer = syncerAt(memory, ['spring-cloud']);
+    syncer = syncerAt(server, ['spring-cloud']);
     expect(await syncer.put(plain, restInstance)).toMatchObject({ ok: true });
-    memory.put('/services/stock/10.0.0.5:1', dubboInstance(1));
+    server.put('/services/stock/10.0.0.5:1', dubboInstance(1));
     await syncer.look();
-    expect(memory.below('/services/stock')).toEqual(['10.0.0.5:1']);
+    expect(server.below('/services/stock')).toEqual(['10.0.0.5:1']);
     expect(await syncer.put(plain, { ...restInstance, hostName: 'x' })).toMatchObject({
       failure: { code: 'conflict' },
     });
-    memory.remove('/services/stock/10.0.0.5:1');
+    server.remove('/services/stock/10.0.0.5:1');
     await syncer.look();
-    expect(memory.below('/services/stock')).toEqual(['syncer-copy-c1']);
+    expect(server.below('/services/stock')).toEqual(['syncer-copy-c1']);
   });
 
   it('is written with large contracts as soon as an application here can read them', async () => {
-    memory.put('/services/stock/6a156682', springInstance);
+    server.put('/services/stock/6a156682', springInstance);
     for (const name of ['a', 'b', 'c']) {
       const schemas = [{ id: 'api', summary: '', text: name.repeat(400_000) }];
       expect(await syncer.put({ ...plain, name, schemas }, restInstance)).toMatchObject({
         ok: true,
       });
     }
-    expect(memory.below('/servicecomb/registry')).toEqual([]);
-    memory.put('/servicecomb/registry/production/default/d/1', chassisInstance);
+    expect(server.below('/servicecomb/registry')).toEqual([]);
+    server.put('/servicecomb/registry/production/default/d/1', chassisInstance);
     await syncer.look();
-    expect(memory.below('/servicecomb/registry/production/default')).toEqual(
+    expect(server.below('/servicecomb/registry/production/default')).toEqual(
       ['a', 'b', 'c'].flatMap((name) => [name, `${name}/syncer-copy-c1`]).concat('d', 'd/1'),
     );
   });
@@ -111,32 +111,32 @@ describe('an application that is called over HTTP', () => {
   it('is found by consumers with a prefix, unless this would hide an application from others', async () => {
     const name = 'prod/stock';
     expect(await syncer.put({ ...plain, name }, restInstance)).toMatchObject({ ok: true });
-    expect(memory.below('/services')).toEqual(['prod', name, `${name}/syncer-copy-c1`]);
-    expect(memory.below('/servicecomb/registry')).toEqual([]);
+    expect(server.below('/services')).toEqual(['prod', name, `${name}/syncer-copy-c1`]);
+    expect(server.below('/servicecomb/registry')).toEqual([]);
     // Consumers of `prod` could not read a folder between its instances.
-    memory.put('/services/prod/6a156682', springInstance.replaceAll('"stock"', '"prod"'));
+    server.put('/services/prod/6a156682', springInstance.replaceAll('"stock"', '"prod"'));
     await syncer.look();
-    memory.sweep();
-    expect(memory.below('/services')).toEqual(['prod', 'prod/6a156682']);
+    server.sweep();
+    expect(server.below('/services')).toEqual(['prod', 'prod/6a156682']);
     expect(await syncer.put({ ...plain, name: 'prod/orders' }, restInstance)).toMatchObject({
       failure: { code: 'conflict' },
     });
   });
 
-  it('is written again if somebody removes it, and a full quota is no trouble for the readings', async () => {
+  it('is written again if somebody removes it, and a full quota is does not disturb reads', async () => {
     expect(await syncer.put(plain, restInstance)).toMatchObject({ ok: true });
-    const all = memory.paths;
-    memory.remove('/services/stock/syncer-copy-c1');
-    memory.isFull = true;
+    const all = server.paths;
+    server.remove('/services/stock/syncer-copy-c1');
+    server.isFull = true;
     await syncer.look();
-    expect(memory.paths).not.toEqual(all);
-    memory.isFull = false;
-    memory.put('/services/other', '');
+    expect(server.paths).not.toEqual(all);
+    server.isFull = false;
+    server.put('/services/other', '');
     await syncer.look();
-    memory.remove('/services/other');
+    server.remove('/services/other');
     await syncer.look();
-    expect(memory.paths).toEqual(all);
-    expect(memory.below('/servicecomb/registry/production/default/stock')).toEqual([
+    expect(server.paths).toEqual(all);
+    expect(server.below('/servicecomb/registry/production/default/stock')).toEqual([
       'syncer-copy-c1',
     ]);
   });

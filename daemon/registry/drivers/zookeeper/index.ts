@@ -13,21 +13,21 @@ import {
   type PluginDriver,
   type BuiltInEnvironment,
 } from '../../plugin/definition.ts';
-import { createCaretaker } from './reconciler.ts';
+import { createReconciler } from './reconciler.ts';
 import { ZooKeeperClient } from './client/client.ts';
 import type { Write } from './client/protocol.ts';
 import { createContents, type Content } from './content.ts';
 import { createCopyWriter, recordPath, removalOf } from './sink.ts';
 import { failureOf, troubleOf } from './failures.ts';
-import { createKeeper } from './owner.ts';
+import { createOwner } from './owner.ts';
 import { zookeeper, zookeeperSettings } from './options.ts';
 import { createProjector } from './projection.ts';
-import { createRefusals } from './denied-paths.ts';
-import { createRegistrations } from './creation-ids.ts';
+import { createDeniedPaths } from './denied-paths.ts';
+import { createCreationIds } from './creation-ids.ts';
 import { createServiceWriter } from './services.ts';
 import { createStore } from './store.ts';
 import { Tree } from './tree.ts';
-import { View } from './node-index.ts';
+import { NodeIndex } from './node-index.ts';
 
 /**
  * Interval of the rounds between changes. Watches report changes at once, so such a round only
@@ -88,7 +88,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
           ? []
           : [{ scheme: 'digest', id: `${credentials.name}:${credentials.password}` }],
       answerTimeoutMs: settings.requestTimeoutMs,
-      onEvent: (event) => tree.told(event),
+      onEvent: (event) => tree.onEvent(event),
       onConnected() {
         lastError = undefined;
         tree.reconnected();
@@ -108,7 +108,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     write: (first: Write, ...rest: readonly Write[]) => client().write(first, ...rest),
   };
   const contents = createContents(roots);
-  const view: View = new View(() => tree, roots);
+  const index: NodeIndex = new NodeIndex(() => tree, roots);
   const tree: Tree<Content> = new Tree<Content>({
     client: {
       children: (path, watch) => client().children(path, watch),
@@ -119,12 +119,12 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     },
     roots: Object.values(roots),
     ...contents,
-    woken() {
+    onDirty() {
       feed.told();
       loop.wake();
     },
-    came: (node) => view.came(node),
-    went: (node) => view.went(node),
+    added: (node) => index.added(node),
+    removed: (node) => index.removed(node),
   });
   const lock = createKeyedLock();
   const store = createStore({
@@ -140,17 +140,17 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
   });
   const projector = createProjector({
     tree,
-    view,
+    index,
     roots,
     wanted: settings.layouts,
     nowMs: () => clock.nowMs(),
   });
-  const keeper = createKeeper({ path: `${roots.own}/keeper`, tree, client: writing, store });
+  const owner = createOwner({ path: `${roots.own}/keeper`, tree, client: writing, store });
   const sweeper = createLeaseSweeper<Leased>({
     ...environment,
     isAnswering: () => isAnswering,
     *copies() {
-      for (const { value } of view.copies()) {
+      for (const { value } of index.copies()) {
         if (value.is !== 'copy') continue;
         const { serviceId, instanceId } = value.copy;
         yield { serviceId, instanceId, leaseMs: leaseSecondsOf(value.copy) * 1_000 };
@@ -158,7 +158,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     },
     async isKeeper() {
       await tree.refresh();
-      return { ok: true, value: keeper.isKeeper };
+      return { ok: true, value: owner.isOwner };
     },
     async remove(copies, signal) {
       await eachLimited(copies, removalsAtOnce, async (copy) => {
@@ -174,25 +174,25 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
   const parts = {
     ...environment,
     tree,
-    view,
+    index,
     roots,
     store,
     projector,
-    keeper,
+    owner,
     lock,
     failed,
     sweeper: () => sweeper,
   };
-  const caretaker = createCaretaker(parts);
+  const reconciler = createReconciler(parts);
 
-  const refusals = createRefusals({
+  const deniedPaths = createDeniedPaths({
     tree,
     wouldHold: (path, ref) => contents.wouldHold(path, ref),
     logger,
     rights,
   });
 
-  const registrations = createRegistrations(view, { exists: (path) => client().exists(path) }, () =>
+  const creationIds = createCreationIds(index, { exists: (path) => client().exists(path) }, () =>
     feed.witnesses(),
   );
 
@@ -212,14 +212,14 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     async round() {
       const startedMs = clock.monotonicMs();
       try {
-        refusals.reading(startedMs);
+        deniedPaths.reading(startedMs);
         await tree.refresh();
-        await registrations.compare();
-        feed.seen(view.snapshot, startedMs, refusals.lackIn(view.snapshot));
+        await creationIds.compare();
+        feed.seen(index.snapshot, startedMs, deniedPaths.lackIn(index.snapshot));
         isAnswering = true;
         loop.succeeded(clock.monotonicMs() - startedMs, { shortestMs });
-        await caretaker.look();
-        await registrations.readSome();
+        await reconciler.look();
+        await creationIds.readSome();
       } catch (error) {
         isAnswering = false;
         loop.failed();
@@ -239,10 +239,10 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
           ? {
               watching: tree.watching,
               'copies-for': projector.layouts().join(', '),
-              'not-understood': String(view.others),
-              'of-nacos-sync': String(view.ofNacosSync),
-              'not-readable': String(tree.refused.size),
-              'not-readable-nodes': [...tree.refused.keys()].slice(0, 10).join(' ') || 'none',
+              'not-understood': String(index.others),
+              'of-nacos-sync': String(index.ofNacosSync),
+              'not-readable': String(tree.denied.size),
+              'not-readable-nodes': [...tree.denied.keys()].slice(0, 10).join(' ') || 'none',
             }
           : {},
       roundMs: loop.roundMs,
@@ -250,8 +250,8 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     }),
     start(observer, memory) {
       feed.start(observer, memory);
-      refusals.start(memory?.exported ?? []);
-      registrations.start(memory?.witnesses ?? []);
+      deniedPaths.start(memory?.exported ?? []);
+      creationIds.start(memory?.witnesses ?? []);
       phase = 'connecting';
       if (client().isConnected || lastError !== undefined) firstHeard();
     },
@@ -264,7 +264,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     },
     wake: () => loop.wake(),
     stopWaiting: () => feed.stopWaiting(),
-    witnesses: () => registrations.witnesses(),
+    witnesses: () => creationIds.witnesses(),
     ...createServiceWriter(parts),
     ...createCopyWriter(parts),
   };

@@ -1,4 +1,4 @@
-// The content of the registry in the common model: the registrations of applications, in every
+// An index of the tree's nodes in the common model: the registrations of applications, in every
 // layout, and our copies. It is updated node by node, because each write uses it.
 
 import type { Instance, Service } from '../../../model/service.ts';
@@ -16,7 +16,7 @@ interface Folder {
   bytes: number;
 }
 
-export class View {
+export class NodeIndex {
   readonly #roots: Roots;
   /** Registrations by service and instance. There are two while a provider restarts. */
   readonly #natives = new Map<string, Map<string, readonly Native[]>>();
@@ -45,7 +45,7 @@ export class View {
     this.#roots = roots;
   }
 
-  came(node: Node): void {
+  added(node: Node): void {
     this.#count(node, 1);
     const { value } = node;
     if (value.is === 'copy') this.#copies.set(node.path, node);
@@ -56,7 +56,7 @@ export class View {
       this.#setNatives(value.native, (all) => [...all, value.native]);
     }
   }
-  went(node: Node): void {
+  removed(node: Node): void {
     this.#count(node, -1);
     const { value } = node;
     if (value.is === 'copy') this.#copies.delete(node.path);
@@ -79,7 +79,7 @@ export class View {
   get others(): number {
     return [...this.#others].filter(({ children }) => children.size === 0).length;
   }
-  /** Returns the syncer's notes of its copies. */
+  /** Returns the syncer's records of its copies. */
   copies(): Iterable<Node> {
     return this.#copies.values();
   }
@@ -101,8 +101,10 @@ export class View {
     // The content of a service is that of one instance: one that sets it explicitly if possible,
     // and of several the newest.
     const members = [...natives.values()].flat();
-    const speaker = members.reduce((best, each) => (speaksBefore(each, best) ? each : best));
-    const service = { ...speaker.key, serviceId, ...speaker.service };
+    const representative = members.reduce((best, each) =>
+      takesPrecedence(each, best) ? each : best,
+    );
+    const service = { ...representative.key, serviceId, ...representative.service };
     this.#services.set(serviceId, service);
     return service;
   }
@@ -201,8 +203,8 @@ function newest(natives: readonly Native[]): Instance {
   return natives.reduce((best, each) => (each.sinceMs >= best.sinceMs ? each : best)).instance;
 }
 
-function speaksBefore(one: Native, other: Native): boolean {
-  if (one.speaks !== other.speaks) return one.speaks;
+function takesPrecedence(one: Native, other: Native): boolean {
+  if (one.declaresService !== other.declaresService) return one.declaresService;
   if (one.sinceMs !== other.sinceMs) return one.sinceMs > other.sinceMs;
   return one.instance.instanceId < other.instance.instanceId;
 }

@@ -8,25 +8,25 @@ import type { Content } from './content.ts';
 import type { Store } from './store.ts';
 import type { Tree } from './tree.ts';
 
-export interface Keeper {
+export interface Owner {
   /** True if no other process has written or renewed since this one. */
-  readonly isKeeper: boolean;
-  /** Call this after this process has written or renewed. */
+  readonly isOwner: boolean;
+  /** Makes this process the owner. Costs no request if it already is. */
   claim(): Promise<void>;
 }
 
-export interface KeeperParts {
-  /** The path of the keeper's mark. */
+export interface OwnerOptions {
+  /** The path of the owner's mark. */
   readonly path: string;
   readonly tree: Tree<Content>;
   readonly client: Pick<ZooKeeperClient, 'write'>;
   readonly store: Store;
 }
 
-export function createKeeper({ path, tree, client, store }: KeeperParts): Keeper {
+export function createOwner({ path, tree, client, store }: OwnerOptions): Owner {
   const mark = randomUUID();
   let claiming: Promise<void> | undefined;
-  const isKeeper = (): boolean => {
+  const isOwner = (): boolean => {
     const found = tree.get(path)?.value;
     return found?.is === 'text' && found.text === mark;
   };
@@ -41,11 +41,11 @@ export function createKeeper({ path, tree, client, store }: KeeperParts): Keeper
     await tree.refresh();
   };
   return {
-    get isKeeper() {
-      return isKeeper();
+    get isOwner() {
+      return isOwner();
     },
     async claim() {
-      if (isKeeper()) return;
+      if (isOwner()) return;
       claiming ??= claim().finally(() => {
         claiming = undefined;
       });

@@ -12,7 +12,7 @@ import { writeSpring } from './layouts/spring-cloud.ts';
 import { copyName } from './records.ts';
 import { isNodeName } from './service-id.ts';
 import { join, parentOf, type Tree } from './tree.ts';
-import type { View } from './node-index.ts';
+import type { NodeIndex } from './node-index.ts';
 
 /** The names for `registry.options.layouts`. */
 export const layoutNames = ['spring-cloud', 'java-chassis', 'dubbo'] as const;
@@ -38,10 +38,10 @@ export interface Projector {
   /** Returns the layouts in which copies are written now. */
   layouts(): readonly LayoutName[];
   /**
-   * Returns a text for everything else that the nodes depend on. If it is the same, the nodes are,
+   * Returns a string for everything else that the nodes depend on. If it is the same, the nodes are,
    * too.
    */
-  circumstances(copy: Instance, service: Service): string;
+  fingerprint(copy: Instance, service: Service): string;
   nodesOf(copy: Instance, service: Service): readonly Projected[];
   /**
    * Returns the nodes that an existing copy may have. That of a Dubbo provider has another name if it
@@ -50,16 +50,22 @@ export interface Projector {
   nodesSince(copy: Instance, service: Service): readonly Projected[];
 }
 
-export interface ProjectorParts {
+export interface ProjectorOptions {
   readonly tree: Tree<Content>;
-  readonly view: View;
+  readonly index: NodeIndex;
   readonly roots: Roots;
   /** If empty, copies are written in the layouts that applications here use. */
   readonly wanted: readonly LayoutName[];
   readonly nowMs: () => number;
 }
 
-export function createProjector({ tree, view, roots, wanted, nowMs }: ProjectorParts): Projector {
+export function createProjector({
+  tree,
+  index,
+  roots,
+  wanted,
+  nowMs,
+}: ProjectorOptions): Projector {
   /**
    * Returns the layouts that applications here use, or that already have copies, because consumers
    * remain when the last application of a layout stops for a moment. Without an application of
@@ -67,7 +73,7 @@ export function createProjector({ tree, view, roots, wanted, nowMs }: ProjectorP
    */
   const layouts = (): readonly LayoutName[] => {
     if (wanted.length > 0) return wanted;
-    const { native, ours } = view.counts;
+    const { native, ours } = index.counts;
     const isUsed = (payload: Payload): boolean => native.has(payload) || ours.has(payload);
     if (!native.has('spring') && !native.has('chassis')) return layoutNames;
     return layoutNames.filter((name) => name === 'dubbo' || isUsed(payloadOf[name]));
@@ -85,17 +91,17 @@ export function createProjector({ tree, view, roots, wanted, nowMs }: ProjectorP
   const isOpen = (name: string): boolean => {
     const folder = join(roots.services, name);
     for (let above = parentOf(folder); above !== roots.services; above = parentOf(above)) {
-      if (tree.isOld || !view.holdsOnly(above, 'other')) return false;
+      if (tree.isLegacy || !index.holdsOnly(above, 'other')) return false;
     }
-    return view.holdsOnly(folder, 'spring');
+    return index.holdsOnly(folder, 'spring');
   };
 
   /** Results by interface, which are valid until an application changes. */
   let found = { at: -1, applications: new Map<string, string | undefined>() };
   const applicationFor = ({ parameters }: DubboUrl): string | undefined => {
     const name = parameters.interface ?? '';
-    if (found.at !== view.nativeChanges)
-      found = { at: view.nativeChanges, applications: new Map() };
+    if (found.at !== index.nativeChanges)
+      found = { at: index.nativeChanges, applications: new Map() };
     const { applications } = found;
     if (!applications.has(name)) applications.set(name, findApplication(name));
     return applications.get(name);
@@ -109,14 +115,15 @@ export function createProjector({ tree, view, roots, wanted, nowMs }: ProjectorP
     const natives = [...tree.children(providersOf(name))].flatMap(({ value }) =>
       value.is === 'native' && value.url !== undefined ? [value.url] : [],
     );
-    const standsAt = (app: string, { host, port }: DubboUrl): boolean =>
+    const isRegisteredAs = (app: string, { host, port }: DubboUrl): boolean =>
       [...tree.children(join(roots.services, app))].some(
         ({ value }) =>
           value.is === 'dubbo-application' &&
           value.application.host === host &&
           value.application.ports.has(port),
       );
-    if (!natives.every((url) => standsAt(url.parameters.application ?? '', url))) return undefined;
+    if (!natives.every((url) => isRegisteredAs(url.parameters.application ?? '', url)))
+      return undefined;
     const mapping = tree.get(`${roots.dubbo}/mapping/${name}`)?.value;
     const mapped = mapping?.is === 'text' ? mapping.text.split(',').map((app) => app.trim()) : [];
     const own = new Set(natives.map((url) => url.parameters.application ?? ''));
@@ -129,7 +136,7 @@ export function createProjector({ tree, view, roots, wanted, nowMs }: ProjectorP
         const hasNative = [...tree.children(folder)].some(
           ({ value }) => value.is === 'dubbo-application',
         );
-        return hasNative && view.holdsOnly(folder, 'dubbo-application');
+        return hasNative && index.holdsOnly(folder, 'dubbo-application');
       });
   };
 
@@ -172,7 +179,7 @@ export function createProjector({ tree, view, roots, wanted, nowMs }: ProjectorP
 
   return {
     layouts,
-    circumstances(copy, service) {
+    fingerprint(copy, service) {
       const url = urlOf(copy, nowMs());
       if (url !== undefined)
         return `dubbo ${layouts().includes('dubbo')} ${applicationFor(url) ?? ''}`;

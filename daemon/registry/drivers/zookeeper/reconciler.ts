@@ -1,4 +1,4 @@
-// Keeps the nodes that consumers read consistent with the syncer's notes when applications change.
+// Keeps the nodes that consumers read consistent with the syncer's records when applications change.
 // Copies move to the layouts that are used here, and leave a folder that another kind of
 // application uses.
 
@@ -11,9 +11,9 @@ import { Cost } from '../../informer/cost.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { ZooKeeperError, type Write } from './client/protocol.ts';
 import type { Node } from './content.ts';
-import { sharedNote, writeOf, writeShared } from './sink.ts';
-import { isOutdated, isRefused } from './failures.ts';
-import type { Parts } from './context.ts';
+import { sharedRecordPath, writeOf, writeShared } from './sink.ts';
+import { isOutdated, isDenied } from './failures.ts';
+import type { Context } from './context.ts';
 import type { Projected } from './projection.ts';
 import { nodeName } from './records.ts';
 import { dataOf, servicePath } from './services.ts';
@@ -21,10 +21,10 @@ import { dataOf, servicePath } from './services.ts';
 /** The checks may use a tenth of the time. */
 const restFactor = 10;
 /**
- * One of our nodes without a note may belong to a copy that is just being written or rewritten, so
+ * One of our nodes without a record may belong to a copy that is just being written or rewritten, so
  * it is only removed after this time.
  */
-const strayMs = 60_000;
+const orphanGraceMs = 60_000;
 /**
  * Limits of one call: the number of writes, and their size in bytes. A server closes the connection
  * of a client that sends more than 1 MB (`jute.maxbuffer`).
@@ -32,25 +32,25 @@ const strayMs = 60_000;
 const perCall = { writes: 64, bytes: 512 * 1_024 };
 const foldersAtOnce = 16;
 
-export interface CaretakerParts extends Parts {
+export interface ReconcilerOptions extends Context {
   readonly background: BackgroundWrites;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-export interface Caretaker {
+export interface Reconciler {
   /** Checks the copies after everything was read. Rejects if the connection breaks. */
   look(): Promise<void>;
 }
 
-export function createCaretaker(parts: CaretakerParts): Caretaker {
-  const { tree, view, roots, store, projector, keeper, clock, logger } = parts;
+export function createReconciler(parts: ReconcilerOptions): Reconciler {
+  const { tree, index, roots, store, projector, owner, clock, logger } = parts;
   const known = new WeakMap<
     Node,
     { readonly by: string; readonly service: object; readonly nodes: readonly Projected[] }
   >();
   /** When each unnecessary node of ours was first seen. */
-  let strays = new Map<string, number>();
+  let orphans = new Map<string, number>();
   /** Dubbo's empty folders that were made to stay. */
   const keptFolders = new Set<string>();
   let lookedAt = -1;
@@ -60,9 +60,9 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
   const nodesOf = (node: Node): readonly Projected[] => {
     if (node.value.is !== 'copy') return [];
     const { copy } = node.value;
-    const service = view.service(copy.serviceId);
+    const service = index.service(copy.serviceId);
     if (service === undefined) return [];
-    const by = projector.circumstances(copy, service);
+    const by = projector.fingerprint(copy, service);
     const before = known.get(node);
     if (before?.by === by && before.service === service) return before.nodes;
     const nodes = projector.nodesOf(copy, service);
@@ -98,7 +98,7 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
       signal.throwIfAborted();
       keptFolders.add(path);
       await store.keepFolder(path).catch((error: unknown) => {
-        if (isRefused(error)) return;
+        if (isDenied(error)) return;
         keptFolders.delete(path);
         // A provider has come, and may leave again.
         if (!isOutdated(error)) throw error;
@@ -107,12 +107,12 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
   };
 
   /**
-   * Returns the note that the service of a copy still needs. While applications are in the service,
+   * Returns the record that the service of a copy still needs. While applications are in the service,
    * nobody reads it. Without it, the copies would disappear with the last application.
    */
-  const noteFor = ({ serviceId, properties }: Instance): Write | undefined => {
+  const missingServiceRecord = ({ serviceId, properties }: Instance): Write | undefined => {
     const path = servicePath(roots, serviceId);
-    const service = view.service(serviceId);
+    const service = index.service(serviceId);
     const origin = readInstanceStamp(properties)?.originCluster;
     const isThere = tree.get(path) !== undefined;
     const data = service && origin !== undefined && !isThere ? dataOf(service, origin) : undefined;
@@ -123,33 +123,35 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
     const wanted = new Map<string, Projected>();
     const notes = new Set<string>();
     const copies = new Set<string>();
-    const serviceNotes = new Map<string, Write>();
-    for (const node of view.copies()) {
+    const serviceRecords = new Map<string, Write>();
+    for (const node of index.copies()) {
       if (node.value.is === 'copy') {
         copies.add(nodeName(node.value.copy.instanceId));
         const { serviceId } = node.value.copy;
-        const note = serviceNotes.has(serviceId) ? undefined : noteFor(node.value.copy);
-        if (note !== undefined) serviceNotes.set(serviceId, note);
+        const note = serviceRecords.has(serviceId)
+          ? undefined
+          : missingServiceRecord(node.value.copy);
+        if (note !== undefined) serviceRecords.set(serviceId, note);
       }
       for (const each of nodesOf(node)) {
-        if (each.shared === true) notes.add(sharedNote(roots.own, each.path));
+        if (each.shared === true) notes.add(sharedRecordPath(roots.own, each.path));
         wanted.set(each.path, each);
       }
     }
     const nowMs = clock.monotonicMs();
     const next = new Map<string, number>();
     const surplus: Write[] = [];
-    for (const node of view.projections()) {
+    for (const node of index.projections()) {
       if (node.value.is !== 'projection' || wanted.has(node.path)) continue;
-      const sinceMs = strays.get(node.path) ?? nowMs;
+      const sinceMs = orphans.get(node.path) ?? nowMs;
       next.set(node.path, sinceMs);
       // A node of an existing copy is in the way of consumers. One without a copy is only left
       // over.
-      const isLeftOver = !copies.has(node.value.of);
-      if (!isLeftOver || nowMs - sinceMs > strayMs)
+      const isOrphaned = !copies.has(node.value.of);
+      if (!isOrphaned || nowMs - sinceMs > orphanGraceMs)
         surplus.push({ kind: 'delete', path: node.path });
     }
-    strays = next;
+    orphans = next;
     for (const { path, name } of tree.children(`${roots.own}/metadata`)) {
       if (!notes.has(path)) {
         surplus.push({ kind: 'delete', path }, { kind: 'delete', path: decodeURIComponent(name) });
@@ -161,7 +163,7 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
     const missing = [...wanted.values()].flatMap((each) =>
       each.shared === true ? [] : writeOf(tree, each),
     );
-    missing.push(...serviceNotes.values());
+    missing.push(...serviceRecords.values());
     signal.throwIfAborted();
     await writeShared(store, tree, roots, [...wanted.values()]);
     for (const writes of callsOf(missing)) count += await attempt(writes, signal);
@@ -170,8 +172,8 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
 
   return {
     async look() {
-      if (!keeper.isKeeper || clock.monotonicMs() < restUntilMs) return;
-      const isSame = lookedAt === tree.changes && strays.size === 0;
+      if (!owner.isOwner || clock.monotonicMs() < restUntilMs) return;
+      const isSame = lookedAt === tree.changes && orphans.size === 0;
       if (isSame) return;
       const startedMs = clock.monotonicMs();
       lookedAt = tree.changes;
@@ -182,7 +184,7 @@ export function createCaretaker(parts: CaretakerParts): Caretaker {
         });
         if (result === 'fenced') lookedAt = -1;
       } catch (error) {
-        // A refused write shows nothing about the readings. The next change leads to another attempt.
+        // A refused write shows nothing about the reads. The next change leads to another attempt.
         if (!(error instanceof ZooKeeperError)) throw error;
         logger.warn({ err: error }, 'some copies could not be adapted to the applications here');
       }

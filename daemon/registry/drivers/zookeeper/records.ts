@@ -1,4 +1,4 @@
-// The syncer's own notes contain each copy and each of our services with all fields. The nodes that
+// The syncer's own records contain each copy and each of our services with all fields. The nodes that
 // consumers read are derived from them, so a layout need not have a field for everything.
 
 import * as z from 'zod';
@@ -35,7 +35,7 @@ export function recordText(record: OwnRecord): string {
   return JSON.stringify(record.is === 'copy' ? { copy: record.copy } : { service: record.service });
 }
 
-/** Returns `undefined` if the text is not one of our notes. */
+/** Returns `undefined` if the text is not one of our records. */
 export function readRecord(text: string): OwnRecord | undefined {
   let value: unknown;
   try {

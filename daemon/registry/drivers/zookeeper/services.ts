@@ -1,4 +1,4 @@
-// Our own services are notes of the syncer (records.ts). A service of an application exists while
+// Our own services are records of the syncer (records.ts). A service of an application exists while
 // it has instances. Consumers read the content of a service in its copies, if their layout has
 // fields for it.
 
@@ -17,18 +17,18 @@ import {
 import type { EnsuredService, WriteResult } from '../../driver.ts';
 import type { Roots } from './content.ts';
 import { isOutdated } from './failures.ts';
-import type { Parts } from './context.ts';
+import type { Context } from './context.ts';
 import { nodeName, recordText } from './records.ts';
 import { isNodeName, serviceIdOf } from './service-id.ts';
 
 /** In bytes. A node can have at most 1 MB. */
-const longestService = 1_000_000;
+const maxServiceBytes = 1_000_000;
 
 /** How often to read again if others change the same nodes at the same time. */
 const mostLooks = 5;
 
-export function createServiceWriter(parts: Parts): ServiceWriter {
-  const { tree, view, roots, store } = parts;
+export function createServiceWriter(parts: Context): ServiceWriter {
+  const { tree, index, roots, store } = parts;
   const pathOf = (serviceId: string): string => servicePath(roots, serviceId);
 
   return {
@@ -38,9 +38,9 @@ export function createServiceWriter(parts: Parts): ServiceWriter {
       if (refused !== undefined) return refused;
       const serviceId = serviceIdOf(service);
       return tryWrite<EnsuredService>(parts, pathOf(serviceId), signal, async (isFresh) => {
-        if (view.service(serviceId) !== undefined) {
+        if (index.service(serviceId) !== undefined) {
           if (!isFresh) return undefined;
-          const ours = !view.isNative(serviceId);
+          const ours = !index.isNative(serviceId);
           return { ok: true, value: { serviceId, created: false, ours } };
         }
         const data = dataOf({ ...service, serviceId }, originCluster);
@@ -54,7 +54,8 @@ export function createServiceWriter(parts: Parts): ServiceWriter {
       const serviceId = serviceIdOf(service);
       return tryWrite(parts, pathOf(serviceId), signal, async (isFresh) => {
         if (!isFresh) return undefined;
-        if (view.isNative(serviceId)) return notOurs(`service ${service.name} is an application's`);
+        if (index.isNative(serviceId))
+          return notOurs(`service ${service.name} is an application's`);
         const there = tree.get(pathOf(serviceId));
         if (there === undefined) return serviceGone(serviceId);
         const data = dataOf({ ...service, serviceId }, originCluster);
@@ -68,11 +69,11 @@ export function createServiceWriter(parts: Parts): ServiceWriter {
     releaseService: ({ serviceId }, signal) =>
       tryWrite(parts, pathOf(serviceId), signal, async (isFresh) => {
         if (!isFresh) return undefined;
-        if (view.service(serviceId) === undefined) return serviceGone(serviceId);
-        if (!view.isNative(serviceId)) {
+        if (index.service(serviceId) === undefined) return serviceGone(serviceId);
+        if (!index.isNative(serviceId)) {
           return conflict(`service ${serviceId} has no instance of an application`);
         }
-        // An application's own instance has made the service native, so our note could only
+        // An application's own instance has made the service native, so our record could only
         // contradict it.
         const there = tree.get(pathOf(serviceId));
         if (there !== undefined) await store.write([{ kind: 'delete', path: there.path }]);
@@ -84,11 +85,11 @@ export function createServiceWriter(parts: Parts): ServiceWriter {
         if (!isFresh) return undefined;
         const there = tree.get(pathOf(serviceId));
         if (there === undefined) {
-          return view.isNative(serviceId)
+          return index.isNative(serviceId)
             ? notOurs(`service ${serviceId} is an application's`)
             : done;
         }
-        if (view.hasInstances(serviceId)) {
+        if (index.hasInstances(serviceId)) {
           return conflict(`service ${serviceId} has instances`);
         }
         await store.write([{ kind: 'delete', path: there.path, version: there.version }]);
@@ -102,7 +103,7 @@ export function createServiceWriter(parts: Parts): ServiceWriter {
  * `attempt` can return `undefined` to request that.
  */
 function tryWrite<T>(
-  { tree, lock, failed }: Pick<Parts, 'tree' | 'lock' | 'failed'>,
+  { tree, lock, failed }: Pick<Context, 'tree' | 'lock' | 'failed'>,
   key: string,
   signal: AbortSignal,
   attempt: (isFresh: boolean) => Promise<WriteResult<T> | undefined>,
@@ -110,7 +111,7 @@ function tryWrite<T>(
   return lock.run(key, async () => {
     for (let looks = 0; ; looks += 1) {
       signal.throwIfAborted();
-      const isFresh = looks > 0 || !tree.isWhole;
+      const isFresh = looks > 0 || !tree.isSynced;
       try {
         if (isFresh) await tree.refresh();
         const result = await attempt(isFresh);
@@ -123,18 +124,18 @@ function tryWrite<T>(
   });
 }
 
-/** Returns the path of a service's note. */
+/** Returns the path of a service's record. */
 export function servicePath({ own }: Roots, serviceId: string): string {
   return `${own}/services/${nodeName(serviceId)}`;
 }
 
-/** Returns the note of a service that was made from `originCluster`. */
+/** Returns the record of a service that was made from `originCluster`. */
 export function dataOf(service: Service, originCluster: string): Buffer | Failed {
   const properties = stampService(service.properties, originCluster);
   const data = Buffer.from(recordText({ is: 'service', service: { ...service, properties } }));
-  if (data.length <= longestService) return data;
+  if (data.length <= maxServiceBytes) return data;
   return tooLarge(
-    `service ${service.name} takes ${data.length} bytes; ${longestService} are taken`,
+    `service ${service.name} takes ${data.length} bytes; ${maxServiceBytes} are taken`,
   );
 }
 

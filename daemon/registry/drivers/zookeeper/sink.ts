@@ -1,4 +1,4 @@
-// Writes copies: the syncer's own note of each, and in the same transaction the nodes that
+// Writes copies: the syncer's own record of each, and in the same transaction the nodes that
 // consumers read. Applications' nodes are never written, because ours have their own names
 // (records.ts). registry/writer/instances.ts decides whether a copy may be written.
 
@@ -24,26 +24,26 @@ import type { WriteResult } from '../../driver.ts';
 import type { Write } from './client/protocol.ts';
 import type { Content, Roots } from './content.ts';
 import { isOutdated } from './failures.ts';
-import type { Parts } from './context.ts';
+import type { Context } from './context.ts';
 import type { Projected } from './projection.ts';
 import { nodeName, recordText } from './records.ts';
 import type { Store } from './store.ts';
 import { join, parentOf, type Tree } from './tree.ts';
 
-/** Longest note of a copy, in bytes. Each consumer reads as much. */
-const longestCopy = 16_384;
+/** Maximum size of the record of a copy, in bytes. Each consumer reads as much. */
+const maxCopyBytes = 16_384;
 /**
- * Longest list of the names in a folder, in bytes. Java clients cannot read answers above 1 MB, and
+ * Maximum size of the list of the names in a folder, in bytes. Java clients cannot read answers above 1 MB, and
  * would find nothing of the service.
  */
-const longestListing = 1_000_000;
+const maxListingBytes = 1_000_000;
 
-export interface CopyWriterParts extends Parts {
+export interface CopyWriterParts extends Context {
   readonly sweeper: () => Pick<LeaseSweeper, 'kept'>;
 }
 
 export function createCopyWriter(parts: CopyWriterParts): CopyWriter {
-  const { tree, view, store, projector, keeper, sweeper, failed } = parts;
+  const { tree, index, store, projector, owner, sweeper, failed } = parts;
   const pathOf = (ref: Pick<Instance, 'serviceId' | 'instanceId'>): string =>
     recordPath(parts.roots, ref);
 
@@ -66,7 +66,7 @@ export function createCopyWriter(parts: CopyWriterParts): CopyWriter {
     const crowded = wanted.find(
       (each) =>
         tree.get(each.path) === undefined &&
-        view.bytesIn(parentOf(each.path)) + each.path.length > longestListing,
+        index.bytesIn(parentOf(each.path)) + each.path.length > maxListingBytes,
     );
     if (crowded !== undefined) {
       return failedAs(
@@ -131,10 +131,10 @@ export function createCopyWriter(parts: CopyWriterParts): CopyWriter {
     remembers: true,
 
     async find(ref, _, { to, again }) {
-      const seen = view.instance(ref);
-      const isEnough = !again && tree.isWhole && (to === 'put' || seen !== undefined);
+      const seen = index.instance(ref);
+      const isEnough = !again && tree.isSynced && (to === 'put' || seen !== undefined);
       if (!isEnough) await tree.refresh();
-      return { ok: true, value: isEnough ? seen : view.instance(ref) };
+      return { ok: true, value: isEnough ? seen : index.instance(ref) };
     },
 
     writeOf(copy) {
@@ -142,18 +142,18 @@ export function createCopyWriter(parts: CopyWriterParts): CopyWriter {
       if (refusal !== undefined) return refusal;
       return (_there, _signal, isSure) =>
         attempt(async () => {
-          const service = view.service(copy.serviceId);
+          const service = index.service(copy.serviceId);
           if (service === undefined) return isSure ? serviceGone(copy.serviceId) : 'overtaken';
           const full = { ...copy, version: service.version };
           const nodes = projector.nodesOf(full, service);
           const writes = writesFor(full, service, nodes);
           if ('ok' in writes) return isSure ? writes : 'overtaken';
-          // If the note stays the same, no write names its version, and ZooKeeper could not refuse
+          // If the record stays the same, no write names its version, and ZooKeeper could not refuse
           // an outdated one. So everything must be read first.
           if (!isSure && writes[0]?.path !== pathOf(copy)) return 'overtaken';
           await writeShared(store, tree, parts.roots, nodes);
           await store.write(writes);
-          await keeper.claim();
+          await owner.claim();
           return done;
         });
     },
@@ -166,17 +166,17 @@ export function createCopyWriter(parts: CopyWriterParts): CopyWriter {
 
     async renew(refs) {
       await tree.refresh();
-      await keeper.claim();
+      await owner.claim();
       const missing = refs.filter((ref) => tree.get(pathOf(ref))?.value.is !== 'copy');
       return { ok: true, value: missing };
     },
     async read(ref) {
       await tree.refresh();
-      return { ok: true, value: view.instance(ref) };
+      return { ok: true, value: index.instance(ref) };
     },
 
     kept(ref, leaseMs) {
-      const there = view.instance(ref);
+      const there = index.instance(ref);
       sweeper().kept(ref, leaseMs ?? (there && leaseSecondsOf(there) * 1_000));
     },
   });
@@ -188,7 +188,7 @@ export function createCopyWriter(parts: CopyWriterParts): CopyWriter {
   };
 }
 
-/** Returns the path of a copy's note. */
+/** Returns the path of a copy's record. */
 export function recordPath(
   { own }: Roots,
   { serviceId, instanceId }: Pick<Instance, 'serviceId' | 'instanceId'>,
@@ -198,13 +198,13 @@ export function recordPath(
 
 /** Returns the writes that remove a copy, with everything that consumers read of it. */
 export function removalOf(
-  { tree, view, projector }: Pick<Parts, 'tree' | 'view' | 'projector'>,
+  { tree, index, projector }: Pick<Context, 'tree' | 'index' | 'projector'>,
   path: string,
 ): readonly Write[] {
   const there = tree.get(path);
   if (there?.value.is !== 'copy') return [];
   const { copy } = there.value;
-  const service = view.service(copy.serviceId);
+  const service = index.service(copy.serviceId);
   const nodes = service === undefined ? [] : projector.nodesSince(copy, service);
   return [
     { kind: 'delete', path, version: there.version },
@@ -226,7 +226,7 @@ export function writeOf(tree: Tree<Content>, { path, data }: Projected): readonl
 
 /**
  * Writes the nodes that several copies share, before these copies. The driver does not read the
- * folders of these nodes, so a note next to the copies marks them as ours.
+ * folders of these nodes, so a record next to the copies marks them as ours.
  */
 export async function writeShared(
   store: Store,
@@ -235,7 +235,7 @@ export async function writeShared(
   nodes: readonly Projected[],
 ): Promise<void> {
   for (const { path, data, shared } of nodes) {
-    const note = sharedNote(own, path);
+    const note = sharedRecordPath(own, path);
     if (shared !== true || tree.get(note) !== undefined) continue;
     const writes: readonly Write[] = [
       { kind: 'create', path: note, data: Buffer.alloc(0) },
@@ -248,15 +248,15 @@ export async function writeShared(
   }
 }
 
-/** Returns the path of the note for a shared node. */
-export function sharedNote(own: string, path: string): string {
+/** Returns the path of the record for a shared node. */
+export function sharedRecordPath(own: string, path: string): string {
   return join(`${own}/metadata`, encodeURIComponent(path));
 }
 
 function refusalOf(copy: Instance): Failed | undefined {
   const bytes = Buffer.byteLength(recordText({ is: 'copy', copy }));
-  const isLong = bytes > longestCopy;
-  const size = `${copy.instanceId} takes ${bytes} bytes; ${longestCopy} are taken`;
+  const isLong = bytes > maxCopyBytes;
+  const size = `${copy.instanceId} takes ${bytes} bytes; ${maxCopyBytes} are taken`;
   return refusalOfHostName(copy) ?? (isLong ? tooLarge(size) : undefined);
 }
 

@@ -6,17 +6,17 @@ import { systemClock } from '../../../support/clock.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { BackgroundWrites } from '../../writer/background-writes.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import { createCaretaker } from './reconciler.ts';
+import { createReconciler } from './reconciler.ts';
 import { createContents, type Content } from './content.ts';
 import { createCopyWriter } from './sink.ts';
 import { failureOf } from './failures.ts';
-import { createKeeper } from './owner.ts';
-import type { Memory } from './fake-server.fixture.ts';
+import { createOwner } from './owner.ts';
+import type { FakeServer } from './fake-server.fixture.ts';
 import { createProjector, type LayoutName } from './projection.ts';
 import { createServiceWriter } from './services.ts';
 import { createStore } from './store.ts';
 import { Tree } from './tree.ts';
-import { View } from './node-index.ts';
+import { NodeIndex } from './node-index.ts';
 
 export const never = new AbortController().signal;
 export const roots = {
@@ -28,44 +28,44 @@ export const roots = {
 export const orderApi = 'com.example.shop.OrderApi';
 
 /** Returns the parts of the driver, connected to `memory`. They read only when `look` is called. */
-export function syncerAt(memory: Memory, wanted: readonly LayoutName[] = []) {
+export function syncerAt(server: FakeServer, wanted: readonly LayoutName[] = []) {
   let nowMs = 0;
   /** Milliseconds since 1970. */
   const wall = { ms: 1_797_700_000_000 };
   const clock = { ...systemClock, monotonicMs: () => nowMs };
-  const view: View = new View(() => tree, roots);
+  const index: NodeIndex = new NodeIndex(() => tree, roots);
   const tree: Tree<Content> = new Tree<Content>({
-    client: memory,
+    client: server,
     roots: Object.values(roots),
     ...createContents(roots),
-    woken: () => undefined,
-    came: (node) => view.came(node),
-    went: (node) => view.went(node),
+    onDirty: () => undefined,
+    added: (node) => index.added(node),
+    removed: (node) => index.removed(node),
   });
-  memory.told = (event) => tree.told(event);
-  memory.connected = () => tree.reconnected();
-  const store = createStore({ client: memory, tree, roots, user: undefined });
+  server.onEvent = (event) => tree.onEvent(event);
+  server.connected = () => tree.reconnected();
+  const store = createStore({ client: server, tree, roots, user: undefined });
   const projector = createProjector({
     tree,
     roots,
     wanted,
-    view,
+    index,
     nowMs: () => wall.ms,
   });
-  const keeper = createKeeper({
+  const owner = createOwner({
     path: `${roots.own}/keeper`,
     tree,
-    client: memory,
+    client: server,
     store,
   });
   const background = new BackgroundWrites();
   const parts = {
     tree,
-    view,
+    index,
     roots,
     store,
     projector,
-    keeper,
+    owner,
     lock: createKeyedLock(),
     clock,
     logger: silentLogger,
@@ -73,10 +73,10 @@ export function syncerAt(memory: Memory, wanted: readonly LayoutName[] = []) {
     sweeper: () => ({ kept: () => undefined }),
     failed: (error: unknown) => failureOf(error, 'rights'),
   };
-  const caretaker = createCaretaker(parts);
+  const reconciler = createReconciler(parts);
   const writer = { ...createServiceWriter(parts), ...createCopyWriter(parts) };
   return {
-    view,
+    index,
     tree,
     wall,
     background,
@@ -90,7 +90,7 @@ export function syncerAt(memory: Memory, wanted: readonly LayoutName[] = []) {
     async look() {
       nowMs += 5_000;
       await tree.refresh();
-      await caretaker.look();
+      await reconciler.look();
       await tree.refresh();
     },
   };

@@ -1,23 +1,23 @@
 import { expect, it } from 'vitest';
 import type { Write } from './client/protocol.ts';
-import { Memory } from './fake-server.fixture.ts';
+import { FakeServer } from './fake-server.fixture.ts';
 import { createStore } from './store.ts';
 
 it('creates nothing that other users need and could not read', async () => {
-  const memory = new Memory();
+  const server = new FakeServer();
   const folders = ['/services/stock', '/dubbo/com.example.Api/providers'];
-  for (const folder of folders) memory.put(folder, '');
+  for (const folder of folders) server.put(folder, '');
   // Without the right `admin`, a server shows no passwords, so that these entries cannot be copied.
-  const user = { rights: 15, scheme: 'digest' };
+  const user = { permissions: 15, scheme: 'digest' };
   const storeFor = (...names: readonly string[]) => {
-    memory.rights = names.map((name) => ({ ...user, id: `${name}:x` }));
+    server.permissions = names.map((name) => ({ ...user, id: `${name}:x` }));
     return createStore({
-      client: memory,
+      client: server,
       user: 'syncer',
       roots: { own: '/syncer', dubbo: '/dubbo' },
       tree: {
-        get: (path) => (memory.paths.includes(path) ? ({} as never) : undefined),
-        isOld: false,
+        get: (path) => (server.paths.includes(path) ? ({} as never) : undefined),
+        isLegacy: false,
         wrote: () => undefined,
       },
     });
@@ -36,7 +36,7 @@ it('creates nothing that other users need and could not read', async () => {
   await storeFor('syncer').write([node('/services/orders/1')]);
   // Everybody can read the node here, whatever other users there are.
   const open = storeFor('applications', 'syncer');
-  memory.rights = [...memory.rights, { rights: 1, scheme: 'world', id: 'anyone' }];
+  server.permissions = [...server.permissions, { permissions: 1, scheme: 'world', id: 'anyone' }];
   await open.write([node('/services/stock/2')]);
   await expect(open.write([node('/services/users/1')])).rejects.toThrow(/'admin'/);
 });

@@ -18,12 +18,12 @@ export interface Store {
   keepFolder(path: string): Promise<void>;
 }
 
-export interface StoreParts {
+export interface StoreOptions {
   readonly client: Pick<ZooKeeperClient, 'write' | 'acl' | 'get' | 'exists'>;
-  readonly tree: Pick<Tree<Content>, 'get' | 'wrote' | 'isOld'>;
+  readonly tree: Pick<Tree<Content>, 'get' | 'wrote' | 'isLegacy'>;
   readonly roots: Pick<Roots, 'own' | 'dubbo'>;
   /**
-   * The user that is logged in, if any. New nodes then get the rights of their folder, so that the
+   * The user that is logged in, if any. New nodes then get the permissions of their folder, so that the
    * same readers can read them.
    */
   readonly user: string | undefined;
@@ -36,45 +36,46 @@ const nothing = Buffer.alloc(0);
 /** The content of a folder that stays. */
 const staying = Buffer.from('syncer');
 
-export function createStore({ client, tree, roots: { own, dubbo }, user }: StoreParts): Store {
+export function createStore({ client, tree, roots: { own, dubbo }, user }: StoreOptions): Store {
   /** Folders that are being created. */
   const making = new Map<string, Promise<void>>();
   const write = async (first: Write, ...rest: readonly Write[]): Promise<void> => {
     tree.wrote([first, ...rest], await client.write(first, ...rest));
   };
 
-  const isNote = (path: string): boolean => `${path}/`.startsWith(`${own}/`);
-  /** Returns the rights for a new node in a folder, where others need at least those in `needed`. */
-  const rightsIn = async (folder: string, needed: number): Promise<readonly Acl[]> => {
+  const isRecord = (path: string): boolean => `${path}/`.startsWith(`${own}/`);
+  /** Returns the permissions for a new node in a folder, where others need at least those in `needed`. */
+  const aclFor = async (folder: string, needed: number): Promise<readonly Acl[]> => {
     if (user === undefined) return openAcl;
     const acls = await client.acl(folder).catch((error: unknown) => {
-      if (isRefusal(error, errors.noNode)) return openAcl;
+      if (hasCode(error, errors.noNode)) return openAcl;
       throw error;
     });
-    // Without these rights, applications could not register in a new folder, and consumers that find
+    // Without these permissions, applications could not register in a new folder, and consumers that find
     // one unreadable node ignore the whole service.
     const ofAll = acls.reduce(
-      (sum, { scheme, rights }) => sum | (scheme === 'world' ? rights : 0),
+      (sum, { scheme, permissions }) => sum | (scheme === 'world' ? permissions : 0),
       0,
     );
     const isLost = (acl: Acl): boolean =>
-      isHidden(acl) && acl.id !== `${user}:x` && (acl.rights & needed & ~ofAll) !== 0;
+      isHidden(acl) && acl.id !== `${user}:x` && (acl.permissions & needed & ~ofAll) !== 0;
     if (acls.some(isLost)) {
       const aim = `create what other users of ${folder} can read, without the right 'admin' there`;
-      throw new ZooKeeperError(errors.noRights, aim);
+      throw new ZooKeeperError(errors.noAuth, aim);
     }
     // `auth` means our own user.
     const others = acls.filter((acl) => acl.scheme !== 'auth' && !isHidden(acl));
-    return [...others, { rights: 31, scheme: 'auth', id: '' }];
+    return [...others, { permissions: 31, scheme: 'auth', id: '' }];
   };
 
   const folderAt = async (path: string): Promise<Write> => {
     // Containers disappear when they are empty. Dubbo's folders must stay, because its consumers
     // never notice providers in a folder that was created anew. Old servers have no containers.
-    const stays = tree.isOld || `${path}/`.startsWith(`${dubbo}/`) || dubbo.startsWith(`${path}/`);
-    const data = stays && !tree.isOld ? staying : nothing;
+    const stays =
+      tree.isLegacy || `${path}/`.startsWith(`${dubbo}/`) || dubbo.startsWith(`${path}/`);
+    const data = stays && !tree.isLegacy ? staying : nothing;
     const mode = stays ? 'persistent' : 'container';
-    const acl = await rightsIn(parentOf(path), isNote(path) ? 0 : use);
+    const acl = await aclFor(parentOf(path), isRecord(path) ? 0 : use);
     return { kind: 'create', path, data, mode, acl };
   };
   /** Creates a folder, and those above it. */
@@ -82,8 +83,8 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
     try {
       await write(await folderAt(path));
     } catch (error) {
-      if (isRefusal(error, errors.nodeExists)) return;
-      if (!isRefusal(error, errors.noNode)) throw error;
+      if (hasCode(error, errors.nodeExists)) return;
+      if (!hasCode(error, errors.noNode)) throw error;
       await makeFolder(parentOf(path));
       await makeFolder(path);
     }
@@ -121,18 +122,18 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
       );
       const attempt = async (missing: readonly string[]): Promise<void> => {
         await ensureFolders(missing);
-        const rights = new Map<string, readonly Acl[]>();
+        const permissions = new Map<string, readonly Acl[]>();
         for (const folder of folders) {
           // The name is all that consumers read of a node without data.
           const isRead = writes.some(
             (each) =>
               each.kind === 'create' && parentOf(each.path) === folder && each.data.length > 0,
           );
-          rights.set(folder, await rightsIn(folder, isRead && !isNote(folder) ? read : 0));
+          permissions.set(folder, await aclFor(folder, isRead && !isRecord(folder) ? read : 0));
         }
         const [first, ...rest] = writes.map((each) =>
           each.kind === 'create'
-            ? { acl: rights.get(parentOf(each.path)) ?? openAcl, ...each }
+            ? { acl: permissions.get(parentOf(each.path)) ?? openAcl, ...each }
             : each,
         );
         if (first !== undefined) await write(first, ...rest);
@@ -144,13 +145,13 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
         }
         await attempt([...missing].sort());
       } catch (error) {
-        if (!isRefusal(error, errors.noNode) || folders.size === 0) throw error;
+        if (!hasCode(error, errors.noNode) || folders.size === 0) throw error;
         await attempt([...folders]);
       }
     },
 
     async keepFolder(path) {
-      if (tree.isOld) return;
+      if (tree.isLegacy) return;
       const { data, stat } = await client.get(path);
       const above = await client.exists(parentOf(path));
       // Applications create one folder after the other, and only the syncer several in one call.
@@ -166,11 +167,11 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
   };
 }
 
-/** ZooKeeper hides passwords from users without admin rights, so such entries cannot be copied. */
+/** ZooKeeper hides passwords from users without admin permissions, so such entries cannot be copied. */
 function isHidden({ scheme, id }: Acl): boolean {
   return scheme === 'digest' && id.endsWith(':x');
 }
 
-function isRefusal(error: unknown, code: number): boolean {
+function hasCode(error: unknown, code: number): boolean {
   return error instanceof ZooKeeperError && error.code === code;
 }

@@ -1,55 +1,55 @@
 // Tests how the nodes of applications are found, on old and new servers.
 
 import { beforeEach, expect, it } from 'vitest';
-import { Memory } from './fake-server.fixture.ts';
+import { FakeServer } from './fake-server.fixture.ts';
 import { never, plain, providers, springInstance, syncerAt, url } from './site.fixture.ts';
 
-let memory: Memory;
+let server: FakeServer;
 let syncer: ReturnType<typeof syncerAt>;
 beforeEach(() => {
-  memory = new Memory();
-  syncer = syncerAt(memory);
+  server = new FakeServer();
+  syncer = syncerAt(server);
 });
 
 it('an application of Spring Cloud with an empty status is UP, as for its own consumers', async () => {
-  memory.put('/services/stock/6a156682', springInstance.replace('"UP"', '""'));
+  server.put('/services/stock/6a156682', springInstance.replace('"UP"', '""'));
   await syncer.look();
-  expect(syncer.view.snapshot.instances).toMatchObject([{ status: 'UP' }]);
+  expect(syncer.index.snapshot.instances).toMatchObject([{ status: 'UP' }]);
 });
 
-it('a reading ends although others change something all the time', async () => {
+it('a read ends although others change something all the time', async () => {
   await syncer.look();
-  const exists = memory.exists.bind(memory);
+  const exists = server.exists.bind(server);
   let port = 1;
-  memory.exists = async (path, watch) => {
-    if (port < 100) memory.put(`${providers}/${url((port += 1))}`, '');
+  server.exists = async (path, watch) => {
+    if (port < 100) server.put(`${providers}/${url((port += 1))}`, '');
     return exists(path, watch);
   };
-  memory.put(`${providers}/${url(1)}`, '');
+  server.put(`${providers}/${url(1)}`, '');
   await syncer.tree.refresh();
   expect(port).toBeLessThan(100);
-  expect(syncer.view.snapshot.instances).not.toEqual([]);
+  expect(syncer.index.snapshot.instances).not.toEqual([]);
 });
 
 it('a folder that does not exist is reported, and nothing is written there', async () => {
-  memory.remove('/');
+  server.remove('/');
   await expect(syncer.look()).rejects.toThrow('registry.addresses');
   expect(await syncer.ensureService(plain, 'b', never)).toMatchObject({ ok: false });
 });
 
 it.each([false, true])(
   'an application of Spring Cloud with a prefix is found (server before 3.6: %s)',
-  async (isOld) => {
-    memory.isOld = isOld;
-    if (isOld) await expect(syncer.look()).rejects.toThrow('closed the connection');
+  async (isLegacy) => {
+    server.isLegacy = isLegacy;
+    if (isLegacy) await expect(syncer.look()).rejects.toThrow('closed the connection');
     const put = (id: string): void =>
-      memory.put(
+      server.put(
         `/services/prod/stock/${id}`,
         springInstance.replace('"stock"', '"/prod/stock"').replace('6a156682', id),
       );
     const found = async (): Promise<readonly string[]> => {
       await syncer.look();
-      return syncer.view.snapshot.instances.map(
+      return syncer.index.snapshot.instances.map(
         ({ serviceId, instanceId }) => `${serviceId} ${instanceId}`,
       );
     };
@@ -57,29 +57,29 @@ it.each([false, true])(
     expect(await found()).toEqual(['prod%2Fstock 1']);
     put('2');
     expect(await found()).toEqual(['prod%2Fstock 1', 'prod%2Fstock 2']);
-    expect(syncer.view.snapshot.services).toMatchObject([{ name: 'prod/stock' }]);
-    expect(syncer.view.others).toBe(0);
-    memory.remove('/services/prod/stock/1');
+    expect(syncer.index.snapshot.services).toMatchObject([{ name: 'prod/stock' }]);
+    expect(syncer.index.others).toBe(0);
+    server.remove('/services/prod/stock/1');
     expect(await found()).toEqual(['prod%2Fstock 2']);
   },
 );
 
 it('a server without recursive watches is read with one watch for each node', async () => {
-  memory.isOld = true;
+  server.isLegacy = true;
   await expect(syncer.look()).rejects.toThrow('closed the connection');
   await syncer.look();
   const idsAfter = async (change: () => void): Promise<readonly string[]> => {
     change();
     await syncer.look();
-    return syncer.view.snapshot.instances.map(
+    return syncer.index.snapshot.instances.map(
       ({ instanceId, status }) => `${instanceId} ${status}`,
     );
   };
   const path = '/services/stock/6a156682';
   const away = springInstance.replace('"UP"', '"DOWN"');
-  expect(await idsAfter(() => memory.put(path, springInstance))).toEqual(['6a156682 UP']);
-  expect(await idsAfter(() => memory.put(path, away))).toEqual(['6a156682 DOWN']);
-  expect(await idsAfter(() => memory.put(path, springInstance))).toEqual(['6a156682 UP']);
-  expect(await idsAfter(() => memory.remove(path))).toEqual([]);
-  expect(await idsAfter(() => memory.put(path, away))).toEqual(['6a156682 DOWN']);
+  expect(await idsAfter(() => server.put(path, springInstance))).toEqual(['6a156682 UP']);
+  expect(await idsAfter(() => server.put(path, away))).toEqual(['6a156682 DOWN']);
+  expect(await idsAfter(() => server.put(path, springInstance))).toEqual(['6a156682 UP']);
+  expect(await idsAfter(() => server.remove(path))).toEqual([]);
+  expect(await idsAfter(() => server.put(path, away))).toEqual(['6a156682 DOWN']);
 });

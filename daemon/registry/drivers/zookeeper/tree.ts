@@ -1,4 +1,4 @@
-// The content of ZooKeeper, as far as the driver needs it. Watches keep it up to date: one for a
+// A cache of the nodes that the driver needs, like Curator's TreeCache. Watches keep it up to date: one for a
 // whole tree if the server supports that, and otherwise one for each node. After a lost connection,
 // everything is read again.
 
@@ -14,17 +14,15 @@ import {
 } from './client/protocol.ts';
 
 /**
- * Calls to run at the same time for each folder. A higher value reads faster, but makes other
- * clients wait.
+ * Parallel requests per folder. The limit keeps other clients of the server from waiting.
  */
 const parallel = 64;
 /**
- * How often `refresh` reads what has changed meanwhile. With a higher value, it ends later while others
- * change something all the time, as during an import.
+ * How often `refresh` reads what has changed meanwhile. Without a limit, it would not end during an import.
  */
-const mostPasses = 3;
-/** Folders that `lookAgain` lists. A higher value costs more, and finds unreported changes sooner. */
-const listedAgain = 500;
+const maxPasses = 3;
+/** Folders that `markUnwatchedDirty` lists. */
+const maxRelistedFolders = 500;
 
 /** A node as it was last read. */
 export interface TreeNode<T> {
@@ -43,32 +41,32 @@ export interface TreeNode<T> {
  */
 export type Interest = 'folder' | 'data' | 'data-and-folder' | 'name';
 
-export interface TreeParts<T> {
+export interface TreeOptions<T> {
   readonly client: Pick<ZooKeeperClient, 'children' | 'get' | 'exists' | 'sync' | 'watchTree'>;
   /** The highest nodes that matter. They need not exist. */
   readonly roots: readonly string[];
   /** Returns `undefined` if neither the node nor anything below it matters. */
   readonly interestIn: (path: string) => Interest | undefined;
   /** Whether a node may belong to somebody who does not let us read it. The rest is read anyway. */
-  readonly mayRefuse: (path: string) => boolean;
+  readonly mayBeDenied: (path: string) => boolean;
   /** Called once for each version of a node. `data` is empty if only the name matters. */
   readonly read: (path: string, data: Buffer) => T;
   /** Called if there is something to read. */
-  woken(): void;
+  onDirty(): void;
   /** Called if a node was added or removed. Both are called for a changed node. */
-  came(node: TreeNode<T>): void;
-  went(node: TreeNode<T>): void;
+  added(node: TreeNode<T>): void;
+  removed(node: TreeNode<T>): void;
 }
 
 export class Tree<T> {
-  readonly #parts: TreeParts<T>;
+  readonly #options: TreeOptions<T>;
   readonly #nodes = new Map<string, TreeNode<T>>();
   #changed = new Set<string>();
   /**
    * Nodes that we may not read, and whether we could before. Their last known content stays, because
    * it may still be there.
    */
-  readonly refused = new Map<string, boolean>();
+  readonly denied = new Map<string, boolean>();
   /** Folders in which only names matter. The one that was listed last is at the end. */
   readonly #nameFolders = new Set<string>();
   /** True after a new connection, when there are no watches yet. */
@@ -77,7 +75,7 @@ export class Tree<T> {
    * Whether the server is older than 3.6, and has no watches of whole trees. It closes the connection
    * of a client that asks for one, so the driver asks only once.
    */
-  isOld = false;
+  isLegacy = false;
   #isWhole = false;
   /** Grows with every change. */
   changes = 0;
@@ -86,8 +84,8 @@ export class Tree<T> {
    */
   readonly refresh: () => Promise<void>;
 
-  constructor(parts: TreeParts<T>) {
-    this.#parts = parts;
+  constructor(options: TreeOptions<T>) {
+    this.#options = options;
     this.refresh = createSharedRead(() => this.#refresh());
   }
 
@@ -98,33 +96,33 @@ export class Tree<T> {
     return this.#nodes.get(path)?.children.values() ?? [];
   }
   /** Whether everything was read, and watches report changes. */
-  get isWhole(): boolean {
+  get isSynced(): boolean {
     return this.#isWhole;
   }
   /** How changes are reported, for people. */
   get watching(): string {
-    return this.isOld ? 'a watch for each node' : 'a watch for each tree';
+    return this.isLegacy ? 'a watch for each node' : 'a watch for each tree';
   }
 
-  /** Call this after each new connection, because no watch reported the changes before it. */
+  /** Marks everything as dirty, because no watch has reported the changes before a new connection. */
   reconnected(): void {
     this.#isUnwatched = true;
     this.#isWhole = false;
-    this.#parts.woken();
+    this.#options.onDirty();
   }
-  told({ type, path }: NodeEvent): void {
-    const interest = this.#parts.interestIn(path);
+  onEvent({ type, path }: NodeEvent): void {
+    const interest = this.#options.interestIn(path);
     if (interest === undefined || (interest === 'folder' && type === 'changed')) return;
     this.#changed.add(path);
-    this.#parts.woken();
+    this.#options.onDirty();
   }
   /**
-   * Reads in the next call what no watch reports: changes of rights, and since 3.8.4 changes of
+   * Reads in the next call what no watch reports: changes of permissions, and since 3.8.4 changes of
    * nodes that we may not read, although we may read their names.
    */
-  lookAgain(): void {
-    for (const path of this.refused.keys()) this.#changed.add(path);
-    let count = this.isOld ? 0 : listedAgain;
+  markUnwatchedDirty(): void {
+    for (const path of this.denied.keys()) this.#changed.add(path);
+    let count = this.isLegacy ? 0 : maxRelistedFolders;
     for (const path of this.#nameFolders) {
       if (count === 0) break;
       count -= 1;
@@ -136,10 +134,10 @@ export class Tree<T> {
    * anyway.
    */
   wrote(writes: readonly Write[], { change }: Written): void {
-    if (this.isOld || this.#isUnwatched) return;
+    if (this.isLegacy || this.#isUnwatched) return;
     for (const write of writes) {
       const { path } = write;
-      if (write.kind === 'check' || this.#parts.interestIn(path) === undefined) continue;
+      if (write.kind === 'check' || this.#options.interestIn(path) === undefined) continue;
       if (write.kind === 'set' && write.version === undefined) continue;
       // The event of this write arrived before its answer, and no later one has arrived yet.
       this.#changed.delete(path);
@@ -147,7 +145,7 @@ export class Tree<T> {
         this.#forget(path);
         continue;
       }
-      const value = this.#parts.read(path, Buffer.from(write.data));
+      const value = this.#options.read(path, Buffer.from(write.data));
       const known = this.#nodes.get(path);
       const isSet = write.kind === 'set' && known !== undefined;
       this.#keep(
@@ -159,7 +157,7 @@ export class Tree<T> {
   }
 
   async #refresh(): Promise<void> {
-    const { client, roots, mayRefuse } = this.#parts;
+    const { client, roots, mayBeDenied } = this.#options;
     // The answer arrives after the events of all earlier changes.
     await client.sync();
     const isNew = this.#isUnwatched;
@@ -167,22 +165,22 @@ export class Tree<T> {
       // Anything written there would create a folder that nobody reads.
       throw new ZooKeeperError(errors.noNode, 'look for the folder that registry.addresses names');
     }
-    if (isNew && !this.isOld) await this.#watchTrees();
+    if (isNew && !this.isLegacy) await this.#watchTrees();
     this.#isUnwatched = false;
     try {
       if (isNew) {
         this.#changed.clear();
-        for (const root of roots) await this.#look(root, true);
+        for (const root of roots) await this.#fetch(root, true);
       }
-      // The rest is for the next call, because `told` has asked for one.
-      for (let pass = 0; pass < mostPasses && this.#changed.size > 0; pass += 1) {
+      // The rest is for the next call, because `onEvent` has asked for one.
+      for (let pass = 0; pass < maxPasses && this.#changed.size > 0; pass += 1) {
         const changed = this.#changed;
         this.#changed = new Set();
-        await eachLimited([...changed], parallel, (path) => this.#look(path, false));
+        await eachLimited([...changed], parallel, (path) => this.#fetch(path, false));
       }
-      const ofOthers = roots.filter((root) => mayRefuse(root) && this.#nodes.has(root));
-      if (ofOthers.length > 0 && ofOthers.every((root) => this.refused.has(root))) {
-        throw new ZooKeeperError(errors.noRights, `list ${ofOthers.join(', ')}`);
+      const ofOthers = roots.filter((root) => mayBeDenied(root) && this.#nodes.has(root));
+      if (ofOthers.length > 0 && ofOthers.every((root) => this.denied.has(root))) {
+        throw new ZooKeeperError(errors.noAuth, `list ${ofOthers.join(', ')}`);
       }
       this.#isWhole = true;
     } catch (error) {
@@ -195,17 +193,17 @@ export class Tree<T> {
 
   async #watchTrees(): Promise<void> {
     try {
-      for (const root of this.#parts.roots) await this.#parts.client.watchTree(root);
+      for (const root of this.#options.roots) await this.#options.client.watchTree(root);
     } catch (error) {
       if (!(error instanceof ZooKeeperError) || error.code !== errors.unimplemented) throw error;
-      this.isOld = true;
+      this.isLegacy = true;
     }
   }
 
   /** Reads a node, and everything in it. `again` includes nodes that were read before. */
-  async #look(path: string, again: boolean): Promise<void> {
-    const { client, interestIn, read } = this.#parts;
-    const watch = this.isOld;
+  async #fetch(path: string, again: boolean): Promise<void> {
+    const { client, interestIn, read } = this.#options;
+    const watch = this.isLegacy;
     try {
       switch (interestIn(path)) {
         case 'folder':
@@ -230,35 +228,35 @@ export class Tree<T> {
           break;
         case undefined:
       }
-      this.refused.delete(path);
+      this.denied.delete(path);
     } catch (error) {
       if (!(error instanceof ZooKeeperError)) throw error;
-      if (error.code === errors.noRights && this.#parts.mayRefuse(path)) {
-        await this.#refuse(path, again);
+      if (error.code === errors.noAuth && this.#options.mayBeDenied(path)) {
+        await this.#deny(path, again);
         return;
       }
       if (error.code !== errors.noNode) throw error;
       this.#forget(path);
       // No other watch reports that a root was created.
-      const isRoot = this.#parts.roots.includes(path);
+      const isRoot = this.#options.roots.includes(path);
       if (watch && isRoot && (await this.#isThere(path, true))) this.#changed.add(path);
     }
   }
 
   /** Keeps what is known of a node that we may not read. Its children may have left all the same. */
-  async #refuse(path: string, again: boolean): Promise<void> {
-    if (!this.refused.has(path)) this.refused.set(path, this.#nodes.has(path));
+  async #deny(path: string, again: boolean): Promise<void> {
+    if (!this.denied.has(path)) this.denied.set(path, this.#nodes.has(path));
     this.#keepName(path);
     const children = [...this.children(path)];
-    await eachLimited(children, parallel, (child) => this.#look(child.path, again));
+    await eachLimited(children, parallel, (child) => this.#fetch(child.path, again));
   }
 
   /** Since 3.8.4, servers refuse to say this of a node that we may not read, but only if it exists. */
   async #isThere(path: string, watch = false): Promise<boolean> {
     try {
-      return (await this.#parts.client.exists(path, watch)) !== undefined;
+      return (await this.#options.client.exists(path, watch)) !== undefined;
     } catch (error) {
-      if (error instanceof ZooKeeperError && error.code === errors.noRights) return true;
+      if (error instanceof ZooKeeperError && error.code === errors.noAuth) return true;
       throw error;
     }
   }
@@ -266,7 +264,7 @@ export class Tree<T> {
   async #list(path: string, names: readonly string[], again: boolean): Promise<void> {
     this.#keepName(path);
     this.#nameFolders.delete(path);
-    if (this.#parts.interestIn(join(path, 'any')) === 'name') this.#nameFolders.add(path);
+    if (this.#options.interestIn(join(path, 'any')) === 'name') this.#nameFolders.add(path);
     const children = this.#nodes.get(path)?.children;
     const there = new Set(names);
     for (const name of [...(children?.keys() ?? [])]) {
@@ -275,14 +273,14 @@ export class Tree<T> {
     await eachLimited(names, parallel, async (name) => {
       if (!again && children?.has(name) === true) return;
       const child = join(path, name);
-      if (this.#parts.interestIn(child) === 'name') this.#keepName(child);
-      else await this.#look(child, again);
+      if (this.#options.interestIn(child) === 'name') this.#keepName(child);
+      else await this.#fetch(child, again);
     });
   }
 
   #keepName(path: string): void {
     this.#keep(
-      this.#nodes.get(path) ?? nodeAt(path, this.#parts.read(path, Buffer.alloc(0)), 0, 0n),
+      this.#nodes.get(path) ?? nodeAt(path, this.#options.read(path, Buffer.alloc(0)), 0, 0n),
     );
   }
 
@@ -292,9 +290,9 @@ export class Tree<T> {
     const before = this.#nodes.get(node.path);
     if (before === node) return;
     this.changes += 1;
-    if (before !== undefined) this.#parts.went(before);
+    if (before !== undefined) this.#options.removed(before);
     this.#nodes.set(node.path, node);
-    this.#parts.came(node);
+    this.#options.added(node);
   }
 
   #forget(path: string): void {
@@ -303,10 +301,10 @@ export class Tree<T> {
     this.changes += 1;
     for (const child of [...node.children.values()]) this.#forget(child.path);
     this.#nodes.delete(path);
-    this.refused.delete(path);
+    this.denied.delete(path);
     this.#nameFolders.delete(path);
     this.#nodes.get(parentOf(path))?.children.delete(node.name);
-    this.#parts.went(node);
+    this.#options.removed(node);
   }
 }
 

@@ -1,5 +1,5 @@
 // A gRPC connection to a Nacos server, which reports changed services. The server identifies a
-// client by its connection, so subscriptions end with it (nacos.md, "gRPC").
+// client by its connection, so subscriptions end with it (docs/protocols/nacos.md, "gRPC").
 
 import type { Buffer } from 'node:buffer';
 import {
@@ -10,10 +10,10 @@ import {
 } from '@grpc/grpc-js';
 import { sleep, type Clock, type Timer } from '../../../../support/clock.ts';
 import type { Json } from '../../../http/json.ts';
-import type { ServicePlace } from '../wire.ts';
+import type { ServiceLocation } from '../wire.ts';
 import { decodeMessage, encodeMessage, type Message } from './envelope.ts';
 
-export interface LinkParts {
+export interface ConnectionOptions {
   /** `host:port`. */
   readonly target: string;
   readonly credentials: ChannelCredentials;
@@ -25,21 +25,21 @@ export interface LinkParts {
   /** Returns the headers of a request: the login token. */
   headers(): Promise<Readonly<Record<string, string>>>;
   /** Called when a service with this name and group changed, in any namespace. */
-  changed(service: Omit<ServicePlace, 'project'>): void;
+  changed(service: Omit<ServiceLocation, 'project'>): void;
 }
 
 /** Why a connection ended. */
-export interface LinkEnd {
+export interface Disconnect {
   readonly detail: string;
   /** The server that we should use instead, as `host:port` with its HTTP port. */
   readonly next: string | undefined;
 }
 
-export interface Link {
+export interface PushConnection {
   /** Sends a request. Rejects with the reason if it fails or is refused. */
-  ask(type: string, body: Json): Promise<Json>;
+  request(type: string, body: Json): Promise<Json>;
   /** Resolves when the connection has ended, for any reason. */
-  readonly ended: Promise<LinkEnd>;
+  readonly ended: Promise<Disconnect>;
   /** `reason` becomes the `detail` of the end. */
   close(reason: string): void;
 }
@@ -48,11 +48,11 @@ const asIs = (bytes: Buffer): Buffer => bytes;
 /** A server drops a client that is silent for 20 s. Official clients send something every 5 s. */
 const beatMs = 5_000;
 /** A server knows a new connection only after a moment. It is asked again after this time. */
-const knownAgainMs = 50;
+const setupRetryMs = 50;
 /** Error code if the server does not know the connection yet, or no longer knows it. */
 const unregistered = 301;
 /** A push contains all instances of its service. This is enough for 50,000 with full metadata. */
-const longestMessage = 64 * 1024 * 1024;
+const maxMessageBytes = 64 * 1024 * 1024;
 
 /** An answer with an error code. */
 class RefusedError extends Error {
@@ -60,23 +60,23 @@ class RefusedError extends Error {
   readonly code: unknown;
   constructor(type: string, { errorCode, resultCode, message }: Json) {
     const code = errorCode ?? resultCode;
-    const said = typeof message === 'string' ? message : '';
-    super(`${type}: code ${String(code)} ${said}`.trim().slice(0, 200));
+    const reason = typeof message === 'string' ? message : '';
+    super(`${type}: code ${String(code)} ${reason}`.trim().slice(0, 200));
     this.code = code;
   }
 }
 
 /** Opens a connection. Resolves when the server knows it, or rejects with the reason. */
-export async function openLink(parts: LinkParts): Promise<Link> {
-  const client = new Client(parts.target, parts.credentials, {
+export async function openConnection(options: ConnectionOptions): Promise<PushConnection> {
+  const client = new Client(options.target, options.credentials, {
     // Use one connection for the stream and the requests, and do not share it.
     'grpc.use_local_subchannel_pool': 1,
-    'grpc.max_receive_message_length': longestMessage,
+    'grpc.max_receive_message_length': maxMessageBytes,
     'grpc.enable_retries': 0,
     'grpc.enable_http_proxy': 0,
     'grpc.service_config_disable_resolution': 1,
   });
-  const over = Promise.withResolvers<LinkEnd>();
+  const ended = Promise.withResolvers<Disconnect>();
   let closed = false;
   let beat: Timer | undefined;
   const open = new Set<ClientUnaryCall>();
@@ -84,24 +84,24 @@ export async function openLink(parts: LinkParts): Promise<Link> {
     if (closed) return;
     closed = true;
     beat?.cancel();
-    parts.signal.removeEventListener('abort', stop);
+    options.signal.removeEventListener('abort', stop);
     for (const call of open) call.cancel();
     stream.cancel();
     client.close();
-    over.resolve({ detail, next });
+    ended.resolve({ detail, next });
   };
 
   const stop = (): void => end('stopped');
 
-  const ask: Link['ask'] = async (type, body) => {
-    const headers = await parts.headers();
+  const request: PushConnection['request'] = async (type, body) => {
+    const headers = await options.headers();
     const answer = await new Promise<Message>((resolve, reject) => {
       const call = client.makeUnaryRequest(
         '/Request/request',
         asIs,
         decodeMessage,
         encodeMessage({ type, headers, body }),
-        { deadline: Date.now() + parts.timeoutMs },
+        { deadline: Date.now() + options.timeoutMs },
         (error: ServiceError | null, message?: Message) => {
           open.delete(call);
           if (message === undefined) reject(new Error(`${type}: ${error?.details ?? 'no answer'}`));
@@ -119,13 +119,13 @@ export async function openLink(parts: LinkParts): Promise<Link> {
   stream.on('end', () => end('the server ended the connection'));
   stream.on('data', (bytes: Buffer) => {
     try {
-      hear(decodeMessage(bytes));
+      onMessage(decodeMessage(bytes));
     } catch (error) {
       end(`a message that cannot be read: ${error instanceof Error ? error.message : ''}`);
     }
   });
 
-  const hear = ({ type, body }: Message): void => {
+  const onMessage = ({ type, body }: Message): void => {
     const { requestId } = body;
     const confirm = (answer: string): void => {
       stream.write(
@@ -134,7 +134,7 @@ export async function openLink(parts: LinkParts): Promise<Link> {
     };
     switch (type) {
       case 'NotifySubscriberRequest':
-        parts.changed(changedIn(body));
+        options.changed(changedIn(body));
         confirm('NotifySubscriberResponse');
         break;
       case 'ClientDetectionRequest':
@@ -152,48 +152,51 @@ export async function openLink(parts: LinkParts): Promise<Link> {
   };
 
   const keepAlive = (): void => {
-    beat = parts.clock.after(beatMs, () => {
-      ask('HealthCheckRequest', {}).then(keepAlive, (error: unknown) =>
-        end(error instanceof Error ? error.message : 'no sign of life'),
+    beat = options.clock.after(beatMs, () => {
+      request('HealthCheckRequest', {}).then(keepAlive, (error: unknown) =>
+        end(error instanceof Error ? error.message : 'the health check failed'),
       );
     });
   };
 
-  parts.signal.addEventListener('abort', stop, { once: true });
+  options.signal.addEventListener('abort', stop, { once: true });
   try {
-    parts.signal.throwIfAborted();
-    await ask('ServerCheckRequest', {});
+    options.signal.throwIfAborted();
+    await request('ServerCheckRequest', {});
     const setup = { clientVersion, tenant: '', labels: { source: 'sdk', module: 'naming' } };
     stream.write(encodeMessage({ type: 'ConnectionSetupRequest', body: setup }));
-    await known(ask, parts);
+    await untilRegistered(request, options);
   } catch (error) {
     end('it was never set up');
     throw error;
   }
   keepAlive();
-  return { ask, ended: over.promise, close: (reason) => end(reason) };
+  return { request, ended: ended.promise, close: (reason) => end(reason) };
 }
 
 /** Shown in consoles. */
 const clientVersion = 'ServiceCenter-Syncer:v1';
 
 /** Waits until the server knows the connection. */
-async function known(ask: Link['ask'], { clock, timeoutMs }: LinkParts): Promise<void> {
+async function untilRegistered(
+  request: PushConnection['request'],
+  { clock, timeoutMs }: ConnectionOptions,
+): Promise<void> {
   const untilMs = clock.monotonicMs() + timeoutMs;
   for (;;) {
     try {
-      await ask('HealthCheckRequest', {});
+      await request('HealthCheckRequest', {});
       return;
     } catch (error) {
       const early = error instanceof RefusedError && error.code === unregistered;
       if (!early || clock.monotonicMs() >= untilMs) throw error;
     }
-    await sleep(clock, knownAgainMs);
+    await sleep(clock, setupRetryMs);
   }
 }
 
 /** Returns the service of a push. Its instances are ignored, because a push lacks disabled ones. */
-function changedIn({ serviceInfo }: Json): Omit<ServicePlace, 'project'> {
+function changedIn({ serviceInfo }: Json): Omit<ServiceLocation, 'project'> {
   const { name, groupName } = (serviceInfo ?? {}) as Json;
   if (typeof name !== 'string' || typeof groupName !== 'string') {
     throw new Error('a push that names no service');

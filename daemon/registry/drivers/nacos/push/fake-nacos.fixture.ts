@@ -21,7 +21,7 @@ const method = (path: string, streams: boolean) => ({
   responseSerialize: asIs,
   responseDeserialize: asIs,
 });
-const requests = { request: method('/Request/request', false) } satisfies ServiceDefinition;
+const unary = { request: method('/Request/request', false) } satisfies ServiceDefinition;
 const streams = {
   requestBiStream: method('/BiRequestStream/requestBiStream', true),
 } satisfies ServiceDefinition;
@@ -29,11 +29,11 @@ const streams = {
 export interface FakeNacos {
   readonly port: number;
   /** All requests, in order. */
-  readonly asked: readonly Message[];
+  readonly requests: readonly Message[];
   /** Messages on the streams: connection setups, and answers to pushes. */
-  readonly heard: readonly Message[];
+  readonly streamed: readonly Message[];
   /** Sends a message on every open stream. A `Buffer` is sent unchanged. */
-  say(message: Message | Buffer): void;
+  send(message: Message | Buffer): void;
   close(): void;
 }
 
@@ -45,13 +45,13 @@ export async function startFakeNacos(
   port = 0,
 ): Promise<FakeNacos> {
   const server = new Server();
-  const asked: Message[] = [];
-  const heard: Message[] = [];
+  const requests: Message[] = [];
+  const streamed: Message[] = [];
   const open = new Set<ServerDuplexStream<Buffer, Buffer>>();
-  server.addService(requests, {
+  server.addService(unary, {
     request(call: ServerUnaryCall<Buffer, Buffer>, reply: sendUnaryData<Buffer>) {
       const message = decodeMessage(call.request);
-      asked.push(message);
+      requests.push(message);
       const said = answer(message);
       if (said !== undefined) reply(null, bytesOf(said));
     },
@@ -59,7 +59,7 @@ export async function startFakeNacos(
   server.addService(streams, {
     requestBiStream(stream: ServerDuplexStream<Buffer, Buffer>) {
       open.add(stream);
-      stream.on('data', (bytes: Buffer) => heard.push(decodeMessage(bytes)));
+      stream.on('data', (bytes: Buffer) => streamed.push(decodeMessage(bytes)));
       stream.on('error', () => open.delete(stream));
       stream.on('close', () => open.delete(stream));
     },
@@ -72,9 +72,9 @@ export async function startFakeNacos(
   });
   return {
     port: bound,
-    asked,
-    heard,
-    say(message) {
+    requests,
+    streamed,
+    send(message) {
       for (const stream of open) stream.write(bytesOf(message));
     },
     close: () => server.forceShutdown(),

@@ -1,5 +1,5 @@
-// Tests the push feed with servers that work correctly, and with others. Their messages are only
-// hints, and the feed always tries again.
+// Tests the subscriber with servers that work correctly, and with others. Their messages are only
+// hints, and the subscriber always tries again.
 
 import { Buffer } from 'node:buffer';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -7,13 +7,13 @@ import { systemClock } from '../../../../support/clock.ts';
 import { silentLogger } from '../../../../support/logger.ts';
 import { seededRandom } from '../../../../support/random.ts';
 import { nacosSettings } from '../options.ts';
-import type { ServicePlace } from '../wire.ts';
+import type { ServiceLocation } from '../wire.ts';
 import { good, pushOf, startFakeNacos, type FakeNacos } from './fake-nacos.fixture.ts';
 import type { Message } from './envelope.ts';
-import { createPushFeed, type PushFeed } from './subscriptions.ts';
+import { createSubscriptions, type Subscriptions } from './subscriptions.ts';
 
 const limit = { timeout: 20_000 };
-const orders: ServicePlace = { project: 'default', group: 'DEFAULT_GROUP', name: 'orders' };
+const orders: ServiceLocation = { project: 'default', group: 'DEFAULT_GROUP', name: 'orders' };
 const ending: (() => unknown)[] = [];
 
 afterEach(async () => {
@@ -31,18 +31,18 @@ async function server(...given: Parameters<typeof startFakeNacos>): Promise<Fake
  * answered too late.
  */
 function servingFirst(
-  feed: PushFeed,
+  subscriptions: Subscriptions,
   [one, other]: readonly [FakeNacos, FakeNacos],
 ): readonly [FakeNacos, FakeNacos] {
-  return feed.state.includes(String(one.port - 1)) ? [one, other] : [other, one];
+  return subscriptions.state.includes(String(one.port - 1)) ? [one, other] : [other, one];
 }
 
 interface Watched {
-  readonly feed: PushFeed;
-  readonly told: string[];
+  readonly subscriptions: Subscriptions;
+  readonly reported: string[];
 }
 
-function feedAt(ports: readonly number[], more: object = {}, token?: string): Watched {
+function subscribeAt(ports: readonly number[], more: object = {}, token?: string): Watched {
   const settings = nacosSettings({
     // The gRPC port is the HTTP port plus an offset. These servers have no HTTP port.
     addresses: ports.map((port) => `http://127.0.0.1:${port - 1}/nacos`),
@@ -50,9 +50,9 @@ function feedAt(ports: readonly number[], more: object = {}, token?: string): Wa
     requestTimeoutMs: 500,
     ...more,
   });
-  const told: string[] = [];
+  const reported: string[] = [];
   const [first] = settings.addresses;
-  const feed = createPushFeed({
+  const subscriptions = createSubscriptions({
     settings,
     clock: systemClock,
     random: seededRandom(1),
@@ -60,15 +60,15 @@ function feedAt(ports: readonly number[], more: object = {}, token?: string): Wa
     address: () => first!,
     token: () => Promise.resolve(token),
     events: {
-      changed: ({ project, name }) => told.push(`${project}/${name}`),
-      covering: () => told.push('covering'),
-      lost: () => told.push('lost'),
+      changed: ({ project, name }) => reported.push(`${project}/${name}`),
+      covering: () => reported.push('covering'),
+      lost: () => reported.push('lost'),
     },
   });
-  ending.push(() => feed.stop());
-  feed.want([orders]);
-  feed.start();
-  return { feed, told };
+  ending.push(() => subscriptions.stop());
+  subscriptions.want([orders]);
+  subscriptions.start();
+  return { subscriptions, reported };
 }
 
 const typesOf = (messages: readonly Message[]): readonly string[] =>
@@ -77,10 +77,10 @@ const typesOf = (messages: readonly Message[]): readonly string[] =>
 describe('a registry that pushes', () => {
   it('gets a subscription for each service, with the login token, and a confirmation of each push', async () => {
     const nacos = await server();
-    const { feed, told } = feedAt([nacos.port], {}, 'secret');
-    await expect.poll(() => feed.covers, limit).toBe(true);
-    const subscriptions = nacos.asked.filter(({ type }) => type === 'SubscribeServiceRequest');
-    expect(subscriptions.map(({ body }) => body)).toEqual([
+    const { subscriptions, reported } = subscribeAt([nacos.port], {}, 'secret');
+    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    const sent = nacos.requests.filter(({ type }) => type === 'SubscribeServiceRequest');
+    expect(sent.map(({ body }) => body)).toEqual([
       {
         namespace: 'public',
         groupName: 'DEFAULT_GROUP',
@@ -89,66 +89,66 @@ describe('a registry that pushes', () => {
         subscribe: true,
       },
     ]);
-    nacos.say(pushOf('orders'));
-    nacos.say(pushOf('never-asked-for'));
-    nacos.say({ type: 'ClientDetectionRequest', body: { requestId: '8' } });
-    await expect.poll(() => nacos.heard.length, limit).toBe(4);
-    expect(typesOf(nacos.heard)).toEqual([
+    nacos.send(pushOf('orders'));
+    nacos.send(pushOf('never-asked-for'));
+    nacos.send({ type: 'ClientDetectionRequest', body: { requestId: '8' } });
+    await expect.poll(() => nacos.streamed.length, limit).toBe(4);
+    expect(typesOf(nacos.streamed)).toEqual([
       'ConnectionSetupRequest',
       'NotifySubscriberResponse',
       'NotifySubscriberResponse',
       'ClientDetectionResponse',
     ]);
-    expect(nacos.heard.at(-1)?.body).toMatchObject({ requestId: '8', success: true });
-    expect(told).toEqual(['covering', 'default/orders']);
+    expect(nacos.streamed.at(-1)?.body).toMatchObject({ requestId: '8', success: true });
+    expect(reported).toEqual(['covering', 'default/orders']);
   });
 
   it('gets a cancellation if a service is no longer wanted, because a subscription keeps its name alive', async () => {
     const nacos = await server();
-    const { feed } = feedAt([nacos.port]);
-    await expect.poll(() => feed.covers, limit).toBe(true);
-    feed.want([]);
+    const { subscriptions } = subscribeAt([nacos.port]);
+    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    subscriptions.want([]);
     await expect
-      .poll(() => nacos.asked.at(-1)?.body, limit)
+      .poll(() => nacos.requests.at(-1)?.body, limit)
       .toMatchObject({ serviceName: 'orders', subscribe: false });
   });
 
   it('does not cover the services if there are more than allowed subscriptions', async () => {
     const nacos = await server();
-    const { feed, told } = feedAt([nacos.port], { pushSubscriptions: 1 });
-    feed.want([orders, { ...orders, name: 'billing' }]);
-    await expect.poll(() => told, limit).toEqual(['covering']);
-    expect(feed.covers).toBe(false);
-    const names = nacos.asked.map(({ body }) => body.serviceName);
+    const { subscriptions, reported } = subscribeAt([nacos.port], { pushSubscriptions: 1 });
+    subscriptions.want([orders, { ...orders, name: 'billing' }]);
+    await expect.poll(() => reported, limit).toEqual(['covering']);
+    expect(subscriptions.covers).toBe(false);
+    const names = nacos.requests.map(({ body }) => body.serviceName);
     expect(names).toContain('orders');
     expect(names).not.toContain('billing');
   });
 
-  it('can redirect the feed, which subscribes to everything again at the next server', async () => {
+  it('can redirect the subscriber, which subscribes to everything again at the next server', async () => {
     const servers = [await server(), await server()] as const;
-    const { feed, told } = feedAt(servers.map(({ port }) => port));
-    await expect.poll(() => feed.covers, limit).toBe(true);
-    const [first, second] = servingFirst(feed, servers);
-    first.say({
+    const { subscriptions, reported } = subscribeAt(servers.map(({ port }) => port));
+    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    const [first, second] = servingFirst(subscriptions, servers);
+    first.send({
       type: 'ConnectResetRequest',
       body: { requestId: '9', serverIp: '127.0.0.1', serverPort: String(second.port - 1) },
     });
-    await expect.poll(() => told, limit).toEqual(['covering', 'lost', 'covering']);
-    expect(typesOf(second.asked)).toContain('SubscribeServiceRequest');
-    expect(feed.state).toContain(String(second.port - 1));
+    await expect.poll(() => reported, limit).toEqual(['covering', 'lost', 'covering']);
+    expect(typesOf(second.requests)).toContain('SubscribeServiceRequest');
+    expect(subscriptions.state).toContain(String(second.port - 1));
   });
 
   it('is used again after an outage, during which the other one was used', async () => {
     const servers = [await server(), await server()] as const;
-    const { feed, told } = feedAt(servers.map(({ port }) => port));
-    await expect.poll(() => feed.covers, limit).toBe(true);
-    const [first, second] = servingFirst(feed, servers);
+    const { subscriptions, reported } = subscribeAt(servers.map(({ port }) => port));
+    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    const [first, second] = servingFirst(subscriptions, servers);
     first.close();
-    await expect.poll(() => told, limit).toEqual(['covering', 'lost', 'covering']);
+    await expect.poll(() => reported, limit).toEqual(['covering', 'lost', 'covering']);
     await server(good, first.port);
     second.close();
-    await expect.poll(() => told.length, limit).toBe(5);
-    expect(feed.covers).toBe(true);
+    await expect.poll(() => reported.length, limit).toBe(5);
+    expect(subscriptions.covers).toBe(true);
   });
 });
 
@@ -167,21 +167,21 @@ describe('a registry that does not push correctly', () => {
     ],
   ])('covers nothing if it %s, and is asked again later', async (_what, answer) => {
     const nacos = await server(answer);
-    const { feed, told } = feedAt([nacos.port]);
+    const { subscriptions, reported } = subscribeAt([nacos.port]);
     const checks = (): number =>
-      nacos.asked.filter(({ type }) => type === 'ServerCheckRequest').length;
+      nacos.requests.filter(({ type }) => type === 'ServerCheckRequest').length;
     await expect.poll(checks, limit).toBeGreaterThan(1);
-    expect(feed.covers).toBe(false);
-    expect(feed.state).toContain(`127.0.0.1:${nacos.port - 1}`);
-    expect(told).toEqual([]);
+    expect(subscriptions.covers).toBe(false);
+    expect(subscriptions.state).toContain(`127.0.0.1:${nacos.port - 1}`);
+    expect(reported).toEqual([]);
   });
 
-  it('does not prevent the feed from stopping if it never answers', async () => {
+  it('does not prevent the subscriber from stopping if it never answers', async () => {
     const nacos = await server(() => undefined);
-    const { feed } = feedAt([nacos.port], { requestTimeoutMs: 60_000 });
-    await expect.poll(() => nacos.asked.length, limit).toBe(1);
+    const { subscriptions } = subscribeAt([nacos.port], { requestTimeoutMs: 60_000 });
+    await expect.poll(() => nacos.requests.length, limit).toBe(1);
     const sinceMs = performance.now();
-    await feed.stop();
+    await subscriptions.stop();
     expect(performance.now() - sinceMs).toBeLessThan(10_000);
   });
 
@@ -191,10 +191,10 @@ describe('a registry that does not push correctly', () => {
         ? { type: 'ErrorResponse', body: { resultCode: 403, message: 'no right' } }
         : good(request),
     );
-    const { feed, told } = feedAt([nacos.port]);
-    await expect.poll(() => feed.state, limit).toContain('no right');
-    expect(feed.covers).toBe(false);
-    expect(told).not.toContain('covering');
+    const { subscriptions, reported } = subscribeAt([nacos.port]);
+    await expect.poll(() => subscriptions.state, limit).toContain('no right');
+    expect(subscriptions.covers).toBe(false);
+    expect(reported).not.toContain('covering');
   });
 
   it.each([
@@ -202,18 +202,18 @@ describe('a registry that does not push correctly', () => {
     ['a push without a service', { type: 'NotifySubscriberRequest', body: {} }],
   ])('is disconnected for a while if it sends %s', async (_what, message) => {
     const nacos = await server();
-    const { feed, told } = feedAt([nacos.port]);
-    await expect.poll(() => feed.covers, limit).toBe(true);
-    nacos.say(message);
-    await expect.poll(() => told, limit).toEqual(['covering', 'lost', 'covering']);
+    const { subscriptions, reported } = subscribeAt([nacos.port]);
+    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    nacos.send(message);
+    await expect.poll(() => reported, limit).toEqual(['covering', 'lost', 'covering']);
   });
 
   it('can send unknown messages, which are ignored', async () => {
     const nacos = await server();
-    const { feed, told } = feedAt([nacos.port]);
-    await expect.poll(() => feed.covers, limit).toBe(true);
-    nacos.say({ type: 'OfALaterVersionRequest', body: { requestId: '1' } });
-    nacos.say(pushOf('orders'));
-    await expect.poll(() => told, limit).toEqual(['covering', 'default/orders']);
+    const { subscriptions, reported } = subscribeAt([nacos.port]);
+    await expect.poll(() => subscriptions.covers, limit).toBe(true);
+    nacos.send({ type: 'OfALaterVersionRequest', body: { requestId: '1' } });
+    nacos.send(pushOf('orders'));
+    await expect.poll(() => reported, limit).toEqual(['covering', 'default/orders']);
   });
 });

@@ -1,5 +1,5 @@
-// Keeps a connection to one server of the cluster, with a subscription to each service in the view.
-// A push is only a hint. HTTP calls show whether an instance exists (README.md, "Push").
+// Keeps a connection to one server of the cluster, with a subscription to each cached service.
+// A push is only a hint. HTTP calls show whether an instance exists.
 
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { errorMessage } from '../../../../../proto/error-message.ts';
@@ -11,38 +11,37 @@ import { renewed } from '../../../../support/renewed-certificates.ts';
 import { trustSystemAuthorities } from '../../../../support/system-ca.ts';
 import { eachLimited } from '../../../each-limited.ts';
 import type { NacosAddress, NacosSettings } from '../options.ts';
-import { placeText, type ServicePlace } from '../wire.ts';
-import { openLink, type Link } from './connection.ts';
+import { locationKey, type ServiceLocation } from '../wire.ts';
+import { openConnection, type PushConnection } from './connection.ts';
 
 /**
- * Parallel subscription requests. With a higher value, many services are covered sooner after a
- * start.
+ * Parallel subscription requests.
  */
 const parallel = 8;
 /** After a connection that lasted this long, the next one is opened without a long wait. */
-const goodAfterMs = 30_000;
+const stableAfterMs = 30_000;
 
 export interface PushEvents {
   /** Something changed in this service. */
-  changed(place: ServicePlace): void;
+  changed(location: ServiceLocation): void;
   /** All services are subscribed to on a new connection. Earlier changes were not reported. */
   covering(): void;
   /** The services are no longer covered. */
   lost(): void;
 }
 
-export interface PushFeed {
+export interface Subscriptions {
   /** Whether all wanted services are subscribed to, so that every change is reported. */
   readonly covers: boolean;
   /** For people: the server in use, or why there is none. */
   readonly state: string;
   start(): void;
   /** Subscribes to these services. If there are too many, the first ones are preferred. */
-  want(places: readonly ServicePlace[]): void;
+  want(locations: readonly ServiceLocation[]): void;
   stop(): Promise<void>;
 }
 
-export interface PushFeedParts {
+export interface SubscriptionsOptions {
   readonly settings: Pick<
     NacosSettings,
     'addresses' | 'namespace' | 'tls' | 'requestTimeoutMs' | 'pushPortOffset' | 'pushSubscriptions'
@@ -57,16 +56,16 @@ export interface PushFeedParts {
   token(address: NacosAddress): Promise<string | undefined>;
 }
 
-/** Returns the feed. It connects after `start`. */
-export function createPushFeed(parts: PushFeedParts): PushFeed {
-  const { settings, clock, logger, events } = parts;
-  const waits = backoff({ initialMs: 1_000, maxMs: 60_000, factor: 2 }, parts.random);
+/** Nothing connects before `start`. */
+export function createSubscriptions(options: SubscriptionsOptions): Subscriptions {
+  const { settings, clock, logger, events } = options;
+  const waits = backoff({ initialMs: 1_000, maxMs: 60_000, factor: 2 }, options.random);
   const stopping = new AbortController();
   const stopped = (): boolean => stopping.signal.aborted;
-  let wanted = new Map<string, ServicePlace>();
-  let beyond = 0;
-  const subscribed = new Map<string, ServicePlace>();
-  let link: Link | undefined;
+  let wanted = new Map<string, ServiceLocation>();
+  let excess = 0;
+  const subscribed = new Map<string, ServiceLocation>();
+  let connection: PushConnection | undefined;
   /** Whether the first subscriptions on this connection are complete. */
   let settled = false;
   let running: Promise<void> | undefined;
@@ -75,7 +74,7 @@ export function createPushFeed(parts: PushFeedParts): PushFeed {
   let state = 'not connected yet';
 
   /** Logs why there is no push, once for each reason. */
-  const without = (reason: string): void => {
+  const warnUnavailable = (reason: string): void => {
     if (state !== reason) {
       const found = `changes are found by polling alone`;
       logger.warn(
@@ -86,10 +85,14 @@ export function createPushFeed(parts: PushFeedParts): PushFeed {
     state = reason;
   };
 
-  const subscribe = async (on: Link, place: ServicePlace, wants: boolean): Promise<void> => {
-    const { project, group, name } = place;
+  const subscribe = async (
+    current: PushConnection,
+    location: ServiceLocation,
+    wants: boolean,
+  ): Promise<void> => {
+    const { project, group, name } = location;
     const namespace = project === 'default' ? settings.namespace : project;
-    await on.ask('SubscribeServiceRequest', {
+    await current.request('SubscribeServiceRequest', {
       namespace,
       groupName: group,
       serviceName: name,
@@ -101,20 +104,22 @@ export function createPushFeed(parts: PushFeedParts): PushFeed {
   let pumping = false;
   /** Subscribes and unsubscribes until the subscriptions match `wanted`. */
   const pump = async (): Promise<void> => {
-    const on = link;
-    if (pumping || on === undefined) return;
+    const current = connection;
+    if (pumping || current === undefined) return;
     pumping = true;
     try {
       for (;;) {
         const missing = [...wanted].filter(([key]) => !subscribed.has(key));
-        const needless = [...subscribed].filter(([key]) => !wanted.has(key));
-        if (missing.length + needless.length === 0) break;
+        const obsolete = [...subscribed].filter(([key]) => !wanted.has(key));
+        if (missing.length + obsolete.length === 0) break;
         // Noted before the request, so that an early push is recognised.
-        for (const [key, place] of missing) subscribed.set(key, place);
-        for (const [key] of needless) subscribed.delete(key);
-        await eachLimited(missing, parallel, ([, place]) => subscribe(on, place, true));
-        await eachLimited(needless, parallel, ([, place]) => subscribe(on, place, false));
-        if (link !== on) return;
+        for (const [key, location] of missing) subscribed.set(key, location);
+        for (const [key] of obsolete) subscribed.delete(key);
+        await eachLimited(missing, parallel, ([, location]) => subscribe(current, location, true));
+        await eachLimited(obsolete, parallel, ([, location]) =>
+          subscribe(current, location, false),
+        );
+        if (connection !== current) return;
       }
       if (settled) return;
       settled = true;
@@ -122,38 +127,40 @@ export function createPushFeed(parts: PushFeedParts): PushFeed {
       logger.info({ address: served }, 'the registry pushes its changes');
       events.covering();
     } catch (error) {
-      on.close(messageOf(error));
+      current.close(messageOf(error));
     } finally {
       pumping = false;
       // Another connection was opened meanwhile.
-      if (link !== undefined && link !== on) void pump();
+      if (connection !== undefined && connection !== current) void pump();
     }
   };
 
-  const connect = async (address: NacosAddress): Promise<Link> => {
+  const connect = async (address: NacosAddress): Promise<PushConnection> => {
     const { hostname, port, protocol } = new URL(address.origin);
     const httpPort = Number(port === '' ? (protocol === 'https:' ? 443 : 80) : port);
-    return openLink({
+    return openConnection({
       target: `${hostname}:${httpPort + settings.pushPortOffset}`,
       credentials: credentialsFor(address, settings.tls),
       timeoutMs: settings.requestTimeoutMs,
       clock,
       signal: stopping.signal,
       async headers() {
-        const token = await parts.token(address);
+        const token = await options.token(address);
         return token === undefined ? {} : { accessToken: token };
       },
       changed({ group, name }) {
         // A push does not contain its namespace.
-        for (const place of subscribed.values()) {
-          if (place.name === name && place.group === group) events.changed(place);
+        for (const location of subscribed.values()) {
+          if (location.name === name && location.group === group) events.changed(location);
         }
       },
     });
   };
 
   /** Tries the server in use first, then the others. */
-  const anyLink = async (first: NacosAddress): Promise<[Link, NacosAddress] | undefined> => {
+  const connectToAny = async (
+    first: NacosAddress,
+  ): Promise<[PushConnection, NacosAddress] | undefined> => {
     const others = settings.addresses.filter((address) => address !== first);
     const reasons: string[] = [];
     for (const address of [first, ...others]) {
@@ -164,7 +171,7 @@ export function createPushFeed(parts: PushFeedParts): PushFeed {
         reasons.push(`${address.shown}: ${messageOf(error)}`);
       }
     }
-    without(reasons.join('; '));
+    warnUnavailable(reasons.join('; '));
     return undefined;
   };
 
@@ -172,24 +179,24 @@ export function createPushFeed(parts: PushFeedParts): PushFeed {
     let next: string | undefined;
     while (!stopped()) {
       const named = settings.addresses.find(({ origin }) => new URL(origin).host === next);
-      const found = await anyLink(named ?? parts.address());
+      const found = await connectToAny(named ?? options.address());
       next = undefined;
       if (found !== undefined) {
         const [opened, address] = found;
         const sinceMs = clock.monotonicMs();
-        link = opened;
+        connection = opened;
         served = address.shown;
         subscribed.clear();
         void pump();
         const end = await opened.ended;
-        link = undefined;
-        const told = settled;
+        connection = undefined;
+        const wasSettled = settled;
         settled = false;
         next = end.next;
         if (stopped()) return;
-        without(`${served}: ${end.detail}`);
-        if (told) events.lost();
-        if (clock.monotonicMs() - sinceMs >= goodAfterMs) waits.reset();
+        warnUnavailable(`${served}: ${end.detail}`);
+        if (wasSettled) events.lost();
+        if (clock.monotonicMs() - sinceMs >= stableAfterMs) waits.reset();
       }
       await sleep(clock, waits.nextMs(), stopping.signal).catch(() => undefined);
     }
@@ -197,7 +204,7 @@ export function createPushFeed(parts: PushFeedParts): PushFeed {
 
   return {
     get covers() {
-      return settled && beyond === 0;
+      return settled && excess === 0;
     },
     get state() {
       return state;
@@ -205,10 +212,10 @@ export function createPushFeed(parts: PushFeedParts): PushFeed {
     start() {
       if (settings.pushSubscriptions > 0) running ??= run();
     },
-    want(places) {
-      const most = places.slice(0, settings.pushSubscriptions);
-      beyond = places.length - most.length;
-      wanted = new Map(most.map((place) => [placeText(place), place]));
+    want(locations) {
+      const first = locations.slice(0, settings.pushSubscriptions);
+      excess = locations.length - first.length;
+      wanted = new Map(first.map((location) => [locationKey(location), location]));
       void pump();
     },
     async stop() {

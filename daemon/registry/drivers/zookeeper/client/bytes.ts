@@ -1,4 +1,4 @@
-// The encoding of ZooKeeper's messages ("jute"): big-endian numbers, and texts and lists after
+// The encoding of ZooKeeper's messages ("jute"): big-endian numbers, and strings and lists after
 // their length. A length of -1 means that there is no value.
 
 /** Writes one message. */

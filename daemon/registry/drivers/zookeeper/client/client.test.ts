@@ -178,7 +178,7 @@ it('reports that a server requires a login', async () => {
 
 it('refuses an endless answer', async () => {
   const server = await fake();
-  const { client } = connectTo([server], { longestAnswerBytes: 1_000 });
+  const { client } = connectTo([server], { maxResponseBytes: 1_000 });
   await client.connected(soon());
   server.answers = 'endless';
   await expect(client.children('/')).rejects.toThrow(/an answer of \d+ bytes/);

@@ -4,7 +4,7 @@
 import type { ConnectionOptions } from 'node:tls';
 import { ByteWriter } from './bytes.ts';
 import { parseConnectString, serverText } from './connect-string.ts';
-import { Connection, NotWelcome, SessionEnded, type Answer } from './connection.ts';
+import { Connection, HandshakeRejected, SessionExpired, type Answer } from './connection.ts';
 import {
   encodeMulti,
   encodeWrite,
@@ -36,7 +36,7 @@ export interface ClientOptions {
   readonly sessionTimeoutMs?: number;
   /** If a server does not answer a call for this long, the client connects to the next one. */
   readonly answerTimeoutMs?: number;
-  readonly longestAnswerBytes?: number;
+  readonly maxResponseBytes?: number;
   /** The session of an earlier process. If it has not expired, its ephemeral nodes stay. */
   readonly session?: Session;
   /** Called for each change that a watch reports. */
@@ -52,9 +52,9 @@ export interface ClientOptions {
 
 /** Pauses between two rounds through all servers. */
 const firstWaitMs = 100;
-const longestWaitMs = 2_000;
+const maxWaitMs = 2_000;
 /** How long to wait for the server to end the session. */
-const farewellMs = 1_000;
+const closeTimeoutMs = 1_000;
 
 export class ZooKeeperClient {
   readonly #options: ClientOptions;
@@ -72,7 +72,7 @@ export class ZooKeeperClient {
   #at: number;
   #failures = 0;
   /** Number of servers in a row that closed the connection after its first message. */
-  #notWelcome = 0;
+  #rejectedHandshakes = 0;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
@@ -126,25 +126,25 @@ export class ZooKeeperClient {
    * Returns `undefined` if there is no such node. `watch` reports its next change, or its creation.
    */
   async exists(path: string, watch = false): Promise<Stat | undefined> {
-    const answer = await this.#ask(operations.exists, path, watch);
+    const answer = await this.#request(operations.exists, path, watch);
     if (answer.error !== 0 && answer.error !== errors.noNode) throw refused(answer, 'exists', path);
-    if (watch) this.#watches.add(answer.error === 0 ? 'data' : 'exists', this.#whole(path));
+    if (watch) this.#watches.add(answer.error === 0 ? 'data' : 'exists', this.#absolute(path));
     return answer.error === 0 ? readStat(answer.body) : undefined;
   }
   async get(path: string, watch = false): Promise<{ readonly data: Buffer; readonly stat: Stat }> {
-    const { body } = checked(await this.#ask(operations.getData, path, watch), 'read', path);
-    if (watch) this.#watches.add('data', this.#whole(path));
+    const { body } = checked(await this.#request(operations.getData, path, watch), 'read', path);
+    if (watch) this.#watches.add('data', this.#absolute(path));
     const data = Buffer.from(body.buffer());
     return { data, stat: readStat(body) };
   }
   async children(path: string, watch = false): Promise<readonly string[]> {
-    const answer = await this.#ask(operations.getChildren, path, watch);
+    const answer = await this.#request(operations.getChildren, path, watch);
     checked(answer, 'list', path);
-    if (watch) this.#watches.add('children', this.#whole(path));
+    if (watch) this.#watches.add('children', this.#absolute(path));
     return answer.body.list(() => answer.body.text());
   }
   async acl(path: string): Promise<readonly Acl[]> {
-    const body = new ByteWriter().text(this.#whole(path));
+    const body = new ByteWriter().text(this.#absolute(path));
     return readAcls(
       checked(await this.#call(operations.getAcl, body), 'read the rights of', path).body,
     );
@@ -154,7 +154,7 @@ export class ZooKeeperClient {
    * arrived, too.
    */
   async sync(path = '/'): Promise<void> {
-    const body = new ByteWriter().text(this.#whole(path));
+    const body = new ByteWriter().text(this.#absolute(path));
     checked(await this.#call(operations.sync, body), 'sync', path);
   }
   /**
@@ -162,20 +162,20 @@ export class ZooKeeperClient {
    * refuse this.
    */
   async watchTree(path: string): Promise<void> {
-    const body = new ByteWriter().text(this.#whole(path)).int(1);
+    const body = new ByteWriter().text(this.#absolute(path)).int(1);
     checked(await this.#call(operations.addWatch, body), 'watch', path);
-    this.#watches.add('tree', this.#whole(path));
+    this.#watches.add('tree', this.#absolute(path));
   }
 
   /** Carries out all of `writes`, or none. The error has the `index` of the refused one. */
   async write(first: Write, ...rest: readonly Write[]): Promise<Written> {
     if (rest.length === 0 && first.kind !== 'check') {
       const body = new ByteWriter();
-      encodeWrite(body, first, this.#whole(first.path));
+      encodeWrite(body, first, this.#absolute(first.path));
       return checked(await this.#call(operationOf(first), body), first.kind, first.path, 0);
     }
     const writes = [first, ...rest];
-    const body = encodeMulti(writes, (path) => this.#whole(path));
+    const body = encodeMulti(writes, (path) => this.#absolute(path));
     const answer = checked(await this.#call(operations.multi, body), 'write', first.path);
     readMulti(answer.body, (index) => `${writes[index]?.kind ?? ''} ${writes[index]?.path ?? ''}`);
     return answer;
@@ -192,7 +192,7 @@ export class ZooKeeperClient {
     const closed = new Error('the client is closed');
     if (!keepSession && this.#isReady && connection !== undefined) {
       // A server that does not answer ends the session itself when it expires.
-      const late = setTimeout(() => connection.end(closed), farewellMs);
+      const late = setTimeout(() => connection.end(closed), closeTimeoutMs);
       await connection.call(operations.close, new ByteWriter()).catch(() => undefined);
       clearTimeout(late);
     }
@@ -201,12 +201,12 @@ export class ZooKeeperClient {
     this.#ready.reject(closed);
   }
 
-  #whole(path: string): string {
+  #absolute(path: string): string {
     if (!path.startsWith('/')) throw new TypeError(`'${path}' is no path: it begins with /`);
     return path === '/' ? this.#chroot || '/' : this.#chroot + path;
   }
-  #ask(operation: number, path: string, watch: boolean): Promise<Answer> {
-    return this.#call(operation, new ByteWriter().text(this.#whole(path)).boolean(watch));
+  #request(operation: number, path: string, watch: boolean): Promise<Answer> {
+    return this.#call(operation, new ByteWriter().text(this.#absolute(path)).boolean(watch));
   }
   async #call(operation: number, body: ByteWriter): Promise<Answer> {
     // At the start, and after a lost connection, it is worth waiting for the next attempt.
@@ -230,10 +230,10 @@ export class ZooKeeperClient {
       sessionTimeoutMs,
       answerTimeoutMs,
       lastSeen: this.#lastSeen,
-      longestAnswer: this.#options.longestAnswerBytes ?? 64 * 1_024 * 1_024,
+      maxResponseBytes: this.#options.maxResponseBytes ?? 64 * 1_024 * 1_024,
       event: (event) => {
         this.#watches.fired(event.type, event.path);
-        this.#options.onEvent?.({ ...event, path: this.#below(event.path) });
+        this.#options.onEvent?.({ ...event, path: this.#relative(event.path) });
       },
       ended: (error) => this.#ended(error),
     });
@@ -263,7 +263,7 @@ export class ZooKeeperClient {
     const { error } = await connection.call(operations.ping, new ByteWriter(), xids.ping);
     if (error !== 0) throw new ZooKeeperError(error, 'use the server');
     this.#failures = 0;
-    this.#notWelcome = 0;
+    this.#rejectedHandshakes = 0;
     this.#isReady = true;
     this.#ready.resolve(connection);
     this.#attempt.resolve(undefined);
@@ -284,27 +284,27 @@ export class ZooKeeperClient {
       this.#ready.promise.catch(() => undefined);
     }
     if (this.#isClosed) return;
-    if (error instanceof NotWelcome) this.#notWelcome += 1;
+    if (error instanceof HandshakeRejected) this.#rejectedHandshakes += 1;
     // A server closes the connection of a client that has seen newer changes than the server has.
     // If all of them do, the ensemble may have lost its data. But they do the same while they start
     // or elect a leader, so the session is kept until one of them says that it has ended.
-    if (error instanceof SessionEnded) this.#session = noSession;
-    if (error instanceof SessionEnded || this.#notWelcome >= this.#servers.length) {
+    if (error instanceof SessionExpired) this.#session = noSession;
+    if (error instanceof SessionExpired || this.#rejectedHandshakes >= this.#servers.length) {
       this.#lastSeen = 0n;
-      this.#notWelcome = 0;
+      this.#rejectedHandshakes = 0;
     }
     this.#options.onDisconnected?.(error);
     this.#at = (this.#at + 1) % this.#servers.length;
     const rounds = Math.floor(this.#failures / this.#servers.length);
     const waitMs =
-      was || error instanceof SessionEnded || rounds === 0
+      was || error instanceof SessionExpired || rounds === 0
         ? 10
-        : Math.min(longestWaitMs, firstWaitMs * 2 ** Math.min(rounds, 10));
+        : Math.min(maxWaitMs, firstWaitMs * 2 ** Math.min(rounds, 10));
     this.#timer = setTimeout(() => this.#connect(), waitMs * (0.5 + Math.random() / 2));
   }
 
   /** Returns a path as the caller knows it, without the chroot. */
-  #below(path: string): string {
+  #relative(path: string): string {
     return path.slice(this.#chroot.length) || '/';
   }
 }

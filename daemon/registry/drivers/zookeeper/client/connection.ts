@@ -15,7 +15,7 @@ import {
   type Session,
 } from './protocol.ts';
 
-export interface ConnectionOptionsOf {
+export interface ConnectionConfig {
   readonly server: Server;
   readonly tls: ConnectionOptions | undefined;
   readonly session: Session;
@@ -24,8 +24,8 @@ export interface ConnectionOptionsOf {
   /** If the server does not answer a call for this long, the connection ends. */
   readonly answerTimeoutMs: number;
   readonly lastSeen: bigint;
-  /** Longest answer, in bytes. */
-  readonly longestAnswer: number;
+  /** Maximum size of the answer, in bytes. */
+  readonly maxResponseBytes: number;
   event(event: NodeEvent): void;
   /** Called once when the connection has ended, for any reason. */
   ended(error: Error): void;
@@ -47,7 +47,7 @@ interface Waiting {
 }
 
 /** The connection has ended, whoever closed it. */
-class Cut extends Error {
+class ConnectionLost extends Error {
   readonly code: string;
 
   constructor(message: string, code = 'ECONNRESET') {
@@ -56,12 +56,12 @@ class Cut extends Error {
   }
 }
 /** The server has ended the session, so a new one is necessary. */
-export class SessionEnded extends Cut {}
+export class SessionExpired extends ConnectionLost {}
 /** The server closed the connection instead of answering the first message. */
-export class NotWelcome extends Cut {}
+export class HandshakeRejected extends ConnectionLost {}
 
 export class Connection {
-  readonly #options: ConnectionOptionsOf;
+  readonly #options: ConnectionConfig;
   readonly #socket: Socket;
   readonly #cutter: FrameCutter;
   /** By the number of the call. */
@@ -72,17 +72,17 @@ export class Connection {
   #xid = 0;
   #lastHeardMs = performance.now();
   #lastSentMs = performance.now();
-  #lastLookMs = performance.now();
+  #lastCheckMs = performance.now();
   #sessionTimeoutMs: number;
   #beat: NodeJS.Timeout | undefined;
   /** The latest change that the server has reported. */
   lastSeen: bigint;
 
-  constructor(options: ConnectionOptionsOf) {
+  constructor(options: ConnectionConfig) {
     this.#options = options;
     this.lastSeen = options.lastSeen;
     this.#sessionTimeoutMs = options.sessionTimeoutMs;
-    this.#cutter = new FrameCutter(options.longestAnswer);
+    this.#cutter = new FrameCutter(options.maxResponseBytes);
     const { host, port } = options.server;
     const begin = (): void => {
       this.#isConnected = true;
@@ -100,12 +100,14 @@ export class Connection {
       const orTls = options.tls === undefined ? ', or expect TLS' : '';
       const reasons = `it may have no quorum or too many clients${orTls}`;
       this.end(
-        early ? new NotWelcome(`${detail} before it began a session: ${reasons}`) : new Cut(detail),
+        early
+          ? new HandshakeRejected(`${detail} before it began a session: ${reasons}`)
+          : new ConnectionLost(detail),
       );
     });
     // Prevents an unhandled rejection if nobody awaits `begun`.
     this.#begun.promise.catch(() => undefined);
-    this.#beat = setInterval(() => this.#look(), Math.min(1_000, options.answerTimeoutMs / 4));
+    this.#beat = setInterval(() => this.#check(), Math.min(1_000, options.answerTimeoutMs / 4));
   }
 
   /** Resolves with the session when the server has accepted it. */
@@ -121,7 +123,8 @@ export class Connection {
    * before the answer.
    */
   call(operation: number, body: ByteWriter, xid?: number): Promise<Answer> {
-    if (this.#state === 'ended') return Promise.reject(new Cut('the connection has ended'));
+    if (this.#state === 'ended')
+      return Promise.reject(new ConnectionLost('the connection has ended'));
     const number = xid ?? (this.#xid = (this.#xid + 1) % 0x7fff_ffff);
     if (this.#waiting.size === 0) this.#lastHeardMs = performance.now();
     const answer = new Promise<Answer>((resolve, reject) => {
@@ -149,16 +152,16 @@ export class Connection {
   }
 
   /** Ends the connection if the server does not answer, and keeps the session alive. */
-  #look(): void {
+  #check(): void {
     const nowMs = performance.now();
-    const sinceLookMs = nowMs - this.#lastLookMs;
-    this.#lastLookMs = nowMs;
+    const sinceCheckMs = nowMs - this.#lastCheckMs;
+    this.#lastCheckMs = nowMs;
     // This process was suspended, and answers may be waiting.
-    if (sinceLookMs > this.#options.answerTimeoutMs) this.#lastHeardMs = nowMs;
+    if (sinceCheckMs > this.#options.answerTimeoutMs) this.#lastHeardMs = nowMs;
     const isAsked = this.#waiting.size > 0 || this.#state === 'connecting';
     const silentMs = nowMs - this.#lastHeardMs;
     if (isAsked && silentMs > this.#options.answerTimeoutMs) {
-      const error = new Cut(`no answer for ${Math.round(silentMs)} ms`, 'ETIMEDOUT');
+      const error = new ConnectionLost(`no answer for ${Math.round(silentMs)} ms`, 'ETIMEDOUT');
       this.end(error);
       return;
     }
@@ -174,12 +177,12 @@ export class Connection {
       for (const message of this.#cutter.take(chunk)) {
         // Handle one message after the other, so that the caller has used an answer before the next
         // message counts.
-        setImmediate(() => this.#safely(() => this.#hear(message)));
+        setImmediate(() => this.#safely(() => this.#onMessage(message)));
       }
     });
   }
 
-  #hear(message: Buffer): void {
+  #onMessage(message: Buffer): void {
     if (this.#state === 'connecting') this.#begin(message);
     else if (this.#state === 'begun') this.#read(new ByteReader(message));
   }
@@ -189,14 +192,14 @@ export class Connection {
     try {
       work();
     } catch (error) {
-      this.end(error instanceof Error ? error : new Cut(String(error)));
+      this.end(error instanceof Error ? error : new ConnectionLost(String(error)));
     }
   }
 
   #begin(message: Buffer): void {
     const answer = readConnect(message);
     if (answer === undefined) {
-      this.end(new SessionEnded('the session has ended'));
+      this.end(new SessionExpired('the session has ended'));
       return;
     }
     this.#state = 'begun';

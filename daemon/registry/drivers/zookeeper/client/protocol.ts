@@ -55,7 +55,7 @@ export const errors = {
   connectionLoss: -4,
   unimplemented: -6,
   noNode: -101,
-  noRights: -102,
+  noAuth: -102,
   badVersion: -103,
   noChildrenForEphemerals: -108,
   nodeExists: -110,
@@ -96,11 +96,11 @@ export interface Stat {
 
 export interface Acl {
   /** Sum of read 1, write 2, create 4, delete 8 and admin 16. */
-  readonly rights: number;
+  readonly permissions: number;
   readonly scheme: string;
   readonly id: string;
 }
-export const openAcl: readonly Acl[] = [{ rights: 31, scheme: 'world', id: 'anyone' }];
+export const openAcl: readonly Acl[] = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
 
 export interface NodeEvent {
   /** `children`: the list of children has changed. Only one-shot watches report this. */
@@ -154,8 +154,8 @@ const createFlags = { persistent: 0, ephemeral: 1, container: 4 } as const;
 export function encodeWrite(to: ByteWriter, write: Write, path: string): void {
   to.text(path);
   if (write.kind === 'create') {
-    to.buffer(write.data).list(write.acl ?? openAcl, ({ rights, scheme, id }) =>
-      to.int(rights).text(scheme).text(id),
+    to.buffer(write.data).list(write.acl ?? openAcl, ({ permissions, scheme, id }) =>
+      to.int(permissions).text(scheme).text(id),
     );
     to.int(createFlags[write.mode ?? 'persistent']);
     return;
@@ -223,7 +223,7 @@ export function readStat(from: ByteReader): Stat {
 }
 
 export function readAcls(from: ByteReader): readonly Acl[] {
-  return from.list(() => ({ rights: from.int(), scheme: from.text(), id: from.text() }));
+  return from.list(() => ({ permissions: from.int(), scheme: from.text(), id: from.text() }));
 }
 
 /** Returns `undefined` if the event is not about a node. */

@@ -9,7 +9,7 @@ import { ByteWriter } from './bytes.ts';
 export type WatchKind = 'data' | 'exists' | 'children' | 'tree';
 
 /** Size of the paths in one request, in bytes, as in ZooKeeper's own client. */
-const longestPart = 128 * 1_024;
+const maxPartBytes = 128 * 1_024;
 
 export class Watches {
   readonly #paths: Readonly<Record<WatchKind, Set<string>>> = {
@@ -22,7 +22,7 @@ export class Watches {
   add(kind: WatchKind, path: string): void {
     this.#paths[kind].add(path);
   }
-  /** Call this after a one-shot watch has reported its change. */
+  /** Forgets the one-shot watches that this event has consumed. */
   fired(type: 'created' | 'deleted' | 'changed' | 'children', path: string): void {
     if (type !== 'children') {
       this.#paths.data.delete(path);
@@ -58,7 +58,7 @@ export class Watches {
         part[next.kind].push(next.path);
         bytes += 4 + Buffer.byteLength(next.path);
         at += 1;
-      } while (bytes < longestPart);
+      } while (bytes < maxPartBytes);
       const body = new ByteWriter().long(lastSeen);
       const lists = [part.data, part.exists, part.children, ...(withTrees ? [[], part.tree] : [])];
       for (const list of lists) body.list(list, (path) => body.text(path));

@@ -104,10 +104,10 @@ export function readProvider(url: DubboUrl, interfaceName: string): Native | und
 export function urlOf(copy: Instance, nowMs: number): DubboUrl | undefined {
   const properties = withoutStamp(copy.properties);
   const interfaceName = interfaceIn(properties);
-  const { path, timestamp = '', protocol: _said, category: _all, ...rest } = properties;
-  const place = endpointPartsOf(copy.endpoints[0] ?? '');
-  if (place === undefined || interfaceName === undefined) return undefined;
-  const { scheme: protocol, host, port } = place;
+  const { path, timestamp = '', protocol: _protocol, category: _all, ...rest } = properties;
+  const endpoint = endpointPartsOf(copy.endpoints[0] ?? '');
+  if (endpoint === undefined || interfaceName === undefined) return undefined;
+  const { scheme: protocol, host, port } = endpoint;
   const own = Object.entries(rest).filter(
     // Properties that cannot be in a URL are not from a provider.
     ([key, value]) => /^[^&=?#\s]+$/.test(key) && /^[^&?#]*$/.test(value),

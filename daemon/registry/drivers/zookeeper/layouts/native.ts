@@ -20,7 +20,7 @@ export interface Native {
   /** The content of its service, as the application registered it. */
   readonly service: ServiceContent;
   /** Whether the application sets the content of its service explicitly. */
-  readonly speaks: boolean;
+  readonly declaresService: boolean;
   /** When it registered. If two have the same id, the later one counts. */
   readonly sinceMs: number;
 }
@@ -36,9 +36,9 @@ export interface Draft {
 /** With these keys in its metadata, an application can set fields that its layout lacks. */
 const { name: _name, ...identity } = identityKeys;
 const { model: _model, ...content } = contentKeys;
-export const saidKeys = { ...identity, ...content } as const;
-const ownKeys = new Set<string>(Object.values(saidKeys));
-const nothingSaid = contentOf(
+export const overrideKeys = { ...identity, ...content } as const;
+const ownKeys = new Set<string>(Object.values(overrideKeys));
+const defaultContent = contentOf(
   serviceFrom(
     { domain: '', project: '', environment: '', app: '', name: '', version: '' },
     '',
@@ -48,38 +48,38 @@ const nothingSaid = contentOf(
 );
 
 /**
- * Returns the registration. Values under `saidKeys` take precedence over the layout's own fields.
+ * Returns the registration. Values under `overrideKeys` take precedence over the layout's own fields.
  */
 export function nativeFrom({ key: base, instance, service, sinceMs }: Draft): Native {
-  const said = instance.properties;
+  const metadata = instance.properties;
   const key: ServiceKey = {
     name: base.name,
-    app: said[saidKeys.app] ?? base.app,
-    version: said[saidKeys.version] ?? base.version,
-    environment: said[saidKeys.environment] ?? base.environment,
-    domain: said[saidKeys.domain] ?? base.domain,
-    project: said[saidKeys.project] ?? base.project,
+    app: metadata[overrideKeys.app] ?? base.app,
+    version: metadata[overrideKeys.version] ?? base.version,
+    environment: metadata[overrideKeys.environment] ?? base.environment,
+    domain: metadata[overrideKeys.domain] ?? base.domain,
+    project: metadata[overrideKeys.project] ?? base.project,
   };
   const serviceId = serviceIdOf(key);
-  const text = said[saidKeys.service];
+  const text = metadata[overrideKeys.service];
   return {
     key,
-    speaks: text !== undefined,
+    declaresService: text !== undefined,
     sinceMs,
     instance: {
       ...instance,
       serviceId,
-      endpoints: listIn(said[saidKeys.endpoints]) ?? instance.endpoints,
-      hostName: said[saidKeys.hostName] ?? instance.hostName,
-      status: statusSaid(said[saidKeys.status], instance.status),
-      properties: withoutSaid(said),
-      healthCheck: healthFrom(said[saidKeys.health]) ?? instance.healthCheck,
-      dataCenterInfo: dataCenterFrom(said[saidKeys.dataCenter]) ?? instance.dataCenterInfo,
+      endpoints: listIn(metadata[overrideKeys.endpoints]) ?? instance.endpoints,
+      hostName: metadata[overrideKeys.hostName] ?? instance.hostName,
+      status: exactStatus(metadata[overrideKeys.status], instance.status),
+      properties: withoutOverrides(metadata),
+      healthCheck: healthFrom(metadata[overrideKeys.health]) ?? instance.healthCheck,
+      dataCenterInfo: dataCenterFrom(metadata[overrideKeys.dataCenter]) ?? instance.dataCenterInfo,
       version: key.version,
     },
     service:
       text === undefined
-        ? { ...nothingSaid, ...service }
+        ? { ...defaultContent, ...service }
         : contentOf(serviceFrom(key, serviceId, text, undefined)),
   };
 }
@@ -91,10 +91,10 @@ function contentOf(service: Service): ServiceContent {
 }
 
 /** Returns the more exact status if the layout only has DOWN for it. */
-function statusSaid(said: string | undefined, status: Instance['status']): Instance['status'] {
-  return said === 'OUTOFSERVICE' && status === 'DOWN' ? said : status;
+function exactStatus(metadata: string | undefined, status: Instance['status']): Instance['status'] {
+  return metadata === 'OUTOFSERVICE' && status === 'DOWN' ? metadata : status;
 }
 
-function withoutSaid(properties: StringMap): StringMap {
+function withoutOverrides(properties: StringMap): StringMap {
   return Object.fromEntries(Object.entries(properties).filter(([key]) => !ownKeys.has(key)));
 }

@@ -42,7 +42,7 @@ export function writeSpring(copy: Instance, name: string, id: string): string | 
   const dial = dialOf(copy.endpoints);
   if (dial === undefined) return undefined;
   const { host: address, port, secure } = dial;
-  const metadata = { ...copy.properties, [statusKey]: statusWords[copy.status] };
+  const metadata = { ...copy.properties, [statusKey]: statusNames[copy.status] };
   return writeCurator({
     name,
     id,
@@ -63,7 +63,7 @@ export function writeSpring(copy: Instance, name: string, id: string): string | 
 }
 
 /** Spring Cloud has UP and OUT_OF_SERVICE. Any other text means that the instance is not UP. */
-const statusWords: Readonly<Record<InstanceStatus, string>> = {
+const statusNames: Readonly<Record<InstanceStatus, string>> = {
   UP: 'UP',
   DOWN: 'DOWN',
   STARTING: 'STARTING',
@@ -74,6 +74,6 @@ const statusWords: Readonly<Record<InstanceStatus, string>> = {
 function statusFrom(text: string): InstanceStatus {
   // Consumers call an instance without a status.
   const upper = text.trim().toUpperCase() || 'UP';
-  const found = Object.entries(statusWords).find(([, word]) => word === upper);
+  const found = Object.entries(statusNames).find(([, word]) => word === upper);
   return found === undefined ? 'DOWN' : (found[0] as InstanceStatus);
 }
