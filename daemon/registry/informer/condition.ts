@@ -3,6 +3,7 @@
 import type { Clock } from '../../support/clock.ts';
 import type { Lack, RegistryCondition, UnknownReason } from '../driver.ts';
 import type { RegistryError } from '../result.ts';
+import type { ReadError } from './source.ts';
 
 /** Why a removal has to wait, and until when. */
 export interface Hold {
@@ -79,6 +80,12 @@ export function conditionOfTrouble(trouble: RegistryError): RegistryCondition {
   // 429 means that the server is overloaded.
   const overdone = trouble.status >= 500 || trouble.status === 429;
   return unknown(overdone ? 'server-error' : 'bad-answer', detail);
+}
+
+/** Returns the condition that a failed read means. */
+export function conditionOfError(error: ReadError): RegistryCondition {
+  if (!('reason' in error)) return conditionOfTrouble(error);
+  return { state: 'unknown', reason: error.reason, detail: error.detail };
 }
 
 function unknown(reason: UnknownReason, detail: string, missing?: Lack): RegistryCondition {

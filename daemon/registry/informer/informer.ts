@@ -1,0 +1,354 @@
+// The one informer of all built-in drivers. It reads a source when the schedule says so, keeps the cache, confirms and
+// proves removals, and reports changes and the condition to the observer.
+
+import type { Instance, ServiceKey } from '../../model/service.ts';
+import { isCanary } from '../../model/canary.ts';
+import type { Clock } from '../../support/clock.ts';
+import { instanceKey } from '../codec/instance-fields.ts';
+import type {
+  DriverEnvironment,
+  InstanceRef,
+  RegistryMemory,
+  RegistryObserver,
+  ServiceRef,
+} from '../driver.ts';
+import { badAnswer } from '../result.ts';
+import { Cache } from './cache.ts';
+import type { Confirmation } from './removals.ts';
+import { ReplicationLag } from './replication-lag.ts';
+import { createSchedule, type ReadResult, type Schedule } from './schedule.ts';
+import type {
+  Group,
+  InformerContext,
+  ListResult,
+  Page,
+  PageOutput,
+  Read,
+  ReadError,
+  Source,
+} from './source.ts';
+import { Store, type Partition } from './store.ts';
+import { settleMs } from './trust.ts';
+
+export interface InformerOptions extends DriverEnvironment {
+  /** The shortest time between two reads without a hint. */
+  readonly pollMinMs: number;
+  /** How long owners get to come back to a registry that was empty. */
+  readonly ownersWaitMs: number;
+}
+
+type Coverage = NonNullable<Extract<ListResult, { ok: true }>['coverage']>;
+
+export class Informer<Data = undefined> {
+  readonly context: InformerContext<Data>;
+  readonly source: Source<Data>;
+  readonly #clock: Clock;
+  readonly #store: Store<Data>;
+  readonly #schedule: Schedule;
+  readonly #lag = new ReplicationLag();
+  /** Counts how often another server may have taken over. */
+  #interruptions = 0;
+  /** The value of `#interruptions` when the last read of everything began. */
+  #fullReadAfter: number | undefined;
+  #fullReadMs = -Infinity;
+  #hasFailed = false;
+  #servicesChanged = false;
+
+  /** `createSource` may keep the context, but must not use it before the source is started. */
+  constructor(
+    options: InformerOptions,
+    createSource: (context: InformerContext<Data>) => Source<Data>,
+  ) {
+    const { clock, random, logger, pollMinMs, ownersWaitMs } = options;
+    const cache = new Cache<Data>();
+    this.#clock = clock;
+    this.#schedule = createSchedule({
+      clock,
+      random,
+      logger,
+      pollMinMs,
+      pacing: () => this.source.pacing?.() ?? {},
+      read: (read) => this.#read(read),
+      crashed: (detail) => this.#fail(badAnswer(detail)),
+    });
+    this.context = this.#createContext(cache);
+    this.source = createSource(this.context);
+    const address = (): string => this.source.status().address;
+    const { traits = {} } = this.source;
+    this.#store = new Store({ clock, logger, ownersWaitMs, address }, traits, cache);
+  }
+
+  get roundMs(): number | undefined {
+    return this.#schedule.roundMs;
+  }
+  get intervalMs(): number | undefined {
+    return this.#schedule.intervalMs;
+  }
+
+  start(observer: RegistryObserver, memory?: RegistryMemory): void {
+    this.#store.reporter.start(observer, memory);
+    this.#schedule.start();
+    this.source.start?.(memory);
+  }
+
+  /** Stops reporting at once, and resolves when no read is in progress. */
+  async stop(): Promise<void> {
+    this.#store.reporter.stop();
+    await Promise.all([this.#schedule.stop(), this.source.stop?.()]);
+  }
+
+  wake(): void {
+    this.#schedule.wake();
+  }
+
+  awaited(isAwaited: boolean): void {
+    this.#schedule.setAwaited(isAwaited);
+  }
+
+  /** Ends the wait for owners: the next poll reports what is missing now as absent. */
+  stopWaiting(): void {
+    this.#store.reporter.stopWaiting();
+  }
+
+  markers(): readonly string[] | undefined {
+    return this.source.markers === undefined ? this.#store.markers() : this.source.markers();
+  }
+
+  async #read(read: Read): Promise<ReadResult> {
+    const store = this.#store;
+    const beganMs = this.#clock.monotonicMs();
+    const interruptions = this.#interruptions;
+    const output: PageOutput<Data> = {
+      emit: (page) => this.#apply(page, beganMs),
+      flush: () => this.#flush(),
+    };
+    const result = await this.source.list(read, output);
+    const tookMs = this.#clock.monotonicMs() - beganMs;
+    if (!result.ok) return this.#fail(result.error);
+
+    const coverage = result.coverage ?? coverageOf(read);
+    if (coverage === 'all') {
+      this.#fullReadMs = beganMs;
+      this.#fullReadAfter = interruptions;
+      if (interruptions === this.#interruptions) store.closeGaps(result.keptData);
+    } else if (this.#fullReadAfter === undefined || (coverage === 'partial' && this.#hasFailed)) {
+      // The source is not ready yet, and only a poll can end a failure.
+      this.#schedule.requestAll();
+      return { ok: true, tookMs };
+    }
+
+    const error = await this.#decide(read, coverage, output);
+    if (error !== undefined) return this.#fail(error);
+    this.#hasFailed = false;
+    this.#reportChanges();
+    this.#noteReadTimes(read, coverage, beganMs);
+    if (result.exhaustive ?? coverage !== 'partial') store.reporter.times.readAll(beganMs);
+    else if (coverage === 'partial') store.reporter.times.readNews(beganMs);
+    store.reportCondition(this.source.status());
+
+    const servicesChanged = this.#servicesChanged;
+    this.#servicesChanged = false;
+    await this.source.afterRead?.(read, { servicesChanged });
+    return { ok: true, tookMs };
+  }
+
+  #noteReadTimes({ scope, throttled }: Read, coverage: Coverage, beganMs: number): void {
+    const { readTimes } = this.#store;
+    // After an interruption, parts of this read may be from a server that is gone.
+    if (this.context.afterGap) this.#schedule.requestAll();
+    else if (coverage !== 'partial') readTimes.polled(beganMs, throttled);
+    else if (typeof scope !== 'string') for (const group of scope) readTimes.read(group, beganMs);
+  }
+
+  #apply(page: Page<Data>, readBeganMs: number): void {
+    const store = this.#store;
+    const { changed, changes, newCopies, nativeChanged, unchangedMs } = store.apply(
+      page,
+      readBeganMs,
+    );
+    const nowMs = this.#clock.monotonicMs();
+    if (changed.length > 0) {
+      const { lagMs = 0 } = this.source.status();
+      if (lagMs > 0) this.#lag.changed(changed, nowMs, lagMs);
+    }
+    if (!store.reporter.whole || this.source.pacing?.().perGroup === undefined) return;
+    if (nativeChanged) this.#schedule.nativeChanged();
+    const { group = '', changedAfterMs = -Infinity } = page;
+    const size = store.partitionOf(page.tenant).tracker.cache.sizeOf(group);
+    if (page.complete === true) this.#schedule.observe(group, { size, changes, newCopies });
+    // If polls were missed, this process or the network stood still, and the watch may have been late too.
+    const isSteady = nowMs - unchangedMs <= 2 * (this.intervalMs ?? 0);
+    store.date(changed, isSteady ? Math.max(unchangedMs, changedAfterMs) : unchangedMs);
+  }
+
+  /** Confirms and judges what is missing. Returns the error that prevented a decision. */
+  async #decide(
+    read: Read,
+    coverage: Coverage,
+    output: PageOutput<Data>,
+  ): Promise<ReadError | undefined> {
+    const { source } = this;
+    const store = this.#store;
+    const partitions = store.partitions();
+    // Only all groups together show how much is missing.
+    if (read.throttled.size > 0 && partitions.some(({ removals }) => removals.hasMissing)) {
+      const rest = await source.list(
+        { ...read, scope: read.throttled, throttled: new Set() },
+        output,
+      );
+      if (!rest.ok) return rest.error;
+    }
+    let error: ReadError | undefined;
+    for (const partition of partitions) {
+      const { removals } = partition;
+      const confirmation = this.#confirmationOf(partition, read, output);
+      if (coverage === 'partial' && !(await removals.mayDecideEarly(confirmation))) {
+        if (removals.hasNewlyMissing) read.requestPoll();
+        continue;
+      }
+      const evidence = store.evidence(
+        this.#fullReadMs,
+        source.status().serversDiffer !== undefined,
+      );
+      const decided =
+        confirmation === undefined
+          ? removals.decideByPolls(evidence)
+          : await removals.decideByLookups(evidence, confirmation);
+      error ??= decided.error;
+      const isHeld = coverage === 'partial' && removals.held() !== undefined;
+      if (decided.needsPoll || isHeld) read.requestPoll();
+      // Without a total, only a read of everything shows whether a suspicious loss is real.
+      if (source.count === undefined && removals.isSuspiciousSince(this.#fullReadMs)) {
+        this.#schedule.requestAll();
+      }
+    }
+    return error;
+  }
+
+  #confirmationOf(
+    { tenant, removals }: Partition<Data>,
+    read: Read,
+    output: PageOutput<Data>,
+  ): Confirmation<Data> | undefined {
+    const { source } = this;
+    const lookUp = source.lookUp?.bind(source);
+    if (lookUp === undefined) return undefined;
+    return {
+      lookUp: async (missing, isFinal) => {
+        const nowMs = this.#clock.monotonicMs();
+        const all = await lookUp(missing, output);
+        const { lagMs = 0 } = source.status();
+        if (isFinal || lagMs === 0) return all;
+        const { found, isLagging } = this.#lag.filter(
+          all,
+          (each) => removals.isNoted(each),
+          nowMs,
+          lagMs,
+        );
+        if (isLagging) read.requestPoll();
+        return found;
+      },
+      lookUpServices: source.lookUpServices?.bind(source),
+      count: source.count?.bind(source, tenant),
+    };
+  }
+
+  #fail(error: ReadError): ReadResult {
+    if ('interrupts' in error && error.interrupts) this.#interrupt();
+    this.#hasFailed = true;
+    // The source's cursor may be ahead of what it has emitted.
+    this.#schedule.requestAll();
+    this.#flush();
+    this.#store.reportError(error);
+    return { ok: false };
+  }
+
+  #interrupt(): void {
+    this.#interruptions += 1;
+    this.#store.interrupted();
+    this.#schedule.requestAll();
+  }
+
+  /** The first report must be the whole cache, so nothing is flushed before it. */
+  #flush(): void {
+    if (this.#store.reporter.whole) this.#reportChanges();
+  }
+
+  #reportChanges(): void {
+    const store = this.#store;
+    // The doubt comes first. Otherwise, replacements of the held instances would look like additional ones.
+    if (store.reporter.answering && store.isHolding) store.reportCondition(this.source.status());
+    if (store.reportChanges()) this.#servicesChanged = true;
+  }
+
+  #groupOf(ref: ServiceRef, key?: ServiceKey): Group {
+    const { cache } = this.#store.partitionOf(ref).tracker;
+    const { serviceId } = ref;
+    return this.source.groupOf?.(serviceId, key) ?? cache.serviceRecord(serviceId)?.group ?? '';
+  }
+
+  #wrote(key: ServiceKey, copy: Instance): void {
+    const { domain, project } = key;
+    const group = this.#groupOf({ domain, project, serviceId: copy.serviceId }, key);
+    const { judgesCopies = false, readsAfterWrite = false } = this.source.traits ?? {};
+    this.#store.writes.put(group, instanceKey(copy));
+    if (judgesCopies) {
+      this.#store.partitionOf(key).tracker.expect(key, copy, group, this.#clock.monotonicMs());
+    }
+    if (readsAfterWrite && !isCanary(copy)) this.#schedule.hint(group);
+  }
+
+  #deleted(ref: InstanceRef | ServiceRef): void {
+    const { writes } = this.#store;
+    const { tracker } = this.#store.partitionOf(ref);
+    if ('instanceId' in ref) {
+      const group = this.#groupOf(ref);
+      writes.deleted(group, instanceKey(ref));
+      if (this.source.traits?.readsAfterWrite === true) this.#schedule.hint(group);
+    } else writes.deleted(undefined, ref.serviceId);
+    tracker.explainByDeletion(ref);
+  }
+
+  #isSettled(): boolean {
+    const { reporter, readTimes } = this.#store;
+    const { interrupted, gaps } = reporter.continuity;
+    const cutMs = gaps.findLast((gap) => gap.interrupted)?.endMs ?? -Infinity;
+    return reporter.answering && !interrupted && readTimes.polledMs > cutMs + settleMs;
+  }
+
+  #createContext(cache: Cache<Data>): InformerContext<Data> {
+    const isSynced = (): boolean => this.#store.reporter.whole;
+    const isCurrent = (): boolean => isSynced() && !this.#hasFailed;
+    const isAfterGap = (): boolean => this.#fullReadAfter !== this.#interruptions;
+    const isSettled = (): boolean => this.#isSettled();
+    return {
+      cache,
+      cacheOf: (tenant) => this.#store.partitionOf(tenant).tracker.cache,
+      get synced() {
+        return isSynced();
+      },
+      get current() {
+        return isCurrent();
+      },
+      get afterGap() {
+        return isAfterGap();
+      },
+      get settled() {
+        return isSettled();
+      },
+      answered: () => this.#store.reporter.answered(),
+      interrupted: () => this.#interrupt(),
+      hint: (group) => (group === undefined ? this.#schedule.wake() : this.#schedule.hint(group)),
+      notified: (blindMs) => this.#store.reporter.times.told(blindMs),
+      requestAll: () => this.#schedule.requestAll(),
+      wrote: (key, copy) => this.#wrote(key, copy),
+      deleted: (ref) => this.#deleted(ref),
+      hasUnreadWrite: (ref) => this.#store.writes.isUnread(this.#groupOf(ref), instanceKey(ref)),
+      hasUnreadPut: (group, beforeMs) => this.#store.writes.hasUnreadPut(group, beforeMs),
+    };
+  }
+}
+
+function coverageOf({ scope }: Read): Coverage {
+  return typeof scope === 'string' ? scope : 'partial';
+}
