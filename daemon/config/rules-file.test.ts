@@ -14,7 +14,7 @@ describe('a file of rules', () => {
     for (const text of examples) expect(loadRules(text, name)).toMatchObject({ ok: true });
   });
 
-  it.each(['reach.md', 'zh-CN/reach.md'])('may hold the rules of %s', (name) => {
+  it.each(['connectivity.md', 'zh-CN/connectivity.md'])('may hold the rules of %s', (name) => {
     const page = readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
     const examples = [...page.matchAll(/```yaml\n(rules:[^`]*)```/g)].map(([, text = '']) => text);
     expect(examples.length).toBe(2);

@@ -21,7 +21,9 @@ export type Run = { readonly title: string } & (
     }
 );
 
-const head = `# Who calls whom
+const head = `# Compatibility: which applications can call which
+
+[中文](zh-CN/callers.md)
 
 A test starts a real server of every kind of registry, with an application beside it. Each application finds the others in
 its own registry, with the client library that is usual there, and calls them. \`npm run test:nightly -- kinds/callers\`
@@ -39,7 +41,7 @@ export async function callersPage(
     const found = outcomes.find((one) => one.caller === caller && one.called === called);
     if (found === undefined) return 'not tried';
     if (found.refusal !== '') return `no: ${found.refusal}`;
-    return caller === called ? 'at home' : 'yes';
+    return caller === called ? 'same site' : 'yes';
   };
   const text = [
     head,

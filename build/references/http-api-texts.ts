@@ -1,0 +1,117 @@
+// What each method of the HTTP API does. The compiler requires an entry for every method.
+
+import type { daemonContract } from '../../proto/ipc/contract.ts';
+import type { Localized } from './markdown.ts';
+
+/** `bundle` combines several requests, and is described on the page itself. */
+export type RouteName = Exclude<keyof typeof daemonContract, 'bundle'>;
+
+export const routeTexts: Readonly<Record<RouteName, Localized>> = {
+  version: {
+    en: 'Versions of the daemon and of its control API.',
+    'zh-CN': '守护进程及其控制 API 的版本。',
+  },
+  watchState: {
+    en: 'The complete state, then each section that changes.',
+    'zh-CN': '先返回完整状态，之后返回发生变化的部分。',
+  },
+  topology: {
+    en: 'Sites, replicas and the links between them.',
+    'zh-CN': '站点、节点及其间的链路。',
+  },
+  services: {
+    en: 'Services with their local and copied instances.',
+    'zh-CN': '服务及其本地实例和同步实例。',
+  },
+  instances: {
+    en: 'Instances, filtered by text, site or state.',
+    'zh-CN': '按文本、站点或状态筛选的实例。',
+  },
+  instance: { en: 'One instance in detail.', 'zh-CN': '单个实例的详情。' },
+  explain: {
+    en: 'How a service or an instance came here, or why it did not.',
+    'zh-CN': '服务或实例如何同步到此处，或为何没有同步。',
+  },
+  why: {
+    en: 'Why a service, an application or an address cannot be reached.',
+    'zh-CN': '为什么访问不到某个服务、应用或地址。',
+  },
+  suggest: { en: 'Completions for the subject of `why`.', 'zh-CN': '`why` 查询对象的补全建议。' },
+  plan: {
+    en: 'What would be written, optionally with other rules (YAML).',
+    'zh-CN': '将要写入的内容，可试用其他规则（YAML）。',
+  },
+  differences: {
+    en: 'Where consumers here find other instances than at the origin.',
+    'zh-CN': '此处消费者看到的实例与来源的差异。',
+  },
+  held: { en: 'Removals that wait for a decision.', 'zh-CN': '待确认的移除。' },
+  approve: { en: 'Approves held removals.', 'zh-CN': '确认移除。' },
+  keep: { en: 'Keeps the copies of held removals.', 'zh-CN': '保留待确认移除的同步实例。' },
+  pause: { en: 'Pauses writing for one site or for all.', 'zh-CN': '暂停某个或全部站点的写入。' },
+  resume: { en: 'Ends a pause.', 'zh-CN': '结束暂停。' },
+  stopWaiting: {
+    en: 'Stops waiting for applications to register again.',
+    'zh-CN': '不再等待应用重新注册。',
+  },
+  query: {
+    en: 'Asks all sites for the instances of a service.',
+    'zh-CN': '向所有站点查询某个服务的实例。',
+  },
+  leave: { en: 'Leaves the pool and stops the daemon.', 'zh-CN': '离开集群池并停止守护进程。' },
+  forceLeave: { en: 'Marks a failed member as left.', 'zh-CN': '将故障成员标记为已离开。' },
+  keys: { en: 'Lists or changes the gossip keys.', 'zh-CN': '列出或更改 gossip 密钥。' },
+  invite: { en: 'Creates an invitation code.', 'zh-CN': '生成邀请码。' },
+  joinPool: { en: 'Joins a pool with an invitation code.', 'zh-CN': '用邀请码加入集群池。' },
+  expel: { en: 'Permanently removes a site from the pool.', 'zh-CN': '将站点永久移出集群池。' },
+  secure: { en: 'Secures an open pool.', 'zh-CN': '加固开放的集群池。' },
+  activity: { en: 'The audit log, newest first.', 'zh-CN': '审计日志，最新在前。' },
+  incidents: {
+    en: 'Related events combined into incidents, newest first.',
+    'zh-CN': '合并后的事件，最新在前。',
+  },
+  logs: {
+    en: 'The last `tail` log lines, then each new line.',
+    'zh-CN': '先返回最近 `tail` 行日志，之后返回新日志。',
+  },
+  diagnostics: {
+    en: 'Runs the checks of `syncer doctor`.',
+    'zh-CN': '运行 `syncer doctor` 的各项检查。',
+  },
+  config: {
+    en: 'The configuration, with the source of each value.',
+    'zh-CN': '配置及每个值的来源。',
+  },
+  validateConfig: { en: 'Checks changes without applying them.', 'zh-CN': '检查修改，但不应用。' },
+  applyConfig: {
+    en: 'Changes the configuration, if it still has `expectedVersion`.',
+    'zh-CN': '配置仍为 `expectedVersion` 时修改配置。',
+  },
+  rollBackConfig: {
+    en: 'Rolls back the last change of the configuration.',
+    'zh-CN': '回滚上一次配置修改。',
+  },
+  whoAmI: { en: "The caller's name and role.", 'zh-CN': '调用者的名称和角色。' },
+  tokens: { en: 'All tokens, without their secrets.', 'zh-CN': '全部令牌，不含其密文。' },
+  createToken: {
+    en: 'Creates a token. No other response contains its secret.',
+    'zh-CN': '新建令牌；其密文只出现在此响应中。',
+  },
+  withdrawToken: { en: 'Revokes a token.', 'zh-CN': '吊销令牌。' },
+  restart: {
+    en: 'Restarts the daemon with the current configuration file.',
+    'zh-CN': '以当前配置文件重启守护进程。',
+  },
+  probeRegistry: {
+    en: 'Reports which registry answers at an address.',
+    'zh-CN': '检测某个地址上是哪种注册中心。',
+  },
+  probeJoin: {
+    en: 'Reports whether a pool member answers at an address.',
+    'zh-CN': '检测某个地址上是否有集群池成员。',
+  },
+  probeListen: {
+    en: 'Reports whether the daemon could listen on an address.',
+    'zh-CN': '检测守护进程能否监听某个地址。',
+  },
+};

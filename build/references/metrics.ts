@@ -1,0 +1,81 @@
+// The reference of the Prometheus metrics, from the registry that serves them.
+
+import { createMetrics } from '../../daemon/monitor/observability/metrics.ts';
+import type { Locale } from '../../proto/translate.ts';
+import { code, plain, table } from './markdown.ts';
+
+const head = {
+  en: ['metric', 'labels', 'meaning'],
+  'zh-CN': ['指标', '标签', '含义'],
+} as const;
+
+/** `/metrics` is English only, so these translations are not part of the catalogue. */
+const chinese: Readonly<Record<string, string>> = {
+  syncer_build_info: '恒为 1；版本号在标签中。',
+  syncer_condition: '每个当前存在的问题对应一条，恒为 1。',
+  syncer_members: 'gossip 集群池中各状态的成员数。',
+  syncer_registry_answering: '注册中心的内容完整可信时为 1，未知时为 0。',
+  syncer_registry_round_seconds: '最近一次轮询注册中心的耗时。',
+  syncer_native_services: '注册中心里的本地服务数。',
+  syncer_native_instances: '注册中心里的本地实例数。',
+  syncer_foreign_services: '同步器创建的服务数。',
+  syncer_foreign_instances: '注册中心里的同步实例数。',
+  syncer_exported_services: '可供其他站点导入的服务数。',
+  syncer_exported_instances: '可供其他站点导入的实例数。',
+  syncer_export_revision: '导出日志的最新修订号。',
+  syncer_leader: '在负责写入注册中心的节点上为 1。',
+  syncer_paused: '全部写入暂停时为 1。',
+  syncer_queue_waiting: '排队中的注册中心写操作数。',
+  syncer_queue_in_flight: '进行中的注册中心写操作数。',
+  syncer_queue_writes_per_second: '写入注册中心的速率。',
+  syncer_leases_kept: '正在续约的租约数。',
+  syncer_leases_in_time_ratio: '上一轮按时续约的租约比例。',
+  syncer_conflicts: '因冲突而未导入的记录数。',
+  syncer_store_trouble: '状态无法写入磁盘时为 1。',
+  syncer_peer_link: '到对端的链路当前所处的状态为 1。',
+  syncer_peer_last_heard_timestamp_seconds: '最近一次收到对端消息的时间。',
+  syncer_peer_proven_equal_timestamp_seconds:
+    '双方最近一次确认对端导出内容一致的时间。消费者看到的差异见 syncer_peer_differences。',
+  syncer_peer_origin_healthy: '对端的注册中心正常时为 1；对端未连接时没有此指标。',
+  syncer_peer_services: '对端导出的服务数。',
+  syncer_peer_instances: '对端导出的实例数。',
+  syncer_peer_copies: '注册中心里来自对端的同步实例数。',
+  syncer_peer_pending: '待写入的同步实例数。',
+  syncer_peer_differences:
+    '此处缺失或与对端不同的实例数。不可达的实例计入 syncer_peer_unreachable。',
+  syncer_peer_unreachable: '不可达的同步实例数。',
+  syncer_peer_held: '待确认的移除数。',
+  syncer_peer_round_trip_seconds: '到对端的往返时间。',
+  syncer_peer_clock_offset_seconds: '对端时钟与本机时钟的偏差。',
+  syncer_peer_lag_seconds: '统计窗口内，从来源注册中心发生变更到此处消费者可读的延迟。',
+  syncer_peer_objective_ratio: '目标要求按时到达的变更比例；未设置目标时没有此指标。',
+  syncer_peer_objective_achieved_ratio: '目标周期内实际按时到达的比例。',
+  syncer_peer_objective_budget_left_ratio: '剩余的错误预算比例；小于 0 表示未达成目标。',
+  syncer_peer_lag_error_seconds:
+    'syncer_peer_lag_seconds 的误差；没有此指标时，实际延迟大于所示的值。',
+};
+
+/** prom-client's default metrics, which differ between operating systems. */
+const runtimeMetric = /^syncer_(?:process|nodejs)_/;
+
+export function metricReference(locale: Locale): string {
+  const registry = createMetrics({
+    version: '',
+    status: () => {
+      throw new Error('the reference lists metrics without collecting them');
+    },
+    members: () => [],
+    conditions: () => [],
+  });
+  const rows = registry
+    .getMetricsAsArray()
+    .filter(({ name }) => !runtimeMetric.test(name))
+    .map((metric) => {
+      const meaning = locale === 'en' ? metric.help : chinese[metric.name];
+      if (meaning === undefined) throw new Error(`${metric.name} has no Chinese description`);
+      // prom-client's types omit this property.
+      const { labelNames } = metric as typeof metric & { labelNames: readonly string[] };
+      return [code(metric.name), labelNames.map(code).join(', '), plain(meaning)];
+    });
+  return table(head[locale], rows);
+}
