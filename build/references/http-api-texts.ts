@@ -92,10 +92,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     'zh-CN': '回滚上一次配置修改。',
   },
   whoAmI: { en: "The caller's name and role.", 'zh-CN': '调用者的名称和角色。' },
-  tokens: { en: 'All tokens, without their secrets.', 'zh-CN': '全部令牌，不含其密文。' },
+  tokens: { en: 'All tokens, without their secrets.', 'zh-CN': '全部令牌，不含令牌值。' },
   createToken: {
     en: 'Creates a token. No other response contains its secret.',
-    'zh-CN': '新建令牌；其密文只出现在此响应中。',
+    'zh-CN': '新建令牌；令牌值只出现在此响应中。',
   },
   withdrawToken: { en: 'Revokes a token.', 'zh-CN': '吊销令牌。' },
   restart: {

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { configReference, optionReference } from '../../daemon/config/reference.ts';
-import { fieldsPage } from '../../daemon/registry/fields.ts';
+import { fieldsPage } from '../../daemon/registry/catalog/fields.ts';
 import { createTranslator, locales, type Locale } from '../../proto/translate.ts';
 import { commandReference } from './commands.ts';
 import { httpApiReference } from './http-api.ts';
