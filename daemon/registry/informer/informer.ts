@@ -319,6 +319,7 @@ export class Informer<Data = undefined> {
   #createContext(cache: Cache<Data>): InformerContext<Data> {
     const isSynced = (): boolean => this.#store.reporter.whole;
     const isCurrent = (): boolean => isSynced() && !this.#hasFailed;
+    const isAnswering = (): boolean => this.#store.reporter.answering;
     const isAfterGap = (): boolean => this.#fullReadAfter !== this.#interruptions;
     const isSettled = (): boolean => this.#isSettled();
     return {
@@ -329,6 +330,9 @@ export class Informer<Data = undefined> {
       },
       get current() {
         return isCurrent();
+      },
+      get answering() {
+        return isAnswering();
       },
       get afterGap() {
         return isAfterGap();

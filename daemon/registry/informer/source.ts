@@ -239,6 +239,8 @@ export interface InformerContext<Data = undefined> {
   readonly synced: boolean;
   /** `synced`, and the last read succeeded. */
   readonly current: boolean;
+  /** The condition is `answering`. */
+  readonly answering: boolean;
   /** Nothing was read yet, or another server may have taken over since the last read of `all` began. */
   readonly afterGap: boolean;
   /** The condition is `answering`, and a poll has confirmed the cache some seconds after the last interruption. */

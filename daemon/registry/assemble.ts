@@ -1,0 +1,138 @@
+// Builds a driver from a source and a sink. This is the only way in which a driver reaches the informer and the writer.
+
+import { BackgroundWrites } from './background-writes.ts';
+import type { DriverEnvironment, InstanceRef, RegistryDriver } from './driver.ts';
+import { Informer } from './informer/informer.ts';
+import type { Cached, InformerContext, Source } from './informer/source.ts';
+import type { Sink, Traits } from './writer/sink.ts';
+import { createWriter, type WriterCache, type WriterContext } from './writer/writer.ts';
+
+export { hashOf } from './informer/cache.ts';
+export { RecentWrites } from './informer/recent-writes.ts';
+export { snapshotPage, type Snapshot } from './informer/snapshot-feed.ts';
+export type * from './informer/source.ts';
+export type * from './writer/sink.ts';
+export type { WriterContext };
+
+export interface AssemblySettings {
+  /** What `status` calls the registry. */
+  readonly kind: string;
+  /** The shortest time between two reads without a hint. */
+  readonly pollMinMs: number;
+  /** How long applications have to register again after the registry was empty. */
+  readonly ownersWaitMs: number;
+}
+
+/** The parts of a driver may keep this, but must not use it while they are created. */
+export interface DriverContext<Raw, Data = undefined> {
+  /** Also the `events` of the HTTP client. */
+  readonly informer: InformerContext<Data>;
+  readonly writer: WriterContext<Raw>;
+  /** Whether the cache is current, and shows that this instance does not exist. For `Sink.peek`. */
+  lacks(ref: InstanceRef): boolean;
+}
+
+export interface DriverParts<Raw, Data = undefined> extends Partial<
+  Pick<RegistryDriver, 'normalise' | 'losses' | 'blindSpots'>
+> {
+  readonly source: Source<Data>;
+  readonly sink: Sink<Raw>;
+  readonly traits?: Traits;
+  /** Closes the connections, which also ends the requests in flight. */
+  close?(): Promise<void> | void;
+}
+
+export type AssembledDriver = Omit<
+  RegistryDriver,
+  'kind' | 'normalise' | 'losses' | 'renewBatchSize' | 'background'
+> &
+  Partial<Pick<RegistryDriver, 'normalise' | 'losses'>>;
+
+/**
+ * Throws if the sink needs background writes and the environment has no fence for them, as in the thread of an external
+ * driver.
+ */
+export function assembleDriver<Raw, Data = undefined>(
+  environment: DriverEnvironment & { readonly background?: BackgroundWrites },
+  { kind, pollMinMs, ownersWaitMs }: AssemblySettings,
+  createParts: (context: DriverContext<Raw, Data>) => DriverParts<Raw, Data>,
+): AssembledDriver {
+  const { clock, random, logger, background = BackgroundWrites.forbidden() } = environment;
+  let parts!: DriverParts<Raw, Data>;
+  const informer = new Informer<Data>(
+    { clock, random, logger, pollMinMs, ownersWaitMs },
+    (context) => {
+      parts = createParts({
+        informer: context,
+        writer: {
+          lock: (ref, work) => writer.lock(ref, work),
+          rewrite: (ref) => writer.rewrite(ref),
+          moved: (ref, stamp) => writer.moved(ref, stamp),
+          foundElsewhere: (ref, raw) => writer.foundElsewhere(ref, raw),
+        },
+        lacks: (ref) =>
+          context.current &&
+          context.cacheOf(ref).find(ref) === undefined &&
+          !context.hasUnreadWrite(ref),
+      });
+      return parts.source;
+    },
+  );
+  const { source, sink, traits = {}, normalise, losses, blindSpots } = parts;
+  if (environment.background === undefined && (sink.leases ?? sink.replicas) !== undefined) {
+    throw new TypeError('sink.leases and sink.replicas are available to built-in drivers only');
+  }
+  const cache = writerCacheOf(informer.context, source);
+  const writer = createWriter({ sink, traits, cache, background, clock, logger });
+
+  return {
+    ...writer.calls,
+    ...(normalise && { normalise }),
+    ...(losses && { losses }),
+    blindSpots,
+    renewEveryMs: traits.renewEveryMs,
+    longestLeaseSeconds: traits.longestLeaseSeconds,
+    writesPerCall: traits.writesPerCall,
+    ignoresCase: traits.ignoresCase,
+    facts: () => ({
+      kind,
+      address: source.status().address,
+      ...source.facts(),
+      roundMs: informer.roundMs,
+      intervalMs: informer.intervalMs,
+    }),
+    start(observer, memory) {
+      informer.start(observer, memory);
+      writer.start();
+    },
+    async stop() {
+      await Promise.all([informer.stop(), writer.stop(), parts.close?.()]);
+    },
+    wake: () => informer.wake(),
+    awaited: (isAwaited) => informer.awaited(isAwaited),
+    stopWaiting: () => informer.stopWaiting(),
+    witnesses: () => informer.markers(),
+  };
+}
+
+function writerCacheOf<Data>(context: InformerContext<Data>, source: Source<Data>): WriterCache {
+  return {
+    get answering() {
+      return context.answering;
+    },
+    *copies(): Generator<Cached<Data>> {
+      for (const entry of context.cache.entries()) {
+        if (entry.origin !== undefined && entry.listed) yield entry;
+      }
+    },
+    service: (serviceId) => context.cache.service(serviceId),
+    serviceIdOf: (key) => context.cache.serviceIdOf(key),
+    leaseMsOf: (ref) => context.cacheOf(ref).find(ref)?.leaseMs,
+    wrote: (key, copy) => context.wrote(key, copy),
+    deleted: (ref) => context.deleted(ref),
+    serviceWritten({ serviceId }) {
+      if (source.traits?.readsAfterWrite === true)
+        context.hint(source.groupOf?.(serviceId, undefined));
+    },
+  };
+}
