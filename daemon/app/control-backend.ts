@@ -82,7 +82,7 @@ export function controlBackend(parts: ControlParts): ControlBackend {
     logger: parts.logger,
     joinState: () => onePerAddress(membership.join),
     poolView: () => membership.view,
-    troubles: () => membership.troubles(),
+    troubles: () => membership.problems(),
     certificates: certificateLives(config, parts.clock),
     failingWebhooks: parts.failingWebhooks,
     exportLinks: () => exportLinks(identity.cluster, replication.links()),

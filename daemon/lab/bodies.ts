@@ -5,9 +5,9 @@ import * as z from 'zod';
 import { invalid } from './errors.ts';
 
 const text = z.string().nullish();
-const whole = z.int().nullish();
-const texts = z.array(z.string()).nullish();
-const textMap = z.record(z.string(), z.string()).nullish();
+const integer = z.int().nullish();
+const strings = z.array(z.string()).nullish();
+const stringMap = z.record(z.string(), z.string()).nullish();
 
 /** Older clients write the fields as `Path` and `Property` (§4). */
 const path = z.preprocess(
@@ -16,7 +16,7 @@ const path = z.preprocess(
     const { Path, Property, ...rest } = value as Record<string, unknown>;
     return { path: Path, property: Property, ...rest };
   },
-  z.object({ path: text, property: textMap }),
+  z.object({ path: text, property: stringMap }),
 );
 
 const service = z.object({
@@ -26,10 +26,10 @@ const service = z.object({
   version: text,
   description: text,
   level: text,
-  schemas: texts,
+  schemas: strings,
   paths: z.array(path).nullish(),
   status: text,
-  properties: textMap,
+  properties: stringMap,
   alias: text,
   environment: text,
   registerBy: text,
@@ -39,12 +39,12 @@ export type ServiceBody = z.infer<typeof service>;
 
 const instance = z.object({
   instanceId: text,
-  endpoints: texts,
+  endpoints: strings,
   hostName: text,
   status: text,
-  properties: textMap,
+  properties: stringMap,
   healthCheck: z
-    .object({ mode: text, port: whole, interval: whole, times: whole, url: text })
+    .object({ mode: text, port: integer, interval: integer, times: integer, url: text })
     .nullish(),
   dataCenterInfo: z.object({ name: text, region: text, availableZone: text }).nullish(),
 });
@@ -60,12 +60,12 @@ const pair = z.object({ serviceId: text, instanceId: text });
 
 export const createServiceBody = z.object({
   service: service.nullish(),
-  tags: textMap,
+  tags: stringMap,
   instances: z.array(instance).nullish(),
 });
-export const deleteServicesBody = z.object({ serviceIds: texts, force: z.boolean().nullish() });
-export const propertiesBody = z.object({ properties: textMap });
-export const tagsBody = z.object({ tags: textMap });
+export const deleteServicesBody = z.object({ serviceIds: strings, force: z.boolean().nullish() });
+export const propertiesBody = z.object({ properties: stringMap });
+export const tagsBody = z.object({ tags: stringMap });
 export const schemaBody = schema;
 export const schemasBody = z.object({ schemas: z.array(schema).nullish() });
 export const registerInstanceBody = z.object({ instance: instance.nullish() });

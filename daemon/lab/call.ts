@@ -1,7 +1,7 @@
 // The parsed form of an API call, and helpers for route handlers.
 
 import type { ServiceKey, Tenant } from './content.ts';
-import type { Answer } from './http.ts';
+import type { Reply } from './http.ts';
 import { json } from './http.ts';
 import type { Registry } from './registry.ts';
 import type { ServerFacts } from './server-facts.ts';
@@ -24,7 +24,7 @@ export interface Route {
   readonly method: string;
   /** `:` marks a parameter. In every `/v4/` path the first one is the project. */
   readonly path: string;
-  readonly handle: (call: Call) => Answer;
+  readonly handle: (call: Call) => Reply;
   readonly bodyLimit?: number;
 }
 
@@ -46,6 +46,6 @@ export function queryKey(query: URLSearchParams): ServiceKey {
 }
 
 /** Returns an answer with the list under `name`. Like a real server, it omits an empty list. */
-export function listOf(name: string, list: readonly unknown[] | undefined): Answer {
+export function listOf(name: string, list: readonly unknown[] | undefined): Reply {
   return json(list === undefined || list.length === 0 ? {} : { [name]: list });
 }

@@ -2,7 +2,7 @@
 
 import { invalid } from './errors.ts';
 import type { FaultRequest, Faults } from './faults.ts';
-import { json, type Answer } from './http.ts';
+import { json, type Reply } from './http.ts';
 import type { Registry } from './registry.ts';
 
 export function isControl(path: string): boolean {
@@ -20,7 +20,7 @@ export function control(
   path: string,
   query: URLSearchParams,
   body: string,
-): Answer {
+): Reply {
   switch (`${method} ${path}`) {
     case 'GET /lab/history': {
       const since = readNumber(query, 'since', 0);

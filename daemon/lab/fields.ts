@@ -29,8 +29,8 @@ const name = pattern(/^[a-zA-Z0-9]*$|^[a-zA-Z0-9][a-zA-Z0-9_\-.]*[a-zA-Z0-9]$/);
 const nameOrAlias = pattern(/^[a-zA-Z0-9]*$|^[a-zA-Z0-9][a-zA-Z0-9_\-.:]*[a-zA-Z0-9]$/);
 const nameOrAll = pattern(/^[a-zA-Z0-9]*$|^[a-zA-Z0-9][a-zA-Z0-9_\-.]*[a-zA-Z0-9]$|^\*$/);
 const noBlank = pattern(/^\S*$/);
-const someText = pattern(/\S+/);
-const place = pattern(/^[A-Za-z0-9_.-]+$/);
+const nonEmptyString = pattern(/\S+/);
+const location = pattern(/^[A-Za-z0-9_.-]+$/);
 const schemaName = /^[a-zA-Z0-9]+$|^[a-zA-Z0-9][a-zA-Z0-9_\-.]*[a-zA-Z0-9]$/;
 const exactVersion: Pattern = {
   form: exactVersionForm,
@@ -80,8 +80,8 @@ export const frameworkRules = {
 /** Rules for a new instance. */
 export const instanceRules = {
   instanceId: { max: 64, pattern: pattern(/^[A-Za-z0-9_.-]*$/) },
-  hostName: { min: 1, max: 64, pattern: someText },
-  endpoints: { list: true, pattern: someText },
+  hostName: { min: 1, max: 64, pattern: nonEmptyString },
+  endpoints: { list: true, pattern: nonEmptyString },
   status: { pattern: pattern(/^(UP|DOWN|STARTING|TESTING|OUTOFSERVICE)?$/) },
 } as const satisfies Record<string, Rule>;
 
@@ -89,9 +89,9 @@ export const statusRule: Rule = { pattern: pattern(/^(UP|DOWN|STARTING|TESTING|O
 export const checkModeRule: Rule = { pattern: pattern(/^(push|pull)$/) };
 export const checkUrlRule: Rule = { pattern: noBlank };
 export const dataCenterRules = {
-  name: { min: 1, max: 128, pattern: place },
-  region: { min: 1, max: 128, pattern: place },
-  availableZone: { min: 1, max: 128, pattern: place },
+  name: { min: 1, max: 128, pattern: location },
+  region: { min: 1, max: 128, pattern: location },
+  availableZone: { min: 1, max: 128, pattern: location },
 } as const satisfies Record<string, Rule>;
 
 export const schemaIdRule: Rule = { min: 1, max: 160, pattern: pattern(schemaName) };
@@ -127,7 +127,7 @@ function reject(field: string, value: string, rule: Rule): never {
 }
 
 /** Throws 400001 if the text breaks the rule. A missing text counts as empty. */
-export function checkText(field: string, value: string | null | undefined, rule: Rule): void {
+export function checkString(field: string, value: string | null | undefined, rule: Rule): void {
   const text = value ?? '';
   const length = text.length > (rule.max ?? 0) ? Array.from(text).length : text.length;
   if (length < (rule.min ?? 0) || length > (rule.max ?? length)) reject(field, text, rule);
@@ -159,7 +159,7 @@ export function checkFields<R extends Readonly<Record<string, Rule>>>(
     const field = `${type}.${key.charAt(0).toUpperCase()}${key.slice(1)}`;
     const content = value[key];
     if (rule.list === true) checkList(field, content as readonly string[] | undefined, rule);
-    else checkText(field, content as string | undefined, rule);
+    else checkString(field, content as string | undefined, rule);
   }
 }
 

@@ -9,7 +9,7 @@ import { addDependency } from './dependencies.ts';
 import { ApiError, invalid, noService, type ErrorBody } from './errors.ts';
 import {
   appIdRule,
-  checkText,
+  checkString,
   environmentRule,
   findNameRule,
   findVersionRule,
@@ -82,7 +82,7 @@ export function getInstance(
   instanceId: string,
   options: FindOptions,
 ): Found {
-  checkText('GetOneInstanceRequest.ProviderInstanceId', instanceId, instanceIdRule);
+  checkString('GetOneInstanceRequest.ProviderInstanceId', instanceId, instanceIdRule);
   const service = providerOf(context, tenant, serviceId, options);
   const all = (): InstanceRecord[] =>
     [...service.instances.values()].filter((record) => record.instanceId.startsWith(instanceId));
@@ -139,8 +139,8 @@ export function batchFind(
     return key;
   });
   for (const { instance } of instances) {
-    checkText('HeartbeatSetElement.ServiceId', instance?.serviceId, serviceIdRule);
-    checkText('HeartbeatSetElement.InstanceId', instance?.instanceId, instanceIdRule);
+    checkString('HeartbeatSetElement.ServiceId', instance?.serviceId, serviceIdRule);
+    checkString('HeartbeatSetElement.InstanceId', instance?.instanceId, instanceIdRule);
   }
   const byService = collect(keys, (key, index) => {
     const rev = services[index]?.rev ?? '';
@@ -255,7 +255,7 @@ function answer(
     }));
   }
   if (context.cache.visibleShare < 1 && !options.noCache) {
-    return coldAnswer(context, options, source);
+    return coldCacheResult(context, options, source);
   }
   const rev = source.revision();
   if (options.rev === rev) return { rev, instances: undefined };
@@ -263,7 +263,7 @@ function answer(
   return { rev, instances: source.all().map(({ cached, truth }) => (fromCache ? cached : truth)) };
 }
 
-function coldAnswer(context: Context, options: FindOptions, source: Source): Found {
+function coldCacheResult(context: Context, options: FindOptions, source: Source): Found {
   const visible = source.all().filter(({ instanceId }) => isVisible(context, instanceId));
   const rev = revisionOf(visible);
   if (options.rev === rev) return { rev, instances: undefined };
@@ -293,10 +293,10 @@ function checkFindKey(
   type = 'FindInstancesRequest',
   versionField = 'VersionRule',
 ): void {
-  checkText(`${type}.Environment`, key.environment, environmentRule);
-  checkText(`${type}.AppId`, key.appId, appIdRule);
-  checkText(`${type}.ServiceName`, key.serviceName, findNameRule);
-  checkText(`${type}.${versionField}`, key.version, findVersionRule);
+  checkString(`${type}.Environment`, key.environment, environmentRule);
+  checkString(`${type}.AppId`, key.appId, appIdRule);
+  checkString(`${type}.ServiceName`, key.serviceName, findNameRule);
+  checkString(`${type}.${versionField}`, key.version, findVersionRule);
 }
 
 function consumerOf(
@@ -316,7 +316,7 @@ function providerOf(
   serviceId: string,
   options: FindOptions,
 ): ServiceRecord {
-  checkText('GetInstancesRequest.ProviderServiceId', serviceId, serviceIdRule);
+  checkString('GetInstancesRequest.ProviderServiceId', serviceId, serviceIdRule);
   consumerOf(context, tenant, options.consumerId);
   const service = context.store.service(tenant, serviceId);
   if (service === undefined) throw noService(`Provider[${serviceId}] does not exist.`);

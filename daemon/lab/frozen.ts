@@ -14,9 +14,9 @@ export interface Found {
 
 const keepMs = 120_000;
 /** Maximum number of kept answers. Then the oldest is dropped. Limits memory. */
-const maxAnswers = 100_000;
+const maxResults = 100_000;
 
-interface Kept {
+interface CachedResult {
   found: Found;
   readonly untilMs: number;
   /** Whether a request with another revision has already made it read the data again. */
@@ -25,7 +25,7 @@ interface Kept {
 
 export class Frozen {
   readonly #clock: Clock;
-  readonly #answers = new Map<string, Kept>();
+  readonly #answers = new Map<string, CachedResult>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -37,7 +37,7 @@ export class Frozen {
     let kept = this.#answers.get(key);
     if (kept === undefined || kept.untilMs <= nowMs) {
       kept = { found: read(), untilMs: nowMs + keepMs, refreshed: false };
-      putNewest(this.#answers, key, kept, maxAnswers);
+      putNewest(this.#answers, key, kept, maxResults);
     }
     if (rev !== '' && rev !== kept.found.rev && !kept.refreshed) {
       kept.refreshed = true;

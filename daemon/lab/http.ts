@@ -5,7 +5,7 @@ import { gzip } from 'node:zlib';
 import { ApiError, invalid } from './errors.ts';
 
 /** What a route handler returns. */
-export type Answer =
+export type Reply =
   | {
       readonly kind: 'json';
       readonly value: unknown;
@@ -16,15 +16,15 @@ export type Answer =
   | { readonly kind: 'not-modified'; readonly rev: string }
   | { readonly kind: 'text'; readonly status: number; readonly text: string };
 
-export const empty: Answer = { kind: 'empty' };
+export const empty: Reply = { kind: 'empty' };
 
 /** Returns a JSON answer with status 200. */
-export function json(value: unknown, headers?: Readonly<Record<string, string>>): Answer {
+export function json(value: unknown, headers?: Readonly<Record<string, string>>): Reply {
   return headers === undefined ? { kind: 'json', value } : { kind: 'json', value, headers };
 }
 
 /** Body size limit for routes without their own limit (§14). */
-export const largestBodyBytes = 2 * 1024 * 1024;
+export const maxBodyBytes = 2 * 1024 * 1024;
 
 /** Returns the request body. Rejects with 400001 if it is larger than `limit` bytes. */
 export function readRequest(request: IncomingMessage, limit: number): Promise<string> {
@@ -64,7 +64,7 @@ const minGzipBytes = 1_024;
 export function send(
   request: IncomingMessage,
   response: ServerResponse,
-  answer: Answer,
+  answer: Reply,
   options: SendOptions,
 ): void {
   const { status, headers, body } = render(answer);
@@ -96,7 +96,7 @@ function finish(
   response.write(body.subarray(0, Math.floor(body.length / 2)), () => response.destroy());
 }
 
-function render(answer: Answer): { status: number; headers: Record<string, string>; body: string } {
+function render(answer: Reply): { status: number; headers: Record<string, string>; body: string } {
   switch (answer.kind) {
     case 'json':
       return {
@@ -118,7 +118,7 @@ function render(answer: Answer): { status: number; headers: Record<string, strin
 }
 
 /** Returns the answer for an `ApiError`. Rethrows any other error. */
-export function answerOf(error: unknown): Answer {
+export function replyOf(error: unknown): Reply {
   if (!(error instanceof ApiError)) throw error;
   return { kind: 'json', status: error.status, value: error.body };
 }

@@ -11,7 +11,7 @@ import { one, queryKey, root, unmarshal, type Call, type Route } from './call.ts
 import { ApiError, invalid } from './errors.ts';
 import { batchFind, findInstances, getInstance, listInstances, type FindOptions } from './find.ts';
 import type { Found } from './frozen.ts';
-import { empty, json, type Answer } from './http.ts';
+import { empty, json, type Reply } from './http.ts';
 import {
   heartbeat,
   heartbeatBatch,
@@ -31,12 +31,12 @@ function findOptions({ query, consumerId }: Call): FindOptions {
   return { consumerId, rev: query.get('rev') ?? '', noCache: query.get('noCache') === '1' };
 }
 
-function findAnswer({ rev, instances }: Found): Answer {
+function findReply({ rev, instances }: Found): Reply {
   if (instances === undefined) return { kind: 'not-modified', rev };
   return json(instances.length === 0 ? {} : { instances }, { 'X-Resource-Revision': rev });
 }
 
-function heartbeats(call: Call): Answer {
+function heartbeats(call: Call): Reply {
   const { context } = call.registry;
   const pairs = readBody(call.body, heartbeatsBody, unmarshal).instances ?? [];
   const instances = heartbeatBatch(context, call.tenant, pairs, call.who);
@@ -72,7 +72,7 @@ export const instanceRoutes: readonly Route[] = [
     path: `${one}/instances`,
     handle: (call) => {
       const { context, frozen } = call.registry;
-      return findAnswer(
+      return findReply(
         listInstances(context, frozen, call.tenant, call.names[1] ?? '', findOptions(call)),
       );
     },
@@ -138,7 +138,7 @@ export const instanceRoutes: readonly Route[] = [
     path: `${root}/instances`,
     handle: (call) => {
       const { context, frozen } = call.registry;
-      return findAnswer(
+      return findReply(
         findInstances(context, frozen, call.tenant, queryKey(call.query), findOptions(call)),
       );
     },

@@ -10,7 +10,7 @@ import {
   checkFields,
   checkModeRule,
   checkNumber,
-  checkText,
+  checkString,
   checkUrlRule,
   dataCenterRules,
   instanceIdRule,
@@ -182,7 +182,7 @@ export function setStatus(
   who: string,
 ): void {
   checkIds(serviceId, instanceId);
-  checkText('UpdateInstanceStatusRequest.Status', status, statusRule);
+  checkString('UpdateInstanceStatusRequest.Status', status, statusRule);
   change(context, tenant, serviceId, instanceId, who, 'PUT status', (old) => ({ ...old, status }));
 }
 
@@ -248,20 +248,20 @@ function publish(
 }
 
 function checkIds(serviceId: string, instanceId: string): void {
-  checkText('HeartbeatRequest.ServiceId', serviceId, serviceIdRule);
-  checkText('HeartbeatRequest.InstanceId', instanceId, instanceIdRule);
+  checkString('HeartbeatRequest.ServiceId', serviceId, serviceIdRule);
+  checkString('HeartbeatRequest.InstanceId', instanceId, instanceIdRule);
 }
 
 function checkInstance(serviceId: string, body: InstanceBody): void {
-  checkText('MicroServiceInstance.ServiceId', serviceId, serviceIdRule);
+  checkString('MicroServiceInstance.ServiceId', serviceId, serviceIdRule);
   checkFields('MicroServiceInstance', body, instanceRules);
   const check = body.healthCheck;
   if (check !== undefined && check !== null) {
-    checkText('HealthCheck.Mode', check.mode, checkModeRule);
+    checkString('HealthCheck.Mode', check.mode, checkModeRule);
     checkNumber('HealthCheck.Port', check.port ?? 0, 0, 65_535);
     checkNumber('HealthCheck.Interval', check.interval ?? 0, 1, maxInt32);
     checkNumber('HealthCheck.Times', check.times ?? 0, -maxInt32, maxInt32);
-    checkText('HealthCheck.Url', check.url, checkUrlRule);
+    checkString('HealthCheck.Url', check.url, checkUrlRule);
   }
   if (body.dataCenterInfo !== undefined && body.dataCenterInfo !== null) {
     checkFields('DataCenterInfo', body.dataCenterInfo, dataCenterRules);

@@ -2,7 +2,7 @@
 
 import { randomInt, type Random } from '../support/random.ts';
 
-export interface MadeService {
+export interface GeneratedService {
   readonly service: {
     readonly appId: string;
     readonly serviceName: string;
@@ -18,7 +18,7 @@ const environments = ['development', 'testing', 'acceptance', 'production'] as c
 const areas = ['orders', 'stock', 'payment', 'delivery', 'customers', 'search'] as const;
 
 /** Returns a service. Its key depends only on `number` and `prefix`. `isFull` adds all optional fields. */
-export function makeService(number: number, prefix: string, isFull: boolean): MadeService {
+export function makeService(number: number, prefix: string, isFull: boolean): GeneratedService {
   const area = areas[number % areas.length] ?? '';
   const service = {
     appId: `${prefix}-${area}`,

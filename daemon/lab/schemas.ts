@@ -6,7 +6,7 @@ import type { Service, Tenant } from './content.ts';
 import { nonEmptyList, textOr, withoutEmpty } from './content.ts';
 import type { Context } from './context.ts';
 import { ApiError, invalid } from './errors.ts';
-import { checkText, schemaIdRule, schemaSummaryRule, someRule } from './fields.ts';
+import { checkString, schemaIdRule, schemaSummaryRule, someRule } from './fields.ts';
 import { editService, note, requireService } from './service-access.ts';
 import type { ServiceRecord } from './store.ts';
 
@@ -64,7 +64,7 @@ export function postSchemas(
   }
   for (const entry of entries) {
     check('Schema', entry);
-    checkText('Schema.Summary', entry.summary, { ...schemaSummaryRule, min: 1 });
+    checkString('Schema.Summary', entry.summary, { ...schemaSummaryRule, min: 1 });
   }
   const record = requireService(context, tenant, serviceId, noSuchService);
   if (entries.length > context.quotas.limits.schema) {
@@ -102,7 +102,7 @@ export function deleteSchema(
   schemaId: string,
   who: string,
 ): void {
-  checkText('DeleteSchemaRequest.SchemaId', schemaId, schemaIdRule);
+  checkString('DeleteSchemaRequest.SchemaId', schemaId, schemaIdRule);
   const record = requireService(context, tenant, serviceId);
   if (!record.schemas.delete(schemaId)) {
     throw new ApiError(400016, 'Schema info does not exist.');
@@ -119,7 +119,7 @@ export function schemaOf(
   schemaId: string,
   noServiceDetail?: string,
 ): { readonly text: string; readonly summary: string } {
-  checkText('GetSchemaRequest.SchemaId', schemaId, schemaIdRule);
+  checkString('GetSchemaRequest.SchemaId', schemaId, schemaIdRule);
   const record = requireService(context, tenant, serviceId, noServiceDetail);
   const schema = record.schemas.get(schemaId);
   if (schema === undefined) throw new ApiError(400016, 'Do not have this schema info.');
@@ -147,9 +147,9 @@ export function listSchemas(
 }
 
 function check(type: string, body: SchemaBody): void {
-  checkText(`${type}.SchemaId`, body.schemaId, schemaIdRule);
-  checkText(`${type}.Schema`, body.schema, someRule);
-  checkText(`${type}.Summary`, body.summary, schemaSummaryRule);
+  checkString(`${type}.SchemaId`, body.schemaId, schemaIdRule);
+  checkString(`${type}.Schema`, body.schema, someRule);
+  checkString(`${type}.Summary`, body.summary, schemaSummaryRule);
 }
 
 function isStrict(context: Context, record: ServiceRecord): boolean {

@@ -1,7 +1,7 @@
 // What a server reports about itself: version, settings and its own service (servicecenter.md §3, §13).
 
 import { hostname } from 'node:os';
-import { largestBodyBytes } from './http.ts';
+import { maxBodyBytes } from './http.ts';
 import { registerInstance } from './instances.ts';
 import type { Registry } from './registry.ts';
 import { ownServiceName } from './govern.ts';
@@ -45,7 +45,7 @@ export function describeServer(
     apiVersion: '4.0.0',
     config: {
       maxHeaderBytes: 32_768,
-      maxBodyBytes: largestBodyBytes,
+      maxBodyBytes,
       enablePProf: false,
       enableCache: registry.context.cacheEnabled,
       enableRBAC: false,

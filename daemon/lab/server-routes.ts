@@ -4,10 +4,10 @@ import { listOf, root, type Call, type Route } from './call.ts';
 import { dumpCache } from './dump.ts';
 import { ApiError } from './errors.ts';
 import { governAll, governApps, governOne, statistics } from './govern.ts';
-import { json, type Answer } from './http.ts';
+import { json, type Reply } from './http.ts';
 import { describeServer } from './server-facts.ts';
 
-function dump(call: Call): Answer {
+function dump(call: Call): Reply {
   const { registry, tenant, query, facts } = call;
   if (tenant.domain !== 'default' || tenant.project !== 'default') {
     throw new ApiError(403001, 'Required admin permission');
@@ -70,7 +70,7 @@ export const serverRoutes: readonly Route[] = [
 ];
 
 /** Returns the server's own instances. Fails if the server does not register itself (§3). */
-function health({ registry, facts }: Call): Answer {
+function health({ registry, facts }: Call): Reply {
   const own = facts.ownServiceId;
   const tenant = { domain: 'default', project: 'default' };
   const record = own === undefined ? undefined : registry.context.store.service(tenant, own);

@@ -8,7 +8,7 @@ import { sleep, type Clock } from '../support/clock.ts';
 import { control, isControl } from './control.ts';
 import { ApiError } from './errors.ts';
 import type { FaultDecision, Faults } from './faults.ts';
-import { answerOf, json, largestBodyBytes, readRequest, send, type Answer } from './http.ts';
+import { replyOf, json, maxBodyBytes, readRequest, send, type Reply } from './http.ts';
 import type { Registry } from './registry.ts';
 import { router } from './router.ts';
 import { routes } from './routes.ts';
@@ -16,7 +16,7 @@ import type { ServerFacts } from './server-facts.ts';
 
 const findRoute = router(routes);
 
-export interface ServerParts {
+export interface LabServerOptions {
   readonly registry: Registry;
   readonly facts: ServerFacts;
   readonly clock: Clock;
@@ -25,7 +25,7 @@ export interface ServerParts {
 }
 
 export class LabServer {
-  readonly #parts: ServerParts;
+  readonly #options: LabServerOptions;
   readonly #stopped = new AbortController();
   #server: Server | undefined;
   #port = 0;
@@ -33,8 +33,8 @@ export class LabServer {
   #pauseEnd: Promise<void> | undefined;
   #endPause: (() => void) | undefined;
 
-  constructor(parts: ServerParts) {
-    this.#parts = parts;
+  constructor(parts: LabServerOptions) {
+    this.#options = parts;
   }
 
   get url(): string {
@@ -47,7 +47,7 @@ export class LabServer {
       this.#serve(request, response).catch(() => response.destroy());
     });
     server.keepAliveTimeout = 120_000;
-    server.on('upgrade', (request, socket, head) => this.#parts.onUpgrade(request, socket, head));
+    server.on('upgrade', (request, socket, head) => this.#options.onUpgrade(request, socket, head));
     server.on('clientError', (_error, socket) => {
       if (socket.writable) socket.end('HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n');
       else socket.destroy();
@@ -102,8 +102,9 @@ export class LabServer {
       return;
     }
     if (this.#pauseEnd !== undefined) await this.#pauseEnd;
-    const decision = this.#parts.faults().decide(pathname);
-    if (decision.waitMs > 0) await sleep(this.#parts.clock, decision.waitMs, this.#stopped.signal);
+    const decision = this.#options.faults().decide(pathname);
+    if (decision.waitMs > 0)
+      await sleep(this.#options.clock, decision.waitMs, this.#stopped.signal);
     if (decision.hang) return;
     const answer = await this.#answer(request, pathname, new URLSearchParams(search), decision);
     if (response.destroyed) return;
@@ -111,7 +112,7 @@ export class LabServer {
   }
 
   get #serverName(): string {
-    const { version = '' } = this.#parts.facts.build;
+    const { version = '' } = this.#options.facts.build;
     return `SERVICECENTER/${version}`;
   }
 
@@ -121,13 +122,13 @@ export class LabServer {
     path: string,
     query: URLSearchParams,
   ): Promise<void> {
-    let answer: Answer;
+    let answer: Reply;
     try {
-      const body = await readRequest(request, largestBodyBytes);
-      const { registry } = this.#parts;
-      answer = control(registry, this.#parts.faults(), request.method ?? '', path, query, body);
+      const body = await readRequest(request, maxBodyBytes);
+      const { registry } = this.#options;
+      answer = control(registry, this.#options.faults(), request.method ?? '', path, query, body);
     } catch (error) {
-      answer = answerOf(error);
+      answer = replyOf(error);
     }
     send(request, response, answer, { cutInHalf: false, serverName: this.#serverName });
   }
@@ -137,7 +138,7 @@ export class LabServer {
     path: string,
     query: URLSearchParams,
     decision: FaultDecision,
-  ): Promise<Answer> {
+  ): Promise<Reply> {
     if (decision.errorStatus !== undefined) {
       request.resume();
       return injectedError(decision.errorStatus);
@@ -154,14 +155,14 @@ export class LabServer {
         break;
     }
     const { route, names } = match;
-    const { registry, facts } = this.#parts;
+    const { registry, facts } = this.#options;
     const stale = query.get('rev');
-    if (this.#parts.faults().settings.staleNotModified && stale !== null && stale !== '') {
+    if (this.#options.faults().settings.staleNotModified && stale !== null && stale !== '') {
       request.resume();
       return { kind: 'not-modified', rev: stale };
     }
     try {
-      const body = await readRequest(request, route.bodyLimit ?? largestBodyBytes);
+      const body = await readRequest(request, route.bodyLimit ?? maxBodyBytes);
       return route.handle({
         registry,
         facts,
@@ -176,14 +177,14 @@ export class LabServer {
         who: callerOf(request),
       });
     } catch (error) {
-      return answerOf(error);
+      return replyOf(error);
     }
   }
 }
 
-function injectedError(status: number): Answer {
+function injectedError(status: number): Reply {
   const { body } = new ApiError(500003, 'injected by the lab');
-  return { ...json(body), status } as Answer;
+  return { ...json(body), status } as Reply;
 }
 
 function splitTarget(target: string): { pathname: string; search: string } {

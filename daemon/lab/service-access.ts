@@ -3,7 +3,7 @@
 import type { Service, Tenant } from './content.ts';
 import type { Context } from './context.ts';
 import { noService } from './errors.ts';
-import { checkText, serviceIdRule } from './fields.ts';
+import { checkString, serviceIdRule } from './fields.ts';
 import type { ServiceRecord } from './store.ts';
 
 /** Returns the service. Throws 400012 with `detail` if it does not exist. */
@@ -13,7 +13,7 @@ export function requireService(
   serviceId: string,
   detail?: string,
 ): ServiceRecord {
-  checkText('GetServiceRequest.ServiceId', serviceId, serviceIdRule);
+  checkString('GetServiceRequest.ServiceId', serviceId, serviceIdRule);
   const record = context.store.service(tenant, serviceId);
   if (record === undefined) throw noService(detail);
   return record;

@@ -15,7 +15,7 @@ import { setDependencies } from './dependencies.ts';
 import { dependencyList } from './dependency-list.ts';
 import { invalid } from './errors.ts';
 import { findServiceId } from './find.ts';
-import { empty, json, type Answer } from './http.ts';
+import { empty, json, type Reply } from './http.ts';
 import { deleteSchema, listSchemas, postSchemas, putSchema, schemaOf } from './schemas.ts';
 import { requireService } from './service-access.ts';
 import {
@@ -38,7 +38,7 @@ function readForce(query: URLSearchParams): boolean {
   throw invalid('parameter force must be false or true');
 }
 
-function existence({ registry, tenant, query }: Call): Answer {
+function existence({ registry, tenant, query }: Call): Reply {
   const { context } = registry;
   switch (query.get('type')) {
     case 'microservice':

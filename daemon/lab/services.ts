@@ -7,7 +7,7 @@ import { keyPath, nonEmptyList, nonEmptyMap, textOr, withoutEmpty } from './cont
 import type { Context } from './context.ts';
 import { consumersOf, forgetDependencies } from './dependencies.ts';
 import { ApiError, invalid } from './errors.ts';
-import { checkFields, checkText, frameworkRules, pathRule, serviceRules } from './fields.ts';
+import { checkFields, checkString, frameworkRules, pathRule, serviceRules } from './fields.ts';
 import { registerInstance, removeInstance } from './instances.ts';
 import { editService, note, requireService } from './service-access.ts';
 import type { ServiceRecord } from './store.ts';
@@ -64,7 +64,7 @@ function createServiceOnly(
     status: textOr(body.status, 'UP'),
   };
   checkFields('MicroService', filled, serviceRules);
-  for (const path of body.paths ?? []) checkText('ServicePath.Path', path.path, pathRule);
+  for (const path of body.paths ?? []) checkString('ServicePath.Path', path.path, pathRule);
   if (body.framework) checkFields('FrameWorkProperty', body.framework, frameworkRules);
 
   const tenantRecord = context.store.tenant(tenant);

@@ -4,7 +4,7 @@ import type { Tenant } from './content.ts';
 import { nonEmptyMap } from './content.ts';
 import type { Context } from './context.ts';
 import { ApiError, invalid } from './errors.ts';
-import { checkList, checkText, describeRule, tagRule } from './fields.ts';
+import { checkList, checkString, describeRule, tagRule } from './fields.ts';
 import { note, requireService } from './service-access.ts';
 import type { ServiceRecord } from './store.ts';
 
@@ -47,8 +47,8 @@ export function setTag(
   value: string,
   who: string,
 ): void {
-  checkText('UpdateServiceTagRequest.Key', key, tagRule);
-  checkText('UpdateServiceTagRequest.Value', value, tagRule);
+  checkString('UpdateServiceTagRequest.Key', key, tagRule);
+  checkString('UpdateServiceTagRequest.Value', value, tagRule);
   const record = requireService(context, tenant, serviceId);
   if (!Object.hasOwn(record.tags, key)) {
     throw new ApiError(400018, 'Tag does not exist, please add one first.');

@@ -16,9 +16,9 @@ import type { Config } from '../config/schema.ts';
 import type { GossipPool, PoolMember } from './gossip/pool.ts';
 import { hostPort, isWildcard } from '../support/address.ts';
 import { readTags } from './membership/tags.ts';
-import { foundPool } from './trust/enrolment.ts';
+import { createPool } from './trust/enrolment.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
-import { startExchange, type Acquaintance, type Exchange } from './trust/exchange.ts';
+import { startExchange, type ExchangePeer, type Exchange } from './trust/exchange.ts';
 import { keepRing } from './trust/gossip-keys.ts';
 import { joinPool } from './trust/join.ts';
 import type { Neighbour } from './trust/pool-file.ts';
@@ -104,7 +104,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
     );
     return [...waiting().map(({ name }) => name), ...away.map(({ site }) => site)];
   };
-  const acquaintances = (): readonly Acquaintance[] => {
+  const acquaintances = (): readonly ExchangePeer[] => {
     const seen = [...neighbours(), ...(pool?.neighbours ?? [])];
     const byAddress = new Map(seen.map(({ site, rpc }) => [rpc, { site, address: rpc }]));
     for (const { rpc } of own()) byAddress.delete(rpc);
@@ -129,7 +129,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
     }
     // One member closes the pool; the others need not.
     if (pool.roster.isClosed || waitingNames().length > 0 || !pool.isFirst) return;
-    const { told, present: asked } = await exchange.tellAll();
+    const { told, present: asked } = await exchange.broadcast();
     // A member that answered uses its certificate.
     if (told === asked && waitingNames().length === 0) {
       pool.close();
@@ -154,7 +154,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
     }
     if (begun !== undefined) return begun;
     const beginning = { isClosed, gossipKey: config.gossip.keys[0], neighbours: neighbours() };
-    foundPool(self, beginning, clock.nowMs());
+    createPool(self, beginning, clock.nowMs());
     restart();
     begun = new ClosedPool(config.dataDir, clock);
     return begun;
@@ -217,7 +217,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
       }
       const mates = pool?.roster.sites.map(({ name }) => name).filter((name) => name !== self.site);
       // It may have been expelled a moment ago.
-      await exchange?.tellAll();
+      await exchange?.broadcast();
       // Otherwise it was expelled or renamed, or an earlier join was interrupted.
       const isMember = pool?.roster.siteOf(pool.root) === self.site;
       if (mates !== undefined && mates.length > 0 && isMember) {
@@ -236,7 +236,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
         throw new SyncerError('pool.not-closed');
       }
       const invited = known.expel(site, removeCopies);
-      const told = await exchange.tellAll();
+      const told = await exchange.broadcast();
       known.confirm();
       return { invited: [...invited], ...told };
     },

@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest';
 import { loadConfig } from '../config/load.ts';
 import { thisMachine } from '../config/machine.ts';
 import type { Config } from '../config/schema.ts';
-import { foundPool } from './trust/enrolment.ts';
+import { createPool } from './trust/enrolment.ts';
 import type { TokenList } from './trust/shared-tokens.ts';
 import { systemClock } from '../support/clock.ts';
 import { silentLogger } from '../support/logger.ts';
@@ -30,7 +30,7 @@ export async function placeWith(
   onTestFinished(() => rmSync(machine, { recursive: true }));
   const dataDir = mkdtempSync(join(machine, 'data-'));
   if (found === 'pool.json') {
-    foundPool({ dataDir, site: 'a', node: 'a' }, { isClosed: true, neighbours: [] }, Date.now());
+    createPool({ dataDir, site: 'a', node: 'a' }, { isClosed: true, neighbours: [] }, Date.now());
   } else if (found !== undefined) writeFileSync(join(dataDir, found), '');
   const input = {
     flags: { 'sc-addr': 'http://10.0.0.10:30100', 'data-dir': dataDir, ...flags },

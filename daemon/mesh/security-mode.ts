@@ -13,7 +13,7 @@ import { newPool } from './trust/enrolment.ts';
 import { poolCertificates } from './trust/certificates.ts';
 import { findMarkers, markClosed } from './trust/closed-marker.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
-import { catchUp, catchUpMs } from './trust/exchange.ts';
+import { catchUp, catchUpTimeoutMs } from './trust/exchange.ts';
 import { createGate } from './trust/gate.ts';
 import { firstRing, type Ring } from './trust/gossip-keys.ts';
 import { findOrphanedKey, hasPool } from './trust/pool-file.ts';
@@ -115,7 +115,7 @@ async function closedPlace(config: Config, parts: PlaceParts): Promise<PoolPlace
   await Promise.all([
     catchUp(pool, logger),
     ...mates.map(({ rpc: address }) =>
-      compareTokens(pool, tokens, { address, timeoutMs: catchUpMs }, logger),
+      compareTokens(pool, tokens, { address, timeoutMs: catchUpTimeoutMs }, logger),
     ),
   ]);
   if (pool.site !== config.clusterName) {

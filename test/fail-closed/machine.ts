@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { thisMachine } from '../../daemon/config/machine.ts';
 import { Tokens } from '../../daemon/api/auth/tokens.ts';
-import { foundPool } from '../../daemon/mesh/trust/enrolment.ts';
+import { createPool } from '../../daemon/mesh/trust/enrolment.ts';
 import { callPool } from '../../daemon/mesh/trust/call.ts';
 import { credentialsFor } from '../../daemon/mesh/trust/certificates.ts';
 import type { ClosedPool } from '../../daemon/mesh/trust/closed-pool.ts';
@@ -123,7 +123,7 @@ export class Machine {
       random: seededRandom(1),
       logger,
     });
-    await exchange.tellAll();
+    await exchange.broadcast();
     exchange.stop();
   }
 
@@ -148,7 +148,7 @@ export async function closedPool<const Sites extends readonly string[]>(
   const all = sites.map((site) => new Machine(site));
   const [first, ...others] = all as [Machine, ...Machine[]];
   const { dataDir, site } = first;
-  foundPool({ dataDir, site, node: site }, { isClosed: true, neighbours: [] }, Date.now());
+  createPool({ dataDir, site, node: site }, { isClosed: true, neighbours: [] }, Date.now());
   await first.start();
   for (const other of others) await other.join(first.invite(), other.site === site);
   for (const one of all) {

@@ -8,7 +8,10 @@ import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { memberlistConfig } from '../../daemon/mesh/gossip/memberlist/config.ts';
 import { Memberlist } from '../../daemon/mesh/gossip/memberlist/memberlist.ts';
 import type { PoolEvent } from '../../daemon/mesh/gossip/pool.ts';
-import { fairWeather, MemoryNetwork } from '../../daemon/mesh/gossip/transport/memory-transport.ts';
+import {
+  idealConditions,
+  MemoryNetwork,
+} from '../../daemon/mesh/gossip/transport/memory-transport.ts';
 import { Serf } from '../../daemon/mesh/gossip/serf/serf.ts';
 
 const seeds = Number(process.env.TEST_SEEDS);
@@ -144,7 +147,7 @@ class Pool {
     } else if (kind === 7) this.#partition();
     else if (kind === 8) {
       const loss = this.random.next() * 0.2;
-      this.network.weather = { loss, duplication: 0.1, minDelayMs: 1, maxDelayMs: 150 };
+      this.network.conditions = { loss, duplication: 0.1, minDelayMs: 1, maxDelayMs: 150 };
     } else if (kind === 9) {
       void one.serf.query('who', new Uint8Array(0), { wantAck: true }).catch(() => undefined);
       void one.serf.setTags({ of: one.name, v: String(this.#events) }).catch(() => undefined);
@@ -194,7 +197,7 @@ async function runSeed(seed: number): Promise<{ events: number }> {
     await pool.clock.advanceAsync(500 + randomInt(pool.random, 10_000));
   }
   pool.network.heal();
-  pool.network.weather = fairWeather;
+  pool.network.conditions = idealConditions;
   pool.history.push('healed');
   for (let waitedMs = 0; pool.disagreement() !== undefined; waitedMs += 5000) {
     if (waitedMs > healingMs) throw pool.broken(`not healed: ${pool.disagreement() ?? ''}`);

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { startLabRegistry, type LabRegistry } from '../../daemon/lab/lab.ts';
-import { foundPool } from '../../daemon/mesh/trust/enrolment.ts';
+import { createPool } from '../../daemon/mesh/trust/enrolment.ts';
 import { ClosedPool } from '../../daemon/mesh/trust/closed-pool.ts';
 import { callPool } from '../../daemon/mesh/trust/call.ts';
 import { credentialsFor } from '../../daemon/mesh/trust/certificates.ts';
@@ -66,7 +66,7 @@ it('one code connects two sites over mutual TLS, and lets nobody else in', async
   const [host = '', port = ''] = sites[0]!.rpc.split(':');
   // Somebody with a certificate of another pool.
   const place = { dataDir: await mkdtemp(join(directory, 'other-')), site: 'shanghai', node: 'x' };
-  foundPool(place, { isClosed: true, neighbours: [] }, Date.now());
+  createPool(place, { isClosed: true, neighbours: [] }, Date.now());
   const stranger = new ClosedPool(place.dataDir, systemClock);
   const shown = await new Promise<string>((resolve, reject) => {
     const socket = connectTls({ host, port: Number(port), rejectUnauthorized: false }, () => {

@@ -45,7 +45,7 @@ const replication = await startReplicationServer({
   port: 0,
   credentials: ServerCredentials.createInsecure(),
   limits: defaultLimits,
-  lookup: { find: () => [], keepsBack: () => false },
+  lookup: { find: () => [], withholds: () => false },
   onSubscribe: () => refused,
   onPush: () => refused,
 });

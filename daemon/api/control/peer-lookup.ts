@@ -24,7 +24,7 @@ export function lookupSource(engine: SyncEngine, own: string): LookupSource {
       }
       return found;
     },
-    keepsBack(service) {
+    withholds(service) {
       for (const { cluster, name, included, instances } of engine.knownServices()) {
         if (cluster === own && name === service && !included && instances > 0) return true;
       }

@@ -1,7 +1,7 @@
 // The interface between the control API and the rest of the daemon. `syncer.ts` provides the real
 // one, and tests a small one of their own.
 
-import type { GossipPool, PoolTrouble } from '../../mesh/gossip/pool.ts';
+import type { GossipPool, PoolProblem } from '../../mesh/gossip/pool.ts';
 import type { ClusterOperations } from '../../ha/operations.ts';
 import type { ConfigAccess } from '../../config/live/types.ts';
 import type { PoolDesk } from '../../mesh/pool-admin.ts';
@@ -55,7 +55,7 @@ export interface ExportLink {
 }
 
 /** A problem of the pool, and when it last happened. */
-interface RecentTrouble extends PoolTrouble {
+interface RecentTrouble extends PoolProblem {
   readonly lastMs: number;
 }
 

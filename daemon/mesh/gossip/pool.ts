@@ -29,7 +29,7 @@ export interface PoolMember {
  * nothing. `taken`: it accepts unencrypted messages. `sent`: it also sends unencrypted messages, so
  * that members without a key understand them.
  */
-export type Plain = 'refused' | 'taken' | 'sent';
+export type PlaintextPolicy = 'refused' | 'taken' | 'sent';
 
 export interface PoolSettings {
   /** Unique in the pool. */
@@ -49,7 +49,7 @@ export interface PoolSettings {
    * What is done without encryption in spite of the keys. If given, only `setKeys` can change the
    * keys, not queries.
    */
-  readonly plain?: Plain;
+  readonly plain?: PlaintextPolicy;
   /**
    * The file (0600) that keeps the keyring once keys change. `undefined` to keep it only in memory.
    */
@@ -105,7 +105,7 @@ export interface QueryOptions {
   readonly filterTags?: Readonly<Record<string, string>>;
 }
 
-export interface QueryOutcome {
+export interface QueryResult {
   readonly acks: readonly string[];
   readonly responses: readonly { readonly from: string; readonly payload: Uint8Array }[];
   /** Number of members that were expected to answer. */
@@ -114,7 +114,7 @@ export interface QueryOutcome {
 
 export type KeyOperation = 'install' | 'use' | 'remove' | 'list';
 
-export interface KeyOutcome {
+export interface KeyResult {
   readonly asked: number;
   readonly answered: number;
   /** Reason of the refusal by member. */
@@ -135,13 +135,13 @@ export type PoolEvent =
    * A duplicate node name, a wrong key or a crash of our own engine, for example. Counted and
    * rate-limited.
    */
-  | { readonly type: 'trouble'; readonly trouble: PoolTrouble }
+  | { readonly type: 'trouble'; readonly trouble: PoolProblem }
   /** A member at another address has our name, or had it before it crashed. `members()` does not list it. */
   | { readonly type: 'namesake'; readonly other: PoolMember }
   /** Another member with our name won the vote, so this one has shut down. */
   | { readonly type: 'evicted'; readonly detail: string };
 
-export interface PoolTrouble {
+export interface PoolProblem {
   readonly code:
     | 'name-conflict'
     | 'key-mismatch'
@@ -186,7 +186,7 @@ export interface GossipPool {
   setTags(tags: Readonly<Record<string, string>>): Promise<void>;
   /** Rejects if name and payload together exceed 512 bytes. */
   sendEvent(name: string, payload: Uint8Array, coalesce: boolean): Promise<void>;
-  query(name: string, payload: Uint8Array, options: QueryOptions): Promise<QueryOutcome>;
+  query(name: string, payload: Uint8Array, options: QueryOptions): Promise<QueryResult>;
   /**
    * Sets the answer to queries of this name. The engine refuses and counts answers over 1,024
    * bytes.
@@ -195,9 +195,9 @@ export interface GossipPool {
     name: string,
     handler: (query: IncomingQuery) => Uint8Array | undefined | Promise<Uint8Array | undefined>,
   ): void;
-  keys(operation: KeyOperation, key: string | undefined): Promise<KeyOutcome>;
+  keys(operation: KeyOperation, key: string | undefined): Promise<KeyResult>;
   /** Replaces the keys of this member only. The first one encrypts. */
-  setKeys(keys: readonly string[], plain: Plain): Promise<void>;
+  setKeys(keys: readonly string[], plain: PlaintextPolicy): Promise<void>;
   stats(): Promise<PoolStats>;
   onEvent(listener: (event: PoolEvent) => void): () => void;
 }

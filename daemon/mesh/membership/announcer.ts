@@ -10,7 +10,7 @@ const discoveredEvent = 'discovered';
 
 /** Shortest time between two announcements. A higher value saves gossip, and delays Go syncers. */
 const minGapMs = 1_000;
-const everyMs = 30_000;
+const intervalMs = 30_000;
 
 export interface Announcer {
   start(): void;
@@ -37,7 +37,7 @@ export function createAnnouncer(
   const announce = (): void => {
     lastMs = parts.clock.monotonicMs();
     announcedRevision = source.revision;
-    schedule(everyMs);
+    schedule(intervalMs);
     if (!parts.isLeader()) return;
     pool.sendEvent(discoveredEvent, payload, true).catch((error: unknown) => {
       parts.logger.debug({ error: String(error) }, 'the discovered event could not be sent');

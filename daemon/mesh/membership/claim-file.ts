@@ -6,7 +6,7 @@ import path from 'node:path';
 import { writeJson } from '../../support/write-json.ts';
 import type { ClaimStore } from './claim.ts';
 
-const placeFile = 'place.json';
+const locationFile = 'place.json';
 /** A file of its own, so that the verdict still holds if its content is damaged. */
 const duplicateFile = 'duplicate.json';
 
@@ -25,7 +25,7 @@ export function openClaimFile(
   const duplicatePath = path.join(dataDir, duplicateFile);
   const placeOf = (address: string): string =>
     hash('sha256', JSON.stringify([hostname, node, address]), 'hex').slice(0, 16);
-  const knownPlace = (): string | undefined => readField(path.join(dataDir, placeFile), 'place');
+  const knownPlace = (): string | undefined => readField(path.join(dataDir, locationFile), 'place');
   const isDuplicate =
     existsSync(duplicatePath) && (readField(duplicatePath, 'cluster') ?? cluster) === cluster;
   return {
@@ -36,9 +36,9 @@ export function openClaimFile(
       ? `${node.slice(0, 112)}-duplicate-${readField(duplicatePath, 'suffix') ?? 0}`
       : node,
     hasMoved: (address) => (knownPlace() ?? placeOf(address)) !== placeOf(address),
-    rememberPlace(address) {
+    saveLocation(address) {
       const place = placeOf(address);
-      if (knownPlace() !== place) writeJson(dataDir, placeFile, { place });
+      if (knownPlace() !== place) writeJson(dataDir, locationFile, { place });
     },
     setDuplicate(verdict) {
       const suffix = randomBytes(2).toString('hex');

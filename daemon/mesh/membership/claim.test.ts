@@ -27,7 +27,7 @@ function syncer(given: { others: PoolMember[]; sample: string } & Partial<typeof
     store: {
       isDuplicate: world.isDuplicate,
       hasMoved: () => world.hasMoved,
-      rememberPlace: () => undefined,
+      saveLocation: () => undefined,
       setDuplicate(verdict) {
         if (world.isDiskFull) throw new Error('ENOSPC');
         world.isDuplicate = verdict;

@@ -15,7 +15,7 @@ export interface ClaimStore {
   readonly isDuplicate: boolean;
   /** Whether the data directory last spoke for its site from another machine or address. */
   hasMoved(address: string): boolean;
-  rememberPlace(address: string): void;
+  saveLocation(address: string): void;
   setDuplicate(isDuplicate: boolean): void;
 }
 
@@ -44,10 +44,10 @@ const rank = {
   established: 4,
 } as const;
 
-const checkEveryMs = 1_000;
+const checkIntervalMs = 1_000;
 const pingTimeoutMs = 2_000;
 /** Gossip notices a failure sooner than this, so a rival that we cannot ping is running all the same. */
-const failureNoticedMs = 120_000;
+const failureDetectionMs = 120_000;
 /** The samples of one registry may differ for this long, because they are published only every few seconds. */
 const sampleDelayMs = 15_000;
 /** A syncer that we ran beside keeps the better claim for this long, because it may only be restarting. */
@@ -77,7 +77,7 @@ export class Claim {
   #hasMoved = true;
   #isDuplicate: boolean;
   #isEstablished = false;
-  #hadCompany = false;
+  #hadPeers = false;
   #rivalSeenMs = -Infinity;
   #timer: Timer | undefined;
   #stopListening: (() => void) | undefined;
@@ -109,7 +109,7 @@ export class Claim {
 
   /** Returns the syncer that speaks for our site, if one is running. */
   runningHolder(): string | undefined {
-    const holder = this.#seniors()[0]?.member;
+    const holder = this.#higherRanked()[0]?.member;
     return holder && describeMember(holder);
   }
 
@@ -119,7 +119,7 @@ export class Claim {
     this.#pool = pool;
     this.#hasMoved = store.hasMoved(ownAddress(pool));
     const check = (): void => {
-      this.#timer = clock.after(checkEveryMs, check);
+      this.#timer = clock.after(checkIntervalMs, check);
       this.#check(pool);
       changed();
     };
@@ -144,7 +144,7 @@ export class Claim {
 
   #check(pool: ClaimPool): void {
     this.#findRivals();
-    const listed = new Set(this.#seniors().map(({ member }) => describeMember(member)));
+    const listed = new Set(this.#higherRanked().map(({ member }) => describeMember(member)));
     for (const [key, rival] of this.#rivals) {
       const isListed = listed.has(key);
       if (rival.seen.answeredMs === undefined) {
@@ -170,24 +170,24 @@ export class Claim {
   #establish(pool: ClaimPool): void {
     const { store, clock, logger } = this.#options;
     if (this.#isEstablished || this.#isDuplicate) return;
-    const hadCompany = this.#hadCompany;
+    const hadCompany = this.#hadPeers;
     // Members arrive one by one, so the first look at a pool may lack the rival.
-    this.#hadCompany = pool.members().some((one) => one.name !== pool.node && isAlive(one));
+    this.#hadPeers = pool.members().some((one) => one.name !== pool.node && isAlive(one));
     // A clone of a machine with its registry differs only later, when the leases there have expired.
     const isBesideHolder =
       this.#isSingle && clock.monotonicMs() - this.#rivalSeenMs < holderReturnsMs;
     const isOpen = [...this.#rivals.values()].some(({ seen }) => !seen.wasSame);
-    if (!hadCompany || !this.#hadCompany || isBesideHolder || isOpen) return;
+    if (!hadCompany || !this.#hadPeers || isBesideHolder || isOpen) return;
     this.#isEstablished = true;
     try {
-      store.rememberPlace(ownAddress(pool));
+      store.saveLocation(ownAddress(pool));
     } catch (error) {
       logger.warn({ error: String(error) }, 'the address of this machine could not be stored');
     }
   }
 
   /** Returns the running syncers of our site that we would give way to. */
-  #seniors(): readonly Pick<Rival, 'member' | 'tags'>[] {
+  #higherRanked(): readonly Pick<Rival, 'member' | 'tags'>[] {
     const { own } = this.#options;
     const pool = this.#pool;
     if (pool === undefined) return [];
@@ -204,7 +204,7 @@ export class Claim {
   #findRivals(): void {
     // Replicas that have not moved use several servers of one registry, which may disagree for a long time.
     if (!this.#isSingle && !this.#hasMoved && !this.#isDuplicate) return;
-    for (const { member, tags } of this.#seniors()) {
+    for (const { member, tags } of this.#higherRanked()) {
       const known = this.#rivals.get(describeMember(member));
       const seen = known?.seen ?? {
         sinceMs: this.#options.clock.monotonicMs(),
@@ -221,7 +221,7 @@ export class Claim {
 
   #prove({ member, seen }: Rival): void {
     const { clock } = this.#options;
-    if (clock.monotonicMs() - (seen.differsSinceMs ?? seen.sinceMs) >= failureNoticedMs) {
+    if (clock.monotonicMs() - (seen.differsSinceMs ?? seen.sinceMs) >= failureDetectionMs) {
       seen.answeredMs = clock.monotonicMs();
     }
     const take = (answered: boolean): void => {

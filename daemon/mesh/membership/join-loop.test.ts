@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { JoinResult, PoolMember } from '../gossip/pool.ts';
 import { silentLogger } from '../../support/logger.ts';
 import type { Clock } from '../../support/clock.ts';
-import { createJoinKeeper } from './join-loop.ts';
+import { createJoinLoop } from './join-loop.ts';
 
 /** A clock whose timers are run by hand, in order. */
 function handClock(): Clock & { fire(): Promise<number> } {
@@ -57,7 +57,7 @@ describe('the join keeper', () => {
       },
     };
     const random = { next: () => 0.5 };
-    const keeper = createJoinKeeper(pool, ['h:1'], {
+    const keeper = createJoinLoop(pool, ['h:1'], {
       clock,
       random,
       logger: silentLogger,
@@ -96,7 +96,7 @@ describe('the join keeper', () => {
         throw new Error('refused');
       },
     };
-    const keeper = createJoinKeeper(pool, ['10.0.0.1:1', '10.0.0.9:7'], {
+    const keeper = createJoinLoop(pool, ['10.0.0.1:1', '10.0.0.9:7'], {
       clock,
       random: { next: () => 0.5 },
       logger: silentLogger,
@@ -124,7 +124,7 @@ describe('the join keeper', () => {
         return { joined: 1, failures: [] };
       },
     };
-    const keeper = createJoinKeeper(pool, ['10.0.0.1:1', 'other-half:7'], {
+    const keeper = createJoinLoop(pool, ['10.0.0.1:1', 'other-half:7'], {
       clock: { ...clock, monotonicMs: () => nowMs },
       random: { next: () => 0.5 },
       logger: silentLogger,
@@ -151,7 +151,7 @@ describe('the join keeper', () => {
         return { joined: 1, failures: [] };
       },
     };
-    const keeper = createJoinKeeper(pool, ['h:1'], {
+    const keeper = createJoinLoop(pool, ['h:1'], {
       clock,
       random: { next: () => 0.5 },
       logger: silentLogger,
@@ -172,7 +172,7 @@ describe('the join keeper', () => {
   it('does nothing without addresses, and reports that it is alone', async () => {
     const clock = handClock();
     const pool = { node: 'me', members: () => [], join: () => Promise.reject(new Error('called')) };
-    const keeper = createJoinKeeper(pool, [], {
+    const keeper = createJoinLoop(pool, [], {
       clock,
       random: { next: () => 0 },
       logger: silentLogger,

@@ -22,7 +22,7 @@ export interface JoinState {
   readonly failures: readonly JoinFailure[];
 }
 
-export interface JoinKeeper {
+export interface JoinLoop {
   readonly state: JoinState;
   start(): void;
   stop(): void;
@@ -31,7 +31,7 @@ export interface JoinKeeper {
 /** Longest pause between two tries. A higher value spares an absent peer, and finds its return later. */
 const maxWaitMs = 30_000;
 /** How often a member that has joined checks that it is not alone. */
-const lookMs = 15_000;
+const checkIntervalMs = 15_000;
 /**
  * How often join addresses are contacted that no member has. Gossip forgets whom it has not heard for a day, so after a
  * longer outage two halves of a pool would never meet again. It may also be a name, or an address before a NAT.
@@ -41,7 +41,7 @@ const unknownMs = 600_000;
 const english = createTranslator('en');
 
 /** Returns the keeper of one pool's membership. `changed` is called after every try. */
-export function createJoinKeeper(
+export function createJoinLoop(
   pool: Pick<GossipPool, 'node' | 'members' | 'join'>,
   addresses: readonly string[],
   parts: {
@@ -51,7 +51,7 @@ export function createJoinKeeper(
     readonly changed: () => void;
     readonly askGossipAddress: AskGossipAddress;
   },
-): JoinKeeper {
+): JoinLoop {
   const joiner = createRpcJoin(pool, parts.askGossipAddress, parts.logger);
   const waits = backoff({ initialMs: 500, maxMs: maxWaitMs, factor: 2 }, parts.random);
   let state: JoinState = {
@@ -76,11 +76,11 @@ export function createJoinKeeper(
       if (state.state !== 'joined') publish({ ...state, state: 'joined', failures: [] });
       waits.reset();
       await callBack();
-      next(lookMs * (0.8 + 0.4 * parts.random.next()));
+      next(checkIntervalMs * (0.8 + 0.4 * parts.random.next()));
       return;
     }
     await tryOnce();
-    next(state.state === 'joined' ? lookMs : waits.nextMs());
+    next(state.state === 'joined' ? checkIntervalMs : waits.nextMs());
   };
 
   /**

@@ -11,17 +11,17 @@ import { readTags } from './tags.ts';
 
 const fileName = 'sites.json';
 
-const placeSchema = z.object({
+const addressSchema = z.object({
   node: z.string(),
   /** Missing for a site outside the pool (`peers.static`). */
   gossip: z.string().optional(),
   rpc: z.string(),
   tls: z.boolean(),
 });
-const fileSchema = z.object({ sites: z.array(z.tuple([z.string(), z.array(placeSchema)])) });
+const fileSchema = z.object({ sites: z.array(z.tuple([z.string(), z.array(addressSchema)])) });
 
-export type SyncerPlace = z.output<typeof placeSchema>;
-export type KnownSites = ReadonlyMap<string, readonly SyncerPlace[]>;
+export type SyncerAddress = z.output<typeof addressSchema>;
+export type KnownSites = ReadonlyMap<string, readonly SyncerAddress[]>;
 
 export function readKnownSites(dataDir: string): KnownSites {
   try {

@@ -1,7 +1,7 @@
 // Turns the members of the pool into the clusters to replicate with: joins, announces, and tells replication where to
 // connect.
 
-import type { GossipPool, PoolEvent, PoolTrouble } from '../gossip/pool.ts';
+import type { GossipPool, PoolEvent, PoolProblem } from '../gossip/pool.ts';
 import type { ExportSource } from '../../model/records.ts';
 import { hasDrifted, hashesIn } from '../../model/registry-sample.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
@@ -10,9 +10,9 @@ import { putNewest } from '../../support/newest.ts';
 import type { Random } from '../../support/random.ts';
 import { createAnnouncer } from './announcer.ts';
 import type { Claim } from './claim.ts';
-import { createJoinKeeper, type JoinState } from './join-loop.ts';
-import { viewPool, type Doubles, type IdentityConflict, type PoolView } from './peers.ts';
-import { RegistryLikeness } from './registry-likeness.ts';
+import { createJoinLoop, type JoinState } from './join-loop.ts';
+import { viewPool, type SharedRegistry, type IdentityConflict, type PoolView } from './peers.ts';
+import { RegistryComparer } from './registry-likeness.ts';
 import type { AskGossipAddress } from './rpc-join.ts';
 import { readTags, writeTags, type SyncerTags } from './tags.ts';
 
@@ -45,7 +45,7 @@ export interface MembershipOptions {
   readonly logger: Logger;
 }
 
-export interface SeenTrouble extends PoolTrouble {
+export interface RecentProblem extends PoolProblem {
   readonly lastMs: number;
 }
 
@@ -53,19 +53,19 @@ export interface Membership {
   readonly view: PoolView;
   readonly join: JoinState;
   /** Problems of the last minutes, one per code and source, the newest last. */
-  troubles(): readonly SeenTrouble[];
+  problems(): readonly RecentProblem[];
   start(): void;
   stop(): void;
   onChange(listener: () => void): () => void;
 }
 
 /** How long a problem is shown after it was last seen. */
-const troubleShownMs = 300_000;
+const problemShownMs = 300_000;
 /** Problems remembered at a time. More are a flood, which the pool's figures count. */
-const troublesKept = 256;
+const maxProblems = 256;
 
 /** How often a sample of our registry is taken. A higher value delays the warning about two sites with one name. */
-const sampleEveryMs = 5_000;
+const sampleIntervalMs = 5_000;
 
 /** Returns the membership of one started pool. */
 export function createMembership(options: MembershipOptions): Membership {
@@ -74,9 +74,9 @@ export function createMembership(options: MembershipOptions): Membership {
   const listeners = new Set<() => void>();
   /** The clusters that replication connects to, with the names of their syncers. */
   const connected = new Map<string, readonly string[]>();
-  const troubles = new Map<string, SeenTrouble>();
+  const troubles = new Map<string, RecentProblem>();
   const named = new Set<string>();
-  const likeness = new RegistryLikeness(clock);
+  const likeness = new RegistryComparer(clock);
   const self = { cluster: own.cluster, registry: own.registry, node: pool.node };
   /** Our published sample. */
   let holds = '';
@@ -90,7 +90,7 @@ export function createMembership(options: MembershipOptions): Membership {
   const changed = (): void => {
     for (const listener of listeners) listener();
   };
-  const joinKeeper = createJoinKeeper(pool, options.joinAddresses, { ...options, changed });
+  const joinKeeper = createJoinLoop(pool, options.joinAddresses, { ...options, changed });
   const announcer = createAnnouncer(pool, options.source, options);
 
   const look = (): void => {
@@ -137,7 +137,7 @@ export function createMembership(options: MembershipOptions): Membership {
     );
   };
 
-  const nameDouble = ({ cluster, beside, members }: Doubles): void => {
+  const nameDouble = ({ cluster, beside, members }: SharedRegistry): void => {
     const key = `${beside} ${cluster} ${members.join(' ')}`;
     if (named.has(key)) return;
     named.add(key);
@@ -163,7 +163,7 @@ export function createMembership(options: MembershipOptions): Membership {
 
   /** Publishes the sample of our registry, and compares again once the others' samples have settled. */
   const sample = (): void => {
-    sampleTimer = clock.after(sampleEveryMs, sample);
+    sampleTimer = clock.after(sampleIntervalMs, sample);
     const now = options.registrySample();
     // While our registry is unknown, an outdated sample would look like that of another one.
     if (hasDrifted(holds, now)) holds = now;
@@ -204,10 +204,10 @@ export function createMembership(options: MembershipOptions): Membership {
     changed();
   };
 
-  const remember = (trouble: PoolTrouble): void => {
+  const remember = (trouble: PoolProblem): void => {
     const key = `${trouble.code} ${trouble.source}`;
     const count = trouble.count + (troubles.get(key)?.count ?? 0);
-    putNewest(troubles, key, { ...trouble, count, lastMs: clock.nowMs() }, troublesKept);
+    putNewest(troubles, key, { ...trouble, count, lastMs: clock.nowMs() }, maxProblems);
     logger.warn({ ...trouble }, `gossip: ${trouble.detail}`);
   };
 
@@ -218,8 +218,8 @@ export function createMembership(options: MembershipOptions): Membership {
     get join() {
       return joinKeeper.state;
     },
-    troubles() {
-      const since = clock.nowMs() - troubleShownMs;
+    problems() {
+      const since = clock.nowMs() - problemShownMs;
       return [...troubles.values()].filter(({ lastMs }) => lastMs >= since);
     },
     start() {

@@ -3,7 +3,7 @@
 import type { PoolMember } from '../gossip/pool.ts';
 import { hostPort } from '../../support/address.ts';
 import { describeMember } from './claim.ts';
-import type { RegistryLikeness } from './registry-likeness.ts';
+import type { RegistryComparer } from './registry-likeness.ts';
 import { readTags, type SyncerTags } from './tags.ts';
 import { compareText } from '../../support/compare-strings.ts';
 
@@ -32,7 +32,7 @@ export interface IdentityConflict {
 }
 
 /** Syncers that use the registry of another syncer without being its replicas. */
-export interface Doubles {
+export interface SharedRegistry {
   /** Their cluster. It equals `beside` if several single syncers use one registry. */
   readonly cluster: string;
   /** The cluster whose registry they use: ours, or another one. */
@@ -44,7 +44,7 @@ export interface PoolView {
   readonly peers: readonly PeerCluster[];
   readonly conflicts: readonly IdentityConflict[];
   /** Missing if there are none. */
-  readonly doubles?: readonly Doubles[];
+  readonly doubles?: readonly SharedRegistry[];
   /** Replicas of our own cluster, including this one. */
   readonly replicas: readonly PoolMember[];
 }
@@ -55,7 +55,7 @@ interface Candidate {
 }
 
 /** Compares the registries of members, by name. */
-export type CompareRegistries = Pick<RegistryLikeness, 'compare' | 'akin'>;
+export type CompareRegistries = Pick<RegistryComparer, 'compare' | 'akin'>;
 
 const neverCompared: CompareRegistries = { compare: () => undefined, akin: () => new Set() };
 
@@ -80,7 +80,7 @@ export function viewPool(
   }
   const peers: PeerCluster[] = [];
   const conflicts: IdentityConflict[] = [];
-  const doubles: Doubles[] = [];
+  const doubles: SharedRegistry[] = [];
   const isAlone = byCluster
     .get(own.cluster)
     ?.some(({ member, tags }) => member.name === own.node && tags.clusterPort === 0);
@@ -92,7 +92,7 @@ export function viewPool(
     const candidates = all.filter(({ tags }) => tags.claim !== 'duplicate');
     // Others that use our name are refused, unless we are the duplicate.
     const kept = cluster === own.cluster ? own.registry : pinFor(cluster, candidates, pins);
-    const keeper = cluster === own.cluster ? own.node : keeperOf(cluster, kept, candidates, pins);
+    const keeper = cluster === own.cluster ? own.node : ownerOf(cluster, kept, candidates, pins);
     const belongs = ({ member, tags }: Candidate): boolean => {
       const isKeeper = keeper === undefined || member.name === keeper;
       const likeness = isKeeper ? undefined : registries.compare(keeper, member.name);
@@ -126,16 +126,16 @@ export function viewPool(
       doubles.push({ cluster, beside: own.cluster, members: beside.map(nameOf) });
     }
   }
-  doubles.push(...doublesElsewhere(byCluster, peers, registries));
+  doubles.push(...sharedRegistriesElsewhere(byCluster, peers, registries));
   return { peers, conflicts, replicas, ...(doubles.length === 0 ? {} : { doubles }) };
 }
 
 /** Returns other clusters that use the same registry. */
-function doublesElsewhere(
+function sharedRegistriesElsewhere(
   byCluster: ReadonlyMap<string, readonly Candidate[]>,
   peers: readonly PeerCluster[],
   registries: CompareRegistries,
-): readonly Doubles[] {
+): readonly SharedRegistry[] {
   const speakers = peers.flatMap(({ cluster }) => {
     const speaker = byCluster.get(cluster)?.find(({ member }) => isLive(member));
     return speaker === undefined ? [] : [{ cluster, speaker }];
@@ -155,7 +155,7 @@ function doublesElsewhere(
 }
 
 /** Returns the member whose registry owns the cluster name. It stays the same as long as it is present. */
-function keeperOf(
+function ownerOf(
   cluster: string,
   kept: string,
   candidates: readonly Candidate[],

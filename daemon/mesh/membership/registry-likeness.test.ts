@@ -4,7 +4,7 @@ import { hasDrifted, likenessOf, sampleOf } from '../../model/registry-sample.ts
 import type { Instance } from '../../model/service.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { viewPool, type PoolView } from './peers.ts';
-import { RegistryLikeness } from './registry-likeness.ts';
+import { RegistryComparer } from './registry-likeness.ts';
 import { writeTags } from './tags.ts';
 
 /** A registry with the instances `from` to `to`. */
@@ -43,7 +43,7 @@ function seen(
   afterMs = 60_000,
 ): PoolView {
   const clock = new VirtualClock();
-  const likeness = new RegistryLikeness(clock);
+  const likeness = new RegistryComparer(clock);
   const address = { registry: 'of http://reg:30100', rpcPort: 1, tls: false, api: 1, clusterPort };
   const all = [{ name: 'a', cluster: 'x', holds: registry(0, 20) }, ...others];
   const members = all.map(({ name, ...tags }): PoolMember => {
@@ -89,7 +89,7 @@ it('another syncer of our registry is reported unless it is a replica', () => {
 
 it('compares a member only with those that may use the same registry', () => {
   const clock = new VirtualClock();
-  const likeness = new RegistryLikeness(clock);
+  const likeness = new RegistryComparer(clock);
   const names = Array.from({ length: 50 }, (_, number) => `m${number}`);
   const see = (holdsOf: (number: number) => string): void => {
     const address = { registry: 'r', rpcPort: 1, tls: false, api: 1, clusterPort: 0 };

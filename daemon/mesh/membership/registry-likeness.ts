@@ -14,14 +14,14 @@ import { readTags } from './tags.ts';
 const steadyMs = 15_000;
 
 /** Compares the members of one pool, and remembers its findings while their samples are inconclusive. */
-export class RegistryLikeness {
+export class RegistryComparer {
   readonly #clock: Clock;
   readonly #samples = new Map<string, { readonly sample: string; readonly sinceMs: number }>();
   /** The members whose samples have a hash. */
   #holders = new Map<number, string[]>();
   /** The last conclusive finding about two members, under the names of both. */
   readonly #verdicts = new Map<string, Map<string, Likeness>>();
-  #judgedMs = 0;
+  #comparedMs = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -30,7 +30,7 @@ export class RegistryLikeness {
   /** Takes in the current samples of the members. */
   see(members: readonly PoolMember[]): void {
     const nowMs = this.#clock.monotonicMs();
-    this.#judgedMs = nowMs;
+    this.#comparedMs = nowMs;
     const names = new Set(members.map(({ name }) => name));
     for (const name of this.#samples.keys()) if (!names.has(name)) this.#samples.delete(name);
     for (const name of this.#verdicts.keys()) if (!names.has(name)) this.#verdicts.delete(name);
@@ -67,13 +67,13 @@ export class RegistryLikeness {
   get isDue(): boolean {
     const steadySinceMs = this.#clock.monotonicMs() - steadyMs;
     return [...this.#samples.values()].some(
-      ({ sinceMs }) => sinceMs <= steadySinceMs && sinceMs > this.#judgedMs - steadyMs,
+      ({ sinceMs }) => sinceMs <= steadySinceMs && sinceMs > this.#comparedMs - steadyMs,
     );
   }
 
   /** Compares the registries of two members, by name. */
   compare(one: string, other: string): Likeness {
-    const found = this.#look(one, other);
+    const found = this.#evaluate(one, other);
     if (found === undefined) return this.#verdicts.get(one)?.get(other);
     this.#keep(one, other, found);
     this.#keep(other, one, found);
@@ -85,7 +85,7 @@ export class RegistryLikeness {
     this.#verdicts.set(one, known.set(other, verdict));
   }
 
-  #look(one: string, other: string): Likeness {
+  #evaluate(one: string, other: string): Likeness {
     const [left, right] = [this.#samples.get(one), this.#samples.get(other)];
     if (left === undefined || right === undefined) return undefined;
     const likeness = likenessOf(left.sample, right.sample);

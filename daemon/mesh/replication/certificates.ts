@@ -48,7 +48,7 @@ export interface Gate {
   /**
    * Returns the cluster that the caller at `host:port` has proven to belong to, or `undefined` if no proof is needed.
    */
-  speakerOf(address: string): string | undefined;
+  siteOf(address: string): string | undefined;
   close(): void;
 }
 
@@ -66,7 +66,7 @@ export interface Certificates {
 }
 
 /** How often the files are checked. They are polled, because mounted secrets are replaced by changing links. */
-const lookEveryMs = 5_000;
+const reloadIntervalMs = 5_000;
 
 /**
  * Returns certificates without TLS of our own. The system's authorities verify peers that have it.
@@ -88,7 +88,7 @@ export function watchCertificates(
   files: TlsFiles,
   clock: Clock,
   logger: Logger,
-  everyMs = lookEveryMs,
+  everyMs = reloadIntervalMs,
 ): Certificates {
   let material = load(files);
   let loadedAtMs = clock.nowMs();

@@ -7,7 +7,7 @@ interface Sample {
 }
 
 /** Number of echoes that are kept: those of 16 seconds, or of up to three minutes in a large pool. */
-const remembered = 16;
+const maxSamples = 16;
 /** Clocks drift, so a smaller gap between two intervals does not mean that a clock was set. */
 const driftMs = 2;
 
@@ -27,7 +27,7 @@ export class ClockFilter {
     const allowedMs = (roundTripMs + (best?.roundTripMs ?? 0)) / 2 + driftMs;
     if (apartMs > allowedMs) this.#samples = [];
     this.#samples.push(sample);
-    if (this.#samples.length > remembered) this.#samples.shift();
+    if (this.#samples.length > maxSamples) this.#samples.shift();
   }
 
   /**

@@ -49,7 +49,7 @@ interface Edge {
 }
 
 /** How many members are remembered after the end of their streams. */
-const remembered = 64;
+const maxEdges = 64;
 
 export class ExportEdges {
   readonly #options: ExportEdgesOptions;
@@ -124,7 +124,8 @@ export class ExportEdges {
         },
       },
       admit: (hello) => {
-        const refusal = this.#options.impostor?.(address, hello.cluster) ?? this.#judge(hello);
+        const refusal =
+          this.#options.impostor?.(address, hello.cluster) ?? this.#rejectionOf(hello);
         if (refusal === undefined) edge = this.#take(hello, session, figures, via, address);
         return refusal;
       },
@@ -148,7 +149,7 @@ export class ExportEdges {
     this.#options.onChange();
   }
 
-  #judge(hello: ImporterHello): StreamEnd | undefined {
+  #rejectionOf(hello: ImporterHello): StreamEnd | undefined {
     const { source, node, registry } = this.#options;
     if (this.#options.mayExport?.() === false) {
       const reason = `'${node}' does not speak for '${source.cluster}': another syncer has that name`;
@@ -197,7 +198,7 @@ export class ExportEdges {
     this.#edges.delete(key);
     this.#edges.set(key, edge);
     for (const [old, { session: open }] of this.#edges) {
-      if (this.#edges.size <= remembered) break;
+      if (this.#edges.size <= maxEdges) break;
       if (open === undefined) this.#edges.delete(old);
     }
     this.#options.onImporter?.(cluster);

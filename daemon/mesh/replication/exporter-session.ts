@@ -10,7 +10,7 @@ import type { Echo, ExporterContent, ImporterFrame, ImporterHello, StreamEnd } f
 import type { ExporterFrame, Relayed } from './frames.ts';
 import { ExportFeed } from './export-feed.ts';
 import { frameOverheadBytes, revisionAfter, tooLarge } from './frame-filling.ts';
-import { onGrid, ownVersions, paceOf } from './limits.ts';
+import { onGrid, ownVersions, heartbeatScheduleOf } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import type { RelayedStreams } from './relayed-streams.ts';
 import { SendWindow } from './send-window.ts';
@@ -67,7 +67,7 @@ export class ExporterSession {
   #helloTimer: Timer | undefined;
   #unsubscribe: (() => void) | undefined;
   /** The news in the last heartbeat. */
-  #told = '';
+  #lastReported = '';
 
   constructor(options: ExporterSessionOptions) {
     this.#options = options;
@@ -243,7 +243,7 @@ export class ExporterSession {
 
   /** Sends the first change at once, and collects the following ones for a moment. */
   #onChange(): void {
-    if (newsOf(this.#options.source) !== this.#told) this.#sendHeartbeat();
+    if (changeKeyOf(this.#options.source) !== this.#lastReported) this.#sendHeartbeat();
     if (this.#coalesce !== undefined) {
       this.#isDirty = true;
       return;
@@ -271,7 +271,7 @@ export class ExporterSession {
 
   #awaitBeat(): void {
     const { clock, limits, streams } = this.#options;
-    const { heartbeatMs, gridMs } = paceOf(limits, streams());
+    const { heartbeatMs, gridMs } = heartbeatScheduleOf(limits, streams());
     this.#beat = clock.after(onGrid(heartbeatMs, gridMs, clock.nowMs()), () => this.#onBeat());
   }
 
@@ -280,7 +280,7 @@ export class ExporterSession {
     // that we are alive.
     if (this.#isFull || this.#state !== 'streaming') return;
     const { source, clock, limits, origin = here } = this.#options;
-    this.#told = newsOf(source);
+    this.#lastReported = changeKeyOf(source);
     const withDigests =
       this.#feed?.isDone === true && this.#beats++ % limits.digestEveryBeats === 0;
     const best = this.#filter.best;
@@ -372,7 +372,7 @@ function sum(left: number | undefined, right: number | undefined): number | unde
  * Returns what peers should not learn only with the next heartbeat: whether to trust us, our canary's last change, and
  * whether our export may be passed on.
  */
-function newsOf({ ready, health: { state, canary, limited } }: ExportSource): string {
+function changeKeyOf({ ready, health: { state, canary, limited } }: ExportSource): string {
   return `${ready ? state : ''} ${canary?.originTimeMs ?? ''} ${limited === true}`;
 }
 

@@ -28,7 +28,7 @@ import type {
   Relayed,
 } from './frames.ts';
 import { endCode } from './grpc-service.ts';
-import { longestName, longestReason } from './limits.ts';
+import { maxNameLength, maxReasonLength } from './limits.ts';
 import { decodeRecordFrame, encodeRecordFrame, FrameError } from './record-frames.ts';
 
 export function encodeExporterFrame(frame: ExporterFrame): Buffer {
@@ -93,7 +93,7 @@ export function decodeImporterFrame(bytes: Uint8Array): ImporterFrame {
         receiverTimeMs: time('receiver_time_ms', frame.echo.receiverTimeMs),
         provenEqual: frame.echo.provenEqual,
         report: importReport(frame.echo.report),
-        followers: frame.echo.followers.slice(0, mostSites).map(follower),
+        followers: frame.echo.followers.slice(0, maxSites).map(follower),
       };
     case 'relayed':
       return relayedPart(frame.relayed);
@@ -283,9 +283,9 @@ function importerUnion(frame: ImporterFrame): ImporterMessage['frame'] {
 }
 
 /** More links than a page can draw. Further ones are ignored. */
-const mostLinks = 64;
+const maxLinks = 64;
 /** The most sites of a pool. */
-const mostSites = 1_000;
+const maxSites = 1_000;
 const linkStates: readonly LinkState[] = ['connecting', 'connected', 'silent', 'left'];
 
 function healthMessage(health: ExportHealth): HealthMessage {
@@ -309,8 +309,8 @@ function healthOf(message: HealthMessage | undefined): ExportHealth {
     state: healthy ? 'healthy' : 'unknown',
     reason: shorten(reason),
     ...(withheld === undefined ? {} : { withheld }),
-    ...(links.length === 0 ? {} : { links: links.slice(0, mostLinks).flatMap(linkOf) }),
-    ...(unmeasured.length === 0 ? {} : { unmeasured: unmeasured.slice(0, mostSites).map(shorten) }),
+    ...(links.length === 0 ? {} : { links: links.slice(0, maxLinks).flatMap(linkOf) }),
+    ...(unmeasured.length === 0 ? {} : { unmeasured: unmeasured.slice(0, maxSites).map(shorten) }),
     ...(canary === undefined ? {} : { canary: canaryOf(canary) }),
     ...(limited ? { limited } : {}),
   };
@@ -351,14 +351,14 @@ function name(field: string, value: string): string {
 }
 
 function optionalName(field: string, value: string): string {
-  if (value.length > longestName) {
-    throw new FrameError(`'${field}' of ${value.length} characters; ${longestName} are allowed`);
+  if (value.length > maxNameLength) {
+    throw new FrameError(`'${field}' of ${value.length} characters; ${maxNameLength} are allowed`);
   }
   return value;
 }
 
 function shorten(reason: string): string {
-  return reason.length > longestReason ? `${reason.slice(0, longestReason)}…` : reason;
+  return reason.length > maxReasonLength ? `${reason.slice(0, maxReasonLength)}…` : reason;
 }
 
 function time(field: string, value: number): number {

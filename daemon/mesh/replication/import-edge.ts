@@ -54,7 +54,7 @@ export class ImportEdge {
   /** Since when the replica at the other end has been unsure of its registry, monotonic. */
   #unsureMs: number | undefined;
   /** How long it may be so. */
-  #patienceMs: number;
+  #unsureTimeoutMs: number;
   #via: 'pull' | 'push' | undefined;
   #address = '';
   #node = '';
@@ -66,7 +66,7 @@ export class ImportEdge {
     this.#options = options;
     this.#sinceMs = options.clock.nowMs();
     this.#heardMs = options.clock.monotonicMs();
-    this.#patienceMs = options.limits.unsureAfterMs;
+    this.#unsureTimeoutMs = options.limits.unsureAfterMs;
     options.sink.link('connecting', '');
     this.#watchSilence();
   }
@@ -232,10 +232,10 @@ export class ImportEdge {
     const { clock, limits } = this.#options;
     const nowMs = clock.monotonicMs();
     this.#unsureMs = isHealthy ? undefined : (this.#unsureMs ?? nowMs);
-    if (isHealthy) this.#patienceMs = limits.unsureAfterMs;
-    if (nowMs - (this.#unsureMs ?? nowMs) < this.#patienceMs) return;
+    if (isHealthy) this.#unsureTimeoutMs = limits.unsureAfterMs;
+    if (nowMs - (this.#unsureMs ?? nowMs) < this.#unsureTimeoutMs) return;
     this.#unsureMs = nowMs;
-    this.#patienceMs = Math.min(this.#patienceMs * 2, limits.unsureAfterMs * 32);
+    this.#unsureTimeoutMs = Math.min(this.#unsureTimeoutMs * 2, limits.unsureAfterMs * 32);
     this.#options.onUnsure?.();
   }
 

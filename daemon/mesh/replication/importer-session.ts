@@ -10,7 +10,7 @@ import { BucketRepair } from './bucket-repair.ts';
 import type { ExporterFrame, ExporterHello, HeartbeatContent } from './frames.ts';
 import type { Follower, ImporterFrame, RecordsContent, Relayed, StreamEnd } from './frames.ts';
 import { IncomingSnapshot } from './incoming-snapshot.ts';
-import { onGrid, ownVersions, paceOf } from './limits.ts';
+import { onGrid, ownVersions, heartbeatScheduleOf } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { FrameError } from './record-frames.ts';
 import type { EdgeFigures } from './stream-figures.ts';
@@ -248,7 +248,7 @@ export class ImporterSession {
     const { sink, clock, limits, figures, port } = this.#options;
     const snapshot = this.#snapshot;
     if (snapshot === undefined) throw new FrameError('the end of no snapshot');
-    const reason = snapshot.flaw(position, digests);
+    const reason = snapshot.validationError(position, digests);
     this.#snapshot = undefined;
     if (reason === undefined) {
       this.#badSnapshots = 0;
@@ -329,7 +329,8 @@ export class ImporterSession {
     const news = [report, followers];
     // The echo also tells the exporter that we are alive, so some are sent without any news.
     const atMs = clock.monotonicMs();
-    const isDue = atMs - (this.#echo?.atMs ?? -Infinity) >= paceOf(limits, streams()).echoMs;
+    const isDue =
+      atMs - (this.#echo?.atMs ?? -Infinity) >= heartbeatScheduleOf(limits, streams()).echoMs;
     if (!isDue && !provenEqual && isDeepStrictEqual(news, this.#echo?.news)) return;
     this.#echo = { news, atMs };
     port.send({
@@ -365,7 +366,11 @@ export class ImporterSession {
       this.#end({ code: 'silent', reason: `nothing heard for ${Math.round(quietMs / 1_000)} s` });
       return;
     }
-    const delayMs = onGrid(limitMs - quietMs, paceOf(limits, streams()).gridMs, clock.nowMs());
+    const delayMs = onGrid(
+      limitMs - quietMs,
+      heartbeatScheduleOf(limits, streams()).gridMs,
+      clock.nowMs(),
+    );
     this.#watch = clock.after(delayMs, () => this.#watchSilence());
   }
 

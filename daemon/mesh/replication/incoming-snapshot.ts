@@ -38,7 +38,7 @@ export class IncomingSnapshot {
   }
 
   /** Compares what has arrived with the exporter's last frame. Returns what is wrong, if anything. */
-  flaw(position: Position, digests: readonly number[]): string | undefined {
+  validationError(position: Position, digests: readonly number[]): string | undefined {
     if (!isDeepStrictEqual(this.#position, position)) {
       throw new FrameError('a snapshot that ends at another position than it began');
     }

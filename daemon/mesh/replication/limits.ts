@@ -7,7 +7,7 @@ export const ownVersions = { min: 1, max: 1 } as const;
  * The most connections of the server. Beyond it, the host with the most of them loses one. A higher
  * value allows a larger pool.
  */
-export const largestConnectionCount = 1_024;
+export const maxConnections = 1_024;
 
 export interface ReplicationLimits {
   /**
@@ -30,7 +30,7 @@ export interface ReplicationLimits {
    * changes, but delays all of them except the first.
    */
   readonly coalesceMs: number;
-  /** Shortest interval between heartbeats (`paceOf`). With a higher value, silence is noticed later. */
+  /** Shortest interval between heartbeats (`heartbeatScheduleOf`). With a higher value, silence is noticed later. */
   readonly heartbeatMs: number;
   /**
    * Most heartbeats, and most echoes, that one syncer sends while all its peers hear it often enough. Each costs both
@@ -84,7 +84,7 @@ export const defaultLimits: ReplicationLimits = {
   messageBytes: 64 * 1024 * 1024,
 };
 
-export interface Pace {
+export interface HeartbeatSchedule {
   readonly heartbeatMs: number;
   /** After this long, a heartbeat is answered even if the answer contains nothing new. */
   readonly echoMs: number;
@@ -102,10 +102,10 @@ export const largePoolGridMs = 200;
  * Returns how often the streams of one syncer send heartbeats and echoes, if it has `streams` in each direction. One
  * that stalls for 3 s, as a busy machine may, is still not called silent.
  */
-export function paceOf(
+export function heartbeatScheduleOf(
   { heartbeatMs, beatsPerSecond, silentAfterMs, deafAfterMs }: ReplicationLimits,
   streams: number,
-): Pace {
+): HeartbeatSchedule {
   const shareMs = (streams / beatsPerSecond) * 1_000;
   return {
     heartbeatMs: Math.max(heartbeatMs, Math.min(shareMs, silentAfterMs * 0.4)),
@@ -139,7 +139,7 @@ export function relayedLimits(limits: ReplicationLimits): ReplicationLimits {
 }
 
 /** Longest name of a cluster, node, epoch or registry, and longest reason, in characters. */
-export const longestName = 256;
-export const longestReason = 1_024;
+export const maxNameLength = 256;
+export const maxReasonLength = 1_024;
 /** Longest key of a record, in characters. */
-export const longestKey = 1_024;
+export const maxKeyLength = 1_024;

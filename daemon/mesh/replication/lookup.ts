@@ -8,7 +8,7 @@ import type {
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { Buffer } from 'node:buffer';
 import type { ExportRecord } from '../../model/records.ts';
-import { longestKey } from './limits.ts';
+import { maxKeyLength } from './limits.ts';
 import { FrameError, recordBytes } from './record-frames.ts';
 
 export interface LookupQuery {
@@ -31,24 +31,24 @@ export interface LookupSource {
   /** Returns the matching records of this cluster's export. */
   find(query: LookupQuery): readonly ExportRecord[];
   /** Returns whether a rule keeps a service with exactly this name from other clusters. */
-  keepsBack(service: string): boolean;
+  withholds(service: string): boolean;
 }
 
 const defaultPageRecords = 100;
-const largestPageRecords = 1_000;
+const maxPageRecords = 1_000;
 /** A page is full at this size. A larger record has a page of its own. */
 const pageBytes = 1024 * 1024;
 
 /** Returns the requested page. Throws `FrameError` if the request is invalid. */
 export function lookupPage(source: LookupSource, request: LookupRequest): LookupResponse {
   for (const [field, value] of Object.entries(request)) {
-    if (typeof value === 'string' && value.length > longestKey) {
-      throw new FrameError(`'${field}' of ${value.length} characters; ${longestKey} are allowed`);
+    if (typeof value === 'string' && value.length > maxKeyLength) {
+      throw new FrameError(`'${field}' of ${value.length} characters; ${maxKeyLength} are allowed`);
     }
   }
   const { service, instance, pageToken } = request;
   if (service === '' && instance === '') throw new FrameError("neither 'service' nor 'instance'");
-  const size = Math.min(request.pageSize || defaultPageRecords, largestPageRecords);
+  const size = Math.min(request.pageSize || defaultPageRecords, maxPageRecords);
   // A page starts after the last key of the previous one, even if that record no longer exists.
   const found = [...source.find({ service, instance })].sort(byKey);
   const start = pageToken === '' ? 0 : found.findIndex((record) => record.key > pageToken);
@@ -64,7 +64,7 @@ export function lookupPage(source: LookupSource, request: LookupRequest): Lookup
     records: page.map(toMessage),
     nextPageToken: page.length < rest.length ? (page.at(-1)?.key ?? '') : '',
     total: found.length,
-    keptBack: service !== '' && found.length === 0 && source.keepsBack(service),
+    keptBack: service !== '' && found.length === 0 && source.withholds(service),
   };
 }
 

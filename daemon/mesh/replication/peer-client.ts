@@ -64,7 +64,7 @@ export function push(
 }
 
 /** Returns up to `limit` records of a peer's export. Rejects with the gRPC error. */
-export function lookUp(
+export function lookupRecords(
   options: PeerClientOptions,
   query: LookupQuery,
   limit: number,

@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import type { ExportRecord, RecordKind, RemovalProof, RemovalRecord } from '../../model/records.ts';
 import type { BucketContent, RecordsContent } from './frames.ts';
-import { longestKey } from './limits.ts';
+import { maxKeyLength } from './limits.ts';
 
 /** The bytes violate the protocol. The message names the field and its value. */
 export class FrameError extends Error {
@@ -185,7 +185,7 @@ function readRemoval(reader: Reader): RemovalRecord {
 function checkHead(kind: number, key: string, revision: number, originTimeMs: number): RecordKind {
   const name = kind === 1 ? 'service' : kind === 2 ? 'instance' : undefined;
   if (name === undefined) throw new FrameError(`record '${key}' of kind ${kind}`);
-  if (key.length > longestKey) throw new FrameError(`key of ${key.length} characters`);
+  if (key.length > maxKeyLength) throw new FrameError(`key of ${key.length} characters`);
   if (!key.startsWith(name === 'service' ? 's/' : 'i/')) {
     throw new FrameError(`${name} record with the key '${key}'`);
   }

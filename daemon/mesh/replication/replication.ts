@@ -18,7 +18,7 @@ import { defaultLimits, relayedLimits } from './limits.ts';
 import type { ReplicationLimits } from './limits.ts';
 import type { LinkStatus } from './link-status.ts';
 import type { LookupAnswer, LookupQuery, LookupSource } from './lookup.ts';
-import { isReachable, lookUp, push, subscribe } from './peer-client.ts';
+import { isReachable, lookupRecords, push, subscribe } from './peer-client.ts';
 import type { PeerClientOptions } from './peer-client.ts';
 import { probeHeaders } from './probe.ts';
 import { PushAcceptor } from './push-acceptor.ts';
@@ -131,7 +131,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       : watchCertificates(options.tls, clock, logger));
   /** Returns the error if a caller may not speak for the cluster that it names. */
   const impostor = (address: string, claimed: string): StreamEnd | undefined => {
-    const speaker = certificates.gate?.speakerOf(address);
+    const speaker = certificates.gate?.siteOf(address);
     if (speaker === undefined || speaker === claimed) return undefined;
     const reason = `the certificate is of '${speaker}', and does not speak for '${claimed}'`;
     return { code: 'wrong-cluster', reason };
@@ -346,7 +346,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       let failure: unknown;
       for (const address of known.peer.addresses) {
         try {
-          return await lookUp(clientOptions(known.peer, address), query, limit, timeoutMs);
+          return await lookupRecords(clientOptions(known.peer, address), query, limit, timeoutMs);
         } catch (error) {
           failure = error;
         }

@@ -1,7 +1,7 @@
 // Keeps track of the frames on their way to the importer: their numbers, their share of its window,
 // and the position that the importer reaches with them.
 
-interface Flight {
+interface InFlightFrame {
   readonly sequence: number;
   readonly bytes: number;
   /** The importer's revision after this frame. `undefined` within a snapshot or bucket. */
@@ -11,7 +11,7 @@ interface Flight {
 export class SendWindow {
   #limitBytes = 0;
   #sequence = 0;
-  #flights: Flight[] = [];
+  #inFlight: InFlightFrame[] = [];
   #bytes = 0;
 
   /** Bytes that were sent but not acknowledged. */
@@ -38,7 +38,7 @@ export class SendWindow {
   /** Adds a frame. Returns its number. */
   sent(bytes: number, revision: number | undefined): number {
     const sequence = ++this.#sequence;
-    this.#flights.push({ sequence, bytes, revision });
+    this.#inFlight.push({ sequence, bytes, revision });
     this.#bytes += bytes;
     return sequence;
   }
@@ -47,15 +47,15 @@ export class SendWindow {
    * Removes the frames up to `sequence`, which have arrived. Returns the last revision among them.
    */
   acknowledged(sequence: number): number | undefined {
-    const kept = this.#flights.findIndex((flight) => flight.sequence > sequence);
-    const done = this.#flights.splice(0, kept === -1 ? this.#flights.length : kept);
+    const kept = this.#inFlight.findIndex((flight) => flight.sequence > sequence);
+    const done = this.#inFlight.splice(0, kept === -1 ? this.#inFlight.length : kept);
     for (const { bytes } of done) this.#bytes -= bytes;
     return done.findLast(({ revision }) => revision !== undefined)?.revision;
   }
 
   /** Removes all frames at the end of the stream. */
   clear(): void {
-    this.#flights = [];
+    this.#inFlight = [];
     this.#bytes = 0;
   }
 }

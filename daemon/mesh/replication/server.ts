@@ -24,7 +24,7 @@ import {
 import type { ExporterPort } from './exporter-session.ts';
 import { channelOptions, pingOptions, replicationService } from './grpc-service.ts';
 import type { ImporterPort } from './importer-session.ts';
-import { largestConnectionCount, type ReplicationLimits } from './limits.ts';
+import { maxConnections, type ReplicationLimits } from './limits.ts';
 import { lookupPage } from './lookup.ts';
 import type { LookupSource } from './lookup.ts';
 import { serveCall } from './stream-binding.ts';
@@ -104,7 +104,7 @@ export async function startReplicationServer(options: ReplicationServerOptions):
     return { server, port: taken, unlisten: () => undefined };
   }
   const injector = server.createConnectionInjector(credentials);
-  const places = new FairPlaces(largestConnectionCount);
+  const places = new FairPlaces(maxConnections);
   // We listen ourselves, because gRPC would accept any number of connections.
   const listener = createServer({ noDelay: true }, (socket) => {
     socket.on('error', () => socket.destroy());

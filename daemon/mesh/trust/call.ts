@@ -16,7 +16,7 @@ interface Methods {
 }
 
 /** Enough for all statements of a pool with hundreds of sites. */
-const largestBytes = 16 * 1024 * 1024;
+const maxMessageBytes = 16 * 1024 * 1024;
 
 /** Asks; rejects with the `ServiceError`. */
 export async function callPool<Name extends keyof Methods>(
@@ -29,7 +29,7 @@ export async function callPool<Name extends keyof Methods>(
   },
 ): Promise<Methods[Name][1]> {
   const client = new Client(to.address, to.credentials, {
-    'grpc.max_receive_message_length': largestBytes,
+    'grpc.max_receive_message_length': maxMessageBytes,
     'grpc.use_local_subchannel_pool': 1,
     'grpc.enable_http_proxy': 0,
     'grpc.enable_retries': 0,

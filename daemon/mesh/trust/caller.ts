@@ -14,7 +14,7 @@ export interface Caller {
 }
 
 /** Only a certificate that TLS has verified, signed by a root of the pool, identifies a site. */
-export function judgeCaller(pool: ClosedPool, socket: TLSSocket, nowMs: number): Caller {
+export function identifyCaller(pool: ClosedPool, socket: TLSSocket, nowMs: number): Caller {
   const certificate = socket.getPeerX509Certificate();
   const root = certificate?.issuer.replace(/^CN=/, '') ?? '';
   const known = pool.roster.rootOf(root);

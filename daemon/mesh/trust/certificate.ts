@@ -26,7 +26,7 @@ import { isIP } from 'node:net';
 const ecdsaWithSha256 = '1.2.840.10045.4.3.2';
 const commonName = '2.5.4.3';
 
-export interface CertificateWish {
+export interface CertificateSpec {
   readonly subject: string;
   readonly publicKey: KeyObject;
   readonly issuer: string;
@@ -41,7 +41,7 @@ export interface CertificateWish {
 }
 
 /** Returns the certificate in its binary form (DER). */
-export function makeCertificate(wish: CertificateWish): Buffer {
+export function makeCertificate(wish: CertificateSpec): Buffer {
   const algorithm = new AlgorithmIdentifier({ algorithm: ecdsaWithSha256 });
   const constraints = wish.isRoot
     ? new BasicConstraints({ cA: true, pathLenConstraint: 0 })

@@ -7,7 +7,7 @@ import { dirname, join, resolve } from 'node:path';
 import { replaceFile } from '../../../proto/replace-file.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
 
-export interface MarkerPlaces {
+export interface MarkerLocations {
   readonly dataDir: string;
   /** Empty without one. */
   readonly configFile: string;
@@ -16,7 +16,7 @@ export interface MarkerPlaces {
 }
 
 /** Writes the markers. Returns whether any exists now. */
-export function markClosed(places: MarkerPlaces): boolean {
+export function markClosed(places: MarkerLocations): boolean {
   const { usual, fallback } = markerFiles(places);
   const write = (file: string): boolean => {
     try {
@@ -32,12 +32,12 @@ export function markClosed(places: MarkerPlaces): boolean {
 }
 
 /** Returns the markers that exist. */
-export function findMarkers(places: MarkerPlaces): readonly string[] {
+export function findMarkers(places: MarkerLocations): readonly string[] {
   const { usual, fallback } = markerFiles(places);
   return [...usual, fallback].filter((file) => existsSync(file));
 }
 
-function markerFiles(places: MarkerPlaces): { usual: readonly string[]; fallback: string } {
+function markerFiles(places: MarkerLocations): { usual: readonly string[]; fallback: string } {
   const dataDir = resolve(places.dataDir);
   const configFile = resolve(places.configFile);
   const isOutside = places.configFile !== '' && dirname(configFile) !== dataDir;
@@ -49,7 +49,7 @@ function markerFiles(places: MarkerPlaces): { usual: readonly string[]; fallback
   };
 }
 
-function markerText({ dataDir }: MarkerPlaces): string {
+function markerText({ dataDir }: MarkerLocations): string {
   return (
     `The syncer with the data directory ${resolve(dataDir)} belongs to a closed pool.\n` +
     'If it loses that directory, this file makes it wait for an invitation instead of opening.\n'

@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { foundPool } from './enrolment.ts';
+import { createPool } from './enrolment.ts';
 import { ClosedPool } from './closed-pool.ts';
 
 it('goes on while its disk is full, and stores what it has learned as soon as that is possible', () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'syncer-pool-'));
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
   const clock = new VirtualClock();
-  foundPool({ dataDir, site: 'a', node: 'a' }, { isClosed: true, neighbours: [] }, clock.nowMs());
+  createPool({ dataDir, site: 'a', node: 'a' }, { isClosed: true, neighbours: [] }, clock.nowMs());
   const pool = new ClosedPool(dataDir, clock);
   let changes = 0;
   pool.onChange(() => (changes += 1));
@@ -25,7 +25,7 @@ it('goes on while its disk is full, and stores what it has learned as soon as th
   expect(() => pool.invite(['10.0.0.1:2'], 60_000)).toThrow('cannot be written');
 
   rmSync(obstacle, { recursive: true });
-  pool.upkeep();
+  pool.maintain();
   const next = new ClosedPool(dataDir, clock);
   expect(next.neighbours).toEqual(neighbours);
   expect(next.keys[0]).toEqual(key);

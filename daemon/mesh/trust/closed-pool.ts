@@ -35,9 +35,9 @@ import {
 import {
   admission,
   consentText,
-  longestName,
+  maxNameLength,
   readStatement,
-  say,
+  signStatement,
   type Admission,
   type Expulsion,
   type SignedText,
@@ -47,7 +47,7 @@ import {
 /** A certificate is renewed at this age, or if it is from the future, because the clock was corrected since. */
 const renewAfterMs = 86_400_000;
 /** Leaves room for a number within the longest name that gossip accepts. */
-const longestNode = 120;
+const maxNodeNameLength = 120;
 
 export interface PoolChange {
   /** What was just learned. */
@@ -202,7 +202,7 @@ export class ClosedPool {
     const { secret, kept } = this.#invitations.make(expiresMs);
     this.#file?.write(this.#text({ invitations: [...kept] }));
     this.#invitations.kept = kept;
-    this.upkeep();
+    this.maintain();
     return { code: writeCode({ addresses, root: this.root, secret }), expiresMs };
   }
 
@@ -211,7 +211,7 @@ export class ClosedPool {
     const nowMs = this.#clock.nowMs();
     const { site, node, replica } = request;
     const root = readRoot(request.root);
-    const isNamed = [site, node].every((name) => name !== '' && name.length <= longestName);
+    const isNamed = [site, node].every((name) => name !== '' && name.length <= maxNameLength);
     if (root === undefined || !isNamed || !hasSigned(root, consentText(site), request.consent)) {
       throw new SyncerError('invite.unknown');
     }
@@ -243,7 +243,7 @@ export class ClosedPool {
         // The caller is a stranger, so it learns no path.
         throw new SyncerError('invite.not-stored', {}, error);
       }
-      this.#say(statement);
+      this.#sign(statement);
     }
     return {
       knowledge: this.knowledge,
@@ -268,16 +268,16 @@ export class ClosedPool {
       throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
     const atMs = this.#clock.nowMs();
     const expulsions = roots.map((root) =>
-      say<'expel'>(this.#key, {
+      signStatement<'expel'>(this.#key, {
         kind: 'expel',
         atMs,
         root,
         removesCopies,
-        known: [...this.roster.saidBy(root)],
+        known: [...this.roster.signedBy(root)],
       }),
     );
     this.#keys = rotated(this.#keys);
-    this.#say(...expulsions);
+    this.#sign(...expulsions);
     const invited = sites
       .filter(({ name }) => name !== site && name !== this.site)
       .filter(({ members }) => members.some(({ by }) => roots.includes(by)))
@@ -292,7 +292,7 @@ export class ClosedPool {
    */
   close(): void {
     this.#keys = rotated(this.#keys);
-    this.#say(say<'close'>(this.#key, { kind: 'close', atMs: this.#clock.nowMs() }));
+    this.#sign(signStatement<'close'>(this.#key, { kind: 'close', atMs: this.#clock.nowMs() }));
   }
 
   /** Remembers where the others are, and how they reach this one. */
@@ -324,7 +324,7 @@ export class ClosedPool {
     return this.roster.admissionOf(root)?.site ?? root;
   }
 
-  #say(...statements: readonly Statement[]): void {
+  #sign(...statements: readonly Statement[]): void {
     this.#changed(this.roster.merge(statements.map(({ signed }) => signed)), true);
   }
 
@@ -350,7 +350,7 @@ export class ClosedPool {
   }
 
   /** Stores which invitations have expired, and what the disk has refused. Call it every few seconds. */
-  upkeep(): void {
+  maintain(): void {
     if (this.#invitations.expire()) this.#save();
     else this.#file?.retry();
   }
@@ -383,7 +383,7 @@ function requireSimilarClock(joinerMs: number, ownMs: number): void {
 
 /** Returns `wanted`, followed by a number if it is taken. */
 function freeName(wanted: string, taken: readonly string[]): string {
-  const short = wanted.slice(0, longestNode);
+  const short = wanted.slice(0, maxNodeNameLength);
   const others = taken.map((_, at) => `${short}-${at + 2}`);
   return [short, ...others].find((name) => !taken.includes(name)) ?? short;
 }

@@ -22,17 +22,17 @@ export const secretBytes = 8;
 /** Nobody can make a key with the same 96 bits. */
 const rootBytes = 12;
 const checkBytes = 2;
-const mostAddresses = 8;
+const maxAddresses = 8;
 /** The length is stored in one byte. */
-const longestContent = 255;
+const maxContentBytes = 255;
 
 /** Returns the code. */
 export function writeCode({ addresses, root, secret }: Invitation): string {
   const end = Buffer.concat([Buffer.from(root, 'hex').subarray(0, rootBytes), secret]);
   const places: Buffer[] = [];
-  for (const place of addresses.slice(0, mostAddresses).map(addressBytes)) {
+  for (const place of addresses.slice(0, maxAddresses).map(addressBytes)) {
     const length = places.reduce((sum, one) => sum + one.length, place.length + end.length);
-    if (length <= longestContent) places.push(place);
+    if (length <= maxContentBytes) places.push(place);
   }
   const content = Buffer.concat([...places, end]);
   // The length distinguishes a code that was cut off from one with a typing mistake.
@@ -92,11 +92,11 @@ function addressBytes(address: string): Buffer {
   const { host, port } = readAddress(address);
   const portBytes = Buffer.alloc(2);
   portBytes.writeUInt16BE(Number(port));
-  const place = placeBytes(host);
+  const place = hostBytes(host);
   return Buffer.concat([Uint8Array.of(place.length), place, portBytes]);
 }
 
-function placeBytes(host: string): Buffer {
+function hostBytes(host: string): Buffer {
   if (isIPv4(host)) return Buffer.from(host.split('.').map(Number));
   if (isIPv6(host))
     return Buffer.from(ipv6Groups(host).flatMap((group) => [group >> 8, group & 255]));

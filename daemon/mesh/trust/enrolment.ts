@@ -6,15 +6,15 @@ import { beginPool, type Neighbour, type PoolContent, type StoredPool } from './
 import { newestOf, newKey } from './pool-keys.ts';
 import { Roster } from './roster.ts';
 import { makeSiteKey, type SiteKey } from './site-key.ts';
-import { admission, consentText, say } from './statement.ts';
+import { admission, consentText, signStatement } from './statement.ts';
 
-export interface Place {
+export interface EnrolmentTarget {
   readonly dataDir: string;
   readonly site: string;
   readonly node: string;
 }
 
-export interface Beginning {
+export interface InitialState {
   readonly isClosed: boolean;
   /** The gossip key that the members of an open pool already use. */
   readonly gossipKey?: string | undefined;
@@ -23,21 +23,21 @@ export interface Beginning {
 }
 
 /** Founds a pool with this syncer as its only member. Throws `store.unwritable`. */
-export function foundPool(place: Place, beginning: Beginning, atMs: number): void {
+export function createPool(place: EnrolmentTarget, beginning: InitialState, atMs: number): void {
   const { content, key } = newPool(place, beginning, atMs);
   beginPool(place.dataDir, content, key);
 }
 
 /** Returns a pool with this syncer as its only member, without storing it. */
 export function newPool(
-  { site, node }: Omit<Place, 'dataDir'>,
-  { isClosed, gossipKey, neighbours }: Beginning,
+  { site, node }: Omit<EnrolmentTarget, 'dataDir'>,
+  { isClosed, gossipKey, neighbours }: InitialState,
   atMs: number,
 ): StoredPool {
   const key = makeSiteKey();
   const consent = key.sign(consentText(site));
   const first = admission(key, { site, node, root: key.root, atMs, consent });
-  const closing = isClosed ? [say<'close'>(key, { kind: 'close', atMs })] : [];
+  const closing = isClosed ? [signStatement<'close'>(key, { kind: 'close', atMs })] : [];
   const keys = [gossipKey === undefined ? newKey(0) : { number: 0, key: gossipKey }];
   const statements = [first, ...closing].map(({ signed }) => signed);
   const content: PoolContent = {
@@ -58,7 +58,7 @@ export function newPool(
  * the answer contains none.
  */
 export function enterPool(
-  { dataDir, site, node }: Place,
+  { dataDir, site, node }: EnrolmentTarget,
   key: SiteKey,
   answer: JoinResponse,
 ): readonly string[] {

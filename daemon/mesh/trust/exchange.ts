@@ -13,7 +13,7 @@ import { expulsionTrailer } from './gate.ts';
 import { signedTexts } from './statement.ts';
 
 /** Where another member answers. */
-export interface Acquaintance {
+export interface ExchangePeer {
   readonly site: string;
   /** `host:port` of its RPC. */
   readonly address: string;
@@ -21,19 +21,19 @@ export interface Acquaintance {
 
 export interface Exchange {
   /** Sends what we know to all reachable members. Returns how many there are, and how many have answered. */
-  tellAll(): Promise<{ readonly told: number; readonly present: number }>;
+  broadcast(): Promise<{ readonly told: number; readonly present: number }>;
   stop(): void;
 }
 
 /** Pause between two exchanges with a random member. A higher value delays news for members that nobody can dial. */
-const everyMs = 4_000;
+const intervalMs = 4_000;
 const timeoutMs = 5_000;
 /** How many members we pass news on to, so that the number of those who know it multiplies at each step. */
-const passedOnTo = 3;
+const fanOut = 3;
 
 /** How many members are asked at a start, and how long one that does not answer delays it. */
-const witnesses = 8;
-export const catchUpMs = 5_000;
+const catchUpPeers = 8;
+export const catchUpTimeoutMs = 5_000;
 
 /**
  * Asks other members what has happened, before this one opens its ports: it may have been away during an expulsion, or
@@ -46,8 +46,8 @@ export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
   const answers: Knowledge[] = [];
   const answered = new Set<string>();
   const enough = Promise.withResolvers<undefined>();
-  const asking = members.slice(0, witnesses).map(async ({ site, rpc: address }) => {
-    const to = { address, credentials: credentialsFor(pool, site), timeoutMs: catchUpMs };
+  const asking = members.slice(0, catchUpPeers).map(async ({ site, rpc: address }) => {
+    const to = { address, credentials: credentialsFor(pool, site), timeoutMs: catchUpTimeoutMs };
     answers.push(await callPool('exchange', inquiry(pool), to));
     if (answered.add(site).size === 2) enough.resolve(undefined);
   });
@@ -72,15 +72,15 @@ function inquiry({ roster, root, digest }: ClosedPool): Knowledge {
 
 export function startExchange(
   pool: ClosedPool,
-  acquaintances: () => readonly Acquaintance[],
+  acquaintances: () => readonly ExchangePeer[],
   { clock, random, logger }: { clock: Clock; random: Random; logger: Logger },
 ): Exchange {
   let timer: Timer | undefined;
-  const known = (): readonly Acquaintance[] =>
+  const known = (): readonly ExchangePeer[] =>
     acquaintances().filter(({ site }) => pool.roster.rootsOf(site).length > 0);
 
   /** `isNews` is true if the member does not know everything that we know. */
-  const ask = async ({ site, address }: Acquaintance, isNews: boolean): Promise<boolean> => {
+  const ask = async ({ site, address }: ExchangePeer, isNews: boolean): Promise<boolean> => {
     try {
       const call = (question: Knowledge): Promise<Knowledge> =>
         callPool('exchange', question, {
@@ -105,16 +105,16 @@ export function startExchange(
       return false;
     }
   };
-  const some = (count: number): readonly Acquaintance[] => {
+  const some = (count: number): readonly ExchangePeer[] => {
     const left = [...known()];
-    const chosen: Acquaintance[] = [];
+    const chosen: ExchangePeer[] = [];
     while (left.length > 0 && chosen.length < count) {
       chosen.push(...left.splice(Math.floor(random.next() * left.length), 1));
     }
     return chosen;
   };
   const now = (): void => {
-    timer = clock.after(everyMs * (0.75 + 0.5 * random.next()), now);
+    timer = clock.after(intervalMs * (0.75 + 0.5 * random.next()), now);
     for (const one of some(1)) void ask(one, false);
   };
   const tellAll = async (): Promise<{ told: number; present: number }> => {
@@ -124,11 +124,11 @@ export function startExchange(
   const stopListening = pool.onChange(({ isOurs }) => {
     // Our own statements go to all members, because nobody else knows them yet.
     if (isOurs) void tellAll();
-    else for (const one of some(passedOnTo)) void ask(one, true);
+    else for (const one of some(fanOut)) void ask(one, true);
   });
   now();
   return {
-    tellAll,
+    broadcast: tellAll,
     stop() {
       timer?.cancel();
       stopListening();

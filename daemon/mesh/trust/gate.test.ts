@@ -13,7 +13,7 @@ import { systemClock } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { callPool } from './call.ts';
 import { credentialsFor } from './certificates.ts';
-import { foundPool } from './enrolment.ts';
+import { createPool } from './enrolment.ts';
 import { ClosedPool } from './closed-pool.ts';
 import { createGate } from './gate.ts';
 import { joinPool } from './join.ts';
@@ -34,7 +34,7 @@ let aheadMs = 0;
 /** Returns the data directory of a pool with one site. */
 function newPool(site: string, isClosed = true): string {
   const dataDir = mkdtempSync(join(directory, `${site}-`));
-  foundPool({ dataDir, site, node: site }, { isClosed, neighbours: [] }, Date.now());
+  createPool({ dataDir, site, node: site }, { isClosed, neighbours: [] }, Date.now());
   return dataDir;
 }
 

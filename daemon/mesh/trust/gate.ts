@@ -15,13 +15,13 @@ import {
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Gate } from '../replication/certificates.ts';
 import { endStatus, replicationService } from '../replication/grpc-service.ts';
-import { largestConnectionCount } from '../replication/limits.ts';
+import { maxConnections } from '../replication/limits.ts';
 import { FairPlaces } from '../../support/connection-limiter.ts';
 import type { Timer, Clock } from '../../support/clock.ts';
 import { listenOn } from '../../support/listen.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { ClosedPool } from './closed-pool.ts';
-import { judgeCaller, type Caller } from './caller.ts';
+import { identifyCaller, type Caller } from './caller.ts';
 import { answerTokens, type TokenList } from './shared-tokens.ts';
 
 /** The first byte of a TLS connection. */
@@ -31,17 +31,17 @@ const tlsHandshake = 22;
  * alive.
  */
 const greetAfterMs = 400;
-const handshakeMs = 10_000;
+const handshakeTimeoutMs = 10_000;
 /** Strangers at a time; if more come, the host with the most has to make room. */
-const mostStrangers = 64;
+const maxUnauthenticated = 64;
 /** How long a stranger may stay. */
-const strangerMs = 15_000;
+const unauthenticatedTimeoutMs = 15_000;
 /** An invitation and a root certificate fit into it many times. */
-const strangerBytes = 64 * 1024;
+const maxUnauthenticatedBytes = 64 * 1024;
 /** How often we check whether the certificate was renewed. */
-const renewalLookMs = 60_000;
+const renewalCheckMs = 60_000;
 /** Connections that gRPC has not closed by then are cut. */
-const lastWordsMs = 1_000;
+const closeDelayMs = 1_000;
 /** The trailer that tells an expelled site who expelled it. */
 export const expulsionTrailer = 'syncer-expulsion-bin';
 
@@ -57,10 +57,10 @@ export interface GateOptions {
 export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: GateOptions): Gate {
   const open = new Map<Socket, Caller | undefined>();
   const callers = new Map<string, Caller>();
-  const door = new Server({ 'grpc.max_receive_message_length': strangerBytes });
+  const door = new Server({ 'grpc.max_receive_message_length': maxUnauthenticatedBytes });
   const inside = door.createConnectionInjector(ServerCredentials.createInsecure());
   const closing: (() => void)[] = [];
-  const strangers = new FairPlaces(mostStrangers);
+  const strangers = new FairPlaces(maxUnauthenticated);
   let timer: Timer | undefined;
   let shown = pool.certificate;
 
@@ -70,14 +70,14 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
     // Callers without a certificate may still have an invitation.
     rejectUnauthorized: false,
     ALPNProtocols: ['h2'],
-    handshakeTimeout: handshakeMs,
+    handshakeTimeout: handshakeTimeoutMs,
   });
   const refresh = (): void => {
     shown = pool.certificate;
     tls.setSecureContext(pool.tls());
   };
   const renew = (): void => {
-    timer = clock.after(renewalLookMs, renew);
+    timer = clock.after(renewalCheckMs, renew);
     if (pool.certificate !== shown) refresh();
   };
   const stopListening = pool.onChange(() => {
@@ -134,7 +134,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
   );
 
   return {
-    speakerOf: (address) => callers.get(address)?.site,
+    siteOf: (address) => callers.get(address)?.site,
 
     async listen(server, { host, port }) {
       const members = server.createConnectionInjector(ServerCredentials.createInsecure());
@@ -170,7 +170,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
         }) satisfies handleUnaryCall<SiteTokens, SiteTokens>,
       });
       tls.on('secureConnection', (socket: TLSSocket) => {
-        const caller = judgeCaller(pool, socket, clock.nowMs());
+        const caller = identifyCaller(pool, socket, clock.nowMs());
         const address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
         callers.set(address, caller);
         open.set(socket, caller);
@@ -183,7 +183,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
           return;
         }
         if (!strangers.take(socket)) return;
-        const patience = setTimeout(() => socket.destroy(), strangerMs);
+        const patience = setTimeout(() => socket.destroy(), unauthenticatedTimeoutMs);
         socket.once('close', () => clearTimeout(patience));
         inside.injectConnection(socket);
       });
@@ -193,13 +193,13 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
         if (!isKnock) logger.debug({ error: error.message }, 'no TLS');
       });
 
-      const places = new FairPlaces(largestConnectionCount);
+      const places = new FairPlaces(maxConnections);
       const listener = createServer((socket) => {
         socket.on('error', () => undefined);
         if (!places.take(socket)) return;
         const greeting = greets
           ? setTimeout(() => socket.end('\0'), greetAfterMs)
-          : setTimeout(() => socket.destroy(), handshakeMs);
+          : setTimeout(() => socket.destroy(), handshakeTimeoutMs);
         socket.once('close', () => clearTimeout(greeting));
         socket.once('readable', () => {
           clearTimeout(greeting);
@@ -226,7 +226,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
       for (const end of closing) end();
       door.forceShutdown();
       // The last messages may still be on their way, such as how long this site will be away.
-      clock.after(lastWordsMs, () => {
+      clock.after(closeDelayMs, () => {
         for (const socket of open.keys()) socket.destroy();
       });
     },

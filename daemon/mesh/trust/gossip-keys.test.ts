@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { foundPool } from './enrolment.ts';
+import { createPool } from './enrolment.ts';
 import { ClosedPool } from './closed-pool.ts';
 import { firstRing, keepRing } from './gossip-keys.ts';
 
@@ -14,7 +14,7 @@ afterAll(() => rmSync(dataDir, { recursive: true }));
 it('a new key is accepted, then used, then the only one; a pool that closes accepts plain gossip meanwhile', () => {
   const clock = new VirtualClock();
   const place = { dataDir, site: 'beijing', node: 'bj-1' };
-  foundPool(place, { isClosed: false, neighbours: [] }, clock.nowMs());
+  createPool(place, { isClosed: false, neighbours: [] }, clock.nowMs());
   const pool = new ClosedPool(dataDir, clock);
   const said: string[] = [];
   const names = new Map<string, string>([[pool.keys[0]?.key ?? '', 'old']]);

@@ -2,7 +2,7 @@
 // received it over their connections; then the old ones are forgotten. So there is no gap, and an expelled member,
 // which gets no new key, is out within seconds.
 
-import type { Plain } from '../gossip/pool.ts';
+import type { PlaintextPolicy } from '../gossip/pool.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { ClosedPool } from './closed-pool.ts';
@@ -14,7 +14,7 @@ const forgetAfterMs = 6_000;
 
 export interface Ring {
   readonly keys: readonly string[];
-  readonly plain: Plain;
+  readonly plain: PlaintextPolicy;
 }
 
 /**
@@ -31,7 +31,7 @@ export function firstRing(pool: ClosedPool, isEncrypted: boolean): Ring {
 export function keepRing(
   pool: ClosedPool,
   first: Ring,
-  gossip: { setKeys(keys: readonly string[], plain: Plain): Promise<void> },
+  gossip: { setKeys(keys: readonly string[], plain: PlaintextPolicy): Promise<void> },
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): () => void {
   /** The ring at the end; all others are steps towards it. */

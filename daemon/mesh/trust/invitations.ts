@@ -6,59 +6,69 @@ import type { Clock } from '../../support/clock.ts';
 import { Expiry, type Lifetime } from '../../support/expiry.ts';
 import { putNewest } from '../../support/newest.ts';
 import { secretBytes } from './code.ts';
-import type { KeptInvitation } from './pool-file.ts';
+import type { StoredInvitation } from './pool-file.ts';
 import type { RootId } from './site-key.ts';
 
 /** For this long after its end we can still say why an invitation does not work. */
 const rememberedMs = 7 * 86_400_000;
-const mostKept = 1_000;
+const maxInvitations = 1_000;
 /** Wrong tries per address and minute; after that its invitations are no longer checked. */
-const wrongTries = 10;
-const triesWindowMs = 60_000;
+const maxFailedAttempts = 10;
+const attemptWindowMs = 60_000;
 /** A clock may be corrected by this much without suspending the invitations. */
 const clockToleranceMs = 600_000;
 
 export class Invitations {
   /** As they are stored. */
-  kept: readonly KeptInvitation[];
+  kept: readonly StoredInvitation[];
   readonly #clock: Clock;
   readonly #expiry: Expiry;
-  readonly #tries = new Map<string, { count: number; readonly untilMs: number }>();
+  readonly #attempts = new Map<string, { count: number; readonly untilMs: number }>();
 
-  constructor(kept: readonly KeptInvitation[], clock: Clock) {
+  constructor(kept: readonly StoredInvitation[], clock: Clock) {
     this.kept = kept;
     this.#clock = clock;
     this.#expiry = new Expiry(clock, clockToleranceMs);
   }
 
   /** Returns a secret, which is not stored, and the list with its invitation. It works once that list is `kept`. */
-  make(endsMs: number): { readonly secret: Uint8Array; readonly kept: readonly KeptInvitation[] } {
+  make(endsMs: number): {
+    readonly secret: Uint8Array;
+    readonly kept: readonly StoredInvitation[];
+  } {
     const madeMs = this.#clock.nowMs();
     const secret = randomBytes(secretBytes);
     const known = this.kept.filter((one) => one.endsMs + rememberedMs > madeMs);
     const made = { hash: hashOf(secret), madeMs, endsMs };
-    return { secret, kept: [...known.slice(1 - mostKept), made] };
+    return { secret, kept: [...known.slice(1 - maxInvitations), made] };
   }
 
   /**
    * Returns the invitation of a secret that `root` brings from `address`. The same root may come again: the answer
    * may have been lost. Throws `invite.…`.
    */
-  find(secret: Uint8Array, root: RootId, address: string): KeptInvitation {
+  find(secret: Uint8Array, root: RootId, address: string): StoredInvitation {
     const nowMs = this.#clock.monotonicMs();
-    const tries = this.#tries.get(address);
+    const tries = this.#attempts.get(address);
     const isRecent = tries !== undefined && tries.untilMs > nowMs;
-    if (isRecent && tries.count >= wrongTries) throw new SyncerError('invite.too-many-tries');
+    if (isRecent && tries.count >= maxFailedAttempts)
+      throw new SyncerError('invite.too-many-tries');
     const found = this.kept.find((one) => one.hash === hashOf(secret));
     if (found === undefined) {
       if (isRecent) tries.count += 1;
-      else putNewest(this.#tries, address, { count: 1, untilMs: nowMs + triesWindowMs }, mostKept);
+      else
+        putNewest(
+          this.#attempts,
+          address,
+          { count: 1, untilMs: nowMs + attemptWindowMs },
+          maxInvitations,
+        );
       throw new SyncerError('invite.unknown');
     }
     if (found.usedBy !== undefined && found.usedBy.root !== root) {
       throw new SyncerError('invite.used', { site: found.usedBy.site });
     }
-    if (this.#isOver(found)) {
+    if (this.#isExpired(found)) {
       throw new SyncerError('invite.ended', { at: new Date(found.endsMs).toISOString() });
     }
     if (this.#expiry.isEarly(lifetimeOf(found))) throw new SyncerError('invite.unconfirmed');
@@ -66,7 +76,7 @@ export class Invitations {
   }
 
   /** Returns the list in which an invitation is used. */
-  usedBy(invitation: string, site: string, root: RootId): readonly KeptInvitation[] {
+  usedBy(invitation: string, site: string, root: RootId): readonly StoredInvitation[] {
     return this.kept.map((one) =>
       one.hash === invitation ? { ...one, usedBy: { site, root } } : one,
     );
@@ -74,19 +84,19 @@ export class Invitations {
 
   /** Marks those that have expired, so that no clock revives them. Returns whether there were any. */
   expire(): boolean {
-    const due = this.kept.filter((one) => one.isOver !== true && this.#isOver(one));
+    const due = this.kept.filter((one) => one.isOver !== true && this.#isExpired(one));
     this.kept = this.kept.map((one) => (due.includes(one) ? { ...one, isOver: true } : one));
     return due.length > 0;
   }
 
-  #isOver(invitation: KeptInvitation): boolean {
+  #isExpired(invitation: StoredInvitation): boolean {
     return (
       invitation.isOver === true || this.#expiry.isOver(invitation.hash, lifetimeOf(invitation))
     );
   }
 }
 
-function lifetimeOf({ madeMs, endsMs }: KeptInvitation): Lifetime {
+function lifetimeOf({ madeMs, endsMs }: StoredInvitation): Lifetime {
   return { fromMs: madeMs, untilMs: endsMs };
 }
 

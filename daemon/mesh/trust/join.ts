@@ -7,7 +7,7 @@ import { fromServiceError } from '../../../proto/control/error-transport.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { JoinResponse } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import { readAddress } from '../../support/address.ts';
-import { enterPool, type Place } from './enrolment.ts';
+import { enterPool, type EnrolmentTarget } from './enrolment.ts';
 import { callPool } from './call.ts';
 import { readCode, type Invitation } from './code.ts';
 import { hashOf } from './invitations.ts';
@@ -17,13 +17,13 @@ import { pemOf, readRoot, type Root } from './site-key.ts';
 
 const timeoutMs = 5_000;
 /** The inviter may be restarting just now. */
-const patienceMs = 15_000;
-const againMs = 500;
+const retryTimeoutMs = 15_000;
+const retryIntervalMs = 500;
 
 /** Joins, and stores the membership. Returns the inviting site, and all sites. Throws `invite.…` or `store.unwritable`. */
 export async function joinPool(
   typed: string,
-  place: Place & { readonly isReplica: boolean },
+  place: EnrolmentTarget & { readonly isReplica: boolean },
   nowMs: number,
 ): Promise<{ readonly site: string; readonly sites: readonly string[] }> {
   const invitation = readCode(typed);
@@ -45,9 +45,9 @@ export async function joinPool(
   });
   let answer: JoinResponse;
   try {
-    answer = await callPool('join', request, { address, credentials, timeoutMs: patienceMs });
+    answer = await callPool('join', request, { address, credentials, timeoutMs: retryTimeoutMs });
   } catch (error) {
-    throw fromServiceError(error as ServiceError, { address, timeoutMs: patienceMs });
+    throw fromServiceError(error as ServiceError, { address, timeoutMs: retryTimeoutMs });
   }
   // We can reach the address that answered, whatever address the other side knows of itself.
   const reached = answer.neighbours.flatMap(({ site: name, gossip }) =>
@@ -68,10 +68,10 @@ async function findInviter(
   { addresses, root: wanted }: Invitation,
   nowMs: number,
 ): Promise<{ readonly address: string; readonly root: Root }> {
-  const untilMs = performance.now() + patienceMs;
+  const untilMs = performance.now() + retryTimeoutMs;
   for (;;) {
     const found = await Promise.allSettled(
-      addresses.map((address) => look(address, wanted, nowMs)),
+      addresses.map((address) => fetchRoot(address, wanted, nowMs)),
     );
     for (const one of found) if (one.status === 'fulfilled') return one.value;
     const reasons = found.flatMap((one) =>
@@ -83,12 +83,12 @@ async function findInviter(
       const texts = reasons.map((reason) => (reason instanceof Error ? reason.message : ''));
       throw new SyncerError('invite.unreachable', { reasons: texts.join('; ') });
     }
-    await new Promise((resolve) => setTimeout(resolve, againMs));
+    await new Promise((resolve) => setTimeout(resolve, retryIntervalMs));
   }
 }
 
 /** Reads the certificates that an address shows, and hangs up. */
-function look(
+function fetchRoot(
   address: string,
   wanted: string,
   nowMs: number,

@@ -17,7 +17,7 @@ export interface Verdict {
  * speaker excludes it. An expelled root cannot void its own expulsion. If expulsions void each other in a circle, all
  * of them count: in doubt, a member is out.
  */
-export function judge(founder: RootId, heard: readonly Statement[]): Verdict {
+export function evaluateStatements(founder: RootId, heard: readonly Statement[]): Verdict {
   let possible = heard;
   let certain: readonly Statement[];
   for (;;) {

@@ -41,7 +41,7 @@ const contentSchema = z.object({
 export type PoolContent = z.output<typeof contentSchema>;
 export type PoolKey = z.output<typeof poolKey>;
 export type Neighbour = z.output<typeof neighbour>;
-export type KeptInvitation = PoolContent['invitations'][number];
+export type StoredInvitation = PoolContent['invitations'][number];
 
 const contentName = 'pool.json';
 const keyName = 'pool.key';

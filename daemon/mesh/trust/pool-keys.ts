@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import type { PoolKey } from './pool-file.ts';
 
 /** How many gossip keys are kept: the one in use, and older ones that absent members may still have. */
-const keysKept = 3;
+const maxKeys = 3;
 const keyLengths: readonly number[] = [16, 24, 32];
 
 export function newKey(number: number): PoolKey {
@@ -20,7 +20,7 @@ export function newestOf(keys: readonly PoolKey[]): readonly PoolKey[] {
   );
   return [...known.values()]
     .sort((a, b) => b.number - a.number || (a.key < b.key ? -1 : 1))
-    .slice(0, keysKept);
+    .slice(0, maxKeys);
 }
 
 /** Returns the list with a new key in use. */

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Roster } from './roster.ts';
 import { makeSiteKey, type SiteKey } from './site-key.ts';
-import { consentText, say, type SignedText, type Statement } from './statement.ts';
+import { consentText, signStatement, type SignedText, type Statement } from './statement.ts';
 
 const keys = Array.from({ length: 6 }, makeSiteKey);
 const [a, b, c, d, e] = keys as [SiteKey, SiteKey, SiteKey, SiteKey, SiteKey];
@@ -11,14 +11,21 @@ let nowMs = 0;
 function admit(by: SiteKey, who: SiteKey, site: string): Statement {
   const root = who.root.toString('base64');
   const consent = who.sign(consentText(site));
-  return say<'admit'>(by, { kind: 'admit', atMs: ++nowMs, site, node: site, root, consent });
+  return signStatement<'admit'>(by, {
+    kind: 'admit',
+    atMs: ++nowMs,
+    site,
+    node: site,
+    root,
+    consent,
+  });
 }
 
 /** `known` has the statements of the expelled root that the speaker knows. */
 function expel(by: SiteKey, who: SiteKey, known: readonly Statement[] = []): Statement {
   const ids = known.filter((one) => one.by === who.id).map(({ id }) => id);
   const words = { kind: 'expel', atMs: ++nowMs, root: who.id, known: ids, removesCopies: false };
-  return say<'expel'>(by, words as Parameters<typeof say<'expel'>>[1]);
+  return signStatement<'expel'>(by, words as Parameters<typeof signStatement<'expel'>>[1]);
 }
 
 const texts = (statements: readonly Statement[]): SignedText[] =>
@@ -64,7 +71,7 @@ it('nobody can give a root another name, or take its name away', () => {
   const root = c.root.toString('base64');
   const consent = b.sign(consentText('mine'));
   const words = { kind: 'admit', atMs: 1, site: 'mine', node: 'x', root, consent } as const;
-  expect(() => say<'admit'>(b, words)).toThrow(/no statement/);
+  expect(() => signStatement<'admit'>(b, words)).toThrow(/no statement/);
   // A second admission by another member does not change the site of a replica.
   const roster = new Roster(a.id, texts([...founding, admit(c, d, 'c'), admit(b, d, 'c')]));
   expect(roster.siteOf(d.id)).toBe('c');

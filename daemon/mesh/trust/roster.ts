@@ -1,6 +1,6 @@
 // Who belongs to the pool: all statements, and what follows from them.
 
-import { judge, type Verdict } from './member-list.ts';
+import { evaluateStatements, type Verdict } from './member-list.ts';
 import type { Root, RootId } from './site-key.ts';
 import {
   isGenuine,
@@ -12,7 +12,7 @@ import {
 } from './statement.ts';
 
 /** Statements accepted from one speaker. An honest one makes some dozens in its life; more are a flood. */
-const mostOfOne = 1_000;
+const maxStatementsPerRoot = 1_000;
 
 export interface RosterSite {
   readonly name: string;
@@ -30,7 +30,7 @@ export class Roster {
   /** `founder` is the root that all others go back to. */
   constructor(founder: RootId, texts: readonly SignedText[] = []) {
     this.founder = founder;
-    this.#verdict = judge(founder, []);
+    this.#verdict = evaluateStatements(founder, []);
     this.merge(texts);
   }
 
@@ -86,7 +86,7 @@ export class Roster {
   }
 
   /** Returns the ids of all known statements of a root. */
-  saidBy(root: RootId): readonly string[] {
+  signedBy(root: RootId): readonly string[] {
     return [...this.#heard.values()].flatMap(({ by, id }) => (by === root ? [id] : []));
   }
 
@@ -104,7 +104,7 @@ export class Roster {
       taken.push(...fresh.filter((statement) => this.#take(statement)));
     }
     if (taken.length === 0) return taken;
-    this.#verdict = judge(this.founder, [...this.#heard.values()]);
+    this.#verdict = evaluateStatements(this.founder, [...this.#heard.values()]);
     this.#sites = this.#namesOf();
     return taken;
   }
@@ -113,7 +113,8 @@ export class Roster {
     const { by, admits } = statement;
     const root = admits?.id === by ? admits : this.#roots.get(by);
     if (root === undefined || this.#heard.has(statement.id)) return false;
-    if (!isGenuine(statement, root) || this.saidBy(statement.by).length >= mostOfOne) return false;
+    if (!isGenuine(statement, root) || this.signedBy(statement.by).length >= maxStatementsPerRoot)
+      return false;
     this.#heard.set(statement.id, statement);
     if (admits !== undefined) this.#roots.set(admits.id, admits);
     return true;

@@ -19,8 +19,8 @@ export interface TokenList {
  * How often we ask for missed changes. New ones are sent at once, so a higher value only delays a syncer that was
  * away.
  */
-const everyMs = 15_000;
-const firstMs = 2_000;
+const intervalMs = 15_000;
+const initialDelayMs = 2_000;
 const timeoutMs = 5_000;
 
 /** Answers another syncer of this site. */
@@ -64,10 +64,10 @@ export function shareTokens(
     for (const address of mates()) void compareTokens(pool, tokens, { address, timeoutMs }, logger);
   };
   const keepAsking = (): void => {
-    timer = clock.after(everyMs, keepAsking);
+    timer = clock.after(intervalMs, keepAsking);
     askAll();
   };
-  timer = clock.after(firstMs, keepAsking);
+  timer = clock.after(initialDelayMs, keepAsking);
   const stopListening = tokens.onChange(askAll);
   return () => {
     timer?.cancel();

@@ -39,7 +39,7 @@ const dayMs = 86_400_000;
 /** Clocks may be wrong by this much. */
 export const clockToleranceMs = dayMs;
 /** How long a certificate is valid. A higher value tolerates clocks that are further off. */
-const lifeMs = 7 * dayMs;
+const validityMs = 7 * dayMs;
 /** RFC 5280, 4.1.2.5: a certificate without an end. */
 const never = new Date('9999-12-31T23:59:59Z');
 
@@ -73,7 +73,7 @@ function keyOf(privateKey: KeyObject): SiteKey {
     sign: (text) => sign('sha256', Buffer.from(text), privateKey).toString('base64'),
     issue(nowMs, hosts = []) {
       const own = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-      const endMs = nowMs + lifeMs;
+      const endMs = nowMs + validityMs;
       const certificate = makeCertificate({
         subject: 'syncer',
         issuer: id,

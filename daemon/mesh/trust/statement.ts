@@ -6,11 +6,11 @@ import { hasSigned, readRoot, type Root, type SiteKey } from './site-key.ts';
 
 const rootId = z.string().regex(/^[0-9a-f]{32}$/);
 /** Of a site or a syncer. */
-export const longestName = 256;
-const name = z.string().min(1).max(longestName);
+export const maxNameLength = 256;
+const name = z.string().min(1).max(maxNameLength);
 const common = { by: rootId, atMs: z.number() };
 
-const wordsSchema = z.discriminatedUnion('kind', [
+const payloadSchema = z.discriminatedUnion('kind', [
   /** The syncer `node` of `site`, with this root, belongs to the pool. */
   z.object({
     kind: z.literal('admit'),
@@ -39,7 +39,7 @@ const wordsSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('close'), ...common }),
 ]);
 
-type Words = z.output<typeof wordsSchema>;
+type Payload = z.output<typeof payloadSchema>;
 
 /** As it is stored and sent. */
 export interface SignedText {
@@ -47,14 +47,14 @@ export interface SignedText {
   readonly signature: string;
 }
 
-interface Said {
+interface StatementBase {
   readonly id: string;
   readonly signed: SignedText;
   /** The root that an admission admits. */
   readonly admits: Root | undefined;
 }
 
-export type Statement = Words & Said;
+export type Statement = Payload & StatementBase;
 
 /** Reads statements from JSON; none if it is something else. */
 export function signedTexts(json = ''): SignedText[] {
@@ -66,9 +66,9 @@ export function signedTexts(json = ''): SignedText[] {
 }
 export type Admission = Extract<Statement, { kind: 'admit' }>;
 export type Expulsion = Extract<Statement, { kind: 'expel' }>;
-type Unsigned<Kind extends Words['kind']> = Omit<Extract<Words, { kind: Kind }>, 'by'>;
+type Unsigned<Kind extends Payload['kind']> = Omit<Extract<Payload, { kind: Kind }>, 'by'>;
 
-const longestText = 64 * 1024;
+const maxTextLength = 64 * 1024;
 
 /** What a root signs to speak for a site. */
 export function consentText(site: string): string {
@@ -76,7 +76,10 @@ export function consentText(site: string): string {
 }
 
 /** Returns the statement, said by the owner of `key`. */
-export function say<Kind extends Words['kind']>(key: SiteKey, words: Unsigned<Kind>): Statement {
+export function signStatement<Kind extends Payload['kind']>(
+  key: SiteKey,
+  words: Unsigned<Kind>,
+): Statement {
   const text = JSON.stringify({ ...words, by: key.id });
   const statement = readStatement({ text, signature: key.sign(text) });
   if (statement === undefined) throw new Error(`no statement: ${text.slice(0, 200)}`);
@@ -88,15 +91,19 @@ export function admission(
   key: SiteKey,
   { root, ...about }: Omit<Unsigned<'admit'>, 'kind' | 'root'> & { root: Uint8Array },
 ): Statement {
-  return say<'admit'>(key, { kind: 'admit', ...about, root: Buffer.from(root).toString('base64') });
+  return signStatement<'admit'>(key, {
+    kind: 'admit',
+    ...about,
+    root: Buffer.from(root).toString('base64'),
+  });
 }
 
 /** Reads a statement; `undefined` if it is invalid. `isGenuine` checks its signature. */
 export function readStatement(signed: SignedText): Statement | undefined {
   const { text, signature } = signed;
-  if (text.length > longestText || signature.length > 200) return undefined;
+  if (text.length > maxTextLength || signature.length > 200) return undefined;
   try {
-    const words = wordsSchema.parse(JSON.parse(text));
+    const words = payloadSchema.parse(JSON.parse(text));
     const id = hash('sha256', text, 'hex').slice(0, 32);
     const admits = words.kind === 'admit' ? readRoot(Buffer.from(words.root, 'base64')) : undefined;
     if (words.kind === 'admit') {

@@ -5,7 +5,7 @@ import { textOf, type TextValue } from '../../../proto/health.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { MessageKey } from '../../../proto/translate.ts';
 import type { PingResult } from '../../mesh/gossip/pool.ts';
-import type { SyncerPlace } from '../../mesh/membership/known-sites.ts';
+import type { SyncerAddress } from '../../mesh/membership/known-sites.ts';
 import type { ClockOffset, RpcAnswer } from '../../mesh/replication/probe.ts';
 import { splitAddress } from '../../config/addresses.ts';
 import type { CheckFinding } from './check.ts';
@@ -17,7 +17,7 @@ const clockToleranceMs = 2_000;
 export interface OtherSite {
   readonly cluster: string;
   /** Empty if only its copies are known. */
-  readonly syncers: readonly SyncerPlace[];
+  readonly syncers: readonly SyncerAddress[];
   /** Set while its export arrives here, which also works through a relay or a connection that it opened. */
   readonly stream?: { readonly clock: ClockOffset | undefined };
   /** Whether it was stopped on purpose. */
@@ -25,7 +25,7 @@ export interface OtherSite {
 }
 
 export interface SiteProbes {
-  rpc(cluster: string, syncer: SyncerPlace): Promise<RpcAnswer>;
+  rpc(cluster: string, syncer: SyncerAddress): Promise<RpcAnswer>;
   /** Missing without a running daemon, because a ping needs a member with the keys of the pool. */
   readonly ping?: (node: string, address: string) => Promise<PingResult>;
 }
@@ -96,7 +96,7 @@ const remedies: Readonly<Record<Trouble, MessageKey>> = {
 
 async function probeSyncer(
   { cluster, stream }: OtherSite,
-  syncer: SyncerPlace,
+  syncer: SyncerAddress,
   probes: SiteProbes,
 ): Promise<SyncerFinding> {
   const { rpc: address, tls } = syncer;
@@ -130,7 +130,7 @@ async function probeSyncer(
 }
 
 async function probeGossip(
-  { node, gossip: address }: SyncerPlace,
+  { node, gossip: address }: SyncerAddress,
   { ping }: SiteProbes,
 ): Promise<SyncerFinding['troubles']> {
   if (address === undefined) return [];

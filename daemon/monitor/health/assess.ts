@@ -1,7 +1,7 @@
 // Turns measurements into conditions. A pure function of the status of sync, the members of the pool, and the
 // state of joining. Missing measurements count neither as good nor as bad.
 
-import type { PoolMember, PoolTrouble } from '../../mesh/gossip/pool.ts';
+import type { PoolMember, PoolProblem } from '../../mesh/gossip/pool.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import { textOfProblem } from '../../config/problems.ts';
 import type { StorageState } from './storage-conditions.ts';
@@ -51,7 +51,7 @@ export interface HealthInput {
   /** The name by which a closed pool knows this site. */
   readonly poolSite?: string | undefined;
   /** Problems of the pool in the last minutes. */
-  readonly troubles: readonly (PoolTrouble & { readonly lastMs: number })[];
+  readonly troubles: readonly (PoolProblem & { readonly lastMs: number })[];
 }
 
 /** Below this share of leases renewed in time, copies are about to expire. */

@@ -1,7 +1,7 @@
 // Problems of the pool: joining, names, members of our own cluster, invalid data from others.
 
 import type { JoinFailure } from '../../mesh/gossip/pool.ts';
-import type { Doubles, IdentityConflict } from '../../mesh/membership/peers.ts';
+import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/peers.ts';
 import type { HealthInput } from './assess.ts';
 import { condition, type Condition } from './condition.ts';
 import { waitingFacts } from '../../mesh/waiting-facts.ts';
@@ -72,7 +72,7 @@ export function nameConflict(conflict: IdentityConflict): Condition {
 }
 
 /** `own` is the name of our cluster. */
-export function sameRegistry({ cluster, beside, members }: Doubles, own: string): Condition {
+export function sameRegistry({ cluster, beside, members }: SharedRegistry, own: string): Condition {
   return condition(beside === own ? 'same-registry' : 'peers-same-registry', {
     subject: cluster,
     values: { cluster: beside, members: members.join(', ') },

@@ -2,11 +2,7 @@
 
 import { SyncerError } from '../../../proto/errors.ts';
 import { leaderKey } from '../../../daemon/ha/keys.ts';
-import type {
-  IncomingQuery,
-  QueryOptions,
-  QueryOutcome,
-} from '../../../daemon/mesh/gossip/pool.ts';
+import type { IncomingQuery, QueryOptions, QueryResult } from '../../../daemon/mesh/gossip/pool.ts';
 import { factsPrefix, originalKey, originalPrefix } from '../../../daemon/store/etcd/mapping.ts';
 import { readMappingSnapshot } from '../../../daemon/store/etcd/snapshot.ts';
 import type { HeldRemoval, Mapping } from '../../../daemon/store/ports.ts';
@@ -358,7 +354,7 @@ export class Site {
         name: string,
         payload: Uint8Array,
         { filterNodes = [], timeoutMs = 1_000 }: QueryOptions,
-      ): Promise<QueryOutcome> => {
+      ): Promise<QueryResult> => {
         const responses: { from: string; payload: Uint8Array }[] = [];
         for (const from of filterNodes) {
           if (!this.#hears(place.node, from)) continue;

@@ -1,7 +1,7 @@
 // User events and queries between real serf agents and our members, in both directions.
 
 import { describe, expect, it } from 'vitest';
-import type { QueryOptions, QueryOutcome } from '../../../daemon/mesh/gossip/pool.ts';
+import type { QueryOptions, QueryResult } from '../../../daemon/mesh/gossip/pool.ts';
 import { poll } from '../../support/poll.ts';
 import { serfUnavailable, type SerfAgent } from '../../support/serf-agent.ts';
 import { spreadMs, startAgent, startOurs, startSix, weSee, type Ours } from './pool-of-six.ts';
@@ -119,7 +119,7 @@ describe.skipIf(missing !== undefined)(
       const [one] = ours as [Ours];
       const names = (outcome: { responses: readonly { from: string }[] }): string[] =>
         outcome.responses.map(({ from }) => from).sort();
-      const ask = (expected: number, options: QueryOptions): Promise<QueryOutcome> =>
+      const ask = (expected: number, options: QueryOptions): Promise<QueryResult> =>
         askAgain(
           () => one.pool.query('who', new Uint8Array(0), { timeoutMs: 15_000, ...options }),
           ({ responses }) => responses.length >= expected,

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { KeyOperation, KeyOutcome } from '../../../daemon/mesh/gossip/pool.ts';
+import type { KeyOperation, KeyResult } from '../../../daemon/mesh/gossip/pool.ts';
 import { poll } from '../../support/poll.ts';
 import { serfUnavailable } from '../../support/serf-agent.ts';
 import {
@@ -25,7 +25,7 @@ async function answeredByAll(
   { pool }: Ours,
   operation: KeyOperation,
   key: string | undefined,
-): Promise<KeyOutcome> {
+): Promise<KeyResult> {
   return poll(async () => {
     const outcome = await pool.keys(operation, key);
     expect(outcome.errors).toEqual({});

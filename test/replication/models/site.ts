@@ -1,7 +1,10 @@
 // A site of a test: an export, a sink per peer, and real replication on a free loopback port.
 
 import { createReplication } from '../../../daemon/mesh/replication/replication.ts';
-import type { Replication, ReplicationOptions } from '../../../daemon/mesh/replication/replication.ts';
+import type {
+  Replication,
+  ReplicationOptions,
+} from '../../../daemon/mesh/replication/replication.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';
@@ -44,7 +47,7 @@ export async function startSite(
     sinkFor: sink,
     lookup: {
       find: ({ service }) => [...source.records()].filter(({ key }) => key.includes(service)),
-      keepsBack: (service) => service === 'kept back',
+      withholds: (service) => service === 'kept back',
     },
     listen: { host: '127.0.0.1', port: 0 },
     clock: systemClock,

@@ -47,9 +47,9 @@ describe('TransmitLimitedQueue', () => {
   it('sends news first, oldest first, and then repeats it as often as everything else', () => {
     const subject = queue(9, 2);
     for (const value of ['a', 'bb', 'c']) subject.queue({ message: message(value) });
-    expect(text(subject.takeNews(1, 5))).toEqual(['a', 'bb']);
-    expect(text(subject.takeNews(1, 5))).toEqual(['c']);
-    expect(subject.takeNews(1, 5)).toEqual([]);
+    expect(text(subject.takeUnsent(1, 5))).toEqual(['a', 'bb']);
+    expect(text(subject.takeUnsent(1, 5))).toEqual(['c']);
+    expect(subject.takeUnsent(1, 5)).toEqual([]);
     for (let round = 0; round < 2; round += 1) {
       expect(text(subject.getBroadcasts(1, 100))).toEqual(['bb', 'c', 'a']);
     }
@@ -61,10 +61,10 @@ describe('TransmitLimitedQueue', () => {
     subject.queue({ message: message('x'.repeat(50)) });
     subject.queue({ key: 'k', message: message('old') });
     subject.queue({ key: 'k', message: message('new') });
-    expect(text(subject.takeNews(1, 10))).toEqual(['new']);
+    expect(text(subject.takeUnsent(1, 10))).toEqual(['new']);
     subject.queue({ message: message('sent') });
     expect(text(subject.getBroadcasts(1, 5))).toEqual(['sent']);
-    expect(subject.takeNews(1, 100)).toEqual([]);
+    expect(subject.takeUnsent(1, 100)).toEqual([]);
   });
 
   it('reports that something was queued', () => {

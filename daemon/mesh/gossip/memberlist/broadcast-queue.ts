@@ -9,7 +9,7 @@ export interface Broadcast {
   readonly finished?: () => void;
 }
 
-interface Waiting {
+interface QueuedBroadcast {
   readonly broadcast: Broadcast;
   readonly id: number;
   transmits: number;
@@ -31,10 +31,10 @@ export class TransmitLimitedQueue {
   /**
    * By number of transmissions. Each tier is sorted by length, longest first, then newest first.
    */
-  readonly #tiers = new Map<number, Waiting[]>();
-  readonly #byKey = new Map<string, Waiting>();
+  readonly #tiers = new Map<number, QueuedBroadcast[]>();
+  readonly #byKey = new Map<string, QueuedBroadcast>();
   /** Broadcasts that were never sent, oldest first. */
-  readonly #news = new Set<Waiting>();
+  readonly #unsent = new Set<QueuedBroadcast>();
   #nextId = 0;
   #size = 0;
 
@@ -56,14 +56,14 @@ export class TransmitLimitedQueue {
   /** Adds a broadcast and removes the one with the same key. */
   queue(broadcast: Broadcast): void {
     const { key } = broadcast;
-    const waiting: Waiting = { broadcast, id: this.#nextId++, transmits: 0 };
+    const waiting: QueuedBroadcast = { broadcast, id: this.#nextId++, transmits: 0 };
     if (key !== undefined) {
       const old = this.#byKey.get(key);
       if (old !== undefined) this.#drop(old);
       this.#byKey.set(key, waiting);
     }
     this.#insert(waiting);
-    this.#news.add(waiting);
+    this.#unsent.add(waiting);
     this.#queued();
   }
 
@@ -71,15 +71,15 @@ export class TransmitLimitedQueue {
    * Returns messages that were never sent, oldest first, with the same limits as `getBroadcasts`.
    * This is not counted as a transmission, so news is repeated as often as everything else.
    */
-  takeNews(overhead: number, limit: number): Uint8Array[] {
+  takeUnsent(overhead: number, limit: number): Uint8Array[] {
     const messages: Uint8Array[] = [];
     let free = limit;
-    for (const waiting of this.#news) {
+    for (const waiting of this.#unsent) {
       const { message } = waiting.broadcast;
       const fits = overhead + message.length <= free;
       // A message too long even for an empty packet must not hold up the others.
       if (!fits && overhead + message.length <= limit) break;
-      this.#news.delete(waiting);
+      this.#unsent.delete(waiting);
       if (!fits) continue;
       free -= overhead + message.length;
       messages.push(message);
@@ -95,7 +95,7 @@ export class TransmitLimitedQueue {
     if (this.#size === 0) return [];
     const most = retransmitLimit(this.#retransmitMult, this.#numNodes());
     const messages: Uint8Array[] = [];
-    const again: Waiting[] = [];
+    const again: QueuedBroadcast[] = [];
     let free = limit;
     for (const transmits of [...this.#tiers.keys()].sort((left, right) => left - right)) {
       const tier = this.#tiers.get(transmits) ?? [];
@@ -132,15 +132,15 @@ export class TransmitLimitedQueue {
     this.prune(0);
   }
 
-  #insert(waiting: Waiting): void {
+  #insert(waiting: QueuedBroadcast): void {
     const tier = this.#tiers.get(waiting.transmits);
     if (tier === undefined) this.#tiers.set(waiting.transmits, [waiting]);
     else tier.splice(position(tier, waiting), 0, waiting);
     this.#size += 1;
   }
 
-  #remove(waiting: Waiting): void {
-    this.#news.delete(waiting);
+  #remove(waiting: QueuedBroadcast): void {
+    this.#unsent.delete(waiting);
     const tier = this.#tiers.get(waiting.transmits);
     if (tier?.[position(tier, waiting)] !== waiting) return;
     tier.splice(position(tier, waiting), 1);
@@ -148,12 +148,12 @@ export class TransmitLimitedQueue {
     this.#size -= 1;
   }
 
-  #drop(waiting: Waiting): void {
+  #drop(waiting: QueuedBroadcast): void {
     this.#remove(waiting);
     this.#finish(waiting);
   }
 
-  #finish({ broadcast, id }: Waiting): void {
+  #finish({ broadcast, id }: QueuedBroadcast): void {
     const { key } = broadcast;
     if (key !== undefined && this.#byKey.get(key)?.id === id) this.#byKey.delete(key);
     broadcast.finished?.();
@@ -161,7 +161,7 @@ export class TransmitLimitedQueue {
 }
 
 /** Returns where `waiting` is or belongs in its tier. */
-function position(tier: readonly Waiting[], waiting: Waiting): number {
+function position(tier: readonly QueuedBroadcast[], waiting: QueuedBroadcast): number {
   const { length } = waiting.broadcast.message;
   return lowerBound(
     tier,
@@ -171,7 +171,7 @@ function position(tier: readonly Waiting[], waiting: Waiting): number {
   );
 }
 
-function firstThatFits(tier: readonly Waiting[], room: number, from: number): number {
+function firstThatFits(tier: readonly QueuedBroadcast[], room: number, from: number): number {
   return Math.max(
     from,
     lowerBound(tier, (other) => other.broadcast.message.length > room),
@@ -179,7 +179,10 @@ function firstThatFits(tier: readonly Waiting[], room: number, from: number): nu
 }
 
 /** Returns the first index for which `isBefore` is false. */
-function lowerBound(tier: readonly Waiting[], isBefore: (other: Waiting) => boolean): number {
+function lowerBound(
+  tier: readonly QueuedBroadcast[],
+  isBefore: (other: QueuedBroadcast) => boolean,
+): number {
   let low = 0;
   let high = tier.length;
   while (low < high) {

@@ -120,7 +120,7 @@ export interface Limits {
    */
   readonly datagramsPerSlice: number;
   /** Datagrams per second from one host, if no member uses the sending port. */
-  readonly strangerRate: number;
+  readonly unknownSourceRate: number;
   /**
    * Datagrams per second from one member. 10,000 is far above what a pool of a thousand members
    * sends to one.
@@ -146,7 +146,7 @@ const defaultLimits: Limits = {
   maxNodes: 10_000,
   handoffQueueDepth: 1024,
   datagramsPerSlice: 64,
-  strangerRate: 2000,
+  unknownSourceRate: 2000,
   memberRate: 10_000,
   maxStreams: 256,
   maxPushPulls: 128,

@@ -12,9 +12,9 @@ import type { Counters } from './counters.ts';
 import type { Delegates } from './delegate.ts';
 import type { NodeTable } from './node-table.ts';
 import type { Packets } from './packets.ts';
-import type { PatienceOptions } from './timeouts.ts';
+import type { StallAwareTimerOptions } from './timeouts.ts';
 import type { StateRules } from './state.ts';
-import type { TroubleLog } from './input-errors.ts';
+import type { InputErrorLog } from './input-errors.ts';
 
 export interface Core {
   readonly config: MemberlistConfig;
@@ -29,8 +29,8 @@ export interface Core {
   readonly acks: AckTable;
   readonly packets: Packets;
   readonly counters: Counters;
-  readonly trouble: TroubleLog;
-  readonly patience: PatienceOptions;
+  readonly inputErrors: InputErrorLog;
+  readonly timerOptions: StallAwareTimerOptions;
   /** Returns the current keys and rules for messages that are sent and received. */
   readonly envelope: () => Envelope;
 }

@@ -27,7 +27,7 @@ export class DatagramHandler {
 
   /** Handles a datagram. Never throws, whatever it contains. */
   handle(bytes: Uint8Array, from: Address): void {
-    const { counters, config, envelope, trouble } = this.#core;
+    const { counters, config, envelope, inputErrors: trouble } = this.#core;
     counters.add('datagramsReceived');
     counters.add('datagramBytesReceived', bytes.length);
     try {
@@ -133,7 +133,7 @@ export class DatagramHandler {
   }
 
   #refused(error: unknown, from: Address): void {
-    const { counters, trouble } = this.#core;
+    const { counters, inputErrors: trouble } = this.#core;
     const source = formatAddress(from);
     if (error instanceof DecryptError) {
       counters.add('datagramsUndecryptable');

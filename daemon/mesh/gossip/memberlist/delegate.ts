@@ -21,7 +21,7 @@ export interface Delegate {
    */
   getBroadcasts(overhead: number, limit: number): Uint8Array[];
   /** Returns those of them that were never sent. This does not count as a transmission. */
-  takeNews(overhead: number, limit: number): Uint8Array[];
+  takeUnsent(overhead: number, limit: number): Uint8Array[];
   /** Returns the state to send with a push/pull. `join` if it is part of a join. */
   localState(join: boolean): Uint8Array;
   /**
@@ -68,7 +68,7 @@ interface PingDelegate {
 }
 
 /** A problem for people to see. Counted and rate-limited by code and source. */
-export interface Trouble {
+export interface InputError {
   readonly code: 'key-mismatch' | 'refused-merge' | 'garbage' | 'flood';
   /** `host:port`, or only `host` for a flood, whose ports change. */
   readonly source: string;
@@ -84,5 +84,5 @@ export interface Delegates {
   readonly merge?: MergeDelegate;
   readonly alive?: AliveDelegate;
   readonly ping?: PingDelegate;
-  readonly trouble?: (trouble: Trouble) => void;
+  readonly notifyInputError?: (trouble: InputError) => void;
 }

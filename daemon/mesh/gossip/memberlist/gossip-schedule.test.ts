@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { GossipPace } from './gossip-schedule.ts';
+import { GossipSchedule } from './gossip-schedule.ts';
 
 /** Uses each round as early as allowed until `untilMs`. Returns their times. */
-function rounds(pace: GossipPace, fromMs: number, untilMs: number): number[] {
+function rounds(pace: GossipSchedule, fromMs: number, untilMs: number): number[] {
   const times: number[] = [];
   for (let nowMs = pace.earliestMs(fromMs); nowMs < untilMs; nowMs = pace.earliestMs(nowMs)) {
     pace.spend(nowMs);
@@ -14,14 +14,14 @@ function rounds(pace: GossipPace, fromMs: number, untilMs: number): number[] {
 
 describe('the pace of gossip', () => {
   it('sends news at once in a quiet pool', () => {
-    const pace = new GossipPace(200);
+    const pace = new GossipSchedule(200);
     expect(pace.earliestMs(5)).toBe(5);
     pace.spend(5);
     expect(pace.earliestMs(10_000)).toBe(10_000);
   });
 
   it('leaves a tenth of an interval between rounds, and returns to the regular interval', () => {
-    const times = rounds(new GossipPace(200), 0, 2000);
+    const times = rounds(new GossipSchedule(200), 0, 2000);
     expect(times.slice(0, 5)).toEqual([0, 20, 40, 60, 80]);
     expect(times.slice(-3).map((atMs, index, all) => atMs - (all[index - 1] ?? atMs))).toEqual([
       0, 200, 200,
@@ -31,7 +31,7 @@ describe('the pace of gossip', () => {
   it('never allows more rounds than the regular ones plus those saved up', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(500), { maxLength: 60 }), (pauses) => {
-        const pace = new GossipPace(100);
+        const pace = new GossipSchedule(100);
         const times: number[] = [];
         let nowMs = 0;
         for (const pauseMs of pauses) {

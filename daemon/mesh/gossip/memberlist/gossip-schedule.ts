@@ -14,7 +14,7 @@ const savedRounds = 4;
  */
 const spacingShare = 0.1;
 
-export class GossipPace {
+export class GossipSchedule {
   readonly #intervalMs: number;
   #lastMs = Number.NEGATIVE_INFINITY;
   /** When the rounds so far would have ended at fixed intervals. */

@@ -4,22 +4,22 @@
 import type { Timer } from '../../../support/clock.ts';
 import { StreamError } from '../transport/transport.ts';
 import type { Core } from './core.ts';
-import { GossipPace } from './gossip-schedule.ts';
+import { GossipSchedule } from './gossip-schedule.ts';
 import { socketAddress, type Node } from './node.ts';
 import type { Entry } from './node-table.ts';
 import { AnswerError, MergeRefused, pushPull, pushPullScaleMs } from './push-pull.ts';
 
 export class Gossiper {
   readonly #core: Core;
-  readonly #pace: GossipPace;
+  readonly #schedule: GossipSchedule;
   /** The next regular round with everything, and an early one with news only. */
-  #beat: Timer | undefined;
+  #tick: Timer | undefined;
   #early: Timer | undefined;
   #stopped = false;
 
   constructor(core: Core) {
     this.#core = core;
-    this.#pace = new GossipPace(core.config.gossipIntervalMs);
+    this.#schedule = new GossipSchedule(core.config.gossipIntervalMs);
   }
 
   /**
@@ -29,20 +29,20 @@ export class Gossiper {
   wake(): void {
     if (this.#stopped) return;
     const { clock } = this.#core;
-    this.#beatSoon();
+    this.#tickSoon();
     if (this.#early !== undefined) return;
     const nowMs = clock.monotonicMs();
-    this.#early = clock.after(this.#pace.earliestMs(nowMs) - nowMs, () => {
+    this.#early = clock.after(this.#schedule.earliestMs(nowMs) - nowMs, () => {
       this.#early = undefined;
       const targets = this.#targets();
-      if (targets.length === 0 || !this.#core.packets.sendNews(targets)) return;
-      this.#pace.spend(clock.monotonicMs());
+      if (targets.length === 0 || !this.#core.packets.sendUnsent(targets)) return;
+      this.#schedule.spend(clock.monotonicMs());
     });
   }
 
   stop(): void {
     this.#stopped = true;
-    this.#beat?.cancel();
+    this.#tick?.cancel();
     this.#early?.cancel();
   }
 
@@ -54,7 +54,7 @@ export class Gossiper {
 
   /** Exchanges the whole state with one random member. */
   pushPullTick(): void {
-    const { config, nodes, counters, trouble } = this.#core;
+    const { config, nodes, counters, inputErrors: trouble } = this.#core;
     const [peer] = nodes.pick(1, ({ node }) => node.state === 'alive' && node.name !== config.name);
     if (peer === undefined) return;
     const { node } = peer;
@@ -70,13 +70,13 @@ export class Gossiper {
   /**
    * Continues with the next round as long as there is something to send and a member to receive it.
    */
-  #beatSoon(): void {
+  #tickSoon(): void {
     if (this.#stopped) return;
     const { clock, config, packets } = this.#core;
-    this.#beat ??= clock.after(config.gossipIntervalMs, () => {
-      this.#beat = undefined;
+    this.#tick ??= clock.after(config.gossipIntervalMs, () => {
+      this.#tick = undefined;
       const told = this.#targets().filter((target) => packets.sendGossip(target));
-      if (told.length > 0) this.#beatSoon();
+      if (told.length > 0) this.#tickSoon();
     });
   }
 

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
-import { TroubleLog } from './input-errors.ts';
+import { InputErrorLog } from './input-errors.ts';
 
 it('reports the first at once, the size of a flood when it is over, and then one sum a minute', () => {
   const clock = new VirtualClock();
   const counts: number[] = [];
-  const log = new TroubleLog(clock, ({ count }) => counts.push(count));
+  const log = new InputErrorLog(clock, ({ count }) => counts.push(count));
   const flood = (count: number): void => {
     for (let sent = 0; sent < count; sent += 1) log.note('flood', '10.0.0.9', 'too much');
   };

@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../../support/clock.ts';
 import { putNewest } from '../../../support/newest.ts';
-import type { Trouble } from './delegate.ts';
+import type { InputError } from './delegate.ts';
 
 /** A flood is over in a moment, and its size should be known then. */
 const soonMs = 2_000;
@@ -16,19 +16,19 @@ interface Seen {
   count: number;
 }
 
-export class TroubleLog {
+export class InputErrorLog {
   readonly #clock: Clock;
-  readonly #report: ((trouble: Trouble) => void) | undefined;
+  readonly #report: ((trouble: InputError) => void) | undefined;
   readonly #seen = new Map<string, Seen>();
   #budget = maxSources;
   #budgetMs = 0;
 
-  constructor(clock: Clock, report: ((trouble: Trouble) => void) | undefined) {
+  constructor(clock: Clock, report: ((trouble: InputError) => void) | undefined) {
     this.#clock = clock;
     this.#report = report;
   }
 
-  note(code: Trouble['code'], source: string, detail: string): void {
+  note(code: InputError['code'], source: string, detail: string): void {
     const report = this.#report;
     if (report === undefined) return;
     const key = `${code} ${source}`;

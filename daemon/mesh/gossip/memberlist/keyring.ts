@@ -1,7 +1,7 @@
 // The keys of a pool, in order (serf.md §2 "Encrypt"). The primary key encrypts. Received messages
 // are tried with every key, so that keys can be changed while the pool runs.
 
-import type { Plain } from '../pool.ts';
+import type { PlaintextPolicy } from '../pool.ts';
 
 /** The requested change is not possible, for the reason in the message. */
 export class KeyringError extends Error {
@@ -17,7 +17,7 @@ export class Keyring {
    */
   isManaged = false;
   /** What is done without encryption in spite of the keys. */
-  plain: Plain = 'refused';
+  plain: PlaintextPolicy = 'refused';
 
   /** @param keys of 16, 24 or 32 bytes, the primary first; empty for no encryption */
   constructor(keys: readonly Uint8Array[] = []) {

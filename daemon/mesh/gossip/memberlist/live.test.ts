@@ -13,7 +13,7 @@ import { netTransport } from '../transport/net-transport.ts';
 import { compressMessage } from '../wire/compress.ts';
 import { alive, pushPullHeader, userMsgHeader } from '../wire/messages.ts';
 import { memberlistConfig, type MemberlistConfig } from './config.ts';
-import type { Trouble } from './delegate.ts';
+import type { InputError } from './delegate.ts';
 import { Memberlist } from './memberlist.ts';
 import { formatAddress } from './node.ts';
 
@@ -31,12 +31,12 @@ interface Live {
   readonly memberlist: Memberlist;
   readonly address: string;
   readonly messages: string[];
-  readonly troubles: Trouble[];
+  readonly troubles: InputError[];
 }
 
 async function start(name: string, changes: Partial<MemberlistConfig> = {}): Promise<Live> {
   const messages: string[] = [];
-  const troubles: Trouble[] = [];
+  const troubles: InputError[] = [];
   const memberlist = new Memberlist({
     config: memberlistConfig('local', {
       name,
@@ -53,11 +53,11 @@ async function start(name: string, changes: Partial<MemberlistConfig> = {}): Pro
       nodeMeta: () => Buffer.from(`meta of ${name}`),
       notifyMessage: (bytes) => messages.push(Buffer.from(bytes).toString()),
       getBroadcasts: () => [],
-      takeNews: () => [],
+      takeUnsent: () => [],
       localState: () => Buffer.from(`state of ${name}`),
       mergeRemoteState: (bytes) => messages.push(Buffer.from(bytes).toString()),
     },
-    trouble: (trouble) => troubles.push(trouble),
+    notifyInputError: (trouble) => troubles.push(trouble),
   });
   const address = formatAddress(await memberlist.start());
   closing.push(() => memberlist.shutdown());

@@ -24,13 +24,13 @@ import { Keyring } from './keyring.ts';
 import { addressBytes, hostOf, socketAddress, type Node, type Versions } from './node.ts';
 import { isDeadOrLeft, NodeTable } from './node-table.ts';
 import { Packets, userMessage } from './packets.ts';
-import type { PatienceOptions } from './timeouts.ts';
+import type { StallAwareTimerOptions } from './timeouts.ts';
 import { Prober } from './probe.ts';
 import { Reception } from './reception.ts';
 import { StateRules } from './state.ts';
 import { StreamHandler } from './stream-handler.ts';
 import { startTicker } from './ticker.ts';
-import { TroubleLog } from './input-errors.ts';
+import { InputErrorLog } from './input-errors.ts';
 
 /** The memberlist versions that we support (serf.md §3 "Vsn"). */
 const protocolVersions = { pMin: 1, pMax: 5, pCur: 2 } as const;
@@ -157,7 +157,7 @@ export class Memberlist implements MemberlistPort {
       limits,
       clock: core.clock,
       counters: core.counters,
-      trouble: core.trouble,
+      inputErrors: core.inputErrors,
       isMember: (address) => this.#nodes.hasAddress(address),
       defer: (run) => transport.defer(run),
       handle: (bytes, from) => datagrams.handle(bytes, from),
@@ -331,7 +331,7 @@ export class Memberlist implements MemberlistPort {
       label,
       compression: config.compression,
     });
-    const patience: PatienceOptions = {
+    const patience: StallAwareTimerOptions = {
       clock,
       defer: (run) => transport.defer(run),
       stalled: () => {
@@ -345,18 +345,18 @@ export class Memberlist implements MemberlistPort {
       ...shared,
       random,
       delegates,
-      patience,
+      timerOptions: patience,
       nodes: this.#nodes,
       awareness: this.#awareness,
       acks: new AckTable(),
-      trouble: new TroubleLog(clock, delegates.trouble),
+      inputErrors: new InputErrorLog(clock, delegates.notifyInputError),
       packets: new Packets({ ...shared, delegate: delegates.delegate }),
       rules: new StateRules({
         ...shared,
         nodes: this.#nodes,
         awareness: this.#awareness,
         delegates,
-        patience,
+        timerOptions: patience,
       }),
     };
   }

@@ -54,11 +54,11 @@ export class Packets {
    * Sends messages that were never sent, in one packet to each target. Returns false if there are
    * none.
    */
-  sendNews(targets: readonly Node[]): boolean {
+  sendUnsent(targets: readonly Node[]): boolean {
     const { broadcasts, delegate } = this.#options;
     const news = this.#fill(this.#room(), {
-      own: (overhead, limit) => broadcasts.takeNews(overhead, limit),
-      above: (overhead, limit) => delegate?.takeNews(overhead, limit) ?? [],
+      own: (overhead, limit) => broadcasts.takeUnsent(overhead, limit),
+      above: (overhead, limit) => delegate?.takeUnsent(overhead, limit) ?? [],
     });
     for (const packet of encodeCompounds(news)) {
       for (const target of targets) this.send(socketAddress(target), packet, target);

@@ -6,7 +6,7 @@ import { indirectPing, ping, suspect } from '../wire/messages.ts';
 import type { Core } from './core.ts';
 import { socketAddress, type Node } from './node.ts';
 import { isDeadOrLeft, type Entry } from './node-table.ts';
-import { patientTimer, type PatientTimer } from './timeouts.ts';
+import { stallAwareTimer, type StallAwareTimer } from './timeouts.ts';
 import { streamPing } from './stream-ping.ts';
 
 /** The protocol versions from which a peer sends nacks, and answers pings on a stream. */
@@ -17,7 +17,7 @@ export class Prober {
   readonly #core: Core;
   #probing = false;
   #stopped = false;
-  readonly #timers = new Set<PatientTimer>();
+  readonly #timers = new Set<StallAwareTimer>();
 
   constructor(core: Core) {
     this.#core = core;
@@ -151,7 +151,7 @@ export class Prober {
   }
 
   #decideAfter(delayMs: number, run: () => void): void {
-    const timer = patientTimer(this.#core.patience, delayMs, () => {
+    const timer = stallAwareTimer(this.#core.timerOptions, delayMs, () => {
       this.#timers.delete(timer);
       if (!this.#stopped) run();
     });

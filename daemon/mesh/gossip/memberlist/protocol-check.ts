@@ -3,7 +3,7 @@
 import type { PushNodeState } from '../wire/messages.ts';
 import { decodeVersions, type Node, type Versions } from './node.ts';
 
-interface Spoken {
+interface ProtocolVersions {
   readonly name: string;
   readonly versions: Versions;
 }
@@ -16,7 +16,7 @@ export function refusedVersions(
   remote: readonly PushNodeState[],
   local: readonly Node[],
 ): string | undefined {
-  const spoken: Spoken[] = [];
+  const spoken: ProtocolVersions[] = [];
   for (const { name, state, vsn } of remote) {
     const versions = decodeVersions(vsn);
     if (state === 0 && versions !== undefined) spoken.push({ name, versions });

@@ -22,7 +22,7 @@ import {
 } from '../wire/messages.ts';
 import { openStreamMessage, StreamReader } from '../wire/stream.ts';
 import { memberlistConfig, type MemberlistConfig } from './config.ts';
-import type { Trouble } from './delegate.ts';
+import type { InputError } from './delegate.ts';
 import { Memberlist } from './memberlist.ts';
 import { hostOf, type Node } from './node.ts';
 
@@ -44,7 +44,7 @@ let peer: Transport;
 let received: Uint8Array[];
 let events: string[];
 let conflicts: string[];
-let troubles: Trouble[];
+let troubles: InputError[];
 let subject: Memberlist;
 
 async function start(changes: Partial<MemberlistConfig> = {}): Promise<void> {
@@ -62,7 +62,7 @@ async function start(changes: Partial<MemberlistConfig> = {}): Promise<void> {
       notifyConflict: (existing: Node, other: Node) =>
         conflicts.push(`${existing.name}: ${hostOf(existing.addr)} and ${hostOf(other.addr)}`),
     },
-    trouble: (trouble) => troubles.push(trouble),
+    notifyInputError: (trouble) => troubles.push(trouble),
   });
   await subject.start();
 }

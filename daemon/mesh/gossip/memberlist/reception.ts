@@ -7,19 +7,19 @@ import type { Address } from '../transport/transport.ts';
 import type { Limits } from './config.ts';
 import type { Counters } from './counters.ts';
 import { formatAddress } from './node.ts';
-import type { TroubleLog } from './input-errors.ts';
+import type { InputErrorLog } from './input-errors.ts';
 
 /** How many sources have their own rate. The oldest is forgotten first. */
 const maxBuckets = 1024;
 /** All strangers together may send this many times the rate of one. */
-const allStrangersFactor = 4;
+const allUnknownSourcesFactor = 4;
 
 interface Bucket {
   tokens: number;
   atMs: number;
 }
 
-interface Waiting {
+interface QueuedDatagram {
   readonly bytes: Uint8Array;
   readonly from: Address;
 }
@@ -28,7 +28,7 @@ export interface ReceptionOptions {
   readonly limits: Limits;
   readonly clock: Clock;
   readonly counters: Counters;
-  readonly trouble: TroubleLog;
+  readonly inputErrors: InputErrorLog;
   readonly isMember: (address: string) => boolean;
   readonly defer: (run: () => void) => void;
   readonly handle: (bytes: Uint8Array, from: Address) => void;
@@ -37,27 +37,27 @@ export interface ReceptionOptions {
 export class Reception {
   readonly #options: ReceptionOptions;
   readonly #buckets = new Map<string, Bucket>();
-  readonly #strangers: Bucket;
-  readonly #memberQueue: Waiting[] = [];
-  readonly #strangerQueue: Waiting[] = [];
+  readonly #unknownSources: Bucket;
+  readonly #memberQueue: QueuedDatagram[] = [];
+  readonly #unknownSourceQueue: QueuedDatagram[] = [];
   #sliceMs = -1;
   #handledInSlice = 0;
   #draining = false;
 
   constructor(options: ReceptionOptions) {
     this.#options = options;
-    const burst = allStrangersFactor * options.limits.strangerRate;
-    this.#strangers = { tokens: burst, atMs: options.clock.monotonicMs() };
+    const burst = allUnknownSourcesFactor * options.limits.unknownSourceRate;
+    this.#unknownSources = { tokens: burst, atMs: options.clock.monotonicMs() };
   }
 
   /** Number of waiting datagrams. */
   get waiting(): number {
-    return this.#memberQueue.length + this.#strangerQueue.length;
+    return this.#memberQueue.length + this.#unknownSourceQueue.length;
   }
 
   /** Handles a datagram now or later, or drops and counts it. */
   offer(bytes: Uint8Array, from: Address): void {
-    const { limits, counters, trouble, clock } = this.#options;
+    const { limits, counters, inputErrors: trouble, clock } = this.#options;
     const nowMs = clock.monotonicMs();
     const address = formatAddress(from);
     const known = this.#options.isMember(address);
@@ -70,7 +70,7 @@ export class Reception {
       this.#options.handle(bytes, from);
       return;
     }
-    const queue = known ? this.#memberQueue : this.#strangerQueue;
+    const queue = known ? this.#memberQueue : this.#unknownSourceQueue;
     if (queue.length >= limits.handoffQueueDepth) {
       counters.add('datagramsDropped');
       return;
@@ -82,7 +82,7 @@ export class Reception {
   /** Drops all waiting datagrams. */
   close(): void {
     this.#memberQueue.length = 0;
-    this.#strangerQueue.length = 0;
+    this.#unknownSourceQueue.length = 0;
   }
 
   #drainSoon(): void {
@@ -94,7 +94,7 @@ export class Reception {
   #drain(): void {
     const { datagramsPerSlice } = this.#options.limits;
     const members = this.#memberQueue.splice(0, datagramsPerSlice);
-    const strangers = this.#strangerQueue.splice(0, datagramsPerSlice - members.length);
+    const strangers = this.#unknownSourceQueue.splice(0, datagramsPerSlice - members.length);
     for (const { bytes, from } of members) this.#options.handle(bytes, from);
     for (const { bytes, from } of strangers) this.#options.handle(bytes, from);
     this.#draining = false;
@@ -113,7 +113,7 @@ export class Reception {
   }
 
   #admit(known: boolean, key: string, nowMs: number): boolean {
-    const { memberRate, strangerRate } = this.#options.limits;
+    const { memberRate, unknownSourceRate: strangerRate } = this.#options.limits;
     const rate = known ? memberRate : strangerRate;
     let bucket = this.#buckets.get(key);
     if (bucket === undefined) {
@@ -121,7 +121,7 @@ export class Reception {
       putNewest(this.#buckets, key, bucket, maxBuckets);
     }
     if (!takeToken(bucket, rate, nowMs)) return false;
-    return known || takeToken(this.#strangers, allStrangersFactor * strangerRate, nowMs);
+    return known || takeToken(this.#unknownSources, allUnknownSourcesFactor * strangerRate, nowMs);
   }
 }
 

@@ -11,7 +11,7 @@ import type { Counters } from './counters.ts';
 import type { Delegates } from './delegate.ts';
 import { decodeVersions, encodeVersions, type Node } from './node.ts';
 import { isDeadOrLeft, type Entry, type NodeTable } from './node-table.ts';
-import type { PatienceOptions } from './timeouts.ts';
+import type { StallAwareTimerOptions } from './timeouts.ts';
 import { expectedConfirmations, Suspicion, suspicionTimeoutMs } from './suspicion.ts';
 
 /**
@@ -31,7 +31,7 @@ export interface StateOptions {
   readonly awareness: Awareness;
   readonly delegates: Delegates;
   readonly counters: Counters;
-  readonly patience: PatienceOptions;
+  readonly timerOptions: StallAwareTimerOptions;
 }
 
 export class StateRules {
@@ -94,7 +94,7 @@ export class StateRules {
     if (isSelf && this.#leaving) return;
     const known = nodes.get(message.node);
     // Most alive messages contain nothing new. They only cost a comparison, and no copies.
-    if (known !== undefined && !isSelf && isOldNews(known, message)) return;
+    if (known !== undefined && !isSelf && isStale(known, message)) return;
     const described = this.#describe(message);
     if (described === undefined) {
       counters.add('aliveRefused');
@@ -281,7 +281,7 @@ export class StateRules {
   }
 
   #startSuspicion(entry: Entry, from: string): Suspicion {
-    const { config, nodes, patience, counters } = this.#options;
+    const { config, nodes, timerOptions: patience, counters } = this.#options;
     const { name } = entry.node;
     const { incarnation } = entry;
     const minMs = suspicionTimeoutMs(config.suspicionMult, nodes.size, config.probeIntervalMs);
@@ -313,7 +313,7 @@ export class StateRules {
   }
 }
 
-function isOldNews({ node, incarnation }: Entry, message: Alive): boolean {
+function isStale({ node, incarnation }: Entry, message: Alive): boolean {
   return message.incarnation <= incarnation && sameAddress(node, message);
 }
 

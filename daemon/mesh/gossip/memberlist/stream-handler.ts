@@ -121,7 +121,7 @@ export class StreamHandler {
   }
 
   #failed(stream: Stream, error: unknown): void {
-    const { counters, trouble } = this.#core;
+    const { counters, inputErrors: trouble } = this.#core;
     const source = stream.remote.host;
     if (error instanceof DecryptError) {
       counters.add('streamsUndecryptable');

@@ -2,7 +2,7 @@
 // that confirms it (Lifeguard, "LHA-Suspicion"; serf.md §5).
 
 import type { Clock } from '../../../support/clock.ts';
-import { patientTimer, type PatientTimer, type PatienceOptions } from './timeouts.ts';
+import { stallAwareTimer, type StallAwareTimer, type StallAwareTimerOptions } from './timeouts.ts';
 
 /**
  * Returns the shortest suspicion in a pool of `nodes`. The logarithm is truncated to 1/1000, as in
@@ -38,7 +38,7 @@ export function remainingSuspicionMs(
   return Math.max(minMs, timeoutMs) - elapsedMs;
 }
 
-export interface SuspicionOptions extends PatienceOptions {
+export interface SuspicionOptions extends StallAwareTimerOptions {
   /** The first accuser, whose own confirmation does not count. */
   readonly from: string;
   readonly expected: number;
@@ -54,7 +54,7 @@ export class Suspicion {
   readonly #startMs: number;
   readonly #accusers: Set<string>;
   #confirmed = 0;
-  #timer: PatientTimer;
+  #timer: StallAwareTimer;
 
   constructor(options: SuspicionOptions) {
     this.#options = options;
@@ -84,8 +84,8 @@ export class Suspicion {
     this.#timer.cancel();
   }
 
-  #arm(delayMs: number): PatientTimer {
-    return patientTimer(this.#options, Math.max(0, delayMs), () =>
+  #arm(delayMs: number): StallAwareTimer {
+    return stallAwareTimer(this.#options, Math.max(0, delayMs), () =>
       this.#options.expired(this.#confirmed),
     );
   }

@@ -7,7 +7,7 @@ import type { Clock, Timer } from '../../../support/clock.ts';
 /** A timer that is this late means that this process stalled, and was not just busy. */
 const stallMs = 250;
 
-export interface PatienceOptions {
+export interface StallAwareTimerOptions {
   readonly clock: Clock;
   /** Calls `run` after the input that is waiting (`Transport.defer`). */
   readonly defer: (run: () => void) => void;
@@ -17,14 +17,14 @@ export interface PatienceOptions {
   readonly graceMs: number;
 }
 
-export type PatientTimer = Timer;
+export type StallAwareTimer = Timer;
 
 /** Calls `run` once after `delayMs` and after all input that had arrived by then. */
-export function patientTimer(
-  options: PatienceOptions,
+export function stallAwareTimer(
+  options: StallAwareTimerOptions,
   delayMs: number,
   run: () => void,
-): PatientTimer {
+): StallAwareTimer {
   const { clock, defer, stalled, graceMs } = options;
   let cancelled = false;
   let timer: Timer;

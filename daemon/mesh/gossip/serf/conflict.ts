@@ -6,7 +6,7 @@ import { isOwnAddress } from '../../../support/host-addresses.ts';
 import { sleep, type Clock } from '../../../support/clock.ts';
 import { putNewest } from '../../../support/newest.ts';
 import { formatAddress, socketAddress, type Node } from '../memberlist/node.ts';
-import { runIdTag, type MemberStatus, type PoolMember, type PoolTrouble } from '../pool.ts';
+import { runIdTag, type MemberStatus, type PoolMember, type PoolProblem } from '../pool.ts';
 import type { Address } from '../transport/transport.ts';
 import { decodeText } from '../wire/text.ts';
 import type { Member } from './members.ts';
@@ -20,8 +20,8 @@ const conflictQuery = '_serf_conflict';
  * needs some time to notice that it is gone. So the vote is repeated, and only a member that still
  * loses after this time shuts down.
  */
-const patienceMs = 20_000;
-const voteAgainMs = 2_000;
+const voteRetryTimeoutMs = 20_000;
+const voteRetryIntervalMs = 2_000;
 /** At most one report per name in this time. */
 const reportIntervalMs = 60_000;
 /**
@@ -37,7 +37,7 @@ const statusNumber: Readonly<Record<MemberStatus, number>> = {
   failed: 4,
 };
 
-interface Verdict {
+interface VoteResult {
   /** Also `kept` without any votes: in a pool of two nobody can decide, so both stay. */
   readonly outcome: 'kept' | 'lost';
   readonly votes: number;
@@ -54,7 +54,7 @@ interface ConflictPort {
   localNode(): Node;
   memberOf(name: string): Member | undefined;
   isRunning(): boolean;
-  report(trouble: PoolTrouble): void;
+  report(trouble: PoolProblem): void;
   namesake(other: PoolMember): void;
   /** Called if the majority knows another holder of our name. */
   lost(detail: string): void;
@@ -78,7 +78,7 @@ export class NameConflicts {
     const { name } = existing;
     const holder = formatAddress(socketAddress(existing));
     const rival = formatAddress(socketAddress(other));
-    if (name === this.#port.self) this.#tellNamesake(other);
+    if (name === this.#port.self) this.#reportNamesake(other);
     if (this.#open.has(name) || this.#open.size >= maxNames) return;
     this.#open.add(name);
     const resolving =
@@ -88,7 +88,7 @@ export class NameConflicts {
       .finally(() => this.#open.delete(name));
   }
 
-  #tellNamesake(other: Node): void {
+  #reportNamesake(other: Node): void {
     const { bind, clock } = this.#port;
     const { host: address, port } = socketAddress(other);
     // An address that we had before, and still listen on: a ping would reach ourselves.
@@ -103,7 +103,7 @@ export class NameConflicts {
    * have been noticed.
    */
   async #isHeldBy(name: string, address: string): Promise<boolean> {
-    await sleep(this.#port.clock, patienceMs);
+    await sleep(this.#port.clock, voteRetryTimeoutMs);
     const member = this.#port.isRunning() ? this.#port.memberOf(name) : undefined;
     return member?.status === 'alive' && formatAddress(socketAddress(member)) === address;
   }
@@ -113,11 +113,11 @@ export class NameConflicts {
    */
   async #resolve(rival: string): Promise<boolean> {
     const { clock } = this.#port;
-    const untilMs = clock.monotonicMs() + patienceMs;
+    const untilMs = clock.monotonicMs() + voteRetryTimeoutMs;
     const first = await this.#vote();
     let verdict = first;
     while (verdict.outcome === 'lost' && clock.monotonicMs() < untilMs) {
-      await sleep(clock, voteAgainMs);
+      await sleep(clock, voteRetryIntervalMs);
       if (!this.#port.isRunning()) return false;
       verdict = await this.#vote();
     }
@@ -130,7 +130,7 @@ export class NameConflicts {
     return true;
   }
 
-  async #vote(): Promise<Verdict> {
+  async #vote(): Promise<VoteResult> {
     const { queries, self } = this.#port;
     // Read it first, because we may have shut down when the answers arrive.
     const local = socketAddress(this.#port.localNode());

@@ -34,7 +34,7 @@ export interface Queues {
   readonly events: TransmitLimitedQueue;
 }
 
-interface DelegateParts {
+interface SerfDelegateOptions {
   readonly clocks: Clocks;
   readonly queues: Queues;
   readonly members: MemberTable;
@@ -52,14 +52,14 @@ interface DelegateParts {
 }
 
 export class SerfDelegate implements Delegate {
-  readonly #parts: DelegateParts;
+  readonly #options: SerfDelegateOptions;
 
-  constructor(parts: DelegateParts) {
-    this.#parts = parts;
+  constructor(parts: SerfDelegateOptions) {
+    this.#options = parts;
   }
 
   nodeMeta(): Uint8Array {
-    return encodeTags(this.#parts.tags());
+    return encodeTags(this.#options.tags());
   }
 
   notifyMessage(bytes: Uint8Array): void {
@@ -67,7 +67,7 @@ export class SerfDelegate implements Delegate {
       this.#dispatch(bytes);
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
-      this.#parts.count('serf_messages_garbage');
+      this.#options.count('serf_messages_garbage');
     }
   }
 
@@ -75,12 +75,12 @@ export class SerfDelegate implements Delegate {
     return this.#fill(overhead, limit, (queue, room) => queue.getBroadcasts(overhead, room));
   }
 
-  takeNews(overhead: number, limit: number): Uint8Array[] {
-    return this.#fill(overhead, limit, (queue, room) => queue.takeNews(overhead, room));
+  takeUnsent(overhead: number, limit: number): Uint8Array[] {
+    return this.#fill(overhead, limit, (queue, room) => queue.takeUnsent(overhead, room));
   }
 
   localState(): Uint8Array {
-    const { clocks, members, events } = this.#parts;
+    const { clocks, members, events } = this.#options;
     const statusLTimes = new Map<string, number>();
     const leftMembers: string[] = [];
     for (const { name, statusLTime, status, isRejoining } of members.all()) {
@@ -105,7 +105,7 @@ export class SerfDelegate implements Delegate {
       this.#merge(state.subarray(1), join);
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
-      this.#parts.count('serf_states_garbage');
+      this.#options.count('serf_states_garbage');
     }
   }
 
@@ -114,7 +114,7 @@ export class SerfDelegate implements Delegate {
     limit: number,
     take: (queue: TransmitLimitedQueue, room: number) => Uint8Array[],
   ): Uint8Array[] {
-    const { intents, queries, events } = this.#parts.queues;
+    const { intents, queries, events } = this.#options.queues;
     const messages: Uint8Array[] = [];
     let free = limit;
     for (const queue of [intents, queries, events]) {
@@ -127,7 +127,7 @@ export class SerfDelegate implements Delegate {
   }
 
   #merge(body: Uint8Array, join: boolean): void {
-    const { clocks, members, events } = this.#parts;
+    const { clocks, members, events } = this.#options;
     const remote = pushPull.decode(body);
     const witnesses = [
       [clocks.member, remote.lTime],
@@ -135,7 +135,7 @@ export class SerfDelegate implements Delegate {
       [clocks.query, remote.queryLTime],
     ] as const;
     for (const [clock, lTime] of witnesses) {
-      if (lTime > 0 && !clock.witness(lTime - 1)) this.#parts.count('lamport_jumps_refused');
+      if (lTime > 0 && !clock.witness(lTime - 1)) this.#options.count('lamport_jumps_refused');
     }
     const left = new Set(remote.leftMembers);
     for (const name of left) {
@@ -144,16 +144,16 @@ export class SerfDelegate implements Delegate {
     for (const [name, lTime] of remote.statusLTimes) {
       if (!left.has(name)) members.mergeTime(name, lTime);
     }
-    if (join && this.#parts.ignoresOldEvents()) events.raiseMinTime(remote.eventLTime);
+    if (join && this.#options.ignoresOldEvents()) events.raiseMinTime(remote.eventLTime);
     for (const slot of remote.events) {
       for (const { name, payload } of slot?.events ?? []) {
-        this.#parts.takeEvent({ lTime: slot?.lTime ?? 0, name, payload, cc: false });
+        this.#options.takeEvent({ lTime: slot?.lTime ?? 0, name, payload, cc: false });
       }
     }
   }
 
   #dispatch(bytes: Uint8Array): void {
-    const { queues, members, queries } = this.#parts;
+    const { queues, members, queries } = this.#options;
     const body = bytes.subarray(1);
     /** Passes on a message that changed something, byte by byte as it came. */
     const passOn = (queue: TransmitLimitedQueue): void =>
@@ -170,7 +170,7 @@ export class SerfDelegate implements Delegate {
         break;
       }
       case serfMessageType.userEvent:
-        if (this.#parts.takeEvent(userEvent.decode(body))) passOn(queues.events);
+        if (this.#options.takeEvent(userEvent.decode(body))) passOn(queues.events);
         break;
       case serfMessageType.query:
         if (queries.receive(body)) passOn(queues.queries);
@@ -182,17 +182,17 @@ export class SerfDelegate implements Delegate {
         this.#relay(body);
         break;
       default:
-        this.#parts.count('serf_messages_unknown');
+        this.#options.count('serf_messages_unknown');
     }
   }
 
   #relay(body: Uint8Array): void {
     const relayed = unwrapRelay(body);
-    if (relayed === undefined || !this.#parts.isMemberAddress(relayed.to)) {
-      this.#parts.count('relays_refused');
+    if (relayed === undefined || !this.#options.isMemberAddress(relayed.to)) {
+      this.#options.count('relays_refused');
       return;
     }
-    this.#parts.count('relays');
-    this.#parts.send(relayed.to, Uint8Array.from(relayed.message));
+    this.#options.count('relays');
+    this.#options.send(relayed.to, Uint8Array.from(relayed.message));
   }
 }

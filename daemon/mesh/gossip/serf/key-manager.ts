@@ -3,7 +3,7 @@
 
 import { errorMessage } from '../../../../proto/error-message.ts';
 import type { Keyring } from '../memberlist/keyring.ts';
-import type { KeyOperation, KeyOutcome } from '../pool.ts';
+import type { KeyOperation, KeyResult } from '../pool.ts';
 import { decodeKey, encodeKey, writeKeyringFile } from './keyring-file.ts';
 import { keyRequest, keyResponse, type KeyResponse } from './messages.ts';
 import { querySizeLimit, type QueryEngine } from './query.ts';
@@ -43,7 +43,7 @@ export class KeyManager {
    * Lets every member install, use, remove or list keys. Resolves with all answers. Rejects with
    * `KeyringFileError` if `key` is invalid.
    */
-  async run(operation: KeyOperation, key: string | undefined): Promise<KeyOutcome> {
+  async run(operation: KeyOperation, key: string | undefined): Promise<KeyResult> {
     const bytes =
       operation === 'list' ? new Uint8Array(0) : decodeKey(key ?? '', `the key to ${operation}`);
     const { responses, asked } = await this.#options.queries.ask(

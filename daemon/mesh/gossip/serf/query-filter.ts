@@ -9,7 +9,7 @@ import { filterType, nodeFilter, tagFilter } from './messages.ts';
 import type { Tags } from './tags.ts';
 
 /** The member that decides whether it is asked. */
-export interface Asked {
+export interface FilterTarget {
   readonly name: string;
   readonly tags: Tags;
 }
@@ -59,7 +59,7 @@ export function encodeFilters(
 }
 
 /** Returns whether all filters match this member. An unreadable filter matches no member. */
-export function passesFilters(filters: readonly Uint8Array[], asked: Asked): boolean {
+export function passesFilters(filters: readonly Uint8Array[], asked: FilterTarget): boolean {
   return filters.every((filter) => {
     try {
       return passes(filter, asked);
@@ -70,7 +70,7 @@ export function passesFilters(filters: readonly Uint8Array[], asked: Asked): boo
   });
 }
 
-function passes(filter: Uint8Array, asked: Asked): boolean {
+function passes(filter: Uint8Array, asked: FilterTarget): boolean {
   switch (filter[0]) {
     case filterType.node:
       return decodeValue(nodeFilter, filter, 1).value.includes(asked.name);

@@ -4,7 +4,7 @@
 import type { Clock } from '../../../support/clock.ts';
 import { randomInt, type Random } from '../../../support/random.ts';
 import { socketAddress, type Node } from '../memberlist/node.ts';
-import type { IncomingQuery, QueryOptions, QueryOutcome } from '../pool.ts';
+import type { IncomingQuery, QueryOptions, QueryResult } from '../pool.ts';
 import type { Address } from '../transport/transport.ts';
 import type { LamportClock } from './lamport.ts';
 import type { Member } from './members.ts';
@@ -25,9 +25,9 @@ const maxAnswering = 128;
 /** Answers that are remembered per query. A pool has no more members. */
 const maxAnswers = 10_000;
 /** How long we work on a query at most, whatever timeout it has. */
-const longestTimeoutMs = 10 * 60_000;
+const maxTimeoutMs = 10 * 60_000;
 /** Answers per second to addresses that no member has, because they could belong to a victim. */
-const strangerAnswersPerSecond = 20;
+const nonMemberAnswersPerSecond = 20;
 
 /** The query is too large, or too many queries are waiting. */
 class QueryRefusedError extends Error {
@@ -78,7 +78,7 @@ export class QueryEngine {
   /** By Lamport time, which is different for each of our queries. */
   readonly #pending = new Map<number, Pending>();
   #answering = 0;
-  #strangers = { untilMs: 0, left: 0 };
+  #nonMemberBudget = { untilMs: 0, left: 0 };
 
   constructor(port: QueryPort) {
     this.#port = port;
@@ -120,12 +120,12 @@ export class QueryEngine {
     payload: Uint8Array,
     options: QueryOptions,
     wait: 'until-answered' | 'always' = 'until-answered',
-  ): Promise<QueryOutcome> {
+  ): Promise<QueryResult> {
     const { lamport, random, clock } = this.#port;
     if (this.#pending.size >= maxPending) {
       throw new QueryRefusedError(`${maxPending} queries wait for answers already: ask later`);
     }
-    const timeoutMs = Math.min(options.timeoutMs ?? this.defaultTimeoutMs(), longestTimeoutMs);
+    const timeoutMs = Math.min(options.timeoutMs ?? this.defaultTimeoutMs(), maxTimeoutMs);
     const filters = encodeFilters(options.filterNodes, options.filterTags);
     const local = this.#port.localNode();
     const wantAck = options.wantAck ?? false;
@@ -241,7 +241,7 @@ export class QueryEngine {
     }
     this.#answering += 1;
     const { clock } = this.#port;
-    const timeoutMs = Math.min(Math.max(0, question.timeoutNs / 1e6), longestTimeoutMs);
+    const timeoutMs = Math.min(Math.max(0, question.timeoutNs / 1e6), maxTimeoutMs);
     const deadlineMs = clock.monotonicMs() + timeoutMs;
     try {
       const incoming = {
@@ -293,11 +293,11 @@ export class QueryEngine {
   #mayAnswer(question: Query): boolean {
     if (this.#isOwn(question) || this.#nameOf(question) !== undefined) return true;
     const nowMs = this.#port.clock.monotonicMs();
-    if (nowMs >= this.#strangers.untilMs) {
-      this.#strangers = { untilMs: nowMs + 1000, left: strangerAnswersPerSecond };
+    if (nowMs >= this.#nonMemberBudget.untilMs) {
+      this.#nonMemberBudget = { untilMs: nowMs + 1000, left: nonMemberAnswersPerSecond };
     }
-    this.#strangers.left -= 1;
-    if (this.#strangers.left >= 0 && addressOf(question) !== undefined) return true;
+    this.#nonMemberBudget.left -= 1;
+    if (this.#nonMemberBudget.left >= 0 && addressOf(question) !== undefined) return true;
     this.#port.count('queries_from_strangers_dropped');
     return false;
   }

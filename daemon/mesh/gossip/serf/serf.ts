@@ -13,11 +13,11 @@ import { formatAddress, socketAddress } from '../memberlist/node.ts';
 import type {
   GossipPool,
   JoinResult,
-  Plain,
+  PlaintextPolicy,
   PoolEvent,
   PoolMember,
   QueryOptions,
-  QueryOutcome,
+  QueryResult,
 } from '../pool.ts';
 import type { Address, OpenTransport } from '../transport/transport.ts';
 import { announceJoin, announceLeave, type AnnouncePort } from './announce.ts';
@@ -62,7 +62,7 @@ export interface SerfOptions {
   readonly logger: Logger;
   readonly onEvent: (event: PoolEvent) => void;
   readonly keyringFile?: string | undefined;
-  readonly plain?: Plain | undefined;
+  readonly plain?: PlaintextPolicy | undefined;
   readonly snapshotFile?: string | undefined;
   readonly rejoinAfterLeave?: boolean;
   readonly retention?: Retention;
@@ -233,7 +233,7 @@ export class Serf {
   }
 
   /** Replaces the keys of this member only. */
-  setKeys(keys: readonly Uint8Array[], plain: Plain): void {
+  setKeys(keys: readonly Uint8Array[], plain: PlaintextPolicy): void {
     const { keyring } = this.#requireRunning();
     keyring.replace(keys);
     keyring.plain = plain;
@@ -320,7 +320,7 @@ export class Serf {
   }
 
   /** Asks all members, or those that the options select. Rejects like `QueryEngine.ask`. */
-  async query(name: string, payload: Uint8Array, options: QueryOptions): Promise<QueryOutcome> {
+  async query(name: string, payload: Uint8Array, options: QueryOptions): Promise<QueryResult> {
     this.#requireRunning();
     return this.#queries.ask(name, payload, options);
   }
@@ -377,7 +377,7 @@ export class Serf {
           if (!believed) this.#counters.add('coordinates_refused');
         },
       },
-      trouble: (trouble) => this.#emit({ type: 'trouble', trouble }),
+      notifyInputError: (trouble) => this.#emit({ type: 'trouble', trouble }),
     };
   }
 

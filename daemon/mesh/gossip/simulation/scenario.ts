@@ -2,7 +2,7 @@
 // partitions and bad weather. Then everything heals, and the invariants are checked.
 
 import { randomInt } from '../../../support/random.ts';
-import { fairWeather } from '../transport/memory-transport.ts';
+import { idealConditions } from '../transport/memory-transport.ts';
 import type { SimulatedMember } from './simulated-member.ts';
 import { World, type WorldOptions } from './world.ts';
 
@@ -100,7 +100,7 @@ const actions: readonly Action[] = [
   ['partition', partition],
   ['cut one way', cutOneWay],
   ['lossy path', lossyPath],
-  ['weather', changeWeather],
+  ['weather', changeConditions],
   ['clock jump', jumpClock],
   ['heal', healNetwork],
 ];
@@ -183,11 +183,11 @@ function lossyPath(world: World): string {
   return path?.join(' > ') ?? '(nobody)';
 }
 
-function changeWeather(world: World): string {
+function changeConditions(world: World): string {
   const { random } = world;
   const maxDelayMs = 3 + randomInt(random, 200);
   const loss = random.next() * 0.2;
-  world.network.weather = { loss, duplication: random.next() * 0.1, minDelayMs: 1, maxDelayMs };
+  world.network.conditions = { loss, duplication: random.next() * 0.1, minDelayMs: 1, maxDelayMs };
   return `loss ${loss.toFixed(2)}, delay to ${maxDelayMs} ms`;
 }
 
@@ -199,7 +199,7 @@ function jumpClock(world: World): string {
 
 function healNetwork(world: World): string {
   world.network.heal();
-  world.network.weather = fairWeather;
+  world.network.conditions = idealConditions;
   return '';
 }
 

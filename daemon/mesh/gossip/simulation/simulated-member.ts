@@ -64,7 +64,7 @@ export class SimulatedMember {
         nodeMeta: () => Buffer.from(this.meta),
         notifyMessage: () => undefined,
         getBroadcasts: () => [],
-        takeNews: () => [],
+        takeUnsent: () => [],
         localState: () => new Uint8Array(0),
         mergeRemoteState: () => undefined,
       },

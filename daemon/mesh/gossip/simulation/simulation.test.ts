@@ -35,7 +35,7 @@ async function detectionMs(members: number, seed: number, loss: number): Promise
   const world = new World({ seed, members });
   await world.startAll();
   expect(await world.runUntil(() => world.viewsAgree(), 180_000)).toBeDefined();
-  world.network.weather = { ...world.network.weather, loss };
+  world.network.conditions = { ...world.network.conditions, loss };
   await world.members.get('m0')?.kill();
   const tookMs = await world.runUntil(
     () => world.running().every((member) => member.heldDead().has('m0')),
@@ -81,7 +81,7 @@ describe('a live member', () => {
     const world = new World({ seed: 5, members: 10 });
     await world.startAll();
     await world.runUntil(() => world.viewsAgree(), 60_000);
-    world.network.weather = { loss: 0.1, duplication: 0.02, minDelayMs: 1, maxDelayMs: 30 };
+    world.network.conditions = { loss: 0.1, duplication: 0.02, minDelayMs: 1, maxDelayMs: 30 };
     await world.run(600_000);
     expect(world.longestHeldDead).toBe('');
     await world.stopAll();

@@ -14,10 +14,10 @@ export interface WorldOptions {
 }
 
 /** How often all views are checked. */
-const lookMs = 500;
+const checkIntervalMs = 500;
 
 /** When each wrong belief of a member began. */
-type Wrong = ReadonlyMap<string, number>;
+type WrongSince = ReadonlyMap<string, number>;
 
 export class World {
   readonly seed: number;
@@ -27,7 +27,7 @@ export class World {
   /** By name, including members that were killed or have left. */
   readonly members = new Map<string, SimulatedMember>();
   readonly #changes: Partial<MemberlistConfig>;
-  #heldDead: Wrong = new Map();
+  #heldDead: WrongSince = new Map();
   /** The longest time for which a live and reachable member was taken for dead. */
   longestHeldDeadMs = 0;
   /** Which member took which one for dead at that time. */
@@ -74,9 +74,9 @@ export class World {
 
   /** Advances the time by `durationMs` and checks all views meanwhile. */
   async run(durationMs: number): Promise<void> {
-    for (let passedMs = 0; passedMs < durationMs; passedMs += lookMs) {
-      await this.clock.advanceAsync(Math.min(lookMs, durationMs - passedMs));
-      this.#look();
+    for (let passedMs = 0; passedMs < durationMs; passedMs += checkIntervalMs) {
+      await this.clock.advanceAsync(Math.min(checkIntervalMs, durationMs - passedMs));
+      this.#check();
     }
   }
 
@@ -89,7 +89,7 @@ export class World {
     while (!condition()) {
       if (this.clock.monotonicMs() - startMs >= limitMs) return undefined;
       await this.clock.advanceAsync(100);
-      this.#look();
+      this.#check();
     }
     return this.clock.monotonicMs() - startMs;
   }
@@ -131,7 +131,7 @@ export class World {
     return !network.isCut(left.host, right.host) && !network.isCut(right.host, left.host);
   }
 
-  #look(): void {
+  #check(): void {
     const nowMs = this.clock.monotonicMs();
     const stillWrong = new Map<string, number>();
     for (const observer of this.running()) {

@@ -3,7 +3,7 @@
 import type { Clock, Timer } from '../../../support/clock.ts';
 import { StreamError, StreamTimeoutError, type Address, type Stream } from './transport.ts';
 
-export interface Courier {
+export interface StreamNetwork {
   readonly clock: Clock;
   readonly delayMs: () => number;
   /** Whether both directions are open. Otherwise the bytes wait, as in TCP. */
@@ -21,7 +21,7 @@ const retransmitMs = 200;
 
 /** Returns the ends of the client and of the server. */
 export function memoryStreamPair(
-  courier: Courier,
+  courier: StreamNetwork,
   ends: { readonly client: End; readonly server: End },
 ): [MemoryStream, MemoryStream] {
   const near = new MemoryStream(courier, ends.client, ends.server.address);
@@ -34,20 +34,20 @@ export function memoryStreamPair(
 export class MemoryStream implements Stream {
   readonly remote: Address;
   peer: MemoryStream | undefined;
-  readonly #courier: Courier;
+  readonly #network: StreamNetwork;
   readonly #clock: Clock;
   readonly #deadline: Timer;
   readonly #arrived: Uint8Array[] = [];
   readonly #closeListeners: (() => void)[] = [];
   /** Bytes on their way to the peer, in order. */
   readonly #outbox: (() => void)[] = [];
-  #underway = false;
+  #inFlight = false;
   #ended = false;
   #failure: StreamError | undefined;
   #wake: (() => void)[] = [];
 
-  constructor(courier: Courier, own: End, remote: Address) {
-    this.#courier = courier;
+  constructor(courier: StreamNetwork, own: End, remote: Address) {
+    this.#network = courier;
     this.#clock = own.clock;
     this.remote = remote;
     this.#deadline = own.clock.after(Math.max(0, own.deadlineMs - own.clock.monotonicMs()), () =>
@@ -91,9 +91,9 @@ export class MemoryStream implements Stream {
   }
 
   #carry(): void {
-    if (this.#underway || this.#outbox.length === 0) return;
-    this.#underway = true;
-    const { clock, delayMs, open } = this.#courier;
+    if (this.#inFlight || this.#outbox.length === 0) return;
+    this.#inFlight = true;
+    const { clock, delayMs, open } = this.#network;
     const travel = (waitMs: number): void => {
       clock.after(waitMs, () => {
         if (!open() && this.#failure === undefined) {
@@ -102,7 +102,7 @@ export class MemoryStream implements Stream {
         }
         if (open()) for (const deliver of this.#outbox) deliver();
         this.#outbox.length = 0;
-        this.#underway = false;
+        this.#inFlight = false;
       });
     };
     travel(delayMs());

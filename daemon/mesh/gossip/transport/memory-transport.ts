@@ -4,7 +4,7 @@
 
 import type { Clock } from '../../../support/clock.ts';
 import { randomInt, type Random } from '../../../support/random.ts';
-import { memoryStreamPair, type Courier } from './memory-stream.ts';
+import { memoryStreamPair, type StreamNetwork } from './memory-stream.ts';
 import {
   StreamError,
   StreamTimeoutError,
@@ -16,7 +16,7 @@ import {
 } from './transport.ts';
 
 /** What happens to datagrams. Streams are delayed and cut, but never lose bytes. */
-export interface Weather {
+export interface NetworkConditions {
   /** The share of datagrams that never arrive, from 0 to 1. */
   readonly loss: number;
   /** The share of datagrams that arrive twice. */
@@ -27,7 +27,12 @@ export interface Weather {
 }
 
 /** A local network in good condition. */
-export const fairWeather: Weather = { loss: 0, duplication: 0, minDelayMs: 1, maxDelayMs: 3 };
+export const idealConditions: NetworkConditions = {
+  loss: 0,
+  duplication: 0,
+  minDelayMs: 1,
+  maxDelayMs: 3,
+};
 
 interface Host {
   readonly local: Address;
@@ -46,7 +51,7 @@ export class MemoryNetwork {
   readonly #cuts = new Set<string>();
   /** Addresses by name, for `resolve`. */
   readonly names = new Map<string, readonly string[]>();
-  weather: Weather = fairWeather;
+  conditions: NetworkConditions = idealConditions;
   /** Loss in one direction by `from>to`. */
   readonly pathLoss = new Map<string, number>();
   datagrams = 0;
@@ -96,8 +101,8 @@ export class MemoryNetwork {
   send(from: Address, to: Address, bytes: Uint8Array): void {
     this.datagrams += 1;
     this.bytes += bytes.length;
-    const loss = this.pathLoss.get(`${from.host}>${to.host}`) ?? this.weather.loss;
-    const copies = this.#random.next() < this.weather.duplication ? 2 : 1;
+    const loss = this.pathLoss.get(`${from.host}>${to.host}`) ?? this.conditions.loss;
+    const copies = this.#random.next() < this.conditions.duplication ? 2 : 1;
     for (let copy = 0; copy < copies; copy += 1) {
       if (this.#random.next() < loss || this.isCut(from.host, to.host)) continue;
       // Copied, because the receiver may keep it.
@@ -124,7 +129,7 @@ export class MemoryNetwork {
       host.streamsRefused += 1;
       throw new StreamError('ECONNRESET', `${key(to)} has too many streams`);
     }
-    const courier: Courier = { delayMs: () => this.#delayMs(), open, clock: this.#clock };
+    const courier: StreamNetwork = { delayMs: () => this.#delayMs(), open, clock: this.#clock };
     const [near, far] = memoryStreamPair(courier, {
       client: { address: client.local, clock: client.clock, deadlineMs },
       server: {
@@ -147,7 +152,7 @@ export class MemoryNetwork {
   }
 
   #delayMs(): number {
-    const { minDelayMs, maxDelayMs } = this.weather;
+    const { minDelayMs, maxDelayMs } = this.conditions;
     return minDelayMs + randomInt(this.#random, maxDelayMs - minDelayMs + 1);
   }
 

@@ -80,7 +80,7 @@ class NetTransport implements Transport {
   readonly #datagrams: DatagramSocket;
   /** Whether the socket only accepts IPv4 addresses as `::ffff:a.b.c.d`. */
   readonly #mapped: boolean;
-  readonly #places: FairPlaces;
+  readonly #limiter: FairPlaces;
   readonly #sockets = new Set<Socket>();
   #sendErrors = 0;
   #closed = false;
@@ -99,7 +99,7 @@ class NetTransport implements Transport {
     this.#server = server;
     this.#datagrams = datagrams;
     this.#mapped = mapped;
-    this.#places = new FairPlaces(bind.maxStreams);
+    this.#limiter = new FairPlaces(bind.maxStreams);
     datagrams.on('message', (bytes, { address, port }) =>
       handlers.datagram(bytes, { host: plainAddress(address), port }),
     );
@@ -107,7 +107,7 @@ class NetTransport implements Transport {
     datagrams.on('error', () => (this.#sendErrors += 1));
     server.on('error', () => (this.#sendErrors += 1));
     server.on('connection', (socket) => {
-      if (!this.#places.take(socket)) return;
+      if (!this.#limiter.take(socket)) return;
       const remote = {
         host: plainAddress(socket.remoteAddress ?? ''),
         port: socket.remotePort ?? 0,
@@ -121,7 +121,7 @@ class NetTransport implements Transport {
   }
 
   get streamsRefused(): number {
-    return this.#places.refused;
+    return this.#limiter.refused;
   }
 
   send({ host, port }: Address, bytes: Uint8Array): void {

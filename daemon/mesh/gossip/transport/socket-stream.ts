@@ -41,7 +41,7 @@ export class SocketStream implements Stream {
   async connected(): Promise<void> {
     while (this.#socket.connecting) {
       if (this.#failure !== undefined) throw this.#failure;
-      await this.#something();
+      await this.#nextEvent();
     }
     if (this.#failure !== undefined) throw this.#failure;
   }
@@ -52,7 +52,7 @@ export class SocketStream implements Stream {
       if (chunk !== null) return chunk;
       if (this.#failure !== undefined) throw this.#failure;
       if (this.#ended) return undefined;
-      await this.#something();
+      await this.#nextEvent();
     }
   }
 
@@ -82,7 +82,7 @@ export class SocketStream implements Stream {
     this.#notify();
   }
 
-  #something(): Promise<void> {
+  #nextEvent(): Promise<void> {
     return new Promise((resolve) => this.#wake.push(resolve));
   }
 

@@ -12,7 +12,7 @@ import { decodeKey } from '../serf/keyring-file.ts';
 import { Serf } from '../serf/serf.ts';
 import type { Address, OpenTransport } from '../transport/transport.ts';
 
-export interface InProcessParts {
+export interface InProcessPoolOptions {
   readonly logger: Logger;
   readonly clock: Clock;
   readonly random: Random;
@@ -28,22 +28,25 @@ export interface MovablePool extends GossipPool {
  * Returns a pool in the calling thread, so that the member stalls together with the thread. Throws
  * `KeyringFileError` or `NodeNameError` for invalid settings.
  */
-export function createInProcessPool(settings: PoolSettings, parts: InProcessParts): MovablePool {
+export function createInProcessPool(
+  settings: PoolSettings,
+  parts: InProcessPoolOptions,
+): MovablePool {
   return new InProcessPool(settings, parts);
 }
 
 class InProcessPool implements MovablePool {
   readonly node: string;
   readonly #settings: PoolSettings;
-  readonly #parts: InProcessParts;
+  readonly #options: InProcessPoolOptions;
   readonly #listeners = new Set<(event: PoolEvent) => void>();
   readonly #answers: Parameters<GossipPool['answer']>[] = [];
   #serf: Serf | undefined;
 
-  constructor(settings: PoolSettings, parts: InProcessParts) {
+  constructor(settings: PoolSettings, parts: InProcessPoolOptions) {
     this.node = settings.node;
     this.#settings = settings;
-    this.#parts = parts;
+    this.#options = parts;
   }
 
   async start(): Promise<Address> {
@@ -111,7 +114,7 @@ class InProcessPool implements MovablePool {
     const { node, profile, keys, tags } = this.#settings;
     const { keyringFile, snapshotFile, rejoinAfterLeave, plain } = this.#settings;
     return new Serf({
-      ...this.#parts,
+      ...this.#options,
       tags,
       keyringFile,
       snapshotFile,
@@ -124,16 +127,16 @@ class InProcessPool implements MovablePool {
         ...(advertise === undefined ? {} : { advertise }),
       }),
       createMemberlist: (options) => new Memberlist(options),
-      onEvent: (event) => this.#tell(event),
+      onEvent: (event) => this.#emit(event),
     });
   }
 
-  #tell(event: PoolEvent): void {
+  #emit(event: PoolEvent): void {
     for (const listener of this.#listeners) {
       try {
         listener(event);
       } catch (error) {
-        this.#parts.logger.error(
+        this.#options.logger.error(
           { event: event.type, error: String(error) },
           'a listener of the pool failed',
         );

@@ -24,7 +24,7 @@ export class Outbox {
   readonly #options: OutboxOptions;
   #waiting: PoolEvent[] = [];
   #roundTrips: RoundTrips = [];
-  #underWay = false;
+  #inFlight = false;
   #scheduled = false;
   #dropped = 0;
 
@@ -51,7 +51,7 @@ export class Outbox {
 
   /** Called when the receiver has handled the last batch. */
   ready(): void {
-    this.#underWay = false;
+    this.#inFlight = false;
     if (this.#waiting.length > 0 || this.#roundTrips.length > 0) this.#post(true);
   }
 
@@ -61,11 +61,11 @@ export class Outbox {
   }
 
   #schedule(): void {
-    if (this.#scheduled || this.#underWay) return;
+    if (this.#scheduled || this.#inFlight) return;
     this.#scheduled = true;
     this.#options.defer(() => {
       this.#scheduled = false;
-      if (!this.#underWay && this.#waiting.length + this.#roundTrips.length > 0) this.#post(true);
+      if (!this.#inFlight && this.#waiting.length + this.#roundTrips.length > 0) this.#post(true);
     });
   }
 
@@ -73,7 +73,7 @@ export class Outbox {
     const batch = { events: this.#waiting, roundTrips: this.#roundTrips };
     this.#waiting = [];
     this.#roundTrips = [];
-    if (awaited) this.#underWay = true;
+    if (awaited) this.#inFlight = true;
     this.#options.post(batch, awaited);
   }
 

@@ -4,7 +4,7 @@ import type {
   GossipPool,
   IncomingQuery,
   KeyOperation,
-  Plain,
+  PlaintextPolicy,
   PoolEvent,
   PoolMember,
   PoolSettings,
@@ -34,7 +34,7 @@ export type Call =
       readonly options: QueryOptions;
     }
   | { readonly op: 'keys'; readonly operation: KeyOperation; readonly key: string | undefined }
-  | { readonly op: 'setKeys'; readonly keys: readonly string[]; readonly plain: Plain }
+  | { readonly op: 'setKeys'; readonly keys: readonly string[]; readonly plain: PlaintextPolicy }
   | { readonly op: 'advertise'; readonly host: string }
   | { readonly op: 'stats' };
 

@@ -9,7 +9,7 @@ import {
   type GossipPool,
   type PoolEvent,
   type PoolSettings,
-  type PoolTrouble,
+  type PoolProblem,
 } from '../pool.ts';
 import { createGossipPool } from './worker-pool.ts';
 
@@ -75,8 +75,8 @@ function watchWorkers(): Worker[] {
   return workers;
 }
 
-function troublesOf(pool: GossipPool): PoolTrouble[] {
-  const troubles: PoolTrouble[] = [];
+function troublesOf(pool: GossipPool): PoolProblem[] {
+  const troubles: PoolProblem[] = [];
   pool.onEvent((event) => {
     if (event.type === 'trouble') troubles.push(event.trouble);
   });

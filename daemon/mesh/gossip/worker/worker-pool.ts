@@ -19,7 +19,7 @@ const workerMemoryMb = 256;
 /** How many members are dialled after a crash of the worker, a sleep or a change of address. */
 const rejoinCount = 5;
 /** After a crash of a worker that ran for this long, the back-off begins again. */
-const soundAfterMs = 60_000;
+const stableAfterMs = 60_000;
 /** How long the worker may take to stop. */
 const endTimeoutMs = 10_000;
 
@@ -36,7 +36,7 @@ export function createGossipPool(
   return new WorkerPool(settings, parts);
 }
 
-interface Waiting {
+interface PendingCall {
   readonly resolve: (value: never) => void;
   readonly reject: (error: Error) => void;
 }
@@ -51,7 +51,7 @@ class WorkerPool implements GossipPool {
   readonly #members = new Map<string, PoolMember>();
   readonly #listeners = new Set<(event: PoolEvent) => void>();
   readonly #handlers = new Map<string, Handler>();
-  readonly #calls = new Map<number, Waiting>();
+  readonly #calls = new Map<number, PendingCall>();
   readonly #ended = new AbortController();
   #settings: PoolSettings;
   #worker: Worker | undefined;
@@ -60,7 +60,7 @@ class WorkerPool implements GossipPool {
   #restarts = 0;
   /** `undefined` while there is no better address than loopback. */
   #advertised: string | undefined;
-  readonly #waits = backoff({ initialMs: 250, maxMs: 30_000, factor: 2 }, systemRandom);
+  readonly #backoff = backoff({ initialMs: 250, maxMs: 30_000, factor: 2 }, systemRandom);
   /** Members from before a crash that the new worker has not found again. */
   #lost = new Map<string, PoolMember>();
 
@@ -159,7 +159,7 @@ class WorkerPool implements GossipPool {
       for (const waiting of this.#calls.values()) waiting.reject(error);
       this.#calls.clear();
       if (!running || this.#phase !== 'running') return;
-      if (this.#clock.monotonicMs() - startedMs > soundAfterMs) this.#waits.reset();
+      if (this.#clock.monotonicMs() - startedMs > stableAfterMs) this.#backoff.reset();
       void this.#restart(error);
     });
     try {
@@ -215,7 +215,7 @@ class WorkerPool implements GossipPool {
     for (let running = false; !running && this.#phase === 'running';) {
       this.#restarts += 1;
       try {
-        await sleep(this.#clock, this.#waits.nextMs(), this.#ended.signal);
+        await sleep(this.#clock, this.#backoff.nextMs(), this.#ended.signal);
         await this.#launch();
         running = true;
       } catch (error) {
@@ -241,7 +241,7 @@ class WorkerPool implements GossipPool {
     }
     this.#lost.clear();
     for (const member of lost) {
-      if (!this.#members.has(member.name)) this.#tell({ type: 'member-reaped', member });
+      if (!this.#members.has(member.name)) this.#emit({ type: 'member-reaped', member });
     }
   }
 
@@ -249,7 +249,7 @@ class WorkerPool implements GossipPool {
   #crashed(detail: string): void {
     this.#logger.error({ restarts: this.#restarts }, detail);
     const trouble = { code: 'engine-crash', source: this.node, detail, count: 1 } as const;
-    this.#tell({ type: 'trouble', trouble });
+    this.#emit({ type: 'trouble', trouble });
   }
 
   async #end(call: Extract<Call, { op: 'leave' | 'close' }>): Promise<void> {
@@ -310,7 +310,7 @@ class WorkerPool implements GossipPool {
         break;
       case 'batch':
         this.#mirrorRoundTrips(message.roundTrips);
-        for (const event of message.events) this.#tell(event);
+        for (const event of message.events) this.#emit(event);
         if (message.awaited) this.#post({ kind: 'ready' });
         break;
       case 'question':
@@ -322,7 +322,7 @@ class WorkerPool implements GossipPool {
     }
   }
 
-  #take(id: number): Waiting | undefined {
+  #take(id: number): PendingCall | undefined {
     const waiting = this.#calls.get(id);
     this.#calls.delete(id);
     return waiting;
@@ -335,7 +335,7 @@ class WorkerPool implements GossipPool {
     }
   }
 
-  #tell(event: PoolEvent): void {
+  #emit(event: PoolEvent): void {
     if (event.type === 'member-reaped') this.#members.delete(event.member.name);
     else if ('member' in event) this.#members.set(event.member.name, event.member);
     for (const listener of this.#listeners) {

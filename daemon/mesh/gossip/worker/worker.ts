@@ -23,7 +23,7 @@ const roundTripIntervalMs = 5000;
 /** Smaller relative changes are not sent. */
 const roundTripShare = 0.1;
 /** How many questions may wait for the main thread. Further ones get no answer. */
-const maxQuestions = 64;
+const maxPendingQueries = 64;
 
 const port = parentPort;
 if (port === null) throw new Error('this file runs as a worker thread');
@@ -40,9 +40,9 @@ const outbox = new Outbox({
   post: (batch, awaited) => post({ kind: 'batch', ...batch, awaited }),
   defer: (run) => void setImmediate(run),
 });
-const questions = new Map<number, (payload: Uint8Array | undefined) => void>();
-let nextQuestion = 0;
-let droppedQuestions = 0;
+const pendingQueries = new Map<number, (payload: Uint8Array | undefined) => void>();
+let nextQueryId = 0;
+let droppedQueries = 0;
 
 pool.onEvent((event) => outbox.add(event));
 for (const name of answers) answer(name);
@@ -58,13 +58,13 @@ port.on('message', (message: ToWorker) => {
       answer(message.name);
       break;
     case 'answered':
-      questions.get(message.id)?.(message.payload);
-      questions.delete(message.id);
+      pendingQueries.get(message.id)?.(message.payload);
+      pendingQueries.delete(message.id);
       break;
   }
 });
 
-const told = new Map<string, number>();
+const reportedRoundTrips = new Map<string, number>();
 const roundTripTimer = setInterval(
   () => outbox.setRoundTrips(changedRoundTrips()),
   roundTripIntervalMs,
@@ -132,21 +132,21 @@ async function stats(): ReturnType<GossipPool['stats']> {
   return {
     ...(await pool.stats()),
     worker_events_dropped: outbox.dropped,
-    worker_questions_dropped: droppedQuestions,
-    worker_questions_waiting: questions.size,
+    worker_questions_dropped: droppedQueries,
+    worker_questions_waiting: pendingQueries.size,
   };
 }
 
 /** Forwards queries of this name to the main thread. */
 function answer(name: string): void {
   pool.answer(name, (query: IncomingQuery) => {
-    if (questions.size >= maxQuestions) {
-      droppedQuestions += 1;
+    if (pendingQueries.size >= maxPendingQueries) {
+      droppedQueries += 1;
       return undefined;
     }
-    const id = nextQuestion++;
+    const id = nextQueryId++;
     return new Promise<Uint8Array | undefined>((resolve) => {
-      questions.set(id, resolve);
+      pendingQueries.set(id, resolve);
       post({ kind: 'question', id, query });
     });
   });
@@ -157,12 +157,12 @@ function changedRoundTrips(): RoundTrips {
   const members = pool.members();
   for (const { name, roundTripMs } of members) {
     if (roundTripMs === undefined) continue;
-    const before = told.get(name);
+    const before = reportedRoundTrips.get(name);
     if (before !== undefined && Math.abs(roundTripMs - before) <= roundTripShare * before) continue;
-    told.set(name, roundTripMs);
+    reportedRoundTrips.set(name, roundTripMs);
     changed.push([name, roundTripMs]);
   }
-  if (told.size > 2 * members.length) told.clear();
+  if (reportedRoundTrips.size > 2 * members.length) reportedRoundTrips.clear();
   return changed;
 }
 
