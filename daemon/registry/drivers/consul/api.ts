@@ -1,5 +1,5 @@
-// Consul's calls that the driver uses (consul.md), with parsed answers. If the token may not see
-// everything in an answer, that is an error, because what is missing may exist.
+// Consul's calls that the driver uses (consul.md), with parsed answers. An answer that the token may not see
+// completely is an error, because what is missing may exist.
 
 import type { StringMap } from '../../../model/service.ts';
 import { decoded } from '../../http/json.ts';
@@ -11,7 +11,7 @@ import {
   encodeOperation,
   encodeTransaction,
   type Operation,
-  type OperationText,
+  type EncodedOperation,
 } from './transaction-wire.ts';
 import {
   decodeAgent,
@@ -20,10 +20,10 @@ import {
   decodeNames,
   decodeNodeMeta,
   decodeServers,
-  decodeStandings,
+  decodeSummaries,
   type ConsulCheck,
   type ConsulInstance,
-  type Standing,
+  type InstanceSummary,
 } from './wire.ts';
 
 /** An answer, with Consul's index of its content. */
@@ -39,14 +39,14 @@ export interface Blocking {
 }
 
 /**
- * Everything was done, or nothing. `errors` then has Consul's texts by the number of the operation.
+ * All operations were applied, or none. `errors` has Consul's messages by the index of the operation.
  */
 export type Transacted =
   | { readonly done: true; readonly found: ReadonlyMap<string, number> }
   | { readonly done: false; readonly errors: ReadonlyMap<number, string> };
 
 export interface ConsulApi {
-  /** Returns the names of all services, each with its tags as one text. */
+  /** Returns the names of all services, each with its tags as one string. */
   names(blocking?: Blocking): Promise<Result<Indexed<ReadonlyMap<string, string>>>>;
   /** Returns the same, read from the leader. */
   freshNames(): Promise<Result<Indexed<ReadonlyMap<string, string>>>>;
@@ -76,7 +76,7 @@ export interface ConsulApi {
    * Returns a summary of all instances in one answer, from the call that Consul's own page of nodes
    * uses. That call is undocumented, so it may only decide what to read.
    */
-  standings(): Promise<Result<Indexed<readonly Standing[]>>>;
+  summaries(): Promise<Result<Indexed<readonly InstanceSummary[]>>>;
   /** Succeeds if the server answers and has a leader. */
   alive(): Promise<Result<void>>;
   /** Returns the servers of the Consul behind this address, as `host:port`. */
@@ -87,9 +87,12 @@ export interface ConsulApi {
   /** Returns the metadata of a node, or `undefined` if there is no node of this name. */
   nodeMeta(node: string, signal: AbortSignal): Promise<Result<StringMap | undefined>>;
   /** Returns an operation in the format for `transact`. */
-  readonly encode: (operation: Operation) => OperationText;
-  /** Carries out all of the operations, or none. */
-  transact(operations: readonly OperationText[], signal: AbortSignal): Promise<Result<Transacted>>;
+  readonly encode: (operation: Operation) => EncodedOperation;
+  /** Applies all of the operations, or none. */
+  transact(
+    operations: readonly EncodedOperation[],
+    signal: AbortSignal,
+  ): Promise<Result<Transacted>>;
 }
 
 /** Matches no instance, for calls that only need the index in the headers. */
@@ -135,12 +138,12 @@ export function createApi(
   ): Promise<Result<Indexed<T>>> => {
     const answer = await http.call({ method: 'GET', ...call });
     if (answer.kind !== 'ok') return { ok: false, error: answer };
-    const trouble = unseen(answer);
-    if (trouble !== undefined) return { ok: false, error: trouble };
+    const error = incompleteness(answer);
+    if (error !== undefined) return { ok: false, error: error };
     if (settings.credentials === undefined && answer.facts.deniesByDefault) {
       // The default policy is in the configuration even if access control is off.
       const token = await ownToken();
-      if (!token.ok || token.value !== 'off') return { ok: false, error: tokenWanted };
+      if (!token.ok || token.value !== 'off') return { ok: false, error: tokenRequired };
     }
     const { index, translates } = answer.facts;
     return decoded(() => ({ index, value: decode(answer.body, translates) }), call.path);
@@ -182,13 +185,13 @@ export function createApi(
             ...(filter === undefined ? {} : { filter }),
             ...(consistent ? { consistent: '' } : {}),
           }),
-          // Only writers pass a signal, the feed does not.
+          // Only the sink passes a signal.
           ...(signal === undefined ? { use: 'read' } : { use: 'write', signal }),
         },
         (body, translates) =>
           decodeInstances(body, translates).filter((instance) => instance.name === name),
       );
-      const isHidden = !answer.ok && isUnaskable(name, answer.error);
+      const isHidden = !answer.ok && isUnaddressable(name, answer.error);
       return isHidden ? { ok: true, value: { index: 0, value: [] } } : answer;
     },
 
@@ -198,7 +201,7 @@ export function createApi(
       return answer.ok ? { ok: true, value: answer.value.index } : answer;
     },
 
-    standings: () => read({ path: url('/v1/internal/ui/nodes'), use: 'read' }, decodeStandings),
+    summaries: () => read({ path: url('/v1/internal/ui/nodes'), use: 'read' }, decodeSummaries),
 
     async alive() {
       const answer = await http.call({
@@ -257,23 +260,23 @@ export function createApi(
   };
 }
 
-/** Returns a quoted text for a filter expression. */
+/** Quotes a string for a filter expression. */
 export function quoted(text: string): string {
   return JSON.stringify(text);
 }
 
-/** Consul refuses paths with other characters. */
+/** Consul rejects paths with other characters. */
 export const printable = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]*$/u;
 
 /**
- * Returns true if Consul refused a path because of this name. Its catalog accepts any name, but then
+ * Returns true if Consul rejected a path because of this name. Its catalog accepts any name, but then
  * no consumer can ask for it, nor can we.
  */
-function isUnaskable(name: string, trouble: RegistryError): boolean {
-  if (trouble.kind !== 'refused') return false;
-  if (trouble.status === 400) return !printable.test(name);
+function isUnaddressable(name: string, error: RegistryError): boolean {
+  if (error.kind !== 'refused') return false;
+  if (error.status === 400) return !printable.test(name);
   // It redirects to a path without empty parts and dots. Before 1.19, escaping does not help.
-  return [301, 307].includes(trouble.status) && /(^|\/)\.{0,2}(\/|$)/.test(name);
+  return [301, 307].includes(error.status) && /(^|\/)\.{0,2}(\/|$)/.test(name);
 }
 
 const noLeader: RegistryError = {
@@ -283,18 +286,20 @@ const noLeader: RegistryError = {
   message: 'No cluster leader',
 };
 
-function unseen({ facts }: Extract<Answer, { readonly kind: 'ok' }>): RegistryError | undefined {
+function incompleteness({
+  facts,
+}: Extract<Answer, { readonly kind: 'ok' }>): RegistryError | undefined {
   if (facts.filtered) {
-    return refusal('the answer is filtered: the token may not read every service and node');
+    return permissionError('the answer is filtered: the token may not read every service and node');
   }
   return facts.knownLeader ? undefined : noLeader;
 }
 
-/** Returns the trouble of a token that may not see everything. */
-export function refusal(message: string): RegistryError {
+/** Returns the error for a token that may not see everything. */
+export function permissionError(message: string): RegistryError {
   return { kind: 'refused', status: 403, code: '', message };
 }
 
-const tokenWanted = refusal(
+const tokenRequired = permissionError(
   'without a token, nobody can tell whether this Consul shows everything: set registry.credentials.token',
 );

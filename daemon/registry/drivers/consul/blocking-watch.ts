@@ -38,20 +38,20 @@ export interface BlockingWatchParts<T> {
 }
 
 /** Time between an answer and the next query, so that one answer can contain several changes. */
-const shortestPauseMs = 20;
+const minPauseMs = 20;
 /** The pause grows by 1 ms for this many entries, because Consul sends the whole list each time. */
 const entriesPerMs = 20;
 /**
  * Longest such pause. A higher value reduces the load on a server whose long lists change all the
  * time, but delays changes.
  */
-const longestPauseMs = 2_000;
+const maxPauseMs = 2_000;
 
 /** Sends nothing before `start`. */
 export function createBlockingWatch<T>(parts: BlockingWatchParts<T>): BlockingWatch<T> {
   const { clock } = parts;
   const stopping = new AbortController();
-  const waits = backoff({ initialMs: 100, maxMs: 5_000, factor: 1.6 }, parts.random);
+  const retries = backoff({ initialMs: 100, maxMs: 5_000, factor: 1.6 }, parts.random);
   let last: Watched<T> | undefined;
   let trouble: RegistryError | undefined;
   let running: Promise<void> | undefined;
@@ -66,27 +66,27 @@ export function createBlockingWatch<T>(parts: BlockingWatchParts<T>): BlockingWa
         // A change may have been lost with the connection, so the next query does not wait.
         index = 0;
         parts.changed(pauseMs);
-        await sleep(clock, waits.nextMs(), signal);
+        await sleep(clock, retries.nextMs(), signal);
         continue;
       }
-      waits.reset();
+      retries.reset();
       const recovered = trouble !== undefined;
       trouble = undefined;
       const next = answer.value.index;
       const before = last?.index;
       const smaller = before !== undefined && next < before;
       if (smaller) parts.reset(`the index went from ${before} to ${next}`);
-      const news = next !== before;
+      const hasChanged = next !== before;
       // Consul answers a query with index 0 at once. That is useful after a reset, and after a query
       // that ended without a change: a restored snapshot ends it with the old index.
-      const isUnclear = !news && index > 0;
+      const isUnclear = !hasChanged && index > 0;
       index = smaller || isUnclear ? 0 : Math.max(1, next);
       last = { index: next, value: answer.value.value };
-      if (news || recovered) parts.changed(pauseMs);
+      if (hasChanged || recovered) parts.changed(pauseMs);
       pauseMs = 0;
-      if (!news) continue;
+      if (!hasChanged) continue;
       const weight = parts.entries(answer.value.value) / entriesPerMs;
-      pauseMs = Math.min(longestPauseMs, shortestPauseMs + weight);
+      pauseMs = Math.min(maxPauseMs, minPauseMs + weight);
       await sleep(clock, pauseMs, signal);
     }
   };

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { standingOf, takeCensus } from './catalog-summary.ts';
+import { summarise, summariseCatalog } from './catalog-summary.ts';
 import { AnswerError } from '../../http/json.ts';
-import { decodeStandings } from './wire.ts';
+import { decodeSummaries } from './wire.ts';
 
 /** An instance is registered at a node, or removed. Each write has its own index. */
 const writes = fc.array(
@@ -19,36 +19,36 @@ describe('the summary of a service', () => {
     fc.assert(
       fc.property(writes, fc.nat(20), (all, at) => {
         const held = new Map<string, { node: string; nodeAddress: string; modifyIndex: number }>();
-        const standings: { readonly text: string; readonly content: string }[] = [];
+        const summaries: { readonly summary: string; readonly content: string }[] = [];
         for (const [index, { id, node, leaves }] of all.entries()) {
           const key = `${node}/${id}`;
           if (leaves) held.delete(key);
           else held.set(key, { node, nodeAddress: `at ${node}`, modifyIndex: index + 1 });
           const listed = [...held.entries()].sort();
-          standings.push({
-            text: standingOf(listed.map(([, each]) => each).reverse()),
+          summaries.push({
+            summary: summarise(listed.map(([, each]) => each).reverse()),
             content: JSON.stringify(listed),
           });
-          expect(standingOf(held.values())).toBe(standings.at(-1)?.text);
+          expect(summarise(held.values())).toBe(summaries.at(-1)?.summary);
         }
-        const before = standings[at];
-        for (const after of standings.slice(at)) {
-          expect(after.text === before?.text).toBe(after.content === before?.content);
+        const before = summaries[at];
+        for (const after of summaries.slice(at)) {
+          expect(after.summary === before?.summary).toBe(after.content === before?.content);
         }
       }),
     );
   });
 
   it('changes if a node has a new address', () => {
-    const at = (nodeAddress: string) => standingOf([{ node: 'n', nodeAddress, modifyIndex: 7 }]);
+    const at = (nodeAddress: string) => summarise([{ node: 'n', nodeAddress, modifyIndex: 7 }]);
     expect(at('10.0.0.1')).not.toBe(at('10.0.0.2'));
-    expect(standingOf([])).toBe('');
+    expect(summarise([])).toBe('');
   });
 
   it('is read from the answer with all nodes, without instances of the mesh and of peers', () => {
     const service = { ID: 'a', Service: 'orders', ModifyIndex: 7 };
-    const found = takeCensus(
-      decodeStandings([
+    const found = summariseCatalog(
+      decodeSummaries([
         {
           Node: 'n',
           Address: '10.0.0.1',
@@ -64,14 +64,14 @@ describe('the summary of a service', () => {
       ]),
     );
     const here = { node: 'n', nodeAddress: '10.0.0.1', modifyIndex: 7 };
-    expect(found).toEqual(new Map([['orders', standingOf([here, here])]]));
+    expect(found).toEqual(new Map([['orders', summarise([here, here])]]));
   });
 
   it('is never created from an answer in a wrong format', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (body) => {
         try {
-          expect(Array.isArray(decodeStandings(body))).toBe(true);
+          expect(Array.isArray(decodeSummaries(body))).toBe(true);
         } catch (error) {
           expect(error).toBeInstanceOf(AnswerError);
         }

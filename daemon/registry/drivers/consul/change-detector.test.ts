@@ -4,7 +4,7 @@ import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';
 import { Mirror } from './mirror.ts';
 import { createSuspects } from './change-detector.ts';
-import type { ConsulInstance, Standing } from './wire.ts';
+import type { ConsulInstance, InstanceSummary } from './wire.ts';
 
 function instance(name: string, id: string, modifyIndex: number): ConsulInstance {
   return {
@@ -46,11 +46,11 @@ function world() {
   const woken: number[] = [];
   const suspects = createSuspects({
     api: {
-      async standings() {
+      async summaries() {
         asked.push('all');
         clock.advance(delaysMs.shift() ?? 0);
         if (fake.trouble !== undefined) return { ok: false, error: fake.trouble };
-        const value: readonly Standing[] = [...listed.values()].flat();
+        const value: readonly InstanceSummary[] = [...listed.values()].flat();
         return { ok: true, value: { index: fake.index, value } };
       },
       async serviceIndex(name) {

@@ -8,7 +8,7 @@ import { Cost } from '../../informer/cost.ts';
 import { untilTrouble } from '../../each-limited.ts';
 import type { RegistryError } from '../../result.ts';
 import type { ConsulApi } from './api.ts';
-import { takeCensus } from './catalog-summary.ts';
+import { summariseCatalog } from './catalog-summary.ts';
 import type { Mirror } from './mirror.ts';
 
 /**
@@ -35,7 +35,7 @@ const copiedCostFactor = 19;
  * Longest time between two such searches. A higher value reduces the load on a large registry, but
  * shows changes later.
  */
-const longestPauseMs = 5_000;
+const maxPauseMs = 5_000;
 
 export interface Suspects {
   /** Any service may have changed. `index` is that of the answer that showed it. */
@@ -52,7 +52,7 @@ export interface Suspects {
 }
 
 export interface SuspectsParts {
-  readonly api: Pick<ConsulApi, 'standings' | 'serviceIndex'>;
+  readonly api: Pick<ConsulApi, 'summaries' | 'serviceIndex'>;
   readonly mirror: Mirror;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -98,9 +98,9 @@ export function createSuspects(parts: SuspectsParts): Suspects {
 
   /** Searches with the summary of all instances. */
   const census = async (): Promise<RegistryError | undefined> => {
-    const answer = await api.standings();
+    const answer = await api.summaries();
     if (answer.ok) {
-      const found = takeCensus(answer.value.value);
+      const found = summariseCatalog(answer.value.value);
       const changed = new Set<string>();
       for (const name of parts.names()) {
         if ((found.get(name) ?? '') !== mirror.standingOf(name)) changed.add(name);
@@ -144,7 +144,7 @@ export function createSuspects(parts: SuspectsParts): Suspects {
     // The search failed, so it must be repeated.
     if (trouble !== undefined) each.doubt = true;
     each.cost.note(now() - beganMs);
-    each.dueMs = now() + Math.min(longestPauseMs, each.cost.ms * each.costFactor);
+    each.dueMs = now() + Math.min(maxPauseMs, each.cost.ms * each.costFactor);
     return trouble;
   };
 

@@ -3,24 +3,23 @@
 
 import type { ConsulApi } from './api.ts';
 
-export interface OneCluster {
+export interface ClusterCheck {
   /** Asks every address for the servers of its Consul. Some may take long to answer. */
-  look(): Promise<void>;
-  /** Two addresses without a common server, as a text for people. `undefined` if there are none. */
+  run(): Promise<void>;
+  /** Two addresses without a common server, as a message for people. `undefined` if there are none. */
   readonly difference: string | undefined;
 }
 
 type Servers = ReadonlySet<string>;
 
-/** Sends nothing before `look`. */
-export function createOneCluster(
+export function createClusterCheck(
   api: Pick<ConsulApi, 'servers'>,
   addresses: readonly string[],
-): OneCluster {
+): ClusterCheck {
   let known: ReadonlyMap<string, Servers> = new Map();
   let difference: string | undefined;
   return {
-    async look() {
+    async run() {
       if (addresses.length < 2) return;
       const answering = new Map<string, Servers>();
       await Promise.all(

@@ -9,7 +9,7 @@ import { stampInstance } from '../../../model/stamp.ts';
 import { anyInstance, anyKey } from '../../codec/instances.fixture.ts';
 import { decodeInstance, encodeInstance, normaliseInstance, stampIn } from './codec.ts';
 import { fieldTable, instanceRows } from './field-table.ts';
-import { pairsOf, propertiesIn, textIn } from './metadata.ts';
+import { pairsOf, propertiesIn, valueIn } from './metadata.ts';
 import {
   identityFor,
   identityOf,
@@ -144,8 +144,8 @@ describe('metadata', () => {
     const text = 'ü😀'.repeat(500);
     const pairs = pairsOf({ plain: 'x' }, { 'syncer-endpoints': text });
     if (!pairs.fits) throw new Error('too many pairs');
-    expect(textIn(pairs.pairs, 'syncer-endpoints')).toBe(text);
-    expect(textIn(pairs.pairs, 'syncer-host')).toBeUndefined();
+    expect(valueIn(pairs.pairs, 'syncer-endpoints')).toBe(text);
+    expect(valueIn(pairs.pairs, 'syncer-host')).toBeUndefined();
     expect(propertiesIn(pairs.pairs)).toEqual({ plain: 'x' });
   });
 

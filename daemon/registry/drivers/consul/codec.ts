@@ -15,8 +15,8 @@ import {
 import { tagsForNacosSync } from '../../codec/nacos-sync.ts';
 import { modelVersion } from '../../codec/metadata-keys.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
-import { endpointsOf, nowhere, placeIn, placeOf } from './endpoints.ts';
-import { contentKeys, pairsOf, propertiesIn, textIn, type Pairs } from './metadata.ts';
+import { endpointsOf, noAddress, addressIn, addressOf } from './endpoints.ts';
+import { contentKeys, pairsOf, propertiesIn, valueIn, type Pairs } from './metadata.ts';
 import { nativeFieldsFrom, nativeProperties } from './native-fields.ts';
 import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
 import type { ServiceEntry } from './transaction-wire.ts';
@@ -42,34 +42,34 @@ export function decodeInstance(from: ConsulInstance): Instance {
   const identity = identityOf(from.name, meta);
   const serviceId = serviceIdOf(identity);
   const modelled = isModelled(from);
-  const said = textIn(meta, contentKeys.health);
+  const stored = valueIn(meta, contentKeys.health);
   const instance: Instance = {
     serviceId,
     instanceId: instanceIdOf(from, serviceId),
-    endpoints: listIn(textIn(meta, contentKeys.endpoints)) ?? endpointsOf(placeIn(from)),
-    hostName: textIn(meta, contentKeys.hostName) ?? from.node,
+    endpoints: listIn(valueIn(meta, contentKeys.endpoints)) ?? endpointsOf(addressIn(from)),
+    hostName: valueIn(meta, contentKeys.hostName) ?? from.node,
     status: statusOf(from),
     properties: modelled ? propertiesIn(meta) : { ...nativeProperties(from), ...meta },
-    healthCheck: healthFrom(said) ?? defaultHealthCheck,
+    healthCheck: healthFrom(stored) ?? defaultHealthCheck,
     dataCenterInfo: modelled
-      ? dataCenterFrom(textIn(meta, contentKeys.dataCenter))
+      ? dataCenterFrom(valueIn(meta, contentKeys.dataCenter))
       : nativeDataCenter(from),
     version: identity.key.version,
   };
-  if (stampIn(from) === undefined || standsAsWritten(from, instance)) return instance;
+  if (stampIn(from) === undefined || isUpToDate(from, instance)) return instance;
   return { ...instance, properties: { ...instance.properties, ...outdated } };
 }
 
 /** Returns the address, the weights and the status that consumers see. */
-function standingOf({ endpoints, properties, status }: Instance) {
-  const place = placeOf(endpoints);
+function consumerViewOf({ endpoints, properties, status }: Instance) {
+  const dial = addressOf(endpoints);
   const { tags, weights } = nativeFieldsFrom(properties);
   return {
-    ...(place ?? nowhere),
+    ...(dial ?? noAddress),
     tags,
     weights,
     checked: tags.some((tag) => tag.startsWith(routeTag)),
-    status: place === undefined && status === 'UP' ? 'OUTOFSERVICE' : status,
+    status: dial === undefined && status === 'UP' ? 'OUTOFSERVICE' : status,
   } as const;
 }
 
@@ -77,8 +77,8 @@ function standingOf({ endpoints, properties, status }: Instance) {
  * Returns false if an earlier version wrote this copy, and this version would write another
  * address, weight, status or check.
  */
-function standsAsWritten(from: ConsulInstance, instance: Instance): boolean {
-  const { address, port, secure, weights, status, checked } = standingOf(instance);
+function isUpToDate(from: ConsulInstance, instance: Instance): boolean {
+  const { address, port, secure, weights, status, checked } = consumerViewOf(instance);
   return (
     from.address === address &&
     from.port === port &&
@@ -100,11 +100,11 @@ export function encodeInstance(
   serviceContent: string | undefined,
 ): Registration {
   const { properties, endpoints, hostName } = instance;
-  const standing = standingOf(instance);
-  const { address, port, secure, tags, weights, status, checked } = standing;
+  const view = consumerViewOf(instance);
+  const { address, port, secure, tags, weights, status, checked } = view;
   const optional = (key: string, value: string | undefined): Record<string, string> =>
     value === undefined ? {} : { [key]: value };
-  const sameList = sameEndpoints(endpointsOf(standing), endpoints);
+  const sameList = sameEndpoints(endpointsOf(view), endpoints);
   const own = {
     ...identityMetadata(identity, {}),
     [contentKeys.model]: modelVersion,
@@ -177,9 +177,10 @@ function isModelled({ meta }: ConsulInstance): boolean {
 function statusOf(from: ConsulInstance): InstanceStatus {
   const hiding = hidingChecks(from);
   if (hiding.length === 0) return 'UP';
-  const said = from.meta[contentKeys.status] ?? '';
+  const stored = from.meta[contentKeys.status] ?? '';
   // A copy can be UP and still hidden, if it has no endpoint to call.
-  if (statuses.has(said) && (said !== 'UP' || isModelled(from))) return said as InstanceStatus;
+  if (statuses.has(stored) && (stored !== 'UP' || isModelled(from)))
+    return stored as InstanceStatus;
   const maintained = hiding.some(({ id }) => /^_(node|service)_maintenance(:|$)/.test(id));
   return maintained ? 'OUTOFSERVICE' : 'DOWN';
 }

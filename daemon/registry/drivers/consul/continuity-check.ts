@@ -4,16 +4,16 @@
 
 import type { ConsulInstance } from './wire.ts';
 
-export class SameData {
+export class ContinuityCheck {
   #index = 0;
   #servers: ReadonlySet<string> = new Set();
 
-  /** Call this with every index of the catalog that was read: a snapshot may be newer than the last comparison. */
+  /** Records an index of the catalog. A restored snapshot may be newer than the last comparison. */
   saw(index: number): void {
     this.#index = Math.max(this.#index, index);
   }
 
-  /** Call this when a snapshot was restored. The next write would raise the index above all earlier ones. */
+  /** Records that a snapshot was restored, which the index hides again after the next write. */
   restored(): void {
     this.#index = Infinity;
   }

@@ -6,21 +6,21 @@ import { contentKeys } from './metadata.ts';
 import type { ConsulInstance } from './wire.ts';
 
 /** The address that Consul's consumers use. */
-export interface Place {
+export interface Address {
   readonly address: string;
   readonly port: number;
   readonly secure: boolean;
 }
 
 /** For an instance without an address to call. */
-export const nowhere: Place = { address: '', port: 0, secure: false };
+export const noAddress: Address = { address: '', port: 0, secure: false };
 /** Spring Cloud Consul marked TLS with this tag before 3.0, which uses metadata. */
 const secureTag = 'secure=true';
 
 /** Returns the address of an instance as Consul's consumers read it. */
-export function placeIn(
+export function addressIn(
   instance: Pick<ConsulInstance, 'address' | 'nodeAddress' | 'port' | 'tags' | 'meta'>,
-): Place {
+): Address {
   const { address, nodeAddress, port, tags, meta } = instance;
   const tagged = meta[contentKeys.model] === undefined && tags.includes(secureTag);
   return {
@@ -31,13 +31,13 @@ export function placeIn(
 }
 
 /** Returns an empty list without an address or a valid port. */
-export function endpointsOf({ address, port, secure }: Place): readonly string[] {
+export function endpointsOf({ address, port, secure }: Address): readonly string[] {
   if (address === '' || port < 1 || port > 65_535) return [];
   return [endpointAt({ host: address, port, secure })];
 }
 
 /** Returns `undefined` if none of the endpoints can be called. */
-export function placeOf(endpoints: readonly string[]): Place | undefined {
+export function addressOf(endpoints: readonly string[]): Address | undefined {
   const dial = dialOf(endpoints);
   return dial && { address: dial.host, port: dial.port, secure: dial.secure };
 }

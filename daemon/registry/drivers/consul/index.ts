@@ -13,7 +13,7 @@ import {
   type BuiltInEnvironment,
 } from '../../plugin/definition.ts';
 import { createApi } from './api.ts';
-import { createAudit } from './server-check.ts';
+import { createServerCheck } from './server-check.ts';
 import { normaliseInstance } from './codec.ts';
 import * as fieldRows from './field-table.ts';
 import { createHttpClient } from './client.ts';
@@ -53,14 +53,14 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   });
   const api = createApi(http, settings);
   const mirror = new Mirror();
-  const audit = createAudit(api, settings, clock);
+  const audit = createServerCheck(api, settings, clock);
   const reader: Reader = createReader({
     ...environment,
     api,
     mirror,
     settings,
     address: () => http.address,
-    audit: () => audit.look(),
+    audit: () => audit.run(),
     nodesDiffer: () => audit.nodesDiffer,
   });
   const { feed } = reader;
@@ -71,7 +71,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     copies: () => mirror.copiesOn(node.name),
     ...environment,
     isAnswering: () => reader.answering,
-    isKeeper: (signal) => node.isKept(signal),
+    isKeeper: (signal) => node.isOwner(signal),
     async remove(entries, signal) {
       const removed = await Promise.all(
         entries.map((entry) => transactions.submit([api.encode(deletion(entry))], signal)),

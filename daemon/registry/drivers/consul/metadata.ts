@@ -1,28 +1,28 @@
 // The metadata of an instance contains the application's own pairs and those of the driver. Consul
-// accepts at most 64 pairs of 512 bytes (consul.md, "Limits"). So long texts are split into
+// accepts at most 64 pairs of 512 bytes (consul.md, "Limits"). So long values are split into
 // numbered pieces. Properties that do not fit into a pair (dots in the key, a long value) are
-// combined in one such text.
+// combined in one such value.
 
 import type { StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
-import { contentKeys as usualKeys, identityKeys } from '../../codec/metadata-keys.ts';
+import { contentKeys as sharedKeys, identityKeys } from '../../codec/metadata-keys.ts';
 
 export const contentKeys = {
-  ...usualKeys,
+  ...sharedKeys,
   /** Properties that do not fit into their own pairs, as JSON. */
   more: 'syncer-more',
   /** Spring Cloud uses TLS if this is `true`. */
   secure: 'secure',
 } as const;
 
-/** Consul refuses instances with more. */
-export const mostPairs = 64;
-const longestKey = 128;
+/** Consul rejects instances with more. */
+export const maxPairs = 64;
+const maxKeyLength = 128;
 /** In bytes, as Consul counts. */
-const longestValue = 512;
+const maxValueBytes = 512;
 
 const ours = new Set<string>([...Object.values(contentKeys), ...Object.values(identityKeys)]);
-/** Matches the keys of a long text's pieces, except for the first one. */
+/** Matches the keys of a long value's pieces, except for the first one. */
 const piecePattern = /^(.+)-(\d{1,2})$/;
 const digits = { first: 0x30, last: 0x39 } as const;
 const stamps = new Set<string>(Object.values(stampKeys));
@@ -33,7 +33,7 @@ export type Pairs =
   | { readonly fits: false; readonly count: number };
 
 /**
- * Returns the pairs for `properties` and for the driver's own texts (`own`), which may have any
+ * Returns the pairs for `properties` and for the driver's own values (`own`), which may have any
  * length. Properties get their own pairs if possible. If there are too many, all except the stamp
  * are combined.
  */
@@ -43,17 +43,17 @@ export function pairsOf(properties: StringMap, own: StringMap): Pairs {
   return pairsWith(properties, own, (key, value) => stamps.has(key) && fitsPair(key, value));
 }
 
-/** Returns the text of one of our keys, joined from its pieces. */
-export function textIn(metadata: StringMap, key: string): string | undefined {
+/** Returns the value of one of our keys, joined from its pieces. */
+export function valueIn(metadata: StringMap, key: string): string | undefined {
   const first = metadata[key];
   if (first === undefined) return undefined;
-  let whole = first;
-  for (let piece = 1; piece < mostPairs; piece += 1) {
+  let joined = first;
+  for (let piece = 1; piece < maxPairs; piece += 1) {
     const next = metadata[`${key}-${piece}`];
     if (next === undefined) break;
-    whole += next;
+    joined += next;
   }
-  return whole;
+  return joined;
 }
 
 /** Returns the application's own properties from metadata that `pairsOf` created. */
@@ -61,7 +61,7 @@ export function propertiesIn(metadata: StringMap): StringMap {
   const plain = Object.entries(metadata).filter(([key]) => !isOurs(key));
   return Object.fromEntries([
     ...plain,
-    ...Object.entries(mapIn(textIn(metadata, contentKeys.more))),
+    ...Object.entries(mapIn(valueIn(metadata, contentKeys.more))),
   ]);
 }
 
@@ -78,40 +78,42 @@ function isOurs(key: string): boolean {
 function fitsPair(key: string, value: string): boolean {
   return (
     /^[A-Za-z0-9_-]+$/.test(key) &&
-    key.length <= longestKey &&
+    key.length <= maxKeyLength &&
     !key.startsWith('consul-') &&
     !isOurs(key) &&
-    Buffer.byteLength(value) <= longestValue
+    Buffer.byteLength(value) <= maxValueBytes
   );
 }
 
 function pairsWith(
   properties: StringMap,
   own: StringMap,
-  mayStand: (key: string, value: string) => boolean,
+  getsOwnPair: (key: string, value: string) => boolean,
 ): Pairs {
   const plain: (readonly [string, string])[] = [];
   const rest: (readonly [string, string])[] = [];
-  for (const pair of Object.entries(properties)) (mayStand(...pair) ? plain : rest).push(pair);
+  for (const pair of Object.entries(properties)) (getsOwnPair(...pair) ? plain : rest).push(pair);
   rest.sort(([left], [right]) => (left < right ? -1 : 1));
   const more =
     rest.length === 0 ? {} : { [contentKeys.more]: JSON.stringify(Object.fromEntries(rest)) };
-  const pieces = Object.entries({ ...own, ...more }).flatMap(([key, text]) => piecesOf(key, text));
+  const pieces = Object.entries({ ...own, ...more }).flatMap(([key, value]) =>
+    piecesOf(key, value),
+  );
   const pairs = [...plain, ...pieces];
-  return pairs.length <= mostPairs
+  return pairs.length <= maxPairs
     ? { fits: true, pairs: Object.fromEntries(pairs) }
     : { fits: false, count: pairs.length };
 }
 
-/** Splits a text between characters into pieces that Consul accepts. */
-function piecesOf(key: string, text: string): readonly (readonly [string, string])[] {
-  if (Buffer.byteLength(text) <= longestValue) return [[key, text]];
+/** Splits a value between characters into pieces that Consul accepts. */
+function piecesOf(key: string, value: string): readonly (readonly [string, string])[] {
+  if (Buffer.byteLength(value) <= maxValueBytes) return [[key, value]];
   const pieces: string[] = [];
   let piece = '';
   let bytes = 0;
-  for (const character of text) {
+  for (const character of value) {
     const size = Buffer.byteLength(character);
-    if (bytes + size > longestValue) {
+    if (bytes + size > maxValueBytes) {
       pieces.push(piece);
       piece = '';
       bytes = 0;
@@ -123,15 +125,15 @@ function piecesOf(key: string, text: string): readonly (readonly [string, string
   return pieces.map((each, index) => [index === 0 ? key : `${key}-${index}`, each] as const);
 }
 
-function mapIn(text: string | undefined): StringMap {
-  if (text === undefined) return {};
+function mapIn(json: string | undefined): StringMap {
+  if (json === undefined) return {};
   try {
-    const value: unknown = JSON.parse(text);
+    const value: unknown = JSON.parse(json);
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return {};
     const entries = Object.entries(value).filter(([, each]) => typeof each === 'string');
     return Object.fromEntries(entries);
   } catch {
-    // Somebody else wrote this text.
+    // Somebody else wrote this value.
     return {};
   }
 }

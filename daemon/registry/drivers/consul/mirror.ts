@@ -12,9 +12,9 @@ import {
 } from '../../informer/listed-view.ts';
 import { isTaggedByNacosSync } from '../../codec/nacos-sync.ts';
 import type { InstanceRef } from '../../driver.ts';
-import { standingOf } from './catalog-summary.ts';
+import { summarise } from './catalog-summary.ts';
 import { decodeInstance, stampIn } from './codec.ts';
-import { contentKeys, textIn } from './metadata.ts';
+import { contentKeys, valueIn } from './metadata.ts';
 import { identityOf, serviceIdOf, type Identity } from './service-id.ts';
 import type { ConsulInstance } from './wire.ts';
 
@@ -107,7 +107,7 @@ export class Mirror extends ListedView<Entry, Identity> {
     const listing: Listing = {
       index,
       native: own.some((from) => stampIn(from) === undefined),
-      standing: standingOf(instances),
+      standing: summarise(instances),
       others: instances.length - own.length,
       keys: this.#listings.get(name)?.keys ?? new Set(),
     };
@@ -188,7 +188,7 @@ function* readingsOf(decoded: ReturnType<typeof decodeAll>): Iterable<Listed<Ent
       stamp,
       from: stamp?.originCluster,
       registered: from.registered,
-      content: textIn(meta, contentKeys.service),
+      content: valueIn(meta, contentKeys.service),
       // The latest write wins.
       weight: modifyIndex,
       listed: true,

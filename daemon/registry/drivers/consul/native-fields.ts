@@ -9,15 +9,15 @@ type NativeFields = Pick<ConsulInstance, 'tags' | 'weights'>;
 const tagsKey = 'consul-tags';
 const weightsKey = 'consul-weights';
 /** Consul's defaults. */
-const usualWeights = { passing: 1, warning: 1 } as const;
+const defaultWeights = { passing: 1, warning: 1 } as const;
 
 /** Returns the properties for the fields of a native instance. Defaults are left out. */
 export function nativeProperties({ tags, weights }: NativeFields): StringMap {
   const { passing, warning } = weights;
-  const usual = passing === usualWeights.passing && warning === usualWeights.warning;
+  const isDefault = passing === defaultWeights.passing && warning === defaultWeights.warning;
   return {
     ...(tags.length === 0 ? {} : { [tagsKey]: JSON.stringify(tags) }),
-    ...(usual ? {} : { [weightsKey]: `${passing}/${warning}` }),
+    ...(isDefault ? {} : { [weightsKey]: `${passing}/${warning}` }),
   };
 }
 
@@ -30,7 +30,7 @@ export function nativeFieldsFrom(properties: StringMap): NativeFields {
     // Consul requires a passing weight of at least 1, and accepts weights up to 65,535.
     weights:
       weights === null || passing < 1 || passing > 65_535 || warning > 65_535
-        ? usualWeights
+        ? defaultWeights
         : { passing, warning },
   };
 }
@@ -40,10 +40,10 @@ function ofNacos({ 'nacos-weight': weight = '' }: StringMap): string {
   return `${Math.max(1, Math.round(Number(weight)))}/1`;
 }
 
-function tagsIn(text: string | undefined): readonly string[] {
-  if (text === undefined) return [];
+function tagsIn(json: string | undefined): readonly string[] {
+  if (json === undefined) return [];
   try {
-    const value: unknown = JSON.parse(text);
+    const value: unknown = JSON.parse(json);
     return Array.isArray(value) && value.every((each) => typeof each === 'string') ? value : [];
   } catch {
     // An application's own property can have this name.

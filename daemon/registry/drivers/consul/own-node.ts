@@ -8,21 +8,21 @@ import type { ConsulSettings } from './options.ts';
 import type { Operation } from './transaction-wire.ts';
 import type { Transactions } from './transactions.ts';
 
-/** A key in the node's metadata. */
-const keeperKey = 'syncer-keeper';
+/** The key of the owner in the node's metadata. */
+const ownerKey = 'syncer-keeper';
 /** A node needs an address, but each copy has its own, so nobody should call this one. */
 const noAddress = '0.0.0.0';
 
 export interface OwnNode {
   readonly name: string;
   /**
-   * Creates the node, and makes this process its keeper. Changes nothing if that is already the
+   * Creates the node, and makes this process its owner. Changes nothing if that is already the
    * case.
    */
   readonly operation: Operation;
   /** Returns true if no other process has written or renewed there since this one. */
-  isKept(signal: AbortSignal): Promise<Result<boolean>>;
-  /** Makes this process the keeper, if it is not yet. */
+  isOwner(signal: AbortSignal): Promise<Result<boolean>>;
+  /** Makes this process the owner, if it is not yet. */
   claim(transactions: Transactions, signal: AbortSignal): Promise<Result<void>>;
 }
 
@@ -30,10 +30,10 @@ export function createOwnNode(
   api: Pick<ConsulApi, 'nodeMeta'>,
   settings: Pick<ConsulSettings, 'node' | 'cluster'>,
 ): OwnNode {
-  const keeper = randomUUID();
-  const isKept: OwnNode['isKept'] = async (signal) => {
+  const ownerId = randomUUID();
+  const isOwner: OwnNode['isOwner'] = async (signal) => {
     const meta = await api.nodeMeta(settings.node, signal);
-    return meta.ok ? { ok: true, value: meta.value?.[keeperKey] === keeper } : meta;
+    return meta.ok ? { ok: true, value: meta.value?.[ownerKey] === ownerId } : meta;
   };
   return {
     name: settings.node,
@@ -47,13 +47,13 @@ export function createOwnNode(
         'external-node': 'true',
         'external-probe': 'false',
         'syncer-cluster': settings.cluster,
-        [keeperKey]: keeper,
+        [ownerKey]: ownerId,
       },
     },
-    isKept,
+    isOwner,
     async claim(transactions, signal) {
-      const kept = await isKept(signal);
-      if (!kept.ok || kept.value) return kept.ok ? { ok: true, value: undefined } : kept;
+      const owned = await isOwner(signal);
+      if (!owned.ok || owned.value) return owned.ok ? { ok: true, value: undefined } : owned;
       // Each transaction begins with the operation above, so an empty one is enough.
       const claimed = await transactions.submit([], signal);
       return claimed.ok ? { ok: true, value: undefined } : claimed;

@@ -1,14 +1,14 @@
-// Error texts as a Consul 1.22.5 returned them.
+// Error messages as a Consul 1.22.5 returned them.
 
 import { describe, expect, it } from 'vitest';
 import type { RegistryError } from '../../result.ts';
-import { consulFailure, refusalOf } from './rejection.ts';
+import { consulFailure, rejectionOf } from './rejection.ts';
 
 function refused(status: number, message: string): RegistryError {
   return { kind: 'refused', status, code: '', message };
 }
 
-describe('a refusal of Consul', () => {
+describe('a rejection by Consul', () => {
   it.each([
     [
       500,
@@ -35,16 +35,16 @@ describe('a refusal of Consul', () => {
     expect(failure.detail).toContain('register x');
   });
 
-  it('of a transaction is recognised by its text', () => {
+  it('of a transaction is recognised by its message', () => {
     const stale = 'failed to set service "web/1" on node "syncer-a", index is stale';
-    expect(refusalOf(stale, 'x')).toBe('overtaken');
-    expect(refusalOf('Permission denied', 'x')).toMatchObject({ failure: { code: 'rights' } });
-    expect(refusalOf('Missing node registration', 'x')).toMatchObject({
+    expect(rejectionOf(stale, 'x')).toBe('overtaken');
+    expect(rejectionOf('Permission denied', 'x')).toMatchObject({ failure: { code: 'rights' } });
+    expect(rejectionOf('Missing node registration', 'x')).toMatchObject({
       failure: { code: 'server-error', retry: true },
     });
   });
 
-  it('is cut, because it repeats what was sent', () => {
+  it('is truncated, because it repeats what was sent', () => {
     const { failure } = consulFailure(refused(500, `Invalid: ${'x'.repeat(9_000)}`), 'register x');
     expect(failure.detail.length).toBeLessThan(400);
   });

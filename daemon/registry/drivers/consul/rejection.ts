@@ -1,11 +1,11 @@
-// Consul refuses most requests with status 500 and a text, whether the request is wrong or the
-// server has a problem (consul.md, "Errors"). The text shows which one it is.
+// Consul rejects most requests with status 500 and a message, whether the request is wrong or the
+// server has a problem (consul.md, "Errors"). Only the message tells them apart.
 
 import type { RegistryError } from '../../result.ts';
 import { conflict, failedAs, failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
 
-/** Consul's texts are cut to this length, because they repeat what was sent. */
-const longestText = 300;
+/** Consul's messages are truncated to this length, because they repeat what was sent. */
+const maxMessageLength = 300;
 
 const kinds: readonly (readonly [pattern: RegExp, code: 'invalid' | 'rights' | 'server-error'])[] =
   [
@@ -18,26 +18,26 @@ const kinds: readonly (readonly [pattern: RegExp, code: 'invalid' | 'rights' | '
     [/invalid|must provide|must specify|cannot|couldn't|unknown|is reserved|conflict/i, 'invalid'],
   ];
 
-/** Returns the meaning of a refused operation's text. `overtaken`: somebody else wrote first. */
-export function refusalOf(what: string, aim: string): Failed | 'overtaken' {
-  return /index is stale/i.test(what) ? 'overtaken' : failedByText(what, aim);
+/** Returns the meaning of a rejected operation's message. `overtaken`: somebody else wrote first. */
+export function rejectionOf(message: string, action: string): Failed | 'overtaken' {
+  return /index is stale/i.test(message) ? 'overtaken' : failedByMessage(message, action);
 }
 
-/** Converts an error to the failure of a write. For status 409 and 500, the text decides. */
-export function consulFailure(trouble: RegistryError, aim: string): Failed {
-  if (trouble.kind === 'failed') return failedBy(trouble, aim);
-  const { status, message } = trouble;
-  if (status === 413) return tooLarge(`${aim}: ${cut(message)}`);
-  if (status === 409 && message === '') return conflict(`${aim}: refused without a word`);
-  if (status === 409 || status === 500) return failedByText(message, aim);
-  return failedBy({ ...trouble, message: cut(message) }, aim);
+/** Converts an error to the failure of a write. For status 409 and 500, the message decides. */
+export function consulFailure(error: RegistryError, action: string): Failed {
+  if (error.kind === 'failed') return failedBy(error, action);
+  const { status, message } = error;
+  if (status === 413) return tooLarge(`${action}: ${truncate(message)}`);
+  if (status === 409 && message === '') return conflict(`${action}: refused without a word`);
+  if (status === 409 || status === 500) return failedByMessage(message, action);
+  return failedBy({ ...error, message: truncate(message) }, action);
 }
 
-function failedByText(text: string, aim: string): Failed {
+function failedByMessage(text: string, action: string): Failed {
   const code = kinds.find(([pattern]) => pattern.test(text))?.[1] ?? 'server-error';
-  return failedAs(code, `${aim}: ${cut(text)}`);
+  return failedAs(code, `${action}: ${truncate(text)}`);
 }
 
-function cut(text: string): string {
-  return text.length <= longestText ? text : `${text.slice(0, longestText)}…`;
+function truncate(text: string): string {
+  return text.length <= maxMessageLength ? text : `${text.slice(0, maxMessageLength)}…`;
 }

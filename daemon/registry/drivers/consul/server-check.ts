@@ -4,12 +4,12 @@
 import type { Clock } from '../../../support/clock.ts';
 import { isAway, type RegistryError } from '../../result.ts';
 import type { ConsulApi } from './api.ts';
-import { createOneCluster } from './cluster-check.ts';
+import { createClusterCheck } from './cluster-check.ts';
 import type { ConsulSettings } from './options.ts';
 
-export interface Audit {
+export interface ServerCheck {
   /** Runs the checks if they are due. Returns why a reading may be incomplete. */
-  look(): Promise<RegistryError | undefined>;
+  run(): Promise<RegistryError | undefined>;
   /** The next reading checks again, because another agent may answer now. */
   expire(): void;
   readonly version: string;
@@ -20,18 +20,18 @@ export interface Audit {
   readonly nodesDiffer: string | undefined;
 }
 
-export function createAudit(
+export function createServerCheck(
   api: Pick<ConsulApi, 'token' | 'agent' | 'servers'>,
   settings: Pick<ConsulSettings, 'auditMs' | 'credentials' | 'datacenter' | 'addresses'>,
   clock: Clock,
-): Audit {
-  const cluster = createOneCluster(api, settings.addresses);
+): ServerCheck {
+  const cluster = createClusterCheck(api, settings.addresses);
   let nextMs = -Infinity;
   let access = 'not asked for';
   let agent: { readonly version: string; readonly datacenter: string } | undefined;
 
   return {
-    async look() {
+    async run() {
       const nowMs = clock.monotonicMs();
       if (nowMs < nextMs) return undefined;
       if (settings.credentials !== undefined) {
@@ -42,13 +42,13 @@ export function createAudit(
         }
         access = token.value === 'off' ? 'off' : 'the token is valid';
       }
-      // Without the right to read the agent, only its version and its datacenter are unknown.
+      // Without permission to read the agent, only its version and its datacenter are unknown.
       const self = await api.agent();
       if (self.ok) agent = self.value;
       // If it did not answer, its datacenter would stay unknown for the whole interval.
       if (self.ok || !isAway(self.error)) nextMs = nowMs + settings.auditMs;
       // Not awaited, because an address that does not answer would delay the reading.
-      void cluster.look();
+      void cluster.run();
       return undefined;
     },
     expire: () => void (nextMs = -Infinity),

@@ -11,7 +11,7 @@ import { done, failedAs, type Failed } from '../../http/write-failure.ts';
 import { printable, type ConsulApi } from './api.ts';
 import { ownService } from './change-finder.ts';
 import { decodeInstance, stampIn } from './codec.ts';
-import { contentKeys, textIn } from './metadata.ts';
+import { contentKeys, valueIn } from './metadata.ts';
 import { serviceIdIn, type Mirror } from './mirror.ts';
 import type { OwnNode } from './own-node.ts';
 import { consulFailure } from './rejection.ts';
@@ -48,13 +48,13 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
 
     async instancesOf(identity, signal) {
       const serviceId = serviceIdOf(identity);
-      const aim = `look for service ${serviceId}`;
+      const action = `look for service ${serviceId}`;
       const all = await names();
       signal.throwIfAborted();
-      if (!all.ok) return consulFailure(all.error, aim);
+      if (!all.ok) return consulFailure(all.error, action);
       if (!all.value.value.has(identity.name)) return { ok: true, value: [] };
       const list = await api.service(identity.name, { consistent: true, signal });
-      if (!list.ok) return consulFailure(list.error, aim);
+      if (!list.ok) return consulFailure(list.error, action);
       const found = list.value.value.filter((each) => serviceIdIn(each) === serviceId);
       return { ok: true, value: found };
     },
@@ -65,7 +65,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
         (each) =>
           each.node === node.name &&
           isCopy(each) &&
-          textIn(each.meta, contentKeys.service) !== text,
+          valueIn(each.meta, contentKeys.service) !== text,
       );
       const results = await Promise.all(
         old.map((each) => {

@@ -26,13 +26,13 @@ import {
   normaliseInstance,
   stampIn,
 } from './codec.ts';
-import { contentKeys, mostPairs, textIn } from './metadata.ts';
+import { contentKeys, maxPairs, valueIn } from './metadata.ts';
 import type { Entry, Mirror } from './mirror.ts';
 import type { OwnNode } from './own-node.ts';
 import type { OwnWrites } from './own-writes.ts';
-import { consulFailure, refusalOf } from './rejection.ts';
+import { consulFailure, rejectionOf } from './rejection.ts';
 import { parseServiceId, type Identity } from './service-id.ts';
-import type { Operation, OperationText } from './transaction-wire.ts';
+import type { Operation, EncodedOperation } from './transaction-wire.ts';
 import type { Transactions } from './transactions.ts';
 
 /**
@@ -86,7 +86,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): RewritingWrite
         serviceId,
         instanceId,
         hash: hash52(contentText(instance)),
-        content: textIn(from.meta, contentKeys.service),
+        content: valueIn(from.meta, contentKeys.service),
         stamp: stampIn(from),
         modifyIndex: from.modifyIndex,
       };
@@ -123,7 +123,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): RewritingWrite
       const content = catalogue.contentTextOf(copy.serviceId);
       const operations = operationsFor(api.encode, node.name, copy, identity, content);
       if ('failure' in operations) return operations;
-      const aim = `register ${copy.instanceId}`;
+      const action = `register ${copy.instanceId}`;
       return async (there, signal) => {
         const isSame =
           there !== undefined &&
@@ -131,8 +131,8 @@ export function createInstanceWriter(parts: InstanceWriterParts): RewritingWrite
           there.hash === hash52(contentText(normaliseInstance(copy)));
         if (isSame) return done;
         const written = await transactions.submit(operations.at(there?.modifyIndex ?? 0), signal);
-        if (!written.ok) return consulFailure(written.error, aim);
-        if (!written.value.done) return refusalOf(written.value.what, aim);
+        if (!written.ok) return consulFailure(written.error, action);
+        if (!written.value.done) return rejectionOf(written.value.message, action);
         const index = written.value.found.get(entryIdOf(copy.serviceId, copy.instanceId)) ?? 0;
         ownWrites.wrote(copy, index);
         // A canary measures how long the feed takes to find a change by itself, so the feed gets no
@@ -143,10 +143,10 @@ export function createInstanceWriter(parts: InstanceWriterParts): RewritingWrite
     },
 
     async remove(there, ref, signal) {
-      const aim = `remove ${ref.instanceId}`;
+      const action = `remove ${ref.instanceId}`;
       const removed = await transactions.submit([api.encode(deletion(there))], signal);
-      if (!removed.ok) return consulFailure(removed.error, aim);
-      if (!removed.value.done) return refusalOf(removed.value.what, aim);
+      if (!removed.ok) return consulFailure(removed.error, action);
+      if (!removed.value.done) return rejectionOf(removed.value.message, action);
       ownWrites.removed(ref, there.modifyIndex);
       parts.wrote(there.name);
       return done;
@@ -193,7 +193,7 @@ function operationsFor(
   copy: Instance,
   identity: Identity,
   content: string | undefined,
-): Failed | { readonly at: (modifyIndex: number) => readonly OperationText[] } {
+): Failed | { readonly at: (modifyIndex: number) => readonly EncodedOperation[] } {
   const refusal = refusalOfHostName(copy);
   if (refusal !== undefined) return refusal;
   const { instanceId } = copy;
@@ -201,10 +201,10 @@ function operationsFor(
   const { meta, status, checked, ...service } = registration;
   if (!meta.fits) {
     return tooLarge(
-      `instance ${instanceId} takes ${meta.count} pairs of metadata, Consul has ${mostPairs}`,
+      `instance ${instanceId} takes ${meta.count} pairs of metadata, Consul has ${maxPairs}`,
     );
   }
-  const put = (modifyIndex: number): OperationText =>
+  const put = (modifyIndex: number): EncodedOperation =>
     encode({
       kind: 'put-service',
       node,

@@ -8,12 +8,12 @@ import { untilTrouble } from '../../each-limited.ts';
 import type { RegistryError } from '../../result.ts';
 import { ViewFeed } from '../../informer/view-feed.ts';
 import type { RegistryMemory, RegistryObserver } from '../../driver.ts';
-import { refusal, type ConsulApi } from './api.ts';
+import { permissionError, type ConsulApi } from './api.ts';
 import { createBlockingWatch } from './blocking-watch.ts';
 import { ChangeFinder, ownService } from './change-finder.ts';
 import type { Entry, Mirror } from './mirror.ts';
 import type { ConsulSettings } from './options.ts';
-import { SameData } from './continuity-check.ts';
+import { ContinuityCheck } from './continuity-check.ts';
 import { createSuspects, type Suspects } from './change-detector.ts';
 import { isPlain } from './wire.ts';
 
@@ -61,7 +61,7 @@ export function createReader(parts: ReaderParts): Reader {
   const { api, mirror, settings, clock, logger } = parts;
   const now = (): number => clock.monotonicMs();
   const finder = new ChangeFinder(mirror);
-  const sameData = new SameData();
+  const sameData = new ContinuityCheck();
   const feed = new ViewFeed<Entry>({
     ...settings,
     ...parts,
@@ -273,7 +273,7 @@ export function createReader(parts: ReaderParts): Reader {
   };
 }
 
-const hidden = refusal(
+const hidden = permissionError(
   'it no longer lists its own servers, so it hides others, too: set registry.credentials.token',
 );
 

@@ -52,16 +52,16 @@ export type Operation =
   | { readonly kind: 'delete-check'; readonly node: string; readonly id: string };
 
 /** An operation as JSON, written only once for its size and for the transaction. */
-export type OperationText = string;
+export type EncodedOperation = string;
 
 export function encodeOperation(
   operation: Operation,
   settings: Pick<ConsulSettings, 'namespace' | 'partition'>,
-): OperationText {
+): EncodedOperation {
   return JSON.stringify(wireOf(operation, settings));
 }
 
-export function encodeTransaction(operations: readonly OperationText[]): string {
+export function encodeTransaction(operations: readonly EncodedOperation[]): string {
   return `[${operations.join(',')}]`;
 }
 

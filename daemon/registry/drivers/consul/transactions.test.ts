@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import type { Result } from '../../result.ts';
 import type { Transacted } from './api.ts';
-import type { OperationText } from './transaction-wire.ts';
+import type { EncodedOperation } from './transaction-wire.ts';
 import { createTransactions } from './transactions.ts';
 
 const never = new AbortController().signal;
-const nodeFirst: OperationText = '{"Node":{}}';
-const deletion = (id: string): OperationText => JSON.stringify({ id });
+const nodeFirst: EncodedOperation = '{"Node":{}}';
+const deletion = (id: string): EncodedOperation => JSON.stringify({ id });
 
 /**
  * A Consul that refuses the ids for which `refuses` returns a text, and remembers what it received.
  */
 function consul(refuses: (id: string) => string | undefined = () => undefined) {
-  const sent: (readonly OperationText[])[] = [];
+  const sent: (readonly EncodedOperation[])[] = [];
   const transactions = createTransactions(
     {
       transact(operations): Promise<Result<Transacted>> {
@@ -20,8 +20,8 @@ function consul(refuses: (id: string) => string | undefined = () => undefined) {
         const errors = new Map<number, string>();
         for (const [at, each] of operations.entries()) {
           const { id } = JSON.parse(each) as { readonly id?: string };
-          const what = id === undefined ? undefined : refuses(id);
-          if (what !== undefined) errors.set(at, what);
+          const message = id === undefined ? undefined : refuses(id);
+          if (message !== undefined) errors.set(at, message);
         }
         const value: Transacted =
           errors.size === 0 ? { done: true, found: new Map() } : { done: false, errors };
@@ -83,7 +83,7 @@ describe('transactions', () => {
 
   it('respect the size that Consul accepts', async () => {
     const { transactions, sent } = consul();
-    const large = (id: string): OperationText => deletion(id + 'x'.repeat(200_000));
+    const large = (id: string): EncodedOperation => deletion(id + 'x'.repeat(200_000));
     await Promise.all(['a', 'b', 'c'].map((id) => transactions.submit([large(id)], never)));
     expect(sent.map(({ length }) => length)).toEqual([3, 2]);
   });
@@ -104,7 +104,7 @@ describe('transactions', () => {
       transactions.submit([deletion('b')], never),
     ]);
     for (const each of both) {
-      expect(each).toEqual({ ok: true, value: { done: false, what: 'Permission denied' } });
+      expect(each).toEqual({ ok: true, value: { done: false, message: 'Permission denied' } });
     }
   });
 

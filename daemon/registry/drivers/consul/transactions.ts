@@ -1,140 +1,143 @@
 // Combines the writes of many callers in few transactions. What is submitted while others are
-// running is sent together, up to Consul's limits (consul.md, "Transactions"). Consul carries out a
-// transaction completely or not at all. If it refuses some parts, their callers get the error, and
+// running is sent together, up to Consul's limits (consul.md, "Transactions"). Consul applies a
+// transaction completely or not at all. If it rejects some parts, their callers get the error, and
 // the rest is sent again.
 
 import type { Result, RegistryError } from '../../result.ts';
 import type { ConsulApi } from './api.ts';
-import type { OperationText } from './transaction-wire.ts';
+import type { EncodedOperation } from './transaction-wire.ts';
 
-/** Consul accepts 128 since 1.14, and 64 before. It names its limit when it refuses more. */
-const mostOperations = 128;
+/** Consul accepts 128 since 1.14, and 64 before. It names its limit when it rejects more. */
+const maxOperations = 128;
 /**
  * Copies in one transaction, if each needs one operation. The remaining operation is for the node.
  */
-export const writesPerTransaction = mostOperations - 1;
+export const writesPerTransaction = maxOperations - 1;
 /** Consul accepts 524,288 bytes, or the value of `txn_max_req_len`. */
-const mostBytes = 524_288;
+const maxBytes = 524_288;
 /** The share for the operations of callers. The rest is for brackets and for the node. */
 const usedBytes = 0.95;
 /**
  * Transactions to run at the same time, so that the next one arrives while Consul writes the first.
  */
-const mostUnderWay = 2;
+const maxInFlight = 2;
 
 /** The result of one caller's operations. */
 type Submitted =
   | { readonly done: true; readonly found: ReadonlyMap<string, number> }
-  /** Refused. `what` is Consul's text. */
-  | { readonly done: false; readonly what: string };
+  /** Rejected, with Consul's message. */
+  | { readonly done: false; readonly message: string };
 
 export interface Transactions {
-  /** Carries out these operations together or not at all. Rejects only if `signal` is aborted. */
-  submit(operations: readonly OperationText[], signal: AbortSignal): Promise<Result<Submitted>>;
-  /** Sends any number of reads. Returns Consul's text for each refused one, by its position. */
+  /** Applies these operations together or not at all. Rejects only if `signal` is aborted. */
+  submit(operations: readonly EncodedOperation[], signal: AbortSignal): Promise<Result<Submitted>>;
+  /** Sends any number of reads. Returns Consul's message for each rejected one, by its position. */
   ask(
-    operations: readonly OperationText[],
+    operations: readonly EncodedOperation[],
     signal: AbortSignal,
   ): Promise<Result<ReadonlyMap<number, string>>>;
   /** Aborts running transactions. */
   stop(): void;
 }
 
-interface Group {
-  readonly operations: readonly OperationText[];
+interface Submission {
+  readonly operations: readonly EncodedOperation[];
   readonly bytes: number;
   readonly signal: AbortSignal;
-  readonly settle: (outcome: Result<Submitted>) => void;
+  readonly settle: (sent: Result<Submitted>) => void;
 }
 
 /** Each transaction begins with the operation `first`, which writes the node. */
 export function createTransactions(
   api: Pick<ConsulApi, 'transact'>,
-  first: OperationText,
+  first: EncodedOperation,
 ): Transactions {
   const stopping = new AbortController();
-  const limits = { operations: mostOperations, bytes: mostBytes };
-  let waiting: Group[] = [];
-  let underWay = 0;
+  const limits = { operations: maxOperations, bytes: maxBytes };
+  let waiting: Submission[] = [];
+  let inFlight = 0;
   let scheduled = false;
 
   const schedule = (): void => {
-    if (scheduled || waiting.length === 0 || underWay >= mostUnderWay) return;
+    if (scheduled || waiting.length === 0 || inFlight >= maxInFlight) return;
     scheduled = true;
     // Wait for the end of this turn, so that everything submitted in it is sent together.
     setImmediate(() => {
       scheduled = false;
       // The term of a write may have ended while it waited.
       waiting = waiting.filter(({ signal }) => !signal.aborted);
-      while (waiting.length > 0 && underWay < mostUnderWay) {
+      while (waiting.length > 0 && inFlight < maxInFlight) {
         const batch = takeBatch();
-        underWay += 1;
+        inFlight += 1;
         void send(batch).finally(() => {
-          underWay -= 1;
+          inFlight -= 1;
           schedule();
         });
       }
     });
   };
 
-  const takeBatch = (): readonly Group[] => {
+  const takeBatch = (): readonly Submission[] => {
     let operations = 1;
     let bytes = 0;
     let count = 0;
-    for (const group of waiting) {
-      operations += group.operations.length;
-      bytes += group.bytes;
-      if (count > 0 && isTooMuch(operations, bytes)) break;
+    for (const submission of waiting) {
+      operations += submission.operations.length;
+      bytes += submission.bytes;
+      if (count > 0 && exceedsLimits(operations, bytes)) break;
       count += 1;
     }
     return waiting.splice(0, count);
   };
 
-  const isTooMuch = (operations: number, bytes: number): boolean =>
+  const exceedsLimits = (operations: number, bytes: number): boolean =>
     operations > limits.operations || bytes > limits.bytes * usedBytes;
 
-  const send = async (batch: readonly Group[]): Promise<void> => {
-    const operations = [first, ...batch.flatMap((group) => group.operations)];
-    const outcome = await api
+  const send = async (batch: readonly Submission[]): Promise<void> => {
+    const operations = [first, ...batch.flatMap((submission) => submission.operations)];
+    const sent = await api
       .transact(operations, stopping.signal)
       .catch((): Result<never> => ({ ok: false, error: stopped }));
-    if (!outcome.ok) {
-      lower(limits, outcome.error);
+    if (!sent.ok) {
+      lowerLimits(limits, sent.error);
       const count = operations.length;
-      const bytes = batch.reduce((sum, group) => sum + group.bytes, 0);
+      const bytes = batch.reduce((sum, submission) => sum + submission.bytes, 0);
       // The batch was combined before the limit was known, so it is sent again in smaller ones.
-      if (batch.length > 1 && isTooMuch(count, bytes)) {
+      if (batch.length > 1 && exceedsLimits(count, bytes)) {
         waiting = [...batch, ...waiting];
         return;
       }
-      for (const group of batch) group.settle(outcome);
+      for (const submission of batch) submission.settle(sent);
       return;
     }
-    const result = outcome.value;
+    const result = sent.value;
     if (result.done) {
-      for (const group of batch) group.settle({ ok: true, value: result });
+      for (const submission of batch) submission.settle({ ok: true, value: result });
       return;
     }
-    const refused: Group[] = [];
-    const others: Group[] = [];
+    const rejected: Submission[] = [];
+    const others: Submission[] = [];
     let at = 1;
-    for (const group of batch) {
-      const what = group.operations.flatMap((_, index) => result.errors.get(at + index) ?? [])[0];
-      at += group.operations.length;
-      if (what === undefined) {
-        others.push(group);
+    for (const submission of batch) {
+      const message = submission.operations.flatMap(
+        (_, index) => result.errors.get(at + index) ?? [],
+      )[0];
+      at += submission.operations.length;
+      if (message === undefined) {
+        others.push(submission);
         continue;
       }
-      refused.push(group);
-      group.settle({ ok: true, value: { done: false, what } });
+      rejected.push(submission);
+      submission.settle({ ok: true, value: { done: false, message } });
     }
-    if (refused.length > 0) {
+    if (rejected.length > 0) {
       waiting = [...others, ...waiting];
       return;
     }
-    // Consul refused the transaction itself, or its first operation.
-    const what = [...result.errors.values()][0] ?? 'refused without a word';
-    for (const group of batch) group.settle({ ok: true, value: { done: false, what } });
+    // Consul rejected the transaction itself, or its first operation.
+    const message = [...result.errors.values()][0] ?? 'refused without a word';
+    for (const submission of batch)
+      submission.settle({ ok: true, value: { done: false, message } });
   };
 
   return {
@@ -147,38 +150,38 @@ export function createTransactions(
           operations,
           signal,
           bytes: operations.reduce((sum, text) => sum + Buffer.byteLength(text) + 1, 0),
-          settle(outcome) {
+          settle(sent) {
             signal.removeEventListener('abort', onAbort);
-            resolve(outcome);
+            resolve(sent);
           },
         });
         schedule();
       });
     },
     async ask(operations, signal) {
-      const refused = new Map<number, string>();
+      const rejected = new Map<number, string>();
       for (let at = 0; at < operations.length;) {
         const some = operations.slice(at, at + limits.operations);
         const answer = await api.transact(some, signal);
         if (!answer.ok) {
-          lower(limits, answer.error);
+          lowerLimits(limits, answer.error);
           if (some.length > limits.operations) continue;
           return answer;
         }
         const errors = answer.value.done ? [] : answer.value.errors;
-        for (const [index, what] of errors) refused.set(at + index, what);
+        for (const [index, message] of errors) rejected.set(at + index, message);
         at += some.length;
       }
-      return { ok: true, value: refused };
+      return { ok: true, value: rejected };
     },
     stop: () => stopping.abort(new Error('the driver stops')),
   };
 }
 
-/** Lowers the limits to those that a refusal names. */
-function lower(limits: { operations: number; bytes: number }, trouble: RegistryError): void {
-  if (trouble.kind !== 'refused' || trouble.status !== 413) return;
-  const { message } = trouble;
+/** Lowers the limits to those that a rejection names. */
+function lowerLimits(limits: { operations: number; bytes: number }, error: RegistryError): void {
+  if (error.kind !== 'refused' || error.status !== 413) return;
+  const { message } = error;
   const operations = Number(/operations \(\d+ > (\d+)\)/.exec(message)?.[1] ?? Infinity);
   const bytes = Number(/max size: (\d+) bytes/.exec(message)?.[1] ?? Infinity);
   limits.operations = Math.max(1, Math.min(limits.operations, operations));

@@ -17,8 +17,8 @@ it('reads the addresses for other datacenters, if this one translates them', () 
     { Node: node, Service: { ...web, Address: '' } },
     { Node: node, Service: { ...web, Address: '10.0.0.3', TaggedAddresses: null } },
   ];
-  const placesIn = (isFar: boolean) =>
-    decodeInstances(answer, isFar).map(({ address, port }) => `${address}:${port}`);
+  const placesIn = (translated: boolean) =>
+    decodeInstances(answer, translated).map(({ address, port }) => `${address}:${port}`);
   expect(placesIn(false)).toEqual(['10.0.0.2:80', ':80', '10.0.0.3:80']);
   expect(placesIn(true)).toEqual(['203.0.113.1:8080', '203.0.113.9:80', '10.0.0.3:80']);
 });

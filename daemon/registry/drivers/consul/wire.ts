@@ -1,5 +1,5 @@
 // Parses Consul's JSON (consul.md, "API"). Missing fields get defaults. A wrong format throws an
-// `AnswerError` that names the place.
+// `AnswerError` that names the field.
 
 import type { StringMap } from '../../../model/service.ts';
 import {
@@ -17,7 +17,7 @@ import {
 export interface ConsulCheck {
   readonly node: string;
   readonly id: string;
-  /** `passing`, `warning`, `critical`, or any other text, because the catalog does not check it. */
+  /** `passing`, `warning`, `critical`, or any other string, because the catalog does not check it. */
   readonly status: string;
   /** Empty for a check of the whole node. */
   readonly service: string;
@@ -48,7 +48,7 @@ export interface ConsulInstance {
 }
 
 /**
- * Returns the names from an answer of `/catalog/services`, each with its tags as one text. Before
+ * Returns the names from an answer of `/catalog/services`, each with its tags as one string. Before
  * 1.21.2, Consul accepted entries without a name. No consumer can ask for these, nor can we.
  */
 export function decodeNames(body: unknown): ReadonlyMap<string, string> {
@@ -61,11 +61,11 @@ export function decodeNames(body: unknown): ReadonlyMap<string, string> {
 }
 
 /**
- * Parses an answer of `/health/service/{name}`. With `isFar`, instances have the address for callers
+ * Parses an answer of `/health/service/{name}`. If `translated`, instances have the address for callers
  * in other datacenters, if there is one.
  */
-export function decodeInstances(body: unknown, isFar = false): readonly ConsulInstance[] {
-  return listOf(body, 'answer').map((each) => decodeInstance(each, isFar));
+export function decodeInstances(body: unknown, translated = false): readonly ConsulInstance[] {
+  return listOf(body, 'answer').map((each) => decodeInstance(each, translated));
 }
 
 /** Parses an answer of `/health/state/{state}`. */
@@ -74,13 +74,13 @@ export function decodeChecks(body: unknown): readonly ConsulCheck[] {
 }
 
 /** These fields show whether an instance has changed. */
-export type Standing = Pick<ConsulInstance, 'name' | 'node' | 'nodeAddress' | 'modifyIndex'>;
+export type InstanceSummary = Pick<ConsulInstance, 'name' | 'node' | 'nodeAddress' | 'modifyIndex'>;
 
 /**
  * Returns the instances of all nodes from an answer of `/internal/ui/nodes`, without those of the
  * mesh, and those that a peer exports to this Consul. Other calls do not list these.
  */
-export function decodeStandings(body: unknown): readonly Standing[] {
+export function decodeSummaries(body: unknown): readonly InstanceSummary[] {
   return listOf(body, 'answer').flatMap((each) => {
     const node = objectOf(each, 'node');
     if (textAt(node, 'PeerName') !== '') return [];
@@ -123,14 +123,14 @@ export function decodeNodeMeta(body: unknown, node: string): StringMap | undefin
   return found === undefined ? undefined : textMapIn(found.Meta, 'Meta');
 }
 
-function decodeInstance(value: unknown, isFar: boolean): ConsulInstance {
+function decodeInstance(value: unknown, translated: boolean): ConsulInstance {
   const entry = objectOf(value, 'entry');
   const node = objectOf(entry.Node, 'Node');
   const service = objectOf(entry.Service, 'Service');
   const weights = service.Weights === undefined ? {} : objectOf(service.Weights, 'Weights');
   const locality = node.Locality ?? service.Locality;
   const wanOf = ({ TaggedAddresses }: Json): unknown =>
-    isFar ? objectOf(TaggedAddresses ?? {}, 'TaggedAddresses').wan : undefined;
+    translated ? objectOf(TaggedAddresses ?? {}, 'TaggedAddresses').wan : undefined;
   const place = objectOf(wanOf(service) ?? service, 'wan');
   const address = textAt(place, 'Address');
   const instance: ConsulInstance = {

@@ -12,12 +12,12 @@ it('calls pods with two addresses at the one that their Service prefers, whichev
       endpoints: [{ addresses: [address], conditions: { ready }, targetRef: { name: 'web-1' } }],
     });
   const slices = [slice('IPv6', 'fd00::1'), slice('IPv4', '10.1.0.1', false)];
-  const around = { way: 'pod', nodeAddress: 'external', nodes: () => undefined } as const;
+  const context = { mode: 'pod', nodeAddress: 'external', nodes: () => undefined } as const;
   const called = (ipFamilies: readonly string[]) =>
     outsideInstances(
       serviceShape.parse({ metadata: { name: 'web' }, spec: { ipFamilies, ports: [] } }),
       slices,
-      { ...around, ingresses: () => undefined },
+      { ...context, ingresses: () => undefined },
     ).map(({ endpoints }) => endpoints);
   expect(called(['IPv4', 'IPv6'])).toEqual([['rest://10.1.0.1:80']]);
   expect(called(['IPv6', 'IPv4'])).toEqual([['rest://[fd00::1]:80']]);
@@ -43,7 +43,7 @@ it('offers only one of the two addresses that a load balancer or a node has for 
     }));
     const node = nodeShape.parse({ metadata: { name: 'one' }, status: { addresses } });
     return outsideInstances(service, [slice], {
-      way: 'auto',
+      mode: 'auto',
       nodeAddress: 'external',
       nodes: () => new Map([['/one', node]]),
       ingresses: () => undefined,
@@ -97,8 +97,8 @@ it('offers each of the given addresses, even if some differ only in their port',
   const address = 'gate.example.com:8081, gate.example.com:8082 https://gate.example.com';
   const metadata = { name: 'web', annotations: { 'servicecenter-syncer/address': address } };
   const service = serviceShape.parse({ metadata, spec: { ports: [] } });
-  const around = { way: 'auto', nodeAddress: 'external', nodes: () => undefined } as const;
-  const found = outsideInstances(service, [], { ...around, ingresses: () => undefined });
+  const context = { mode: 'auto', nodeAddress: 'external', nodes: () => undefined } as const;
+  const found = outsideInstances(service, [], { ...context, ingresses: () => undefined });
   expect(found.map(({ instanceId }) => instanceId)).toEqual([
     'gate.example.com',
     'gate.example.com:8082',

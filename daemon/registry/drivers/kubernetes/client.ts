@@ -16,7 +16,7 @@ import type { Login, Logins } from './login.ts';
  * Parallel calls. With a higher value, writes are faster, but take more of the server's capacity
  * from its other users.
  */
-const callsAtOnce = 24;
+const maxConcurrentCalls = 24;
 /** Identifies the writer in the history of an object's fields. */
 const agent = { 'user-agent': 'servicecenter-syncer' };
 /**
@@ -29,8 +29,8 @@ const silenceMs = 90_000;
  * An overloaded server refuses calls, and says after how many seconds they may be repeated. A longer
  * pause than this is reported instead. The number of repetitions is that of client-go.
  */
-const longestPause = 10;
-const mostPauses = 10;
+const maxRetryAfterSeconds = 10;
+const maxRetries = 10;
 
 export interface Client {
   /**
@@ -75,7 +75,7 @@ export function createClient(
     void open?.watches.close();
     open = {
       tls,
-      calls: dispatcherOf(login, proxy, timeoutMs, callsAtOnce),
+      calls: dispatcherOf(login, proxy, timeoutMs, maxConcurrentCalls),
       watches: dispatcherOf(login, proxy, timeoutMs, undefined),
     };
     return open;
@@ -89,7 +89,7 @@ export function createClient(
     }
   };
   /** Returns whether to repeat a refused call, after the pause that the server has asked for. */
-  const isWorthAnother = async (
+  const shouldRetry = async (
     status: number,
     headers: IncomingHttpHeaders,
     tries: number,
@@ -99,7 +99,7 @@ export function createClient(
     if (status === 401) logins.refused();
     if (status === 401) return tries === 1;
     const seconds = status === 429 ? Number(headers['retry-after']) : NaN;
-    if (!(seconds <= longestPause) || tries > mostPauses) return false;
+    if (!(seconds <= maxRetryAfterSeconds) || tries > maxRetries) return false;
     await sleep(systemClock, 1_000 * seconds, signal);
     return true;
   };
@@ -137,9 +137,9 @@ export function createClient(
         signal?.throwIfAborted();
         return { ok: false, error: failed(error) };
       }
-      if (await isWorthAnother(answer.status, answer.headers, tries, signal)) continue;
+      if (await shouldRetry(answer.status, answer.headers, tries, signal)) continue;
       const text = answer.body.toString('utf8');
-      if (answer.status >= 300) return { ok: false, error: refusalIn(answer.status, text) };
+      if (answer.status >= 300) return { ok: false, error: rejectionIn(answer.status, text) };
       const value = parsed(text);
       return value === undefined
         ? { ok: false, error: badAnswer(`${path} gave no JSON: ${text.slice(0, 100)}`) }
@@ -173,8 +173,8 @@ export function createClient(
       });
       if (statusCode !== 200) {
         const text = redact(await body.text(), credentialsOf(login.value));
-        const isPassing = await isWorthAnother(statusCode, headers, tries, signal);
-        return isPassing ? 'again' : refusalIn(statusCode, text);
+        const isPassing = await shouldRetry(statusCode, headers, tries, signal);
+        return isPassing ? 'again' : rejectionIn(statusCode, text);
       }
       isBegun = true;
       let rest = '';
@@ -200,11 +200,11 @@ export function createClient(
     }
   };
   const waiting: (() => void)[] = [];
-  let underWay = 0;
+  let inFlight = 0;
 
   return {
     async call(method, path, body, signal) {
-      if (underWay < callsAtOnce) underWay += 1;
+      if (inFlight < maxConcurrentCalls) inFlight += 1;
       // A call that ends passes its place to the next one.
       else await new Promise<void>((resolve) => void waiting.push(resolve));
       try {
@@ -212,7 +212,7 @@ export function createClient(
         return await exchanged('calls', method, path, body, signal);
       } finally {
         const next = waiting.shift();
-        if (next === undefined) underWay -= 1;
+        if (next === undefined) inFlight -= 1;
         else next();
       }
     },
@@ -263,7 +263,7 @@ function defined<Given extends object>(given: Given): Partial<Given> {
 }
 
 /** Returns the refusal in a `Status` object. A proxy may answer with another text. */
-export function refusalIn(status: number, text: string): RegistryError {
+export function rejectionIn(status: number, text: string): RegistryError {
   const said = parsed(text) as { reason?: unknown; message?: unknown } | undefined;
   return {
     kind: 'refused',

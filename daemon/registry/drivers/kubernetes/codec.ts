@@ -24,7 +24,7 @@ import {
   asServiceName,
   identityAnnotations,
   identityOf,
-  isOfCluster,
+  isSystemService,
   serviceIdOf,
   type Identity,
 } from './service-id.ts';
@@ -39,32 +39,32 @@ export interface DecodedSlice {
   /** The content of its service that it carries (`service-content.ts`). */
   readonly content: string | undefined;
   /** The site of the original. `undefined` if an application registered the instance itself. */
-  readonly from: string | undefined;
+  readonly origin: string | undefined;
 }
 
-const decoded = new WeakMap<SliceObject, { readonly told: DecodedSlice | undefined }>();
+const decodedSlices = new WeakMap<SliceObject, { readonly decoded: DecodedSlice | undefined }>();
 
 /**
  * Returns the instance that a slice describes completely, or `undefined` if it is an ordinary
  * slice.
  */
 export function decodeSlice(slice: SliceObject): DecodedSlice | undefined {
-  let known = decoded.get(slice);
-  if (known === undefined) {
-    known = { told: readTold(slice) };
-    decoded.set(slice, known);
+  let cached = decodedSlices.get(slice);
+  if (cached === undefined) {
+    cached = { decoded: parseSlice(slice) };
+    decodedSlices.set(slice, cached);
   }
-  return known.told;
+  return cached.decoded;
 }
 
-function readTold({ metadata }: SliceObject): DecodedSlice | undefined {
+function parseSlice({ metadata }: SliceObject): DecodedSlice | undefined {
   const { annotations, labels, namespace } = metadata;
-  const text = annotations.instance;
+  const annotation = annotations.instance;
   const name = labels[serviceLabel];
-  if (text === undefined || name === undefined) return undefined;
+  if (annotation === undefined || name === undefined) return undefined;
   let json: unknown;
   try {
-    json = JSON.parse(text);
+    json = JSON.parse(annotation);
   } catch {
     // Somebody edited the annotation, so only the endpoints of the slice count.
     return undefined;
@@ -79,18 +79,18 @@ function readTold({ metadata }: SliceObject): DecodedSlice | undefined {
     identity,
     instance: { serviceId, ...rest, healthCheck, dataCenterInfo, version },
     content: annotations.content,
-    from: readInstanceStamp(rest.properties)?.originCluster,
+    origin: readInstanceStamp(rest.properties)?.originCluster,
   };
 }
 
 /** Returns the name of the slice for an instance. */
 export function sliceNameOf({ place, key }: Identity, instanceId: string): string {
-  const whole = JSON.stringify([serviceIdOf({ place, key }), instanceId]);
-  return `${place.name}-${hash('sha256', whole, 'hex').slice(0, 16)}`;
+  const id = JSON.stringify([serviceIdOf({ place, key }), instanceId]);
+  return `${place.name}-${hash('sha256', id, 'hex').slice(0, 16)}`;
 }
 
 /** The endpoint of a copy in its Service. */
-interface Stand {
+interface SliceTarget {
   /** An IP address. `undefined` if pods cannot call the copy. */
   readonly address: string | undefined;
   readonly ports: readonly NamedPort[];
@@ -106,10 +106,10 @@ export function encodeSlice(
   identity: Identity,
   instance: Instance,
   content: string | undefined,
-  { address, ports, reserve }: Stand,
+  { address, ports, reserve }: SliceTarget,
   site: string | undefined,
 ) {
-  const { serviceId: _, version: __, ...told } = instance;
+  const { serviceId: _, version: __, ...decoded } = instance;
   const up = instance.status === 'UP';
   const callable = address !== undefined && isCallable(address) ? [address] : [];
   return {
@@ -134,7 +134,7 @@ export function encodeSlice(
       },
       annotations: prefixed({
         ...identityAnnotations(identity),
-        instance: JSON.stringify(told),
+        instance: JSON.stringify(decoded),
         ...(content === undefined ? {} : { content }),
       }),
     },
@@ -153,12 +153,12 @@ export type SliceBody = ReturnType<typeof encodeSlice>;
 /**
  * Returns whether the existing slice has the same content, so that a write would change nothing.
  */
-export function saysTheSame(there: SliceObject, wanted: SliceBody): boolean {
+export function hasSameContent(existing: SliceObject, wanted: SliceBody): boolean {
   const { annotations } = wanted.metadata;
-  const own = prefixed(there.metadata.annotations);
+  const own = prefixed(existing.metadata.annotations);
   const read = {
-    endpoints: there.endpoints.map(({ addresses, conditions }) => ({ addresses, conditions })),
-    ports: there.ports.map(({ name, port, protocol }) => ({ name, port, protocol })),
+    endpoints: existing.endpoints.map(({ addresses, conditions }) => ({ addresses, conditions })),
+    ports: existing.ports.map(({ name, port, protocol }) => ({ name, port, protocol })),
   };
   return (
     sorted(own) === sorted(annotations) &&
@@ -190,7 +190,7 @@ export function isOurs({ metadata, spec }: ServiceObject): boolean {
  */
 export function takesCopies(service: ServiceObject): boolean {
   return (
-    service.spec.type !== 'ExternalName' && (isOurs(service) || !isOfCluster(service.metadata))
+    service.spec.type !== 'ExternalName' && (isOurs(service) || !isSystemService(service.metadata))
   );
 }
 
@@ -203,7 +203,7 @@ export function nativeService(object: ServiceObject): Service {
   const { content } = object.metadata.annotations;
   const service = serviceFrom(identity.key, serviceIdOf(identity), content, undefined);
   if (content !== undefined) return service;
-  // Keys with a slash belong to tools, and other registries refuse them.
+  // Keys with a slash belong to tools, and other registries reject them.
   const labels = Object.entries(object.metadata.labels).filter(([key]) => !key.includes('/'));
   return { ...service, properties: Object.fromEntries(labels) };
 }

@@ -12,9 +12,9 @@ export function environmentProxy(server: string, env: NodeJS.ProcessEnv): string
     [env[name], env[name.toLowerCase()]].find(Boolean) ?? '';
   const proxy = valueOf(protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY');
   const host = hostname.replace(/^\[|\]$/g, '');
-  const place = { host, port: port || (protocol === 'https:' ? '443' : '80') };
+  const target = { host, port: port || (protocol === 'https:' ? '443' : '80') };
   const isDirect = ['localhost', '127.0.0.0/8', '::1', ...valueOf('NO_PROXY').split(',')].some(
-    (entry) => isNamedBy(entry.trim().toLowerCase(), place),
+    (entry) => isNamedBy(entry.trim().toLowerCase(), target),
   );
   if (proxy === '' || isDirect) return undefined;
   return proxy.includes('://') ? proxy : `http://${proxy}`;

@@ -10,7 +10,7 @@ import { environmentProxy } from './environment-proxy.ts';
 import {
   contextOf,
   readKubeconfig,
-  usualKubeconfigs,
+  defaultKubeconfigs,
   type KubeContext,
   type Material,
 } from './kubeconfig.ts';
@@ -48,7 +48,7 @@ function foundContext(
 ): KubeContext {
   try {
     if (file !== undefined) return readKubeconfig([file], context);
-    const files = usualKubeconfigs().filter((each) => existsSync(each));
+    const files = defaultKubeconfigs().filter((each) => existsSync(each));
     const [address = defaultAddress] = registry.addresses;
     if (address !== defaultAddress) {
       const given = atAddress(address, registry);
@@ -65,7 +65,7 @@ function foundContext(
   }
   throw new Error(
     `kubeconfig: there is no way into a cluster: this is no pod with a service account, and ` +
-      `${usualKubeconfigs().join(', ')} is not there; name the file of your cluster`,
+      `${defaultKubeconfigs().join(', ')} is not there; name the file of your cluster`,
   );
 }
 
@@ -80,7 +80,7 @@ function atAddress(address: string, { credentials, tls = {} }: RegistryAccess): 
   const textOf = (text: string | undefined): Material | undefined =>
     text === undefined ? undefined : { text };
   return {
-    ...nothing,
+    ...emptyContext,
     source: 'registry.credentials',
     server: address.replace(/\/+$/, ''),
     ca: textOf(tls.ca),
@@ -91,7 +91,7 @@ function atAddress(address: string, { credentials, tls = {} }: RegistryAccess): 
   };
 }
 
-const nothing: Omit<KubeContext, 'source' | 'server'> = {
+const emptyContext: Omit<KubeContext, 'source' | 'server'> = {
   namespace: undefined,
   ca: undefined,
   insecure: false,
@@ -108,7 +108,7 @@ const nothing: Omit<KubeContext, 'source' | 'server'> = {
 function ownPod(host: string, port: string): KubeContext {
   const address = bracketed(host);
   return {
-    ...nothing,
+    ...emptyContext,
     source: podSource,
     server: `https://${address}:${port}`,
     namespace: readFileSync(`${account}/namespace`, 'utf8').trim(),

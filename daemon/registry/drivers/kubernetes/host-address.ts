@@ -5,8 +5,8 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 
 /** After this time, a name is resolved again. */
-const freshMs = 60_000;
-const limitMs = 2_000;
+const maxAgeMs = 60_000;
+const timeoutMs = 2_000;
 
 export interface HostAddresses {
   /**
@@ -23,13 +23,13 @@ export interface HostAddresses {
 export function createHostAddresses(nowMs: () => number): HostAddresses {
   const found = new Map<string, { address: string | undefined; untilMs: number }>();
   /** Returns the addresses of a name. The first one is that which other programs here use. */
-  const ask = async (host: string): Promise<readonly string[]> => {
+  const addressesOf = async (host: string): Promise<readonly string[]> => {
     let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<readonly []>((resolve) => {
-      timer = setTimeout(() => resolve([]), limitMs).unref();
+    const timedOut = new Promise<readonly []>((resolve) => {
+      timer = setTimeout(() => resolve([]), timeoutMs).unref();
     });
     try {
-      const all = await Promise.race([lookup(host, { all: true }), late]);
+      const all = await Promise.race([lookup(host, { all: true }), timedOut]);
       return all.map(({ address }) => address);
     } catch {
       return [];
@@ -43,12 +43,12 @@ export function createHostAddresses(nowMs: () => number): HostAddresses {
       const key = `${family} ${host}`;
       const known = found.get(key);
       if (known !== undefined && nowMs() < known.untilMs) return known.address;
-      const listed = await ask(host);
+      const listed = await addressesOf(host);
       const preferred = listed.filter((each) => `IPv${isIP(each)}` === family);
       const all = preferred.length > 0 ? preferred : listed;
       const isSame = all.length === 0 || all.some((each) => each === known?.address);
       const address = isSame ? known?.address : all[0];
-      found.set(key, { address, untilMs: nowMs() + freshMs });
+      found.set(key, { address, untilMs: nowMs() + maxAgeMs });
       return address;
     },
   };

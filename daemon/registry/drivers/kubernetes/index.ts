@@ -17,8 +17,8 @@ import { kubernetes } from './options.ts';
 import { createReader, type Reader } from './source.ts';
 import { createServiceWriter } from './service-writer.ts';
 import { settingsFrom, type KubernetesOptions } from './settings.ts';
-import { createSignOfLife } from './owner-lease.ts';
-import { createStands } from './managed-services.ts';
+import { createOwnerLease } from './owner-lease.ts';
+import { createManagedServices } from './managed-services.ts';
 
 /** A ship's wheel, as in the logo of Kubernetes. */
 const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 48 48"><path fill="#326ce5" d="M24 3l17 8 4 18-12 15H15L3 29l4-18z"/><circle cx="24" cy="25" r="9" fill="none" stroke="#fff" stroke-width="3"/><path stroke="#fff" stroke-width="3" stroke-linecap="round" d="M24 10v30M11 17.5l26 15M11 32.500l26-15"/></svg>`;
@@ -51,7 +51,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
   const settings = settingsFrom(options as KubernetesOptions, environment.registry);
   const logins = createLogins(settings.context, () => clock.monotonicMs());
   const client = createClient(settings.context, logins, settings.options.requestTimeoutMs);
-  const stands = createStands(
+  const managed = createManagedServices(
     client,
     () => reader,
     settings,
@@ -59,9 +59,9 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     (copy) => instances.restand(copy),
   );
   const reader: Reader = createReader(client, settings, environment, (place) =>
-    stands.touched(place),
+    managed.touched(place),
   );
-  const life = createSignOfLife(client, settings, clock, (outcome) => {
+  const ownerLease = createOwnerLease(client, settings, clock, (outcome) => {
     if (!outcome.ok) logger.warn({}, detailOf(outcome.error, 'the sign of life'));
   });
   const sweeper = createLeaseSweeper<LeasedSlice>({
@@ -69,7 +69,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
       for (const [, { slices }] of reader.view.groups()) {
         for (const slice of slices.values()) {
           const told = decodeSlice(slice);
-          if (told?.from === undefined || !settings.isOwn(slice)) continue;
+          if (told?.origin === undefined || !settings.isOwn(slice)) continue;
           const { serviceId, instanceId } = told.instance;
           yield { serviceId, instanceId, leaseMs: leaseSecondsOf(told.instance) * 1_000, slice };
         }
@@ -77,7 +77,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     },
     ...environment,
     isAnswering: () => reader.isAnswering,
-    isKeeper: (signal) => life.isKept(signal),
+    isKeeper: (signal) => ownerLease.isOwner(signal),
     async remove(copies, signal) {
       const gone = await Promise.all(copies.map(({ slice }) => instances.expire(slice, signal)));
       return gone.filter(Boolean).length;
@@ -90,12 +90,12 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     client,
     reader,
     settings,
-    stands,
+    managed,
     hosts: createHostAddresses(() => clock.monotonicMs()),
     catalogue,
     lock,
     sweeper,
-    life,
+    ownerLease,
   });
   const { expire: _, restand: __, ...calls } = instances;
 
@@ -115,7 +115,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
     }),
     start: (observer, memory) => reader.start(observer, memory),
     async stop() {
-      stands.stop();
+      managed.stop();
       const stopped = Promise.all([reader.stop(), sweeper.stop()]);
       await client.close();
       await stopped;
@@ -129,7 +129,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): PluginD
       settings,
       catalogue,
       lock,
-      stands,
+      managed,
       rewriteInstance: calls.rewriteInstance,
     }),
     ...calls,

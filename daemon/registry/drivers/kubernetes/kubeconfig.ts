@@ -78,11 +78,11 @@ export interface KubeContext {
   readonly exec: (ExecHelper & { readonly folder: string }) | undefined;
 }
 
-/** A text, or a file that contains it and may be renewed. */
+/** A string, or a file that contains it and may be renewed. */
 export type Material = { readonly text: string } | { readonly file: string };
 
 /** Returns the files that kubectl would read. */
-export function usualKubeconfigs(): readonly string[] {
+export function defaultKubeconfigs(): readonly string[] {
   const named = (process.env.KUBECONFIG ?? '').split(delimiter).filter((file) => file !== '');
   return named.length > 0 ? named : [join(homedir(), '.kube', 'config')];
 }
@@ -188,19 +188,21 @@ function readOne(file: string) {
   const checked = fileShape.safeParse(content);
   if (checked.success) return { content: checked.data, folder: dirname(resolve(file)) };
   const [issue] = checked.error.issues;
-  const place = issue?.path.join('.') ?? '';
-  throw new Error(`${file} is no kubeconfig: ${place === '' ? '' : `${place}: `}${issue?.message}`);
+  const path = issue?.path.join('.') ?? '';
+  throw new Error(`${file} is no kubeconfig: ${path === '' ? '' : `${path}: `}${issue?.message}`);
 }
 
-/** Throws with the line and the cause of a mistake, but without its text: that may be a token. */
+/** Throws with the line and the cause of a syntax error, but without quoting the line, which may hold a token. */
 function parseYaml(source: string): unknown {
   const lines = new LineCounter();
   const document = parseDocument(source, { lineCounter: lines, prettyErrors: false, merge: true });
-  const [mistake] = document.errors;
-  if (mistake !== undefined) {
+  const [syntaxError] = document.errors;
+  if (syntaxError !== undefined) {
     // An open quote is only noticed at the end of the file.
-    const start = mistake.message.includes('quote') ? openQuoteAt(source) : undefined;
-    throw new Error(`line ${start ?? lines.linePos(mistake.pos[0]).line}: ${yamlCause(mistake)}`);
+    const start = syntaxError.message.includes('quote') ? openQuoteAt(source) : undefined;
+    throw new Error(
+      `line ${start ?? lines.linePos(syntaxError.pos[0]).line}: ${yamlCause(syntaxError)}`,
+    );
   }
   try {
     return document.toJS();

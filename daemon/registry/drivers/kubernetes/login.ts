@@ -15,11 +15,11 @@ import type { KubeContext, Material } from './kubeconfig.ts';
  * After this time, files are read again, as in client-go, because the token of a pod is renewed
  * while it runs.
  */
-const freshMs = 60_000;
-/** Time limit of an exec helper, which may have to call a cloud. */
-const helperMs = 30_000;
+const maxAgeMs = 60_000;
+/** Timeout of an exec helper, which may have to call a cloud. */
+const helperTimeoutMs = 30_000;
 /** The result of a helper is renewed this long before it expires. */
-const earlyMs = 30_000;
+const refreshMarginMs = 30_000;
 
 /** The headers of each request, and the TLS settings of each connection. */
 export interface Login {
@@ -38,41 +38,41 @@ export interface Logins {
    * Returns the current login. Rejects with an error that says what is wrong and how to correct it.
    */
   now(): Promise<Login>;
-  /** Call this if the server refused the login. Everything is then read again. */
+  /** Discards a login that the server has rejected. */
   refused(): void;
 }
 
 /** Returns the logins of one context. */
 export function createLogins(context: KubeContext, nowMs: () => number): Logins {
-  let kept: { readonly login: Promise<Login>; readonly untilMs: () => number } | undefined;
+  let cached: { readonly login: Promise<Login>; readonly untilMs: () => number } | undefined;
 
   const begin = (): Promise<Login> => {
-    let untilMs = nowMs() + freshMs;
-    const login = make(context).then(({ endsMs, ...made }) => {
-      if (endsMs !== undefined) untilMs = Math.max(nowMs() + 1_000, endsMs - earlyMs);
+    let untilMs = nowMs() + maxAgeMs;
+    const login = make(context).then(({ expiresMs, ...made }) => {
+      if (expiresMs !== undefined) untilMs = Math.max(nowMs() + 1_000, expiresMs - refreshMarginMs);
       return made;
     });
     login.catch(() => {
-      kept = undefined;
+      cached = undefined;
     });
-    kept = { login, untilMs: () => untilMs };
+    cached = { login, untilMs: () => untilMs };
     return login;
   };
   return {
-    now: () => (kept !== undefined && nowMs() < kept.untilMs() ? kept.login : begin()),
+    now: () => (cached !== undefined && nowMs() < cached.untilMs() ? cached.login : begin()),
     refused() {
-      kept = undefined;
+      cached = undefined;
     },
   };
 }
 
 async function make(
   context: KubeContext,
-): Promise<Login & { readonly endsMs: number | undefined }> {
+): Promise<Login & { readonly expiresMs: number | undefined }> {
   const { server, insecure, impersonate, basic } = context;
   const isVerified = server.startsWith('https:') && !insecure;
   if (isVerified && context.ca === undefined) trustSystemAuthorities();
-  const helped = context.exec === undefined ? undefined : await askHelper(context, context.exec);
+  const helped = context.exec === undefined ? undefined : await runHelper(context, context.exec);
   const token = helped?.token ?? textOf(context.token)?.trim();
   const authorization = token === undefined ? basic && `Basic ${basic}` : `Bearer ${token}`;
   return {
@@ -88,7 +88,7 @@ async function make(
       rejectUnauthorized: !insecure,
     },
     // If a helper returns no expiry time, its result is used until the server refuses it.
-    endsMs:
+    expiresMs:
       helped === undefined ? undefined : Date.parse(helped.expirationTimestamp ?? '9999-12-31'),
   };
 }
@@ -106,7 +106,7 @@ const helped = z.object({
  * Runs the helper of the kubeconfig, like kubectl. It must not ask questions, because nobody could
  * answer them.
  */
-async function askHelper(
+async function runHelper(
   { server, ca, insecure, serverName }: KubeContext,
   {
     command,
@@ -133,7 +133,7 @@ async function askHelper(
     /[/\\]/.test(command) && !isAbsolute(command) ? resolve(folder, command) : command;
   try {
     const { stdout } = await promisify(execFile)(program, args, {
-      timeout: helperMs,
+      timeout: helperTimeoutMs,
       maxBuffer: 1_048_576,
       env: {
         ...process.env,
@@ -169,7 +169,7 @@ function credentialIn(output: string): z.output<typeof helped>['status'] {
 /** Node's own message for a program that failed repeats its arguments. */
 function helperFailure({ message, code, signal, killed, stderr = '' }: ExecFileException): string {
   if (!message.startsWith('Command failed')) return message;
-  if (killed === true) return `it did not end within ${helperMs / 1_000} s`;
+  if (killed === true) return `it did not end within ${helperTimeoutMs / 1_000} s`;
   return stderr.trim() || `it ended with ${code ?? signal ?? 'an error'}`;
 }
 

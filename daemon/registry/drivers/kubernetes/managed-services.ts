@@ -14,7 +14,7 @@ import { isOurs, prefixed, decodeSlice } from './codec.ts';
 import {
   manager,
   owner,
-  placeText,
+  objectKey,
   serviceShape,
   sliceManager,
   type ServiceObject,
@@ -27,19 +27,19 @@ import {
   identityAnnotations,
   identityOf,
   type Identity,
-  type Place,
+  type ObjectName,
 } from './service-id.ts';
 import { createServiceImports } from './service-import.ts';
 import type { Settings } from './settings.ts';
 
 /** Changes within this time are written together. */
-const gatherMs = 200;
+const debounceMs = 200;
 /**
  * The pause is at least this many times as long as the last update, because updates take long with
  * thousands of copies.
  */
 const pauseFactor = 10;
-const longestCostMs = 1_000;
+const maxCostMs = 1_000;
 /** A Service of ours is kept this long without copies, because the next copy may follow soon. */
 const emptyMs = 10_000;
 /**
@@ -48,7 +48,7 @@ const emptyMs = 10_000;
  */
 const freeMs = 10_000;
 
-export interface Stands {
+export interface ManagedServices {
   /**
    * Returns the Service at this place. If there is none, it is created with these ports. Fails with
    * `service-gone` if it belongs to another application.
@@ -64,35 +64,35 @@ export interface Stands {
    * Removes the Service at once, if it is ours and empty, because nothing needs this place any
    * more.
    */
-  clear(place: Place, signal: AbortSignal): Promise<void>;
+  clear(place: ObjectName, signal: AbortSignal): Promise<void>;
   /** This process writes copies from now on, so it also maintains the Services. */
   begin(): void;
   stop(): void;
 }
 
-export function createStands(
+export function createManagedServices(
   client: Client,
   reader: () => Reader,
   settings: Settings,
   { clock, logger, background }: BuiltInEnvironment,
   restand: (copy: SliceObject) => Promise<void>,
-): Stands {
+): ManagedServices {
   const lock = createKeyedLock();
   const imports = createServiceImports(client, () => clock.monotonicMs());
   const timers = new Map<string, { readonly timer: Timer; readonly dueMs: number }>();
   /** How long the last update of a place took. */
   const costs = new Map<string, number>();
   /** Since when copies at a place have no Service. */
-  const bareMs = new Map<string, number>();
+  const withoutServiceSinceMs = new Map<string, number>();
   /** The `Endpoints` that were last written at a place. */
-  const told = new Map<string, string>();
-  let keeps = false;
+  const writtenEndpoints = new Map<string, string>();
+  let isActive = false;
   let stopped = false;
 
-  const pathOf = (kind: 'services' | 'endpoints', { namespace, name }: Place): string =>
+  const pathOf = (kind: 'services' | 'endpoints', { namespace, name }: ObjectName): string =>
     `/api/v1/namespaces/${namespace}/${kind}/${name}`;
 
-  const take = (answer: Result<unknown>, place: Place): ServiceObject | undefined => {
+  const take = (answer: Result<unknown>, place: ObjectName): ServiceObject | undefined => {
     const read = answer.ok ? serviceShape.safeParse(answer.value) : undefined;
     if (read?.success !== true) return undefined;
     reader().services(place.namespace)?.wrote(read.data);
@@ -123,8 +123,8 @@ export function createStands(
    * Adapts the Service and its `Endpoints` to the copies there. Returns the copies that have to be
    * adapted to the Service.
    */
-  const settle = async (
-    place: Place,
+  const reconcile = async (
+    place: ObjectName,
     key: string,
     signal: AbortSignal,
   ): Promise<readonly SliceObject[]> => {
@@ -133,7 +133,7 @@ export function createStands(
       ({ metadata }) => metadata.labels[sliceManager] === owner,
     );
     const service = group?.service;
-    if (service !== undefined || copies.length === 0) bareMs.delete(key);
+    if (service !== undefined || copies.length === 0) withoutServiceSinceMs.delete(key);
     // An application may have taken over the Service, or its ports may have changed.
     if (service !== undefined && !isOurs(service)) return copies;
     const [first] = copies;
@@ -142,8 +142,8 @@ export function createStands(
       return [];
     }
     if (service === undefined) {
-      const sinceMs = bareMs.get(key) ?? clock.monotonicMs();
-      bareMs.set(key, sinceMs);
+      const sinceMs = withoutServiceSinceMs.get(key) ?? clock.monotonicMs();
+      withoutServiceSinceMs.set(key, sinceMs);
       const leftMs = sinceMs + freeMs - clock.monotonicMs();
       if (leftMs > 0) {
         touched(key, leftMs);
@@ -154,38 +154,38 @@ export function createStands(
       const copy = decodeSlice(slice)?.instance;
       return copy === undefined ? joined : joinPorts(joined, servicePortsOf(copy));
     }, service?.spec.ports ?? []);
-    const settled =
+    const reconciled =
       service === undefined
         ? take(await make(identityOf(place, first.metadata.annotations), ports, signal), place)
         : ports.length > service.spec.ports.length
           ? await widen(place, ports, signal)
           : service;
-    if (settled === undefined) return [];
-    await imports.tell(settled, signal);
-    if (settings.options.endpoints) await tellEndpoints(settled, place, key, copies, signal);
-    return copies.filter((slice) => stoodBy(slice, settled));
+    if (reconciled === undefined) return [];
+    await imports.sync(reconciled, signal);
+    if (settings.options.endpoints) await syncEndpoints(reconciled, place, key, copies, signal);
+    return copies.filter((slice) => isStandby(slice, reconciled));
   };
   const widen = async (
-    place: Place,
+    place: ObjectName,
     ports: readonly NamedPort[],
     signal: AbortSignal,
   ): Promise<ServiceObject | undefined> => {
     const found = await client.call('GET', pathOf('services', place));
     if (!found.ok) return undefined;
     // Keep everything that others have added.
-    const whole = found.value as { readonly spec: object };
-    const there = serviceShape.safeParse(whole);
-    if (!there.success || !isOurs(there.data)) return undefined;
-    const more = joinPorts(there.data.spec.ports, ports).slice(there.data.spec.ports.length);
-    const old = (whole.spec as { readonly ports?: readonly object[] }).ports ?? [];
-    const spec = { ...whole.spec, ports: [...old, ...portsIn(more)] };
+    const full = found.value as { readonly spec: object };
+    const existing = serviceShape.safeParse(full);
+    if (!existing.success || !isOurs(existing.data)) return undefined;
+    const more = joinPorts(existing.data.spec.ports, ports).slice(existing.data.spec.ports.length);
+    const old = (full.spec as { readonly ports?: readonly object[] }).ports ?? [];
+    const spec = { ...full.spec, ports: [...old, ...portsIn(more)] };
     return take(
-      await client.call('PUT', pathOf('services', place), { ...whole, spec }, signal),
+      await client.call('PUT', pathOf('services', place), { ...full, spec }, signal),
       place,
     );
   };
   const removeEmpty = async (
-    place: Place,
+    place: ObjectName,
     service: ServiceObject,
     signal: AbortSignal,
   ): Promise<void> => {
@@ -199,31 +199,31 @@ export function createStands(
     const preconditions = { uid, resourceVersion };
     const gone = await client.call('DELETE', pathOf('services', place), { preconditions }, signal);
     if (gone.ok) reader().services(place.namespace)?.removed(service);
-    told.delete(placeText(place));
+    writtenEndpoints.delete(objectKey(place));
   };
-  const tellEndpoints = async (
+  const syncEndpoints = async (
     { metadata: { uid } }: ServiceObject,
-    place: Place,
+    place: ObjectName,
     key: string,
     copies: readonly SliceObject[],
     signal: AbortSignal,
   ): Promise<void> => {
     const subsets = subsetsOf(copies);
     // Kubernetes removes the `Endpoints` of a Service with it.
-    const text = JSON.stringify([uid, subsets]);
-    if (told.get(key) === text) return;
+    const json = JSON.stringify([uid, subsets]);
+    if (writtenEndpoints.get(key) === json) return;
     const path = pathOf('endpoints', place);
     const found = await client.call('GET', path);
     if (!found.ok && !isMissing(found)) return;
-    const there = (found.ok ? found.value : {}) as {
+    const existing = (found.ok ? found.value : {}) as {
       readonly metadata?: {
         readonly resourceVersion: string;
         readonly labels?: Record<string, string>;
       };
     };
-    if (found.ok && there.metadata?.labels?.[manager] !== owner) return;
+    if (found.ok && existing.metadata?.labels?.[manager] !== owner) return;
     const labels = { [manager]: owner, 'endpointslice.kubernetes.io/skip-mirror': 'true' };
-    const { resourceVersion } = there.metadata ?? {};
+    const { resourceVersion } = existing.metadata ?? {};
     const metadata = {
       ...place,
       labels,
@@ -237,12 +237,12 @@ export function createStands(
           { metadata, subsets },
           signal,
         );
-    if (answer.ok) told.set(key, text);
+    if (answer.ok) writtenEndpoints.set(key, json);
     else touched(key);
   };
 
-  const touched = (key: string, leastMs = gatherMs): void => {
-    if (!keeps || stopped) return;
+  const touched = (key: string, leastMs = debounceMs): void => {
+    if (!isActive || stopped) return;
     const group = reader().view.group(key);
     const isEmpty = group?.service !== undefined && group.slices.size === 0;
     const delayMs = isEmpty ? emptyMs : Math.max(leastMs, pauseFactor * (costs.get(key) ?? 0));
@@ -253,24 +253,24 @@ export function createStands(
     const timer = clock.after(delayMs, () => {
       timers.delete(key);
       const [namespace = '', name = ''] = key.split('/');
-      const settleAll = async (): Promise<void> => {
+      const reconcileAll = async (): Promise<void> => {
         const beganMs = clock.monotonicMs();
         const copies = await lock.run(key, () =>
-          background.run(({ signal }) => settle({ namespace, name }, key, signal)),
+          background.run(({ signal }) => reconcile({ namespace, name }, key, signal)),
         );
         if (copies === 'fenced') {
           // The next write or renewal of this process calls `begin`, which checks all places.
-          keeps = false;
+          isActive = false;
           return;
         }
         // Without the lock, because whoever writes one of them may be waiting for it.
         for (const slice of copies) await restand(slice);
         const tookMs = clock.monotonicMs() - beganMs;
         // With few copies, this is only the time that calls had to wait.
-        if (tookMs > gatherMs) costs.set(key, Math.min(tookMs, longestCostMs));
+        if (tookMs > debounceMs) costs.set(key, Math.min(tookMs, maxCostMs));
         else costs.delete(key);
       };
-      settleAll().catch((error: unknown) =>
+      reconcileAll().catch((error: unknown) =>
         logger.error({ err: error, key }, 'a Service could not be settled'),
       );
     });
@@ -281,7 +281,7 @@ export function createStands(
     touched: (place) => touched(place),
     async at(identity, ports, signal) {
       const { place } = identity;
-      const key = placeText(place);
+      const key = objectKey(place);
       const family = familyOf(identity.key);
       const judged = (service: ServiceObject): WriteResult<ServiceObject> => {
         const { metadata } = service;
@@ -308,17 +308,17 @@ export function createStands(
       });
     },
     async clear(place, signal) {
-      const key = placeText(place);
+      const key = objectKey(place);
       await lock.run(key, async () => {
         const service = reader().view.group(key)?.service;
         if (service !== undefined && isOurs(service)) await removeEmpty(place, service, signal);
       });
     },
     begin() {
-      if (keeps) return;
-      keeps = true;
+      if (isActive) return;
+      isActive = true;
       // Another process may have written them meanwhile.
-      told.clear();
+      writtenEndpoints.clear();
       // Complete what an earlier run has left unfinished.
       for (const [key] of reader().view.groups()) touched(key);
     },
@@ -333,7 +333,7 @@ export function createStands(
  * Returns whether a copy still stands by for an application whose Service was removed. Its ports then
  * have the names of that Service, so that nothing leads to them.
  */
-function stoodBy({ endpoints, ports }: SliceObject, { spec }: ServiceObject): boolean {
+function isStandby({ endpoints, ports }: SliceObject, { spec }: ServiceObject): boolean {
   return (
     endpoints.some(({ conditions }) => conditions.terminating === true) ||
     ports.some((port) => spec.ports.every(({ name }) => name !== port.name))
@@ -360,12 +360,12 @@ function subsetsOf(copies: readonly SliceObject[]): readonly object[] {
     const [endpoint] = endpoints;
     const [ip] = endpoint?.addresses ?? [];
     if (ip === undefined || endpoint?.conditions.ready !== true) continue;
-    const text = JSON.stringify(
+    const json = JSON.stringify(
       ports.map(({ name, port, protocol }) => ({ name, port, protocol })),
     );
-    const there = byPorts.get(text) ?? [];
-    there.push({ ip });
-    byPorts.set(text, there);
+    const existing = byPorts.get(json) ?? [];
+    existing.push({ ip });
+    byPorts.set(json, existing);
   }
   return [...byPorts]
     .sort(([left], [right]) => (left < right ? -1 : 1))
@@ -377,11 +377,11 @@ function subsetsOf(copies: readonly SliceObject[]): readonly object[] {
 
 /** Returns the failure of a write. A full quota is answered like a missing right. */
 export function writeFailed(
-  { error: trouble }: Result<unknown> & { readonly ok: false },
-  aim: string,
+  { error: error }: Result<unknown> & { readonly ok: false },
+  action: string,
 ): Failed {
-  const failed = failedBy(trouble, aim);
-  const isQuota = trouble.kind === 'refused' && trouble.message.includes('exceeded quota');
+  const failed = failedBy(error, action);
+  const isQuota = error.kind === 'refused' && error.message.includes('exceeded quota');
   return isQuota ? failedAs('quota', failed.failure.detail) : failed;
 }
 

@@ -4,7 +4,7 @@ import { ownersWaitMs, requestTimeoutMs } from '../../default-options.ts';
 import { readSettings, type KindDescription } from '../../settings.ts';
 import { defaultAddress } from './find-context.ts';
 import { settingsFrom, type Settings } from './settings.ts';
-import { addressWays } from './outside-address.ts';
+import { addressModes } from './outside-address.ts';
 
 export const kubernetes = {
   kind: 'kubernetes',
@@ -63,7 +63,7 @@ export const kubernetes = {
     },
     address: {
       type: 'text',
-      words: addressWays,
+      words: addressModes,
       default: 'auto',
       about: {
         en: 'Where other sites call a Service. auto: at its load balancer, or else at its node port. pod: only if they have a route to the pod network',

@@ -19,11 +19,11 @@ import { portsProperty, hostAndPortsOf } from './ports.ts';
  * `auto` uses whatever the Service has for callers outside. Pods are only called if that is
  * configured.
  */
-export const addressWays = ['auto', 'pod', 'node', 'load-balancer', 'ingress'] as const;
-type AddressWay = (typeof addressWays)[number];
+export const addressModes = ['auto', 'pod', 'node', 'load-balancer', 'ingress'] as const;
+type AddressMode = (typeof addressModes)[number];
 
-export interface Surroundings {
-  readonly way: AddressWay;
+export interface AddressContext {
+  readonly mode: AddressMode;
   /** Which address of a node to use: the one for callers outside, or the one in its own network. */
   readonly nodeAddress: 'external' | 'internal';
   /** `undefined` if they are not known yet. The first call starts to watch them. */
@@ -37,23 +37,24 @@ type Found = Omit<Instance, 'serviceId' | 'version'>;
 export function outsideInstances(
   service: ServiceObject,
   slices: readonly SliceObject[],
-  around: Surroundings,
+  context: AddressContext,
 ): readonly Found[] {
-  const said = service.metadata.annotations.address;
-  const way = addressWays.find((one) => one === said);
-  if (said !== undefined && way === undefined) return atGivenPlaces(said, service, slices);
-  switch (way ?? around.way) {
+  const annotation = service.metadata.annotations.address;
+  const mode = addressModes.find((one) => one === annotation);
+  if (annotation !== undefined && mode === undefined)
+    return atAnnotatedAddresses(annotation, service, slices);
+  switch (mode ?? context.mode) {
     case 'pod':
       return pods(service, slices);
     case 'node':
-      return onNodes(service, slices, around);
+      return onNodes(service, slices, context);
     case 'load-balancer':
       return atBalancers(service, slices);
     case 'ingress':
-      return behindIngresses(service, slices, around);
+      return behindIngresses(service, slices, context);
     case 'auto': {
       const balanced = atBalancers(service, slices);
-      return balanced.length > 0 ? balanced : onNodes(service, slices, around);
+      return balanced.length > 0 ? balanced : onNodes(service, slices, context);
     }
   }
 }
@@ -68,17 +69,17 @@ function pods(service: ServiceObject, slices: readonly SliceObject[]): readonly 
       const [host] = endpoint.addresses;
       if (host === undefined) continue;
       const id = endpoint.targetRef?.name ?? endpoint.hostname ?? host;
-      const there = found.get(id);
-      const texts = ports.flatMap(({ name, port, protocol, appProtocol }) => {
+      const existing = found.get(id);
+      const exposed = ports.flatMap(({ name, port, protocol, appProtocol }) => {
         if (port == null || (protocol ?? 'TCP') !== 'TCP') return [];
         const own = service.spec.ports.find((one) => one.name === (name ?? ''));
         return [
           { host, port, own, name: name ?? '', appProtocol: appProtocol ?? own?.appProtocol },
         ];
       });
-      const made = instance(id, service, texts, statusOf(endpoint), endpoint.zone ?? undefined);
+      const made = instance(id, service, exposed, statusOf(endpoint), endpoint.zone ?? undefined);
       // A pod may be in two slices for a moment.
-      found.set(id, there?.status === 'UP' ? there : made);
+      found.set(id, existing?.status === 'UP' ? existing : made);
     }
   }
   return [...found.values()];
@@ -90,11 +91,11 @@ function pods(service: ServiceObject, slices: readonly SliceObject[]): readonly 
 function onNodes(
   service: ServiceObject,
   slices: readonly SliceObject[],
-  around: Surroundings,
+  context: AddressContext,
 ): readonly Found[] {
   const ports = service.spec.ports.filter(({ nodePort }) => nodePort !== undefined && nodePort > 0);
   if (ports.length === 0) return [];
-  const nodes = around.nodes();
+  const nodes = context.nodes();
   const statuses = new Map<string, Instance['status']>();
   for (const endpoint of slices.flatMap(({ endpoints }) => endpoints)) {
     const { nodeName } = endpoint;
@@ -111,10 +112,10 @@ function onNodes(
       )[0];
     };
     const inside = at('InternalIP');
-    const host = around.nodeAddress === 'internal' ? inside : (at('ExternalIP') ?? inside);
+    const host = context.nodeAddress === 'internal' ? inside : (at('ExternalIP') ?? inside);
     if (host === undefined) return [];
-    const texts = ports.map((own) => ({ ...own, host, port: own.nodePort ?? 0, own }));
-    return [instance(name, service, texts, status, undefined)];
+    const exposed = ports.map((own) => ({ ...own, host, port: own.nodePort ?? 0, own }));
+    return [instance(name, service, exposed, status, undefined)];
   });
 }
 
@@ -124,8 +125,8 @@ function atBalancers(service: ServiceObject, slices: readonly SliceObject[]): re
     ({ ip, hostname }) => ip ?? hostname ?? [],
   );
   return ofMainFamily(service, [...new Set([...given, ...externalIPs])]).map((host) => {
-    const texts = ports.map((own) => ({ ...own, host, own }));
-    return instance(host, service, texts, commonStatus(slices), undefined);
+    const exposed = ports.map((own) => ({ ...own, host, own }));
+    return instance(host, service, exposed, commonStatus(slices), undefined);
   });
 }
 
@@ -142,11 +143,11 @@ function ofMainFamily({ spec }: ServiceObject, hosts: readonly string[]): readon
 function behindIngresses(
   service: ServiceObject,
   slices: readonly SliceObject[],
-  around: Surroundings,
+  context: AddressContext,
 ): readonly Found[] {
   const { namespace, name } = service.metadata;
   const hosts = new Map<string, boolean>();
-  for (const { metadata, spec } of around.ingresses()?.values() ?? []) {
+  for (const { metadata, spec } of context.ingresses()?.values() ?? []) {
     if (metadata.namespace !== namespace) continue;
     const secured = new Set(spec.tls.flatMap((one) => one.hosts));
     for (const { host, http } of spec.rules) {
@@ -167,13 +168,13 @@ function behindIngresses(
  * Returns the addresses in the annotation, for example `https://orders.example.com,
  * 203.0.113.7:8080`.
  */
-function atGivenPlaces(
-  said: string,
+function atAnnotatedAddresses(
+  annotation: string,
   service: ServiceObject,
   slices: readonly SliceObject[],
 ): readonly Found[] {
   const hosts = new Set<string>();
-  return said.split(/[\s,]+/).flatMap((place) => {
+  return annotation.split(/[\s,]+/).flatMap((place) => {
     const address = /^\w[\w+.-]*:\/\//.test(place) ? place : `http://${place}`;
     if (place === '' || !URL.canParse(address)) return [];
     const { protocol, hostname, port } = new URL(address);
@@ -193,7 +194,7 @@ function atGivenPlaces(
   });
 }
 
-interface PortText {
+interface ExposedPort {
   readonly host: string;
   readonly port: number;
   readonly name: string;
@@ -205,22 +206,22 @@ interface PortText {
 function instance(
   instanceId: string,
   { metadata, spec }: ServiceObject,
-  ports: readonly PortText[],
+  ports: readonly ExposedPort[],
   status: Instance['status'],
   zone: string | undefined,
 ): Found {
   const { port: first, secured } = { ...metadata.labels, ...metadata.annotations };
-  const order = (text: PortText): number => {
-    const at = spec.ports.findIndex(({ name }) => name === text.name);
-    return text.name === first ? -1 : at;
+  const order = (each: ExposedPort): number => {
+    const at = spec.ports.findIndex(({ name }) => name === each.name);
+    return each.name === first ? -1 : at;
   };
   const sorted = [...ports]
     .filter(({ own }) => (own?.protocol ?? 'TCP') === 'TCP')
     .sort((left, right) => order(left) - order(right));
-  const endpoints = sorted.map((text) => endpointOf(text, secured === 'true'));
+  const endpoints = sorted.map((each) => endpointOf(each, secured === 'true'));
   // A copy in another cluster then has the port numbers that callers know.
   const numbers = hostAndPortsOf(endpoints).ports.flatMap(({ name, port }) => {
-    const own = sorted.find((text) => text.port === port)?.own?.port;
+    const own = sorted.find((each) => each.port === port)?.own?.port;
     return own === undefined ? [] : [`${name}=${own}`];
   });
   return {
@@ -256,7 +257,7 @@ const others = new Set([
  * Returns the endpoint of a port. The protocol is in `appProtocol`, or else it is the first word of
  * the port's name. Most ports do not specify it, and use HTTP.
  */
-function endpointOf({ host, port, name, appProtocol, own }: PortText, secured: boolean): string {
+function endpointOf({ host, port, name, appProtocol, own }: ExposedPort, secured: boolean): string {
   const word = (appProtocol ?? name.split('-')[0] ?? '')
     .replace(/^kubernetes\.io\//, '')
     .toLowerCase();

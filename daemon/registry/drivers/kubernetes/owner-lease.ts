@@ -11,15 +11,15 @@ import type { Settings } from './settings.ts';
 import { isMissing } from './managed-services.ts';
 
 /** How often the `Lease` is renewed while copies are written or renewed. */
-const everyMs = 10_000;
+const renewIntervalMs = 10_000;
 /** After this time, readers may assume that the process is dead. */
-const lastsSeconds = 60;
+const leaseDurationSeconds = 60;
 
-export interface SignOfLife {
-  /** Call this when this process writes or renews copies. */
-  active(): void;
-  /** Returns whether no other process has done so since. */
-  isKept(signal: AbortSignal): Promise<Result<boolean>>;
+export interface OwnerLease {
+  /** Takes or renews the `Lease` in the background, because this process is writing or renewing copies. */
+  renewIfDue(): void;
+  /** Returns whether no other process has taken it since. */
+  isOwner(signal: AbortSignal): Promise<Result<boolean>>;
 }
 
 interface LeaseObject {
@@ -27,44 +27,45 @@ interface LeaseObject {
   readonly spec?: { readonly holderIdentity?: string };
 }
 
-export function createSignOfLife(
+export function createOwnerLease(
   client: Client,
   { latinSite, home }: Pick<Settings, 'latinSite' | 'home'>,
   clock: Clock,
   failed: (outcome: Result<unknown>) => void,
-): SignOfLife {
+): OwnerLease {
   const holderIdentity = `${hostname()}-${randomUUID().slice(0, 8)}`;
   const folder = `/apis/coordination.k8s.io/v1/namespaces/${home}/leases`;
   const name = `${owner}-${latinSite}`;
   const path = `${folder}/${name}`;
-  let saidMs = -Infinity;
+  let renewedMs = -Infinity;
 
-  const say = async (): Promise<void> => {
+  const renew = async (): Promise<void> => {
     const found = await client.call('GET', path);
     const spec = {
       holderIdentity,
-      leaseDurationSeconds: lastsSeconds,
+      leaseDurationSeconds: leaseDurationSeconds,
       renewTime: new Date(clock.nowMs()).toISOString().replace('Z', '000Z'),
     };
     const { metadata = { name, namespace: home } } = (found.ok ? found.value : {}) as LeaseObject;
-    const said = isMissing(found)
+    const written = isMissing(found)
       ? await client.call('POST', folder, { metadata, spec })
       : found.ok
         ? await client.call('PUT', path, { metadata, spec })
         : found;
     // Another process wrote it meanwhile. The one that continues to write copies will renew it
     // again.
-    const isOvertaken = !said.ok && said.error.kind === 'refused' && said.error.status === 409;
-    if (!said.ok && !isOvertaken) failed(said);
+    const isOvertaken =
+      !written.ok && written.error.kind === 'refused' && written.error.status === 409;
+    if (!written.ok && !isOvertaken) failed(written);
   };
   return {
-    active() {
+    renewIfDue() {
       const nowMs = clock.monotonicMs();
-      if (nowMs - saidMs < everyMs) return;
-      saidMs = nowMs;
-      void say();
+      if (nowMs - renewedMs < renewIntervalMs) return;
+      renewedMs = nowMs;
+      void renew();
     },
-    async isKept(signal) {
+    async isOwner(signal) {
       const found = await client.call('GET', path, undefined, signal);
       if (!found.ok) return found;
       const { spec } = found.value as LeaseObject;

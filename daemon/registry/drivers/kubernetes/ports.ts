@@ -12,7 +12,7 @@ export interface NamedPort {
 }
 
 /** The host and the ports of an instance, as a slice can contain them. */
-export interface Standing {
+export interface HostAndPorts {
   /** `undefined` if there is no host that could be called. */
   readonly host: string | undefined;
   readonly ports: readonly NamedPort[];
@@ -25,13 +25,13 @@ export interface Standing {
 export const portsProperty = 'kubernetes-ports';
 
 /** The ports that callers expect for `http://orders` and `https://orders`. */
-const usual: Readonly<Record<string, number>> = { http: 80, https: 443 };
+const defaultPorts: Readonly<Record<string, number>> = { http: 80, https: 443 };
 
 /**
  * Returns the host of an instance, and its ports by name. Endpoints of any other host than the
  * first are ignored.
  */
-export function hostAndPortsOf(endpoints: readonly string[]): Standing {
+export function hostAndPortsOf(endpoints: readonly string[]): HostAndPorts {
   const all = endpoints.flatMap((endpoint) => endpointPartsOf(endpoint) ?? []);
   const host = all[0]?.host;
   const ports: NamedPort[] = [];
@@ -57,14 +57,14 @@ export function hostAndPortsOf(endpoints: readonly string[]): Standing {
 export function servicePortsOf(
   copy: Pick<Instance, 'endpoints' | 'properties'>,
 ): readonly NamedPort[] {
-  const said = new Map(
+  const declared = new Map(
     (copy.properties[portsProperty] ?? '').split(' ').map((pair): [string, number] => {
       const [name = '', digits] = pair.split('=');
       return [name, Number(digits)];
     }),
   );
   return hostAndPortsOf(copy.endpoints).ports.map(({ name, port }) => {
-    const number = said.get(name) ?? usual[name] ?? port;
+    const number = declared.get(name) ?? defaultPorts[name] ?? port;
     return { name, port: number >= 1 && number <= 65_535 ? number : port };
   });
 }
@@ -74,10 +74,10 @@ export function servicePortsOf(
  * free one is used.
  */
 export function joinPorts(
-  there: readonly NamedPort[],
+  existing: readonly NamedPort[],
   more: readonly NamedPort[],
 ): readonly NamedPort[] {
-  const joined = [...there];
+  const joined = [...existing];
   for (const each of more) {
     if (joined.some(({ name }) => name === each.name)) continue;
     const taken = new Set(joined.map(({ port }) => port));
@@ -117,7 +117,7 @@ export function portsFor(
 
 /**
  * Returns whether a slice may contain an address. It must be an IP address of another machine,
- * because the API server refuses loopback, link-local and multicast addresses.
+ * because the API server rejects loopback, link-local and multicast addresses.
  */
 export function isCallable(address: string): boolean {
   if (isIP(address) === 4) {

@@ -38,14 +38,14 @@ function listing() {
     changed: (key, object) => {
       if (object === undefined) gone.push(key);
     },
-    turned: () => undefined,
+    statusChanged: () => undefined,
   });
   watch = made;
   made.start();
   const answer = async (resourceVersion: number, items: readonly SliceObject[]): Promise<void> => {
     const metadata = { resourceVersion: String(resourceVersion) };
     answered.resolve({ ok: true, value: { metadata, items } });
-    await expect.poll(() => made.whole).toBe(true);
+    await expect.poll(() => made.synced).toBe(true);
   };
   return { made, gone, answer };
 }

@@ -6,8 +6,8 @@ import { backoff } from '../../../support/backoff.ts';
 import { sleep, type Clock } from '../../../support/clock.ts';
 import type { Random } from '../../../support/random.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
-import { refusalIn, type Client } from './client.ts';
-import { placeText } from './wire.ts';
+import { rejectionIn, type Client } from './client.ts';
+import { objectKey } from './wire.ts';
 
 /**
  * Objects per page of a list. With a higher value, there are fewer calls, but each one occupies the
@@ -43,15 +43,15 @@ export interface ResourceWatchParts<T extends Named> {
   readonly shape: z.ZodType<T>;
   /** Called when an object was added or changed, or with `undefined` when it was removed. */
   changed(key: string, object: T | undefined): void;
-  /** Called when `whole` or `error` may have changed. */
-  turned(): void;
+  /** Called when `synced` or `error` may have changed. */
+  statusChanged(): void;
 }
 
 export interface ResourceWatch<T extends Named> {
   start(): void;
   stop(): Promise<void>;
   /** Whether everything was read at least once. */
-  readonly whole: boolean;
+  readonly synced: boolean;
   /** How often everything was read. Until the next time, the server reports every change. */
   readonly lists: number;
   /** Why the objects may be outdated. `undefined` if they are current. */
@@ -82,7 +82,7 @@ export function createResourceWatch<T extends Named>(
   /** Objects that we wrote or removed while a list is read. The list may be older. */
   const meanwhile = new Set<string>();
   const stopping = new AbortController();
-  const waits = backoff({ initialMs: 200, maxMs: 5_000, factor: 1.6 }, parts.random);
+  const retries = backoff({ initialMs: 200, maxMs: 5_000, factor: 1.6 }, parts.random);
   /** The version from which the watch continues. `undefined` if everything has to be listed. */
   let version: string | undefined;
   let lists = 0;
@@ -90,7 +90,7 @@ export function createResourceWatch<T extends Named>(
   let running: Promise<void> | undefined;
 
   const put = (object: T): void => {
-    const key = placeText(object.metadata);
+    const key = objectKey(object.metadata);
     const there = objects.get(key);
     if (removed.has(object.metadata.uid)) return;
     if (there !== undefined && isOlder(object, there)) return;
@@ -100,9 +100,9 @@ export function createResourceWatch<T extends Named>(
   const drop = (key: string): void => {
     if (objects.delete(key)) parts.changed(key, undefined);
   };
-  const become = (next: RegistryError | undefined): void => {
+  const setError = (next: RegistryError | undefined): void => {
     trouble = next;
-    parts.turned();
+    parts.statusChanged();
   };
 
   /** Lists all objects. Returns why that failed, if it did. An incomplete list is ignored. */
@@ -132,7 +132,7 @@ export function createResourceWatch<T extends Named>(
       for (const item of page.data.items ?? []) {
         const object = shape.safeParse(item);
         if (!object.success) return badAnswer(`${path}: ${object.error.issues[0]?.message}`);
-        found.set(placeText(object.data.metadata), object.data);
+        found.set(objectKey(object.data.metadata), object.data);
       }
       next = page.data.metadata.continue ?? '';
       version = page.data.metadata.resourceVersion;
@@ -160,20 +160,20 @@ export function createResourceWatch<T extends Named>(
   };
 
   const follow = async (from: string): Promise<RegistryError | undefined> => {
-    let refusal: RegistryError | undefined;
+    let error: RegistryError | undefined;
     const query = `?watch=1&allowWatchBookmarks=true&timeoutSeconds=${watchSeconds}&resourceVersion=${from}`;
     const ended = await client.watch(
       path + query,
       (value) => {
         const event = eventShape.safeParse(value);
         if (!event.success) {
-          refusal = badAnswer(`a watch of ${path} gave no event`);
+          error = badAnswer(`a watch of ${path} gave no event`);
           return;
         }
         const { type, object } = event.data;
         if (type === 'ERROR') {
           const { code } = (object ?? {}) as { readonly code?: number };
-          refusal = refusalIn(code ?? 500, JSON.stringify(object));
+          error = rejectionIn(code ?? 500, JSON.stringify(object));
           return;
         }
         const mark = bookmarkShape.safeParse(object);
@@ -181,7 +181,7 @@ export function createResourceWatch<T extends Named>(
         if (type === 'BOOKMARK') return;
         const read = shape.safeParse(object);
         if (!read.success) {
-          refusal = badAnswer(`a watch of ${path}: ${read.error.issues[0]?.message}`);
+          error = badAnswer(`a watch of ${path}: ${read.error.issues[0]?.message}`);
           return;
         }
         const { metadata } = read.data;
@@ -189,13 +189,13 @@ export function createResourceWatch<T extends Named>(
         else {
           removed.delete(metadata.uid);
           // Another object with this name may exist by now.
-          const key = placeText(metadata);
+          const key = objectKey(metadata);
           if (objects.get(key)?.metadata.uid === metadata.uid) drop(key);
         }
       },
       stopping.signal,
     );
-    return refusal ?? ended;
+    return error ?? ended;
   };
 
   const isStopping = (): boolean => stopping.signal.aborted;
@@ -209,10 +209,10 @@ export function createResourceWatch<T extends Named>(
       // After a gap or a refusal, this may be another registry, so everything is listed again.
       if (found !== undefined) version = undefined;
       if (!isOld && (found !== undefined || trouble !== undefined || from === undefined))
-        become(found);
+        setError(found);
       const isCalm = clock.monotonicMs() - beganMs >= shortWatchMs;
-      if (found === undefined && (from === undefined || isCalm)) waits.reset();
-      else if (!isOld || !isCalm) await sleep(clock, waits.nextMs(), stopping.signal);
+      if (found === undefined && (from === undefined || isCalm)) retries.reset();
+      else if (!isOld || !isCalm) await sleep(clock, retries.nextMs(), stopping.signal);
     }
   };
 
@@ -220,14 +220,14 @@ export function createResourceWatch<T extends Named>(
     start() {
       running ??= run().catch((error: unknown) => {
         if (!stopping.signal.aborted)
-          become(badAnswer(`the watch of ${path} broke: ${String(error)}`));
+          setError(badAnswer(`the watch of ${path} broke: ${String(error)}`));
       });
     },
     async stop() {
       stopping.abort(new Error('the driver stops'));
       await running;
     },
-    get whole() {
+    get synced() {
       return lists > 0;
     },
     get lists() {
@@ -243,7 +243,7 @@ export function createResourceWatch<T extends Named>(
     removed(object) {
       meanwhile.add(object.metadata.uid);
       removed.add(object.metadata.uid);
-      const key = placeText(object.metadata);
+      const key = objectKey(object.metadata);
       if (objects.get(key)?.metadata.uid === object.metadata.uid) drop(key);
     },
     get: (key) => objects.get(key),

@@ -13,14 +13,14 @@ import { createServiceIds, usualKey } from '../../codec/service-ids.ts';
 
 const ownNamespaces = new Set(['kube-system', 'kube-public', 'kube-node-lease']);
 
-/** The place of a Service. */
-export interface Place {
+/** Where a Service is. */
+export interface ObjectName {
   readonly namespace: string;
   readonly name: string;
 }
 
 export interface Identity {
-  readonly place: Place;
+  readonly place: ObjectName;
   readonly key: ServiceKey;
 }
 
@@ -44,7 +44,7 @@ const ids = createServiceIds<Pick<Identity, 'place'>>({
 export const { serviceIdOf, parseServiceId } = ids;
 
 /** Returns the service of an object with this place and these annotations. */
-export function identityOf({ namespace, name }: Place, annotations: StringMap): Identity {
+export function identityOf({ namespace, name }: ObjectName, annotations: StringMap): Identity {
   return ids.identityOf({ place: { namespace, name } }, annotations);
 }
 
@@ -57,7 +57,7 @@ export function identityAnnotations(identity: Identity): StringMap {
  * Returns whether a Service belongs to the cluster itself, such as that of the API server. It is no
  * application.
  */
-export function isOfCluster({ namespace, name }: Place): boolean {
+export function isSystemService({ namespace, name }: ObjectName): boolean {
   return ownNamespaces.has(namespace) || (namespace === 'default' && name === 'kubernetes');
 }
 
@@ -67,7 +67,7 @@ export function familyOf(key: ServiceKey): string {
 }
 
 /** Longest name of a Service, in characters. */
-const longestName = 63;
+const maxNameLength = 63;
 
 /**
  * Converts a name to that of a Service. A name with other letters gets its form in DNS: `订单` becomes
@@ -77,15 +77,15 @@ export function asServiceName(name: string): string {
   const words = name.normalize('NFKC').replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, '-');
   const plain = words.replaceAll(/^-|-$/g, '');
   const inDns = /[^ -~]/.test(plain) ? domainToASCII(plain) : '';
-  return inDns === '' ? asObjectName(name) : inDns.slice(0, longestName).replace(/-+$/, '');
+  return inDns === '' ? asObjectName(name) : inDns.slice(0, maxNameLength).replace(/-+$/, '');
 }
 
-/** Converts a text to lower-case letters, digits and hyphens, starting with a letter. */
+/** Converts a string to lower-case letters, digits and hyphens, starting with a letter. */
 export function asObjectName(text: string): string {
   const plain = text
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, '-')
     .replaceAll(/^-+|-+$/g, '');
   const named = /^[a-z]/.test(plain) ? plain : `s-${plain}`;
-  return named.slice(0, longestName).replace(/-+$/, '');
+  return named.slice(0, maxNameLength).replace(/-+$/, '');
 }

@@ -4,11 +4,11 @@
 
 import type { Result } from '../../result.ts';
 import type { Client } from './client.ts';
-import { manager, owner, placeText, type ServiceObject } from './wire.ts';
+import { manager, owner, objectKey, type ServiceObject } from './wire.ts';
 
 const group = '/apis/multicluster.x-k8s.io';
 /** If the cluster lacks the API, it is asked again after this time. */
-const againMs = 300_000;
+const retryIntervalMs = 300_000;
 
 /** Returns the path of the API in the version that this cluster prefers. */
 export async function findMultiCluster(client: Client): Promise<Result<string>> {
@@ -25,7 +25,7 @@ interface ServiceImports {
    * Creates or updates the ServiceImport of one of our Services. Kubernetes removes it with the
    * Service.
    */
-  tell(service: ServiceObject, signal: AbortSignal): Promise<void>;
+  sync(service: ServiceObject, signal: AbortSignal): Promise<void>;
 }
 
 interface Import {
@@ -35,14 +35,14 @@ interface Import {
 export function createServiceImports(client: Client, nowMs: () => number): ServiceImports {
   let api: string | undefined;
   let absentUntilMs = -Infinity;
-  const told = new Map<string, string>();
+  const lastWritten = new Map<string, string>();
   return {
-    async tell({ metadata, spec }, signal) {
+    async sync({ metadata, spec }, signal) {
       if (api === undefined) {
         if (nowMs() < absentUntilMs) return;
         const found = await findMultiCluster(client);
         if (found.ok) api = found.value;
-        else absentUntilMs = nowMs() + againMs;
+        else absentUntilMs = nowMs() + retryIntervalMs;
       }
       const { namespace, name, uid } = metadata;
       const isHeadless = spec.clusterIP === 'None' || spec.clusterIP === undefined;
@@ -55,19 +55,19 @@ export function createServiceImports(client: Client, nowMs: () => number): Servi
           protocol: port.protocol,
         })),
       };
-      const text = JSON.stringify([uid, wanted]);
-      const key = placeText(metadata);
-      if (api === undefined || told.get(key) === text) return;
+      const json = JSON.stringify([uid, wanted]);
+      const key = objectKey(metadata);
+      if (api === undefined || lastWritten.get(key) === json) return;
       const folder = `${api}/namespaces/${namespace}/serviceimports`;
       const found = await client.call('GET', `${folder}/${name}`);
-      const there = found.ok ? (found.value as Import) : undefined;
+      const existing = found.ok ? (found.value as Import) : undefined;
       // It belongs to another tool.
-      if (there !== undefined && there.metadata.labels?.[manager] !== owner) return;
+      if (existing !== undefined && existing.metadata.labels?.[manager] !== owner) return;
       const body = {
         apiVersion: api.slice('/apis/'.length),
         kind: 'ServiceImport',
         metadata: {
-          ...there?.metadata,
+          ...existing?.metadata,
           name,
           namespace,
           labels: { [manager]: owner },
@@ -76,10 +76,10 @@ export function createServiceImports(client: Client, nowMs: () => number): Servi
         spec: wanted,
       };
       const written =
-        there === undefined
+        existing === undefined
           ? await client.call('POST', folder, body, signal)
           : await client.call('PUT', `${folder}/${name}`, body, signal);
-      if (written.ok) told.set(key, text);
+      if (written.ok) lastWritten.set(key, json);
     },
   };
 }

@@ -10,7 +10,7 @@ import { done, failedAs, failedBy, type Failed } from '../../http/write-failure.
 import type { Client } from './client.ts';
 import { isOurs, takesCopies, decodeSlice } from './codec.ts';
 import type { InstanceWriter } from './sink.ts';
-import { placeText, serviceShape, sliceShape } from './wire.ts';
+import { objectKey, serviceShape, sliceShape } from './wire.ts';
 import type { Reader } from './source.ts';
 import {
   asServiceName,
@@ -19,10 +19,10 @@ import {
   parseServiceId,
   serviceIdOf,
   type Identity,
-  type Place,
+  type ObjectName,
 } from './service-id.ts';
 import type { Settings } from './settings.ts';
-import { isMissing, type Stands } from './managed-services.ts';
+import { isMissing, type ManagedServices } from './managed-services.ts';
 
 interface ServiceWriterParts {
   readonly client: Client;
@@ -30,14 +30,14 @@ interface ServiceWriterParts {
   readonly settings: Settings;
   readonly catalogue: ServiceCatalogue;
   readonly lock: KeyedLock;
-  readonly stands: Pick<Stands, 'clear'>;
+  readonly managed: Pick<ManagedServices, 'clear'>;
   readonly rewriteInstance: InstanceWriter['rewriteInstance'];
 }
 
 /** Shows that a service exists: an instance, or the Service of an application. */
 interface Found {
   readonly instance: Instance | undefined;
-  readonly from: string | undefined;
+  readonly origin: string | undefined;
   readonly content: string | undefined;
 }
 
@@ -46,7 +46,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
   /** Places that were assigned but have no Service yet. */
   const claims = new Map<string, string>();
 
-  const newPlace = (service: Service): Place => {
+  const newPlace = (service: Service): ObjectName => {
     const { name, app, environment } = service;
     const family = familyOf(service);
     const wanted = settings.namespaceOf(app);
@@ -59,7 +59,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
       `${asServiceName(name).slice(0, 50)}-${hash52(family).toString(36).slice(0, 10)}`,
     ];
     const free = names.find((each) => {
-      const key = placeText({ namespace, name: each });
+      const key = objectKey({ namespace, name: each });
       const there = reader.view.group(key)?.service;
       const owner =
         there === undefined
@@ -69,7 +69,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
       return isUsable && (owner === undefined || owner === family);
     });
     const place = { namespace, name: free ?? names.at(-1) ?? asServiceName(name) };
-    claims.set(placeText(place), family);
+    claims.set(objectKey(place), family);
     return place;
   };
 
@@ -77,7 +77,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
     catalogue,
     lock,
     refusal,
-    isCopy: ({ from }) => from !== undefined,
+    isCopy: ({ origin }) => origin !== undefined,
     placeOf(service) {
       const { domain, project, environment, app, name, version } = service;
       const key = { domain, project, environment, app, name, version };
@@ -110,7 +110,7 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
         const service = serviceShape.parse(object.value);
         const own = serviceIdOf(identityOf(service.metadata, service.metadata.annotations));
         if (own === serviceId && !isOurs(service)) {
-          found.push({ instance: undefined, from: undefined, content: undefined });
+          found.push({ instance: undefined, origin: undefined, content: undefined });
         }
       }
       return { ok: true, value: found };
@@ -118,8 +118,8 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
 
     async rewrite(identity, instances, signal) {
       const text = catalogue.contentTextOf(serviceIdOf(identity));
-      const old = instances.flatMap(({ instance, from, content }) =>
-        instance === undefined || from === undefined || content === text ? [] : [instance],
+      const old = instances.flatMap(({ instance, origin, content }) =>
+        instance === undefined || origin === undefined || content === text ? [] : [instance],
       );
       const results = await Promise.all(
         old.map(({ serviceId, instanceId }) => {
@@ -136,8 +136,8 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
       const removed = await writer.removeService(ref, signal);
       const identity = parseServiceId(ref.serviceId);
       if (!removed.ok || identity === undefined) return removed;
-      claims.delete(placeText(identity.place));
-      await parts.stands.clear(identity.place, signal);
+      claims.delete(objectKey(identity.place));
+      await parts.managed.clear(identity.place, signal);
       return removed;
     },
   };

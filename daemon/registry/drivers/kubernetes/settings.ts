@@ -6,7 +6,7 @@ import type { KubeContext } from './kubeconfig.ts';
 import { findContext } from './find-context.ts';
 import { siteLabel, type ServiceObject, type SliceObject } from './wire.ts';
 import type { kubernetes } from './options.ts';
-import { asObjectName, asServiceName, isOfCluster } from './service-id.ts';
+import { asObjectName, asServiceName, isSystemService } from './service-id.ts';
 
 /** Labels of other tools, for what they have imported from elsewhere. */
 const foreignLabels = [
@@ -32,7 +32,7 @@ export interface Settings {
   scopeOf(namespace: string): string;
   /** Returns the namespace for copies of services with this app. */
   namespaceOf(app: string): string;
-  /** The namespace of the sign of life. */
+  /** The namespace of the `Lease`. */
   readonly home: string;
   readonly options: KubernetesOptions;
   /**
@@ -74,7 +74,7 @@ export function settingsFrom(options: KubernetesOptions, registry: RegistryAcces
     options,
     isExported({ metadata, spec }, hasExport) {
       const { namespace, annotations } = metadata;
-      if (spec.type === 'ExternalName' || isOfCluster(metadata)) return false;
+      if (spec.type === 'ExternalName' || isSystemService(metadata)) return false;
       if (foreignLabels.some((label) => metadata.labels[label] !== undefined)) return false;
       if (annotations.export !== undefined) return annotations.export === 'true';
       if (options.export === 'annotated') return false;

@@ -22,23 +22,23 @@ import type { Client } from './client.ts';
 import {
   encodeSlice,
   isOurs,
-  saysTheSame,
+  hasSameContent,
   sliceNameOf,
   decodeSlice,
   type SliceBody,
 } from './codec.ts';
 import type { HostAddresses } from './host-address.ts';
-import { placeText, serviceShape, sliceShape, type SliceObject } from './wire.ts';
+import { objectKey, serviceShape, sliceShape, type SliceObject } from './wire.ts';
 import { isCallable, portsFor, servicePortsOf, hostAndPortsOf } from './ports.ts';
 import type { Reader } from './source.ts';
 import { parseServiceId, type Identity } from './service-id.ts';
 import type { Settings } from './settings.ts';
-import type { SignOfLife } from './owner-lease.ts';
-import { isMissing, writeFailed, type Stands } from './managed-services.ts';
+import type { OwnerLease } from './owner-lease.ts';
+import { isMissing, writeFailed, type ManagedServices } from './managed-services.ts';
 import { makeGroup } from './view.ts';
 
 /** Largest copy, in bytes. Each copy is sent to every node of the cluster. */
-const longestCopy = 16_384;
+const maxCopyBytes = 16_384;
 
 /**
  * The existing instance with the id of a copy. If it has no slice of its own, it belongs to an
@@ -53,12 +53,12 @@ interface InstanceWriterParts {
   readonly client: Client;
   readonly reader: Reader;
   readonly settings: Settings;
-  readonly stands: Stands;
+  readonly managed: ManagedServices;
   readonly hosts: HostAddresses;
   readonly catalogue: ServiceCatalogue;
   readonly lock: KeyedLock;
   readonly sweeper: LeaseSweeper;
-  readonly life: SignOfLife;
+  readonly ownerLease: OwnerLease;
   readonly background: BackgroundWrites;
 }
 
@@ -70,12 +70,12 @@ export type InstanceWriter = RewritingWriter & {
 };
 
 export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter {
-  const { client, reader, settings, stands, hosts, catalogue, lock, sweeper, life } = parts;
+  const { client, reader, settings, managed, hosts, catalogue, lock, sweeper, ownerLease } = parts;
 
   const folderOf = ({ place }: Identity): string =>
     `/apis/discovery.k8s.io/v1/namespaces/${place.namespace}/endpointslices`;
   const keyOf = (identity: Identity, instanceId: string): string =>
-    placeText({ namespace: identity.place.namespace, name: sliceNameOf(identity, instanceId) });
+    objectKey({ namespace: identity.place.namespace, name: sliceNameOf(identity, instanceId) });
   const known = (identity: Identity, instanceId: string): SliceObject | undefined =>
     reader.slices(identity.place.namespace)?.get(keyOf(identity, instanceId));
   const fresh = async (
@@ -94,14 +94,14 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
     signal: AbortSignal,
   ): Promise<WriteResult<SliceBody>> => {
     const standing = hostAndPortsOf(copy.endpoints);
-    const service = await stands.at(identity, servicePortsOf(copy), signal);
+    const service = await managed.at(identity, servicePortsOf(copy), signal);
     if (!service.ok) return service;
     const address = await hosts.of(standing.host, service.value.spec.ipFamilies[0]);
     const own = isOurs(service.value);
     const ports = own ? standing.ports : portsFor(service.value.spec.ports, copy);
-    const stand = { address, ports, reserve: !own && settings.options.reserve };
+    const target = { address, ports, reserve: !own && settings.options.reserve };
     const content = catalogue.contentTextOf(copy.serviceId);
-    return { ok: true, value: encodeSlice(identity, copy, content, stand, settings.site) };
+    return { ok: true, value: encodeSlice(identity, copy, content, target, settings.site) };
   };
 
   const write = (
@@ -156,7 +156,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
       slices: new Map(
         (items ?? []).map((item) => {
           const slice = sliceShape.parse(item);
-          return [placeText(slice.metadata), slice] as const;
+          return [objectKey(slice.metadata), slice] as const;
         }),
       ),
     };
@@ -177,7 +177,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
     const wanted = await wantedSlice(identity, copy, signal);
     if (!wanted.ok) return wanted;
     const body = wanted.value;
-    if (there !== undefined && saysTheSame(there, body)) return done;
+    if (there !== undefined && hasSameContent(there, body)) return done;
     let slice = there;
     // The address type of a slice cannot be changed.
     const isMoved = slice !== undefined && slice.addressType !== body.addressType;
@@ -189,8 +189,8 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
       return done;
     }
     const isOvertaken = isConflict(written) || (isMissing(written) && slice !== undefined);
-    const aim = `write ${copy.instanceId} to ${placeText(identity.place)}`;
-    return isOvertaken ? 'overtaken' : writeFailed(written, aim);
+    const action = `write ${copy.instanceId} to ${objectKey(identity.place)}`;
+    return isOvertaken ? 'overtaken' : writeFailed(written, action);
   };
 
   /** Adapts a copy of this site to its Service, or to the current address of its host. */
@@ -202,7 +202,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
       // Read the copy again, because the engine may have changed or removed it during the wait.
       const now = known(identity, instance.instanceId);
       const copy = now && decodeSlice(now);
-      if (now === undefined || copy?.from === undefined || !settings.isOwn(now)) return;
+      if (now === undefined || copy?.origin === undefined || !settings.isOwn(now)) return;
       await parts.background.run(
         ({ signal }) => writeOver(identity, copy.instance, now, signal),
         AbortSignal.timeout(2 * settings.options.requestTimeoutMs),
@@ -259,8 +259,8 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
         const answer = await client.call('GET', path, undefined, signal);
         if (!answer.ok) return failedBy(answer.error, 'renew');
       }
-      stands.begin();
-      life.active();
+      managed.begin();
+      ownerLease.renewIfDue();
       const missing = refs.filter((ref) => {
         const identity = parseServiceId(ref.serviceId);
         const slice = identity && known(identity, ref.instanceId);
@@ -287,7 +287,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
     const { host } = hostAndPortsOf(copy.endpoints);
     const there = slice.endpoints[0]?.addresses[0];
     if (host === there) return;
-    const service = reader.view.group(placeText(place))?.service;
+    const service = reader.view.group(objectKey(place))?.service;
     const now = await hosts.of(host, service?.spec.ipFamilies[0]);
     if (now !== undefined && now !== there && isCallable(now)) await restand(slice);
   };
@@ -295,11 +295,11 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
   return {
     ...writer,
     async putInstance(key, copy, signal) {
-      stands.begin();
+      managed.begin();
       const result = await writer.putInstance(key, copy, signal);
       if (result.ok) {
         sweeper.kept(copy, leaseSecondsOf(copy) * 1_000);
-        life.active();
+        ownerLease.renewIfDue();
       }
       return result;
     },
@@ -310,8 +310,8 @@ export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter
 
 function refusalOfSize(copy: Instance): Failed | undefined {
   const bytes = Buffer.byteLength(JSON.stringify(copy));
-  if (bytes <= longestCopy) return undefined;
-  return tooLarge(`${copy.instanceId} takes ${bytes} bytes; a slice may take ${longestCopy}`);
+  if (bytes <= maxCopyBytes) return undefined;
+  return tooLarge(`${copy.instanceId} takes ${bytes} bytes; a slice may take ${maxCopyBytes}`);
 }
 
 function isConflict(outcome: Result<unknown>): boolean {

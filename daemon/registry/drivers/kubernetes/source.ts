@@ -12,7 +12,7 @@ import type { Client } from './client.ts';
 import {
   ingressShape,
   nodeShape,
-  placeText,
+  objectKey,
   serviceExportShape,
   serviceShape,
   sliceShape,
@@ -93,7 +93,7 @@ export function createReader(
         given.changed(key, object);
         loop.wake();
       },
-      turned: () => loop.wake(),
+      statusChanged: () => loop.wake(),
     });
     watches.push(made as unknown as ResourceWatch<never>);
     if (started) made.start();
@@ -135,10 +135,10 @@ export function createReader(
               changed: keep(exports),
             });
           }
-        }).has(placeText(service.metadata)),
+        }).has(objectKey(service.metadata)),
       ),
-    surroundings: {
-      way: settings.options.address,
+    addressContext: {
+      mode: settings.options.address,
       nodeAddress: settings.options.nodeAddress,
       nodes: () =>
         need('nodes', nodes, () => {
@@ -207,9 +207,9 @@ export function createReader(
    * we were never allowed to read. They are only necessary for Services that have no other address.
    */
   const isDispensable = (each: ResourceWatch<never>): boolean => {
-    const { trouble, whole } = each;
+    const { trouble, synced } = each;
     const isForbidden = trouble?.kind === 'refused' && trouble.status === 403;
-    if (each !== nodeWatch || whole || !isForbidden) return false;
+    if (each !== nodeWatch || synced || !isForbidden) return false;
     if (exported.length === 0) return true;
     const without = new Set(view.snapshot().unreachable);
     return !exported.some((key) => without.has(key.split(/[:/]/, 2).join('/')));
@@ -247,7 +247,7 @@ export function createReader(
       }
       const snapshot = view.snapshot();
       // The snapshot may have started more watches, which have to be read first.
-      if (watches.every((each) => each.whole || isDispensable(each))) {
+      if (watches.every((each) => each.synced || isDispensable(each))) {
         answers = true;
         exported = [];
         tellUnreachable(snapshot.unreachable);

@@ -6,11 +6,11 @@ import { serviceFrom } from '../../codec/service-content.ts';
 import type { Snapshot } from '../../informer/snapshot-feed.ts';
 import { isOurs, nativeService, takesCopies, decodeSlice, type DecodedSlice } from './codec.ts';
 import { serviceLabel, type ServiceObject, type SliceObject } from './wire.ts';
-import { outsideInstances, type Surroundings } from './outside-address.ts';
-import { familyOf, identityOf, type Place } from './service-id.ts';
+import { outsideInstances, type AddressContext } from './outside-address.ts';
+import { familyOf, identityOf, type ObjectName } from './service-id.ts';
 
 interface ViewParts {
-  readonly surroundings: Surroundings;
+  readonly addressContext: AddressContext;
   /** Returns whether the Service of an application is offered to other sites. */
   isExported(service: ServiceObject): boolean;
 }
@@ -61,7 +61,7 @@ export class View {
    * Returns the place of a service with this key, whatever its version. A Service with the same
    * version is preferred, then one of an application.
    */
-  placeOf(key: ServiceKey): Place | undefined {
+  placeOf(key: ServiceKey): ObjectName | undefined {
     const places = [...(this.#places.get(familyOf(key)) ?? [])].flatMap((text) => {
       const service = this.#groups.get(text)?.service;
       return service !== undefined && takesCopies(service) ? [service] : [];
@@ -180,13 +180,13 @@ export function makeGroup({ service, slices }: Group, parts: ViewParts): Made {
   }
   let unreachable = false;
   if (isExported) {
-    const own = outsideInstances(service, plain, parts.surroundings);
+    const own = outsideInstances(service, plain, parts.addressContext);
     const isCalled = plain.some(({ endpoints }) => endpoints.length > 0);
     unreachable = own.length === 0 && isCalled;
     instances.push(...own.map((one) => ({ ...one, serviceId, version })));
   }
-  for (const [id, { identity, content, from }] of speakers) {
-    if (!services.has(id)) services.set(id, serviceFrom(identity.key, id, content, from));
+  for (const [id, { identity, content, origin }] of speakers) {
+    if (!services.has(id)) services.set(id, serviceFrom(identity.key, id, content, origin));
   }
   return { services: [...services.values()], instances, unreachable };
 }
@@ -196,7 +196,8 @@ export function makeGroup({ service, slices }: Group, parts: ViewParts): Made {
  * preferred to copies.
  */
 function speaksBefore(left: DecodedSlice, right: DecodedSlice): boolean {
-  if ((left.from === undefined) !== (right.from === undefined)) return left.from === undefined;
+  if ((left.origin === undefined) !== (right.origin === undefined))
+    return left.origin === undefined;
   return left.instance.instanceId < right.instance.instanceId;
 }
 

@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 
-const textMap = z
+const stringMap = z
   .record(z.string(), z.string())
   .nullish()
   .transform((map) => map ?? {});
@@ -23,9 +23,9 @@ const metadata = z.object({
   namespace: z.string().prefault(''),
   uid: z.string().prefault(''),
   resourceVersion: z.string().prefault(''),
-  labels: textMap,
+  labels: stringMap,
   // Drop other annotations, because they may be long and we do not use them.
-  annotations: textMap.transform((all) =>
+  annotations: stringMap.transform((all) =>
     Object.fromEntries(
       Object.entries(all).flatMap(([key, value]) =>
         key.startsWith(prefix) ? [[key.slice(prefix.length), value]] : [],
@@ -49,7 +49,7 @@ export const serviceShape = z.object({
     clusterIP: z.string().optional(),
     /** `IPv4`, `IPv6` or both. The first one is that of its main address. */
     ipFamilies: list(z.string()),
-    selector: textMap,
+    selector: stringMap,
     ports: list(servicePort),
     externalIPs: list(z.string()),
   }),
@@ -145,8 +145,8 @@ export const sourceLabel = 'multicluster.kubernetes.io/source-cluster';
 export const sliceManager = 'endpointslice.kubernetes.io/managed-by';
 export const manager = 'app.kubernetes.io/managed-by';
 
-/** Returns the place of an object as `namespace/name`. */
-export function placeText({
+/** Returns the key of an object: `namespace/name`. */
+export function objectKey({
   namespace,
   name,
 }: {
