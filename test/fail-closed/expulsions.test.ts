@@ -34,7 +34,7 @@ row('expulsions', {
       expect(await a.admits(stolen)).toBe(false);
       expect(await outcomeOf(expel)).toBe('store.not-durable');
       free();
-      a.pool.maintain();
+      a.pool.upkeep();
       expect(await (await a.clone()).admits(stolen)).toBe(false);
       expect(await outcomeOf(expel)).toBe('ok');
     },

@@ -202,7 +202,7 @@ export class ClosedPool {
     const { secret, kept } = this.#invitations.make(expiresMs);
     this.#file?.write(this.#text({ invitations: [...kept] }));
     this.#invitations.kept = kept;
-    this.maintain();
+    this.upkeep();
     return { code: writeCode({ addresses, root: this.root, secret }), expiresMs };
   }
 
@@ -350,7 +350,7 @@ export class ClosedPool {
   }
 
   /** Stores which invitations have expired, and what the disk has refused. Call it every few seconds. */
-  maintain(): void {
+  upkeep(): void {
     if (this.#invitations.expire()) this.#save();
     else this.#file?.retry();
   }
