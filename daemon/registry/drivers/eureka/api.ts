@@ -1,9 +1,9 @@
 // Eureka's calls that the driver uses (eureka.md), with parsed answers.
 
-import type { EurekaAddress } from './options.ts';
+import type { EurekaAddress, EurekaSettings } from './options.ts';
 import { decoded } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
-import type { Call, HttpClient } from './client.ts';
+import type { EurekaClient, EurekaRequest } from './client.ts';
 import { contentKeys } from '../../codec/metadata-keys.ts';
 import {
   decodeApplication,
@@ -15,6 +15,11 @@ import {
 } from './wire.ts';
 
 export interface EurekaApi {
+  readonly addresses: readonly EurekaAddress[];
+  /** Returns the server in use. */
+  address(): EurekaAddress;
+  /** Returns the servers that are not in use. */
+  others(): readonly EurekaAddress[];
   /** Returns everything. `onlyOwn` leaves out what the server knows of other regions. */
   all(onlyOwn?: boolean): Promise<Result<Listing>>;
   /**
@@ -29,12 +34,12 @@ export interface EurekaApi {
   instance(
     app: string,
     id: string,
-    how?: { readonly signal?: AbortSignal; readonly address?: EurekaAddress },
+    how?: Pick<EurekaRequest, 'signal' | 'address'>,
   ): Promise<Result<EurekaInstance | undefined>>;
   /** The server caches this answer, usually for 30 s. */
   application(
     app: string,
-    how?: { readonly signal?: AbortSignal; readonly address?: EurekaAddress },
+    how?: Pick<EurekaRequest, 'signal' | 'address'>,
   ): Promise<Result<readonly EurekaInstance[]>>;
   register(instance: EurekaInstance, signal: AbortSignal): Promise<Result<void>>;
   /** Returns `false` if the server does not know the instance. */
@@ -61,26 +66,32 @@ export interface ServerState {
   readonly fewestRenewals: number | undefined;
 }
 
-const about = { method: 'GET', use: 'about' } as const;
+/** The dashboard breaks off if an instance at Amazon has no `ami-id`. That is no interruption. */
+const probe = { method: 'GET', use: 'probe' } as const;
 /** No server has a region of this name, so the answer contains only the server's own region. */
 const noOtherRegion = '?regions=syncer-none';
 
-/** `preferIpAddress` is explained in options.ts. */
-export function createApi(http: HttpClient, preferIpAddress = false): EurekaApi {
-  const placed = (instance: EurekaInstance): EurekaInstance =>
+export function createApi(
+  http: Pick<EurekaClient, 'address' | 'call'>,
+  { addresses, preferIpAddress }: Pick<EurekaSettings, 'addresses' | 'preferIpAddress'>,
+): EurekaApi {
+  const withHost = (instance: EurekaInstance): EurekaInstance =>
     preferIpAddress && instance.ipAddr !== '' && instance.metadata[contentKeys.model] === undefined
       ? { ...instance, hostName: instance.ipAddr }
       : instance;
   const listingIn = (body: unknown): Listing => {
     const { hash, entries } = decodeListing(body);
-    return { hash, entries: entries.map((each) => ({ ...each, instance: placed(each.instance) })) };
+    return {
+      hash,
+      entries: entries.map((each) => ({ ...each, instance: withHost(each.instance) })),
+    };
   };
-  const read = async <T>(call: Call, decode: (body: unknown) => T): Promise<Result<T>> => {
+  const read = async <T>(call: EurekaRequest, decode: (body: unknown) => T): Promise<Result<T>> => {
     const answer = await http.call(call);
     if (answer.kind !== 'ok') return { ok: false, error: answer };
     return decoded(() => decode(answer.body), `GET ${call.path}`);
   };
-  const found = async (call: Call): Promise<Result<boolean>> => {
+  const found = async (call: EurekaRequest): Promise<Result<boolean>> => {
     const answer = await http.call(call);
     if (answer.kind === 'ok') return { ok: true, value: true };
     if (isNotFound(answer)) return { ok: true, value: false };
@@ -88,53 +99,56 @@ export function createApi(http: HttpClient, preferIpAddress = false): EurekaApi 
   };
 
   return {
+    addresses,
+    address: () => http.address,
+    others: () => addresses.filter((address) => address !== http.address),
+
     all: (onlyOwn = false) =>
-      read({ method: 'GET', path: `/apps${onlyOwn ? noOtherRegion : ''}`, use: 'read' }, listingIn),
+      read({ method: 'GET', path: `/apps${onlyOwn ? noOtherRegion : ''}` }, listingIn),
 
     async delta(onlyOwn = false) {
       const path = `/apps/delta${onlyOwn ? noOtherRegion : ''}`;
-      const listing = await read({ method: 'GET', path, use: 'read' }, listingIn);
+      const listing = await read({ method: 'GET', path }, listingIn);
       if (listing.ok || listing.error.kind !== 'refused') return listing;
       const { status } = listing.error;
       return status === 403 || status === 404 ? { ok: true, value: undefined } : listing;
     },
 
     async instance(app, id, how = {}) {
-      const call: Call = { method: 'GET', path: pathOf(app, id), use: 'read', ...how };
-      const answer = await read(call, (body) => placed(decodeSingle(body)));
+      const call: EurekaRequest = { method: 'GET', path: pathOf(app, id), ...how };
+      const answer = await read(call, (body) => withHost(decodeSingle(body)));
       return !answer.ok && isNotFound(answer.error) ? { ok: true, value: undefined } : answer;
     },
 
     async application(app, how = {}) {
-      const call: Call = { method: 'GET', path: pathOf(app), use: 'read', ...how };
-      const answer = await read(call, (body) => decodeApplication(body).map(placed));
+      const call: EurekaRequest = { method: 'GET', path: pathOf(app), ...how };
+      const answer = await read(call, (body) => decodeApplication(body).map(withHost));
       return !answer.ok && isNotFound(answer.error) ? { ok: true, value: [] } : answer;
     },
 
     async register(instance, signal) {
       const body = encodeRegistration(instance);
       const path = pathOf(instance.app);
-      return read({ method: 'POST', path, body, use: 'write', signal }, () => undefined);
+      return read({ method: 'POST', path, body, signal }, () => undefined);
     },
 
     renew: (app, id, signal) =>
-      found({ method: 'PUT', path: pathOf(app, id), use: 'write', signal, expects: 'text' }),
+      found({ method: 'PUT', path: pathOf(app, id), signal, expects: 'text' }),
 
     cancel: (app, id, signal, address) =>
       found({
         method: 'DELETE',
         path: pathOf(app, id),
-        use: 'write',
         signal,
         expects: 'text',
-        ...(address === undefined ? {} : { address }),
+        address,
       }),
 
     async setStatus({ app, id, status }, signal) {
       const path = `${pathOf(app, id)}/status?value=${status}`;
       // Set an override and end it at once. The status stays, and no override hides later changes.
       for (const method of ['PUT', 'DELETE'] as const) {
-        const call: Call = { method, path, use: 'write', signal, expects: 'text' };
+        const call: EurekaRequest = { method, path, signal, expects: 'text' };
         const answer = await read(call, () => undefined);
         if (!answer.ok) return answer;
       }
@@ -145,8 +159,8 @@ export function createApi(http: HttpClient, preferIpAddress = false): EurekaApi 
       // Asks only the server in use. The answers, and errors, show nothing about its content.
       const { address } = http;
       const root = address.basePath.replace(/\/eureka$/, '');
-      const status = await http.call({ ...about, address, path: '/status', expects: 'text' });
-      const page = await http.call({ ...about, address, path: `${root}/`, expects: 'page' });
+      const status = await http.call({ ...probe, address, path: '/status', expects: 'text' });
+      const page = await http.call({ ...probe, address, path: `${root}/`, expects: 'page' });
       return {
         peers: status.kind === 'ok' ? peersIn(String(status.body)) : undefined,
         selfPreservation: page.kind === 'ok' ? selfPreservationIn(String(page.body)) : undefined,
@@ -168,12 +182,12 @@ export function isUnreachableId(id: string): boolean {
  * Returns true if the server may have refused a call only because of the id. With Spring Security, it
  * does so in all calls but a registration (`StrictHttpFirewall`).
  */
-export function isAboutId(trouble: RegistryError, id: string): boolean {
-  return trouble.kind === 'refused' && /[%;]/.test(id);
+export function isAboutId(error: RegistryError, id: string): boolean {
+  return error.kind === 'refused' && /[%;]/.test(id);
 }
 
-function isNotFound(trouble: RegistryError): boolean {
-  return trouble.kind === 'refused' && trouble.status === 404;
+function isNotFound(error: RegistryError): boolean {
+  return error.kind === 'refused' && error.status === 404;
 }
 
 function pathOf(app: string, id?: string): string {

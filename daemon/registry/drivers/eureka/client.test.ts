@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { createHttpClient } from './client.ts';
+import { createClient } from './client.ts';
 import { eurekaSettings } from './options.ts';
 
 it('keeps its session, so that a server does not create one for each call', async () => {
@@ -20,7 +20,7 @@ it('keeps its session, so that a server does not create one for each call', asyn
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   const settings = eurekaSettings({ addresses: [`http://user:secret@127.0.0.1:${port}`] });
-  const client = createHttpClient(settings, {
+  const client = createClient(settings, {
     interrupted: () => undefined,
     answered: () => undefined,
   });

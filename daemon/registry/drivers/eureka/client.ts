@@ -1,46 +1,19 @@
-// The HTTP client for the servers of one Eureka cluster, with keep-alive pools, deadlines, gzip,
-// failover, TLS and basic authentication. It reports different kinds of failures separately.
+// What Eureka adds to the shared HTTP client: a base path, basic authentication, the session cookie, and servers that
+// answer before they have any data.
 
-import { readConnections } from '../../http/load-balancer.ts';
-import { textOf, type ExchangeAnswer } from '../../http/exchange.ts';
+import { readAnswer, type Answer } from '../../http/answer.ts';
+import { createHttpClient, type HttpClient, type HttpRequest } from '../../http/client.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
-import { createRegistryHttp } from '../../http/client.ts';
-import { badAnswer, type RegistryError } from '../../result.ts';
+import type { RegistryError } from '../../result.ts';
 import type { EurekaAddress, EurekaSettings } from './options.ts';
 
-export interface Call {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
-  /** Below the base path, with the query, already escaped. */
-  readonly path: string;
-  readonly body?: string;
-  /**
-   * The connection pool. Reads must not wait for a queue of writes. `about` is for calls outside
-   * the API. Their result shows nothing about the registry, and they only go to `address`.
-   */
-  readonly use: 'read' | 'write' | 'about';
-  readonly signal?: AbortSignal;
-  /** Uses only this server, without failover. It does not forward a write to the others. */
-  readonly address?: EurekaAddress;
-  /** `page`: the text of a page outside the API, whose path begins at the server's root. */
+/** `path` is below the base path. A write to a given `address` is not forwarded to the other servers. */
+export interface EurekaRequest extends HttpRequest<EurekaAddress> {
+  /** `page`: the text of a page outside the API, whose path begins at the server's root. The default is `json`. */
   readonly expects?: 'json' | 'text' | 'page';
 }
 
-type Answer =
-  /**
-   * Status 2xx. `body` is the text if that was requested, and otherwise parsed JSON, or `undefined`
-   * if the answer is empty.
-   */
-  | { readonly kind: 'ok'; readonly status: number; readonly body: unknown }
-  /** Eureka has no error codes of its own, so `code` is always empty if it refuses a call. */
-  | RegistryError;
-
-export interface HttpClient {
-  /** The server in use. */
-  readonly address: EurekaAddress;
-  /** Rejects only if `signal` is aborted. */
-  call(call: Call): Promise<Answer>;
-  close(): Promise<void>;
-}
+export type EurekaClient = HttpClient<EurekaAddress, EurekaRequest>;
 
 const starting: RegistryError = {
   kind: 'failed',
@@ -53,96 +26,60 @@ const starting: RegistryError = {
   },
 };
 
-/** Connects at the first call. */
-export function createHttpClient(
-  settings: Pick<EurekaSettings, 'addresses' | 'tls' | 'requestTimeoutMs' | 'writeConnections'>,
-  events: FailoverEvents,
-): HttpClient {
-  const http = createRegistryHttp<Call['use'], EurekaAddress>({
-    settings,
-    events,
-    connections: { read: readConnections, write: settings.writeConnections, about: 1 },
-    // The dashboard breaks off if an instance at Amazon has no `ami-id`. That is no interruption.
-    aside: 'about',
-  });
+const statusRequest: EurekaRequest = {
+  method: 'GET',
+  path: '/status',
+  use: 'probe',
+  expects: 'text',
+};
 
-  /**
-   * The session cookie of each server. Without it, a server with a login and Spring Security 5 creates
-   * a session for each call, and keeps it for half an hour.
-   */
+export function createClient(settings: EurekaSettings, events: FailoverEvents): EurekaClient {
+  /** Without its cookie, a server with Spring Security 5 creates a session for each call, and keeps it for half an hour. */
   const sessions = new Map<string, string>();
 
-  const send = (address: EurekaAddress, call: Call, silence?: AbortSignal): Promise<Answer> => {
-    const { method, body, signal, expects = 'json' } = call;
+  const prepare = (request: EurekaRequest, address: EurekaAddress): HttpRequest<EurekaAddress> => {
+    const { method, path, body, use, signal, expects = 'json' } = request;
     const headers: Record<string, string> = {
       accept: expects === 'json' ? 'application/json' : '*/*',
       'accept-encoding': 'gzip',
     };
-    if (body !== undefined) headers['content-type'] = 'application/json';
     if (address.authorization !== undefined) headers.authorization = address.authorization;
     const session = sessions.get(address.origin);
     if (session !== undefined) headers.cookie = session;
-    // The copy may have been written again by the time when the others receive a forwarded removal.
-    if (call.address !== undefined) headers['x-netflix-discovery-replication'] = 'true';
-    const path = expects === 'page' ? call.path : address.basePath + call.path;
-    const request = { method, path, headers, body };
-    return http.send(address, call.use, request, { signal, silence }, (answer) => {
-      const cookies = [answer.headers['set-cookie'] ?? []].flat().join('\n');
-      const next = /^\w*SESSION\w*=[^;\n]*/im.exec(cookies)?.[0];
-      if (next !== undefined) sessions.set(address.origin, next);
-      return read(answer, expects);
-    });
+    // The copy may have been written again by the time that the others receive a forwarded removal.
+    if (request.address !== undefined) headers['x-netflix-discovery-replication'] = 'true';
+    return {
+      method,
+      path: expects === 'page' ? path : address.basePath + path,
+      headers,
+      body,
+      use,
+      signal,
+      read(response) {
+        const cookies = [response.headers['set-cookie'] ?? []].flat().join('\n');
+        const next = /^\w*SESSION\w*=[^;\n]*/im.exec(cookies)?.[0];
+        if (next !== undefined) sessions.set(address.origin, next);
+        return readAnswer(response, expects === 'json' ? {} : { parse: (text) => text });
+      },
+    };
   };
 
-  /**
-   * Returns true if a server refuses only its lists. A Netflix server does so for five minutes
-   * after a start in which it got no data from its peers. Another server may have all of it.
-   */
-  const isStarting = async (address: EurekaAddress, call: Call, answer: Answer) => {
-    if (answer.kind !== 'refused' || answer.status !== 403) return false;
-    // Deltas are also refused by servers that have none. Single instances are never refused.
-    if (call.method !== 'GET' || !/^\/apps(\/(?!delta\b)[^/?]+)?(\?|$)/.test(call.path))
-      return false;
-    const status = await send(address, {
-      method: 'GET',
-      path: '/status',
-      use: 'about',
-      expects: 'text',
-    });
-    return status.kind === 'ok';
-  };
-
-  return {
-    get address() {
-      return http.address;
+  return createHttpClient<EurekaAddress, EurekaRequest>({
+    settings,
+    events,
+    connections: { write: settings.writeConnections },
+    async intercept(request, address, send) {
+      const answer = await send(prepare(request, address));
+      if (request.address !== undefined || !isListForbidden(request, answer)) return answer;
+      // A Netflix server forbids only its lists for five minutes after a start in which it got no data from its peers.
+      const status = await send(prepare(statusRequest, address));
+      return status.kind === 'ok' ? starting : answer;
     },
-    async call(call) {
-      const use = call.use === 'write' ? 'write' : 'read';
-      const sent = (address: EurekaAddress, silence?: AbortSignal) => send(address, call, silence);
-      if (call.address !== undefined) return http.ask(use, sent, call.address);
-      return http.ask(use, async (address, silence) => {
-        const answer = await sent(address, silence);
-        return (await isStarting(address, call, answer)) ? starting : answer;
-      });
-    },
-    close: () => http.close(),
-  };
+  });
 }
 
-async function read(
-  answer: ExchangeAnswer,
-  expects: NonNullable<Call['expects']>,
-): Promise<Answer> {
-  const { status } = answer;
-  const text = await textOf(answer);
-  if (status < 200 || status > 299) {
-    return { kind: 'refused', status, code: '', message: text.trim().slice(0, 200) };
-  }
-  if (expects !== 'json') return { kind: 'ok', status, body: text };
-  if (text === '') return { kind: 'ok', status, body: undefined };
-  try {
-    return { kind: 'ok', status, body: JSON.parse(text) as unknown };
-  } catch {
-    return badAnswer(`answer that is not JSON: ${text.slice(0, 100)}`);
-  }
+/** Deltas do not count, because servers that have none forbid them too. */
+function isListForbidden({ method, path }: EurekaRequest, answer: Answer): boolean {
+  const isList = method === 'GET' && /^\/apps(\/(?!delta\b)[^/?]+)?(\?|$)/.test(path);
+  return isList && answer.kind === 'refused' && answer.status === 403;
 }

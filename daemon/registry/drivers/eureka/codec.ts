@@ -1,6 +1,11 @@
 // Converts instances between Eureka and the common model (README.md, "What becomes of each field").
 
-import type { DataCenterInfo, Instance, InstanceStatus, StringMap } from '../../../model/service.ts';
+import type {
+  DataCenterInfo,
+  Instance,
+  InstanceStatus,
+  StringMap,
+} from '../../../model/service.ts';
 import { leaseSecondsOf } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
 import {
@@ -17,7 +22,8 @@ import {
 import { markForNacosSync } from '../../codec/nacos-sync.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
 import { endpointsOf, nowhere, placeOf, samePlace, type Place } from './endpoints.ts';
-import { contentKeys, modelVersion } from '../../codec/metadata-keys.ts';
+import { contentKeys, identityKeys, modelVersion } from '../../codec/metadata-keys.ts';
+import type { InstanceRef } from '../../driver.ts';
 import { metadataToProperties, propertiesToMetadata } from './metadata-keys.ts';
 import { nativeFieldsFrom, nativeProperties } from './native-fields.ts';
 import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
@@ -30,9 +36,29 @@ export function identityIn({ app, metadata, vip }: EurekaInstance): Identity {
   return identityOf(app, metadata, metadata[contentKeys.model] === undefined ? vip : '');
 }
 
-export function decodeInstance(from: EurekaInstance): Instance {
+export function serviceIdIn(instance: EurekaInstance): string {
+  return serviceIdOf(identityIn(instance));
+}
+
+/**
+ * Returns the reference under which earlier versions reported a native, if that differs. They used the name of the
+ * application, and the host name of an instance at Amazon without an id. An instance that they have exported has moved,
+ * and is not missing.
+ */
+export function formerRefOf(instance: EurekaInstance): InstanceRef | undefined {
+  const { app, id, hostName, dataCenter, metadata } = instance;
+  const { key } = identityIn(instance);
+  const hasNewName = key.name.toUpperCase() !== app && metadata[identityKeys.name] === undefined;
+  const hasNewId = dataCenter.metadata['instance-id'] === id && hostName !== '';
+  if (isCopy(instance) || !(hasNewName || hasNewId)) return undefined;
+  const former = hasNewName ? { ...key, name: app.toLowerCase() } : key;
+  const { domain, project } = key;
+  const instanceId = hasNewId ? hostName : id;
+  return { domain, project, serviceId: serviceIdOf({ app, key: former }), instanceId };
+}
+
+export function decodeInstance(from: EurekaInstance, identity = identityIn(from)): Instance {
   const { metadata } = from;
-  const identity = identityIn(from);
   const modelled = metadata[contentKeys.model] !== undefined;
   const properties = metadataToProperties(metadata);
   const instance: Instance = {
@@ -52,12 +78,12 @@ export function decodeInstance(from: EurekaInstance): Instance {
       : nativeDataCenter(from),
     version: identity.key.version,
   };
-  if (!isCopy(from) || standsAsWritten(from, instance, identity)) return instance;
+  if (!isCopy(from) || isInCurrentFormat(from, instance, identity)) return instance;
   return { ...instance, properties: { ...properties, ...outdated } };
 }
 
 /** Returns the address, the fields and the status that consumers see. */
-function standingOf(
+function visibleFieldsOf(
   instance: Instance,
   identity: Identity,
 ): Place & ReturnType<typeof nativeFieldsFrom> & Pick<EurekaInstance, 'status'> {
@@ -75,13 +101,13 @@ function standingOf(
  * Returns false if an earlier version wrote this copy, and this version would write another
  * address, virtual address or status.
  */
-function standsAsWritten(from: EurekaInstance, instance: Instance, identity: Identity): boolean {
-  const standing = standingOf(instance, identity);
+function isInCurrentFormat(from: EurekaInstance, instance: Instance, identity: Identity): boolean {
+  const visible = visibleFieldsOf(instance, identity);
   return (
-    samePlace(from, standing) &&
-    from.status === standing.status &&
-    from.vip === standing.vip &&
-    from.secureVip === standing.secureVip
+    samePlace(from, visible) &&
+    from.status === visible.status &&
+    from.vip === visible.vip &&
+    from.secureVip === visible.secureVip
   );
 }
 
@@ -96,13 +122,13 @@ export function encodeInstance(
   lastDirty: number,
 ): EurekaInstance {
   const { properties } = instance;
-  const standing = standingOf(instance, identity);
+  const visible = visibleFieldsOf(instance, identity);
   const kept = propertiesToMetadata(properties);
   const optional = (key: string, value: string | undefined): StringMap =>
     value === undefined ? {} : { [key]: value };
-  const sameList = sameEndpoints(endpointsOf(standing), instance.endpoints);
+  const sameList = sameEndpoints(endpointsOf(visible), instance.endpoints);
   // False for a status that Eureka lacks. The metadata then contains it.
-  const isSaid = statusFrom(standing.status, undefined) === instance.status;
+  const isSaid = statusFrom(visible.status, undefined) === instance.status;
   const metadata: StringMap = {
     ...kept,
     ...identityMetadata(identity, kept),
@@ -111,7 +137,7 @@ export function encodeInstance(
     ...optional(contentKeys.endpoints, sameList ? undefined : JSON.stringify(instance.endpoints)),
     ...optional(
       contentKeys.hostName,
-      instance.hostName === standing.hostName ? undefined : instance.hostName,
+      instance.hostName === visible.hostName ? undefined : instance.hostName,
     ),
     ...optional(contentKeys.status, isSaid ? undefined : instance.status),
     [contentKeys.health]: healthText(instance.healthCheck ?? defaultHealthCheck),
@@ -123,7 +149,7 @@ export function encodeInstance(
   };
   const leaseSeconds = Math.max(1, leaseSecondsOf(instance));
   return {
-    ...standing,
+    ...visible,
     app: identity.app,
     id: instance.instanceId,
     overridden: 'UNKNOWN',
@@ -148,7 +174,7 @@ export function sameInstance(left: Instance, right: Instance): boolean {
   return contentText(left) === contentText(right);
 }
 
-export function isCopy({ metadata }: EurekaInstance): boolean {
+function isCopy({ metadata }: EurekaInstance): boolean {
   return readInstanceStamp(metadata) !== undefined;
 }
 

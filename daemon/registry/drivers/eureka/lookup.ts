@@ -1,90 +1,86 @@
-// Looks up each missing instance at every server that answers, without any cache.
-// registry/informer/view-removals.ts decides whether it is gone.
+// The confirmation read: asks every server that answers for each missing instance, past its response cache.
 
-import { askAllBehind } from '../../http/load-balancer.ts';
-import { eachLimited } from '../../each-limited.ts';
+import type { Cached, Entry, Source } from '../../assemble.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
-import type { Look } from '../../informer/view-removals.ts';
-import type { Result, RegistryError } from '../../result.ts';
+import { eachLimited } from '../../each-limited.ts';
+import { askAllBehind } from '../../http/load-balancer.ts';
+import type { RegistryError, Result } from '../../result.ts';
 import { isAboutId, isUnreachableId, type EurekaApi } from './api.ts';
-import type { Entry } from './mirror.ts';
 import type { EurekaAddress } from './options.ts';
 import type { EurekaInstance } from './wire.ts';
 
-/** Instances to look up at the same time. */
-const parallel = 6;
-/** After this many searches behind a common address have failed in a row, all servers have had the same loss. */
-const mostInVain = 20;
+const concurrency = 6;
+/** After this many searches behind a load balancer have failed in a row, all servers have had the same loss. */
+const maxFailedSearches = 20;
 
-export interface SecondLookParts {
-  readonly api: EurekaApi;
-  /** Returns the servers that are not in use. */
-  others(): readonly EurekaAddress[];
+/** Its `data` is the name of its application. */
+type Missing = Cached<string>;
+
+export interface LookUpOptions {
+  readonly api: Pick<EurekaApi, 'instance' | 'application' | 'others'>;
   /** Whether the address in use may be that of several servers. */
-  isCommonAddress(): boolean;
-  /** Called with the instances that exist, although no list contains them. */
-  found(instances: readonly EurekaInstance[]): void;
+  isLoadBalanced(): boolean;
+  entryOf(instance: EurekaInstance): Entry<string>;
 }
 
-export function createSecondLook(parts: SecondLookParts): Look<Entry> {
-  const { api } = parts;
+export function createLookUp(options: LookUpOptions): NonNullable<Source<string>['lookUp']> {
+  const { api } = options;
+
   const find = async (
-    { app, instanceId: id }: Entry,
-    how: { readonly address?: EurekaAddress } = {},
+    { data: app, instanceId: id }: Missing,
+    address?: EurekaAddress,
   ): Promise<Result<EurekaInstance | undefined>> => {
-    const single = isUnreachableId(id) ? undefined : await api.instance(app, id, how);
+    const single = isUnreachableId(id) ? undefined : await api.instance(app, id, { address });
     const isUseless = single === undefined || (!single.ok && isAboutId(single.error, id));
-    const answer = isUseless ? await api.application(app, how) : single;
+    const answer = isUseless ? await api.application(app, { address }) : single;
     if (!answer.ok) return answer;
+    const found = [answer.value ?? []].flat().find((each) => each.id === id);
     // If nacos-sync has overwritten a native, the native is gone.
-    const own = [answer.value ?? []].flat().find((each) => each.id === id);
-    const isReplaced = own !== undefined && isOfNacosSync(own.metadata);
-    return { ok: true, value: isReplaced ? undefined : own };
+    return { ok: true, value: found && (isOfNacosSync(found.metadata) ? undefined : found) };
   };
 
-  return async (entries) => {
-    const absent: Entry[] = [];
-    const elsewhere: Entry[] = [];
-    const late: Entry[] = [];
-    const present: EurekaInstance[] = [];
-    let trouble: RegistryError | undefined;
-    let inVain = 0;
+  const isElsewhere = async (missing: Missing): Promise<boolean> => {
+    for (const address of api.others()) {
+      const found = await find(missing, address);
+      if (found.ok && found.value !== undefined) return true;
+    }
+    return false;
+  };
+
+  return async (all, output) => {
+    const absent: Missing[] = [];
+    const elsewhere: Missing[] = [];
+    const late: Missing[] = [];
+    const entries: Entry<string>[] = [];
+    let error: RegistryError | undefined;
+    let failedSearches = 0;
+
     /** A server that has restarted may lack applications until their next renewal. A copy is simply written again. */
-    const search = async (entry: Entry): Promise<Result<EurekaInstance | undefined>> => {
-      const here = await find(entry);
+    const search = async (missing: Missing): Promise<Result<EurekaInstance | undefined>> => {
+      const here = await find(missing);
       if (!here.ok || here.value !== undefined) return here;
-      const isDoubtful = entry.from === undefined && entry.deregistered !== true;
-      if (!isDoubtful || !parts.isCommonAddress() || inVain >= mostInVain) return here;
+      const isDoubtful = missing.origin === undefined && !missing.deregistered;
+      if (!isDoubtful || !options.isLoadBalanced() || failedSearches >= maxFailedSearches)
+        return here;
       const answers = await askAllBehind(
-        () => find(entry),
-        (all) => all.some(Boolean),
+        () => find(missing),
+        (found) => found.some(Boolean),
       );
       if (!answers.ok) return answers;
       const instance = answers.value.find(Boolean);
-      inVain = instance === undefined ? inVain + 1 : 0;
+      failedSearches = instance === undefined ? failedSearches + 1 : 0;
       return { ok: true, value: instance };
     };
-    await eachLimited(entries, parallel, async (entry) => {
-      const here = await search(entry);
-      if (!here.ok) {
-        trouble = here.error;
-        return;
-      }
-      if (here.value !== undefined) {
-        present.push(here.value);
-        late.push(entry);
-        return;
-      }
-      for (const address of parts.others()) {
-        const there = await find(entry, { address });
-        if (there.ok && there.value !== undefined) {
-          elsewhere.push(entry);
-          return;
-        }
-      }
-      absent.push(entry);
+
+    await eachLimited(all, concurrency, async (missing) => {
+      const here = await search(missing);
+      if (!here.ok) error = here.error;
+      else if (here.value !== undefined) {
+        entries.push(options.entryOf(here.value));
+        late.push(missing);
+      } else ((await isElsewhere(missing)) ? elsewhere : absent).push(missing);
     });
-    parts.found(present);
-    return { absent, elsewhere, late, trouble };
+    output.emit({ entries, unlisted: true });
+    return { absent, elsewhere, late, error };
   };
 }

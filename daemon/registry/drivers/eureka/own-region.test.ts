@@ -32,7 +32,7 @@ it('does not take applications for those of another region because a starting se
   await own.all();
   own.forget();
   lists.region = listing('a');
-  expect(await own.all()).toMatchObject({ value: { entries: [{}, {}, {}], others: [] } });
+  expect(await own.all()).toMatchObject({ value: { entries: [{}, {}, {}], remote: [] } });
 });
 
 it('does not take new applications for those of another region until no server has known them for some time', async () => {
@@ -41,10 +41,10 @@ it('does not take new applications for those of another region until no server h
   own.forget();
   lists.whole = listing('a', 'b', 'c', 'd', 'e');
   lists.region = listing('a');
-  expect(await own.all()).toMatchObject({ value: { entries: [{}, {}, {}, {}, {}], others: [] } });
+  expect(await own.all()).toMatchObject({ value: { entries: [{}, {}, {}, {}, {}], remote: [] } });
   lists.region = listing('a', 'b', 'c', 'd');
   await own.all();
   lists.region = listing('a');
   clock.advance(45_000);
-  expect(await own.all()).toMatchObject({ value: { others: [{ id: 'e' }] } });
+  expect(await own.all()).toMatchObject({ value: { remote: [{ id: 'e' }] } });
 });

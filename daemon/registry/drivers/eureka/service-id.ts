@@ -23,7 +23,7 @@ const ids = createServiceIds<Pick<Identity, 'app'>>({
   textsOf: ({ app }) => [app],
   placeIn: ([app = '']) => (app === '' || app !== app.toUpperCase() ? undefined : { app }),
 });
-export const { identityMetadata, serviceIdOf, parseServiceId } = ids;
+export const { identityMetadata, serviceIdOf, parseServiceId, locate } = ids;
 
 /**
  * Returns the service of an instance with this application and metadata. `vip` is the virtual

@@ -1,188 +1,201 @@
-// The calls that write copies of instances. registry/writer/instances.ts decides whether they are allowed.
+// The requests that write copies to a Eureka. A service consists of an application's instances with the same identity,
+// and the metadata of its copies contains everything else.
 
-import type { Instance } from '../../../model/service.ts';
+import type { Service } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
-import { createCopyWriter, refusalOfHostName, type CopyWriter } from '../../writer/instances.ts';
-import { untilTrouble } from '../../each-limited.ts';
-import type { KeyedLock } from '../../../support/keyed-lock.ts';
-import { stampOf } from '../../writer/ownership.ts';
-import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
-import type { Result } from '../../result.ts';
-import { done, failedAs, failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
-import type { InstanceRef, WriteResult } from '../../driver.ts';
-import { isUnreachableId, type EurekaApi } from './api.ts';
-import { decodeInstance, encodeInstance, normaliseInstance, sameInstance } from './codec.ts';
-import type { LeasePacer } from './lease-pacer.ts';
-import type { LeftBehind } from './left-behind.ts';
+import type { Clock } from '../../../support/clock.ts';
+import { expiringMap } from '../../../support/expiring-map.ts';
+import type { InformerContext, Put, Replicas, Sink, Written } from '../../assemble.ts';
 import { contentKeys } from '../../codec/metadata-keys.ts';
-import { serviceIdIn, type Mirror } from './mirror.ts';
-import { parseServiceId, type Identity } from './service-id.ts';
-import { encodeRegistration, type EurekaInstance } from './wire.ts';
+import type { InstanceRef } from '../../driver.ts';
+import { untilTrouble } from '../../each-limited.ts';
+import { done, failedAs, failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
+import { isUnreachableId, type EurekaApi } from './api.ts';
+import {
+  decodeInstance,
+  encodeInstance,
+  normaliseInstance,
+  sameInstance,
+  serviceIdIn,
+} from './codec.ts';
+import type { ServerMonitor } from './server-monitor.ts';
+import { identityFor, locate, parseServiceId, serviceIdOf } from './service-id.ts';
+import type { App } from './source.ts';
+import { encodeRegistration, keyOf, type EurekaInstance } from './wire.ts';
 
-/**
- * Largest registration, in bytes. Eureka has no limit, but each of its clients reads all
- * registrations every 30 s. A higher value allows larger copies, at the cost of every client.
- */
-const longestRegistration = 16 * 1024;
-/**
- * Renewals to run at the same time. Each is a single call, which the server forwards to its peers.
- * It would not forward a batch.
- */
-const renewParallel = 8;
-/** The size of one epoch: more than the seconds of any clock until the year 2286. */
+/** Eureka has no limit, but each of its clients reads all registrations every 30 s. */
+const maxRegistrationBytes = 16 * 1024;
+const maxNameLength = 255;
+/** Each renewal is a single request, which the server forwards to its peers. It would not forward a batch. */
+const renewConcurrency = 8;
+/** The size of one epoch in `lastDirty`: more than the seconds of any clock until the year 2286. */
 const epochStep = 10_000_000_000;
+/** Lists come from a response cache, so even one that was requested after a write may lack it for this long. */
+const maxListDelayMs = 600_000;
 
-export interface InstanceWriterParts {
+export interface SinkOptions {
   readonly api: EurekaApi;
-  readonly mirror: Mirror;
-  readonly catalogue: ServiceCatalogue;
-  readonly lock: KeyedLock;
-  readonly pacer: LeasePacer;
-  readonly leftBehind: Pick<LeftBehind, 'removed' | 'written'>;
-  nowMs(): number;
-  /** Whether the feed's view is complete. Then an instance that it lacks does not exist. */
-  isWhole(): boolean;
-  wrote(app: string, id: string, lastDirty: number): void;
+  readonly informer: Pick<InformerContext<App>, 'cache' | 'synced'>;
+  readonly monitor: Pick<ServerMonitor, 'wrote'>;
+  readonly clock: Clock;
 }
 
-export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
-  const { api, mirror, catalogue, pacer, leftBehind } = parts;
-  /** The newest epoch of the copies that we wrote or removed. A later leader writes with a higher one. */
-  let epoch = 0;
+export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink<EurekaInstance> {
+  const registered = expiringMap<string, true>(clock, { ttlMs: maxListDelayMs, max: 1_000_000 });
+  const keyFor = ({ serviceId, instanceId }: InstanceRef): string =>
+    keyOf({ app: locate(serviceId).app, id: instanceId });
+  /** An id is unique in an application, whichever of its services has it. */
+  const isCached = (ref: InstanceRef): boolean => informer.cache.get(keyFor(ref)) !== undefined;
 
-  const write = async (
-    copy: Instance,
-    identity: Identity,
-    there: EurekaInstance | undefined,
-    signal: AbortSignal,
-  ): Promise<WriteResult<void>> => {
+  const register = async (put: Put<EurekaInstance>, signal: AbortSignal): Promise<Written> => {
+    const { ref, copy, existing, service } = put;
+    const epoch = readInstanceStamp(copy.properties)?.epoch ?? 0;
     const lastDirty = Math.max(
-      stampOf(copy).epoch * epochStep + Math.floor(parts.nowMs() / 1_000),
-      (there?.lastDirty ?? 0) + 1,
+      epoch * epochStep + Math.floor(clock.nowMs() / 1_000),
+      (existing?.lastDirty ?? 0) + 1,
     );
-    const content = catalogue.contentTextOf(copy.serviceId);
-    const registration = encodeInstance(copy, identity, content, lastDirty);
-    const refusal = refusalOfHostName(copy) ?? refusalOfSize(registration);
-    if (refusal !== undefined) return refusal;
+    const registration = encodeInstance(copy, locate(ref.serviceId), service?.text, lastDirty);
+    const oversized = validateSize(registration);
+    if (oversized !== undefined) return oversized;
+    registered.set(keyOf(registration), true);
     const written = await api.register(registration, signal);
-    if (!written.ok) return failedBy(written.error, `register ${copy.instanceId}`);
-    if (there !== undefined && keepsItsStatus(there, registration)) {
+    if (!written.ok) return written;
+    if (existing !== undefined && keepsItsStatus(existing, registration)) {
       const set = await api.setStatus(registration, signal);
       if (!set.ok) return failedBy(set.error, `set the status of ${copy.instanceId}`);
     }
-    parts.wrote(registration.app, registration.id, lastDirty);
+    monitor.wrote(keyOf(registration), lastDirty);
     return done;
   };
 
-  return createCopyWriter<Identity, EurekaInstance>({
-    lock: parts.lock,
-    identityOf: ({ serviceId }) => parseServiceId(serviceId),
-    lockOf: ({ app }, { instanceId }) => `${app}/${instanceId}`,
-    refusalOfId: (id) =>
-      isUnreachableId(id)
-        ? failedAs(
-            'invalid',
-            `the id '${id}' has a '/': Eureka would list it and never answer for it again`,
-          )
+  return {
+    peek: (ref, intent) =>
+      intent === 'put' && informer.synced && !isCached(ref) && !registered.has(keyFor(ref))
+        ? []
         : undefined,
-    stampIn: ({ metadata }) => readInstanceStamp(metadata),
 
-    async find(ref, { app }, { to }, signal) {
-      const id = ref.instanceId;
-      const isUnknown = (): boolean => mirror.entry(app, id) === undefined;
-      if (to === 'put' && parts.isWhole() && isUnknown() && !pacer.knows(ref)) {
-        return { ok: true, value: undefined };
-      }
+    async get(ref, signal) {
+      const { instanceId: id } = ref;
+      if (isUnreachableId(id)) return { ok: true, value: [] };
+      const { app } = locate(ref.serviceId);
       const found = await api.instance(app, id, { signal });
+      if (!found.ok) return found;
+      if (found.value !== undefined) return { ok: true, value: [found.value] };
+      if (!isCached(ref)) return { ok: true, value: [] };
       // 404 is also the answer for an expired lease, which a renewal would restore.
-      if (!found.ok || found.value !== undefined || isUnknown()) return found;
       const list = await api.application(app, { signal });
-      return list.ok ? { ok: true, value: list.value.find((each) => each.id === id) } : list;
+      return list.ok ? { ok: true, value: list.value.filter((each) => each.id === id) } : list;
     },
 
-    writeOf(copy, identity) {
-      const { instanceId: id, serviceId } = copy;
-      epoch = Math.max(epoch, stampOf(copy).epoch);
-      leftBehind.written(identity.app, id);
-      return async (there, signal) => {
-        const isSame =
-          there !== undefined &&
-          serviceIdIn(there) === serviceId &&
-          there.metadata[contentKeys.service] === catalogue.contentTextOf(serviceId) &&
-          sameInstance(decodeInstance(there), normaliseInstance(copy));
-        if (isSame) {
-          // The content is the same, so only the lease needs a renewal.
-          const renewed = await api.renew(identity.app, id, signal);
-          if (!renewed.ok) return failedBy(renewed.error, `renew ${id}`);
-          if (renewed.value) return done;
-        }
-        return write(copy, identity, there, signal);
-      };
-    },
-
-    async remove({ app, id, metadata }, _ref, signal) {
-      epoch = Math.max(epoch, readInstanceStamp(metadata)?.epoch ?? 0);
-      const cancelled = await api.cancel(app, id, signal);
-      return cancelled.ok ? done : failedBy(cancelled.error, `remove ${id}`);
-    },
-
-    async renew(refs, signal) {
-      const missing = await renewAll(api, refs, signal);
-      return missing.ok ? missing : failedBy(missing.error, 'renew');
-    },
-
-    async read({ instanceId }, { app }, signal) {
-      const found = await api.instance(app, instanceId, { signal });
+    async read({ serviceId, instanceId }, signal) {
+      if (isUnreachableId(instanceId)) return { ok: true, value: undefined };
+      const found = await api.instance(locate(serviceId).app, instanceId, { signal });
       return found.ok ? { ok: true, value: found.value && decodeInstance(found.value) } : found;
     },
 
-    kept(ref, leaseMs) {
-      pacer.kept(ref, leaseMs);
+    decode: (raw) => decodeInstance(raw),
+    stampOf: ({ metadata }) => readInstanceStamp(metadata),
+    validate: ({ instanceId }) => validateId(instanceId),
+
+    async put(put, signal) {
+      const { existing } = put;
+      if (existing !== undefined && isSame(existing, put)) {
+        const renewed = await api.renew(existing.app, existing.id, signal);
+        if (!renewed.ok) return failedBy(renewed.error, `renew ${existing.id}`);
+        if (renewed.value) return 'unchanged';
+      }
+      return register(put, signal);
     },
-    lost: (ref) => pacer.forget(ref),
-    removed(ref, { app }, originCluster) {
-      pacer.forget(ref);
-      leftBehind.removed(app, ref.instanceId, originCluster, epoch);
+
+    async delete(raw, _ref, signal) {
+      const cancelled = await api.cancel(raw.app, raw.id, signal);
+      if (cancelled.ok) registered.delete(keyOf(raw));
+      return cancelled;
     },
-  });
+
+    async renew(refs, signal) {
+      const missing: InstanceRef[] = [];
+      const error = await untilTrouble(refs, renewConcurrency, async (ref) => {
+        const app = parseServiceId(ref.serviceId)?.app;
+        const isValid = app !== undefined && !isUnreachableId(ref.instanceId);
+        const renewed = isValid ? await api.renew(app, ref.instanceId, signal) : undefined;
+        if (renewed?.ok === false) return renewed.error;
+        if (renewed?.value !== true) missing.push(ref);
+        return undefined;
+      });
+      return error === undefined ? { ok: true, value: missing } : { ok: false, error };
+    },
+
+    services: {
+      kind: 'implied',
+      validate: validateName,
+      idOf: (service) => serviceIdOf(identityFor(service, service.serviceId)),
+      keyOf: (serviceId) => parseServiceId(serviceId)?.key,
+      async list(serviceId, signal) {
+        const list = await api.application(locate(serviceId).app, { signal });
+        if (!list.ok) return list;
+        return { ok: true, value: list.value.filter((each) => serviceIdIn(each) === serviceId) };
+      },
+    },
+    replicas: replicasOf(api),
+  };
 }
 
-/**
- * Renews all of these, and returns those that the registry does not know. Fails with the first
- * error.
- */
-export async function renewAll(
-  api: EurekaApi,
-  refs: readonly InstanceRef[],
-  signal: AbortSignal,
-): Promise<Result<readonly InstanceRef[]>> {
-  const missing: InstanceRef[] = [];
-  const trouble = await untilTrouble(refs, renewParallel, async (ref) => {
-    const app = parseServiceId(ref.serviceId)?.app;
-    const isKnown = app !== undefined && !isUnreachableId(ref.instanceId);
-    const renewed = isKnown ? await api.renew(app, ref.instanceId, signal) : undefined;
-    if (renewed?.ok === false) return renewed.error;
-    if (renewed?.value !== true) missing.push(ref);
-    return undefined;
-  });
-  return trouble === undefined ? { ok: true, value: missing } : { ok: false, error: trouble };
+function replicasOf(api: EurekaApi): Replicas<EurekaInstance> {
+  const at = (server: string | undefined) => api.addresses.find(({ shown }) => shown === server);
+  return {
+    delete: ({ app, id }, server, signal) => api.cancel(app, id, signal, at(server)),
+    probe: {
+      others: () => api.others().map(({ shown }) => shown),
+      get: ({ serviceId, instanceId }, server, signal) =>
+        api.instance(locate(serviceId).app, instanceId, { signal, address: at(server) }),
+      ping: async (server, signal) =>
+        (await api.instance('SYNCER', 'none', { signal, address: at(server) })).ok,
+    },
+  };
 }
 
-function refusalOfSize(registration: EurekaInstance): Failed | undefined {
-  const bytes = Buffer.byteLength(encodeRegistration(registration));
-  if (bytes <= longestRegistration) return undefined;
-  return tooLarge(
-    `instance ${registration.id} takes ${bytes} bytes, at most ${longestRegistration} are put on every client of the registry`,
+function isSame(existing: EurekaInstance, { ref, copy, service }: Put<EurekaInstance>): boolean {
+  return (
+    serviceIdIn(existing) === ref.serviceId &&
+    existing.metadata[contentKeys.service] === service?.text &&
+    sameInstance(decodeInstance(existing), normaliseInstance(copy))
   );
 }
 
 /**
- * Returns true if a registration cannot set the wanted status. It does not end an operator's
- * override, and cannot change UP to OUT_OF_SERVICE or back, because the server keeps the status of
- * the existing lease (README.md, "Status").
+ * Returns true if a registration cannot set the wanted status. It does not end an operator's override, and cannot
+ * change UP to OUT_OF_SERVICE or back, because the server keeps the status of the existing lease.
  */
-function keepsItsStatus(there: EurekaInstance, wanted: EurekaInstance): boolean {
+function keepsItsStatus(existing: EurekaInstance, wanted: EurekaInstance): boolean {
   const kept = new Set(['UP', 'OUT_OF_SERVICE']);
-  const stuck = there.status !== wanted.status && kept.has(there.status) && kept.has(wanted.status);
-  return stuck || there.overridden !== 'UNKNOWN';
+  const isStuck =
+    existing.status !== wanted.status && kept.has(existing.status) && kept.has(wanted.status);
+  return isStuck || existing.overridden !== 'UNKNOWN';
+}
+
+function validateId(id: string): Failed | undefined {
+  if (!isUnreachableId(id)) return undefined;
+  return failedAs(
+    'invalid',
+    `the id '${id}' has a '/': Eureka would list it and never answer for it again`,
+  );
+}
+
+function validateSize(registration: EurekaInstance): Failed | undefined {
+  const bytes = Buffer.byteLength(encodeRegistration(registration));
+  if (bytes <= maxRegistrationBytes) return undefined;
+  return tooLarge(
+    `instance ${registration.id} takes ${bytes} bytes, at most ${maxRegistrationBytes} are put on every client of the registry`,
+  );
+}
+
+/** Rejects a name if nobody could ask for an application of that name. */
+function validateName({ name }: Service): Failed | undefined {
+  if (name !== '' && name.length <= maxNameLength && !isUnreachableId(name)) return undefined;
+  return failedAs(
+    'invalid',
+    `the service name '${name.slice(0, 100)}' makes no application of a Eureka: it takes 1 to ` +
+      `${maxNameLength} characters, no '/' or '\\', and not dots alone; rename it by an import rule`,
+  );
 }

@@ -194,6 +194,18 @@ export function hashOf(counts: ReadonlyMap<EurekaStatus, number>): string {
     .join('');
 }
 
+/** Returns the hash that a server computes for a list of these instances. */
+export function hashOfAll(instances: readonly EurekaInstance[]): string {
+  const counts = new Map<EurekaStatus, number>();
+  for (const { status } of instances) counts.set(status, (counts.get(status) ?? 0) + 1);
+  return hashOf(counts);
+}
+
+/** Returns what identifies an instance in a Eureka, and in stored markers. */
+export function keyOf({ app, id }: Pick<EurekaInstance, 'app' | 'id'>): string {
+  return `${app}/${id}`;
+}
+
 function portOf(value: unknown): EurekaPort {
   const { $: port, '@enabled': enabled } = (value ?? {}) as Json;
   const number = Number(port);

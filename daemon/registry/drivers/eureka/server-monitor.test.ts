@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { silentLogger } from '../../../support/logger.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { createApi } from './api.ts';
-import type { HttpClient } from './client.ts';
-import type { Mirror } from './mirror.ts';
-import { createServerWatch } from './server-watch.ts';
+import type { EurekaClient } from './client.ts';
+import { eurekaSettings } from './options.ts';
+import { createServerMonitor } from './server-monitor.ts';
 
 // A server that expects a renewal every 10 s (`expectedClientRenewalIntervalSeconds`).
 it.each([
@@ -16,11 +16,13 @@ it.each([
     address: { basePath: '/eureka' },
     call: ({ expects }: { readonly expects: string }) =>
       Promise.resolve({ kind: 'ok', status: 200, body: expects === 'page' ? page : '' }),
-  } as unknown as HttpClient;
+  } as unknown as EurekaClient;
   const clock = new VirtualClock();
-  const watch = createServerWatch(createApi(http), { auditMs: 45_000 }, clock, silentLogger);
-  watch.listed({ listed: 190, others: 10 } as unknown as Mirror);
-  watch.look();
-  await watch.idle();
-  expect(Math.round(watch.renewalMs)).toBe(who === 'a hidden dashboard' ? Infinity : 9_412);
+  const settings = eurekaSettings({ addresses: ['http://eureka:8761'] });
+  const monitor = createServerMonitor(createApi(http, settings), settings, clock, silentLogger);
+  monitor.afterRead({ get: () => undefined }, 200);
+  await monitor.idle();
+  expect(Math.round(monitor.expectedRenewalMs)).toBe(
+    who === 'a hidden dashboard' ? Infinity : 9_412,
+  );
 });
