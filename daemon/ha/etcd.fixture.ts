@@ -5,6 +5,14 @@ import type { EtcdChange, EtcdEntry, EtcdKv, EtcdWatchListener } from '../suppor
 import type { VirtualClock } from '../support/virtual-clock.ts';
 import { unheardMsOf, type EtcdClient } from '../support/etcd/client.ts';
 
+interface Watch {
+  readonly prefix: string;
+  readonly hangs: () => boolean;
+  readonly on: EtcdWatchListener;
+  /** The next revision to report. */
+  next: number;
+}
+
 export class MemoryEtcd {
   /** The quorum is lost, so nothing answers. */
   away = false;
@@ -14,7 +22,9 @@ export class MemoryEtcd {
   readonly #clock: VirtualClock;
   readonly #entries = new Map<string, EtcdEntry>();
   readonly #leases = new Map<string, { ttlMs: number; endsMs: number }>();
-  readonly #watches = new Set<{ prefix: string; hangs: () => boolean; on: EtcdWatchListener }>();
+  readonly #watches = new Set<Watch>();
+  #history: EtcdChange[] = [];
+  #compacted = 0;
   #revision = 1;
   #granted = 0;
 
@@ -32,6 +42,12 @@ export class MemoryEtcd {
   value(key: string): string | undefined {
     const entry = this.#entries.get(key);
     return entry === undefined ? undefined : Buffer.from(entry.value).toString();
+  }
+
+  /** Forgets the history before now. */
+  compact(): void {
+    this.#compacted = this.#revision;
+    this.#history = [];
   }
 
   /** Returns a client of one replica. Its watches receive nothing while `hangs` returns true. */
@@ -73,13 +89,18 @@ export class MemoryEtcd {
               this.#entries.set(key, entry);
               return { type: 'put', ...entry };
             });
-            this.#tell(changes);
+            this.#publish(changes);
           }
           return { succeeded: holds, revision: this.#revision };
         }),
-      watch: (prefix, _fromRevision, on) => {
-        const watch = { prefix, hangs, on };
+      watch: (prefix, fromRevision, on) => {
+        const watch = { prefix, hangs, on, next: fromRevision };
         this.#watches.add(watch);
+        this.#clock.after(this.latencyMs, () => {
+          if (!this.#watches.has(watch) || hangs()) return;
+          on.started?.();
+          this.#deliver(watch);
+        });
         return { stop: () => void this.#watches.delete(watch) };
       },
       grant: (ttlSeconds) =>
@@ -122,13 +143,26 @@ export class MemoryEtcd {
     const changedRevision = this.#revision;
     const gone = [...this.#entries.values()].filter((entry) => entry.lease === lease);
     for (const { key } of gone) this.#entries.delete(key);
-    this.#tell(gone.map(({ key }) => ({ type: 'delete', key, changedRevision })));
+    this.#publish(gone.map(({ key }) => ({ type: 'delete', key, changedRevision })));
   }
 
-  #tell(changes: readonly EtcdChange[]): void {
-    for (const { prefix, hangs, on } of [...this.#watches]) {
-      const told = changes.filter(({ key }) => key.startsWith(prefix));
-      if (told.length > 0 && !hangs()) on.changed(told, this.#revision);
+  #publish(changes: readonly EtcdChange[]): void {
+    this.#history.push(...changes);
+    for (const watch of this.#watches) this.#deliver(watch);
+  }
+
+  #deliver(watch: Watch): void {
+    const { prefix, hangs, on, next } = watch;
+    if (hangs()) return;
+    if (next <= this.#compacted) {
+      this.#watches.delete(watch);
+      on.ended({ reason: 'required revision has been compacted', compacted: true });
+      return;
     }
+    watch.next = this.#revision + 1;
+    const changes = this.#history.filter(
+      ({ key, changedRevision }) => changedRevision >= next && key.startsWith(prefix),
+    );
+    if (changes.length > 0) on.changed(changes, this.#revision);
   }
 }

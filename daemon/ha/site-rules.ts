@@ -162,7 +162,10 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
     if (this.#joinedMs !== undefined && this.#unreported().length === 0) return undefined;
     const { entry } = await etcd.get(epochKey);
     const node = entry && nodeOfTerm(entry);
-    return node === undefined || this.#hasReported(node) ? undefined : node;
+    if (node === undefined || this.#hasReported(node)) return undefined;
+    // A replica reports before it leads, but the watch may not have delivered its report yet.
+    await this.#parts.orders.refresh();
+    return this.#hasReported(node) ? undefined : node;
   }
 
   /** Returns the rules that we remember, if they are newer than those in etcd: it was lost, or restored. */

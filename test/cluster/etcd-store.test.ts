@@ -9,7 +9,7 @@ import { createEtcdClient, type EtcdClient } from '../../daemon/support/etcd/cli
 import type { EtcdMember } from '../../daemon/ha/etcd-member/member.ts';
 import type { EtcdKv } from '../../daemon/support/etcd/kv.ts';
 import { factsKey, originalKey } from '../../daemon/store/etcd/mapping.ts';
-import { readMappingSnapshot } from '../../daemon/store/etcd/snapshot.ts';
+import { readMappings } from '../../daemon/store/etcd/mapping-snapshot.ts';
 import { createEtcdStore, type EtcdStore } from '../../daemon/store/etcd/store.ts';
 import type { Mapping } from '../../daemon/store/ports.ts';
 import { openSqliteStore } from '../../daemon/store/sqlite/store.ts';
@@ -177,9 +177,9 @@ it('ends with the last of many quick changes to a mapping, in etcd and on every 
     const found = new Map((await store.loadMappings()).map((one) => [factsKey(one), one]));
     expect(found).toEqual(last);
   }
-  expect(
-    new Map((await readMappingSnapshot(etcd)).mappings.map((one) => [factsKey(one), one])),
-  ).toEqual(last);
+  expect(new Map((await readMappings(etcd)).mappings.map((one) => [factsKey(one), one]))).toEqual(
+    last,
+  );
   await leader.close();
   await follower.close();
 }, 120_000);

@@ -13,7 +13,7 @@ import { clusterKey, leaderKey } from '../../daemon/ha/keys.ts';
 import { holdDataDir } from '../../daemon/config/data-dir.ts';
 import { heldPrefix, readHeldEntries } from '../../daemon/store/etcd/held-value.ts';
 import { factsKey, factsPrefix, ownPrefix } from '../../daemon/store/etcd/mapping.ts';
-import { readMappingSnapshot } from '../../daemon/store/etcd/snapshot.ts';
+import { readMappings } from '../../daemon/store/etcd/mapping-snapshot.ts';
 import { sampleHeld } from '../../daemon/store/held-contract.ts';
 import type { Mapping } from '../../daemon/store/ports.ts';
 import { openSqliteStore } from '../../daemon/store/sqlite/store.ts';
@@ -100,7 +100,7 @@ async function inSqlite(): Promise<ReadonlyMap<string, Mapping>> {
 }
 
 const inEtcd = async (): Promise<ReadonlyMap<string, Mapping>> =>
-  byKey((await readMappingSnapshot(client)).mappings);
+  byKey((await readMappings(client)).mappings);
 
 const byKey = (mappings: readonly Mapping[]): ReadonlyMap<string, Mapping> =>
   new Map(mappings.map((mapping) => [factsKey(mapping), mapping]));

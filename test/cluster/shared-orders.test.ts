@@ -13,7 +13,7 @@ beforeEach(() => {
   etcd = new MemoryEtcd(clock);
 });
 
-async function replica(state = new Map<string, string>()) {
+async function replica(state = new Map<string, string>(), watchHangs = false) {
   const store = {
     loadState: async () => state,
     putState: (key: string, value: string) => void state.set(key, value),
@@ -24,7 +24,7 @@ async function replica(state = new Map<string, string>()) {
   onTestFinished(() => orders.close());
   const told: unknown[] = [];
   orders.onChange((key, value) => told.push([key, value]));
-  orders.attach(etcd.client());
+  orders.attach(etcd.client(() => watchHangs));
   return { orders, state, told };
 }
 
@@ -103,7 +103,7 @@ it('an order that etcd has not confirmed is reported, and survives a restart', a
 });
 
 it('a new leader knows an order that was given just before its term', async () => {
-  const [one, other] = [await replica(), await replica()];
+  const [one, other] = [await replica(), await replica(new Map(), true)];
   await clock.advanceAsync(4_500);
   one.orders.putState('paused-all', '{}');
   await clock.advanceAsync(50);

@@ -58,6 +58,7 @@ describe('a change at one replica', () => {
   it('is known to a leader that was elected a moment later, before it exports', async () => {
     const [a, b] = await site.three();
     await site.clock.advanceAsync(500);
+    b.watchHangs = true;
     await a.set('rules.export', excluding('payments'));
     expect(b.hidden).toEqual([]);
     expect(await b.lead()).toEqual(['payments']);

@@ -3,12 +3,12 @@
 
 import { memberAccess } from '../../daemon/ha/etcd-member/member.ts';
 import { createEtcdClient } from '../../daemon/support/etcd/client.ts';
-import { readMappingSnapshot } from '../../daemon/store/etcd/snapshot.ts';
+import { readMappings } from '../../daemon/store/etcd/mapping-snapshot.ts';
 
 const place = process.argv[2] ?? '';
 const client = createEtcdClient(
   place.startsWith('http') ? { endpoints: [place] } : memberAccess(place),
 );
-const { mappings } = await readMappingSnapshot(client);
+const { mappings } = await readMappings(client);
 process.stdout.write(JSON.stringify(mappings));
 client.close();

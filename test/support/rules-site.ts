@@ -96,6 +96,7 @@ export class RulesMachine {
   /** Otherwise, its settings are in the data directory. */
   isFileNamed = true;
   isCutOff = false;
+  watchHangs = false;
   readonly #site: RulesSite;
   #running: Running | undefined;
 
@@ -211,7 +212,7 @@ export class RulesMachine {
   #etcd(): EtcdKv {
     const client = (): EtcdKv => {
       if (this.isCutOff) throw new Error('no route to host');
-      return this.#site.etcd.client();
+      return this.#site.etcd.client(() => this.watchHangs);
     };
     return {
       get: async (...all) => client().get(...all),

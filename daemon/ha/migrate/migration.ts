@@ -5,12 +5,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { EtcdKv } from '../../support/etcd/kv.ts';
-import { changeWrites, keyedChange, mappingsPerCommit } from '../../store/etcd/mapping.ts';
+import { mappingCodec, toWrite } from '../../store/etcd/mapping.ts';
+import { batchSize } from '../../store/etcd/pending-writes.ts';
+import { markerWrite } from '../../store/etcd/replicated-map.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
-import { readMappingSnapshot } from '../../store/etcd/snapshot.ts';
+import { readMappings } from '../../store/etcd/mapping-snapshot.ts';
 import { mappingDifference, type MappingDifference } from '../../store/etcd/mapping-difference.ts';
 import type { MappingChange } from '../../store/sqlite/operations.ts';
-import { heldMark, heldPrefix, heldWrites, readHeldEntries } from '../../store/etcd/held-value.ts';
+import { heldPrefix, heldWrites, readHeldEntries } from '../../store/etcd/held-value.ts';
 import type { HeldRemoval, Mapping } from '../../store/ports.ts';
 import { clusterKey, leaderKey } from '../keys.ts';
 import { singleWrite } from '../standalone.ts';
@@ -108,12 +110,12 @@ export function etcdPlace(etcd: EtcdKv, cluster: string): MappingPlace {
     if (node !== undefined) throw new SyncerError('cluster.leads', { node, count });
   };
   return {
-    changesPerWrite: mappingsPerCommit,
+    changesPerWrite: batchSize,
     async read() {
       const { entry } = await answer(etcd.get(clusterKey));
       const other = entry === undefined ? cluster : Buffer.from(entry.value).toString();
       if (other !== cluster) throw new SyncerError('cluster.other-cluster', { cluster, other });
-      const { mappings, unreadable } = await answer(readMappingSnapshot(etcd));
+      const { mappings, unreadable } = await answer(readMappings(etcd));
       return { mappings, unreadable: unreadable.length };
     },
     async prepare(changes) {
@@ -122,7 +124,7 @@ export function etcdPlace(etcd: EtcdKv, cluster: string): MappingPlace {
       await answer(etcd.commit([absent], [{ type: 'put', key: clusterKey, value: cluster }]));
     },
     async write(changes) {
-      const writes = [...changeWrites(changes.map(keyedChange)).values()];
+      const writes = mappingCodec.encode(changes.map(toWrite));
       const { succeeded } = await answer(etcd.commit([nobodyLeads], writes));
       if (!succeeded) await refuse(changes.length);
     },
@@ -133,9 +135,11 @@ export function etcdPlace(etcd: EtcdKv, cluster: string): MappingPlace {
     async writeHeld(held) {
       const { entries } = await answer(etcd.read(heldPrefix));
       const writes = heldWrites(entries, held);
-      for (let at = 0; at < writes.length; at += mappingsPerCommit) {
-        const part = writes.slice(at, at + mappingsPerCommit);
-        const { succeeded } = await answer(etcd.commit([nobodyLeads], [heldMark, ...part]));
+      for (let at = 0; at < writes.length; at += batchSize) {
+        const part = writes.slice(at, at + batchSize);
+        const { succeeded } = await answer(
+          etcd.commit([nobodyLeads], [markerWrite(heldPrefix), ...part]),
+        );
         if (!succeeded) await refuse(writes.length);
       }
     },

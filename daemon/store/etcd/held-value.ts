@@ -3,19 +3,26 @@
 import { readReason, writeReason } from '../../model/reason.ts';
 import { ownPrefix } from './mapping.ts';
 import type { EtcdEntry, EtcdWrite } from '../../support/etcd/kv.ts';
+import { isSameRemoval } from '../held-list.ts';
 import type { HeldRemoval } from '../ports.ts';
+import { encodeWith, type Codec } from './replicated-map.ts';
 
-/** Prefix of all held removals. The key that equals it is that of `heldMark`. */
 export const heldPrefix = `${ownPrefix}held/`;
 
-/** Written with each change of the list, so that its revision shows whether a watch has reported everything. */
-export const heldMark = { type: 'put', key: heldPrefix, value: '' } as const;
+export const heldCodec: Codec<HeldRemoval> = {
+  encode: encodeWith(writeHeld),
+  decode: readHeld,
+  equals: (one, other) =>
+    isSameRemoval(one, other) &&
+    one.decision === other.decision &&
+    one.keepUntilMs === other.keepUntilMs,
+};
 
 export function heldKey(id: string): string {
   return heldPrefix + encodeURIComponent(id.toWellFormed());
 }
 
-export function writeHeld({ id: _id, reason, ...held }: HeldRemoval): string {
+function writeHeld({ id: _id, reason, ...held }: HeldRemoval): string {
   return JSON.stringify({ ...held, reason: writeReason(reason) });
 }
 
@@ -29,8 +36,9 @@ export function readHeldKey(key: string): string | undefined {
   }
 }
 
-/** Throws if the value is not a held removal. */
-export function readHeld(id: string, value: Uint8Array): HeldRemoval {
+function readHeld(key: string, value: Uint8Array): HeldRemoval {
+  const id = readHeldKey(key);
+  if (id === undefined) throw new Error('no key of ours');
   const read: unknown = JSON.parse(Buffer.from(value).toString());
   if (!isWritten(read)) throw new Error('no held removal');
   const { cluster, originServiceId, originInstanceId, heldSinceMs, decision, keepUntilMs } = read;
@@ -49,9 +57,8 @@ export function readHeld(id: string, value: Uint8Array): HeldRemoval {
 /** Returns the entries that can be read. */
 export function readHeldEntries(entries: readonly EtcdEntry[]): readonly HeldRemoval[] {
   return entries.flatMap(({ key, value }) => {
-    const id = readHeldKey(key);
     try {
-      return id === undefined ? [] : [readHeld(id, value)];
+      return [readHeld(key, value)];
     } catch {
       return [];
     }

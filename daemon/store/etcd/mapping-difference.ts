@@ -1,7 +1,7 @@
 // Returns what has to be written so that one place holds the mapping of another. After an
 // interruption it returns what is still missing, so nothing has to be remembered.
 
-import { factsKey } from './mapping.ts';
+import { factsKey, mappingCodec } from './mapping.ts';
 import type { MappingChange } from '../sqlite/operations.ts';
 import type { Mapping } from '../ports.ts';
 
@@ -29,21 +29,9 @@ export function mappingDifference(
     const key = factsKey(mapping);
     const before = there.get(key);
     there.delete(key);
-    if (before !== undefined && isSame(before, mapping)) equal += 1;
+    if (before !== undefined && mappingCodec.equals(before, mapping)) equal += 1;
     else puts.push({ put: mapping });
   }
   const deletes = [...there.values()].map((mapping) => ({ delete: mapping }));
   return { changes: [...deletes, ...puts], puts: puts.length, deletes: deletes.length, equal };
-}
-
-/** Compares two mappings with the same key. */
-function isSame(one: Mapping, other: Mapping): boolean {
-  return (
-    one.domain === other.domain &&
-    one.project === other.project &&
-    one.serviceId === other.serviceId &&
-    one.instanceId === other.instanceId &&
-    one.hash === other.hash &&
-    one.leaseSeconds === other.leaseSeconds
-  );
 }

@@ -6,6 +6,8 @@ import { MappingEntry, MappingFacts } from '../../../proto/gen/syncer/mapping/v1
 import type { EtcdWrite } from '../../support/etcd/kv.ts';
 import type { MappingChange, MappingKey } from '../sqlite/operations.ts';
 import type { Mapping } from '../ports.ts';
+import type { Write } from './pending-writes.ts';
+import type { Codec } from './replicated-map.ts';
 
 export const originalPrefix = '/syncer/v1/mappings/';
 /** Prefix of all keys that the original syncer does not know. */
@@ -45,49 +47,64 @@ export function readFactsKey(key: string): MappingKey | undefined {
   }
 }
 
-/** etcd allows 128 writes in a transaction, and a mapping needs two. */
-export const mappingsPerCommit = 64;
+export const mappingCodec: Codec<Mapping> = {
+  encode: encodeWrites,
+  decode: readFacts,
+  equals: isSameMapping,
+  secondKey: originalKeyOf,
+};
 
-/** A change with its keys, which are needed several times. */
-export interface KeyedChange {
-  readonly change: MappingChange;
-  /** The key under our own prefix. */
-  readonly key: string;
-  readonly original: string;
+export function toWrite(change: MappingChange): Write<Mapping> {
+  return 'put' in change
+    ? { key: factsKey(change.put), value: change.put }
+    : { key: factsKey(change.delete), value: undefined };
 }
 
-export function keyedChange(change: MappingChange): KeyedChange {
-  const mapping = 'put' in change ? change.put : change.delete;
-  return { change, key: factsKey(mapping), original: originalKey(mapping) };
+/** Compares two mappings with the same key. */
+function isSameMapping(one: Mapping, other: Mapping): boolean {
+  return (
+    one.domain === other.domain &&
+    one.project === other.project &&
+    one.serviceId === other.serviceId &&
+    one.instanceId === other.instanceId &&
+    one.hash === other.hash &&
+    one.leaseSeconds === other.leaseSeconds
+  );
 }
 
-/** Returns the writes for one transaction, by key. Takes `mappingsPerCommit` changes at most. */
-export function changeWrites(changes: readonly KeyedChange[]): ReadonlyMap<string, EtcdWrite> {
+function originalKeyOf({ key, value }: Write<Mapping>): string {
+  const mapping = value ?? readFactsKey(key);
+  if (mapping === undefined) throw new Error(`${key} is not the key of a mapping`);
+  return originalKey(mapping);
+}
+
+function encodeWrites(changes: readonly Write<Mapping>[]): readonly EtcdWrite[] {
   const values = new BinaryReader(encodeFacts(changes));
   // etcd refuses a transaction that writes a key twice, so only the last write of each key remains.
   const writes = new Map<string, EtcdWrite>();
-  for (const { change, key, original } of changes) {
-    if ('put' in change) {
+  for (const change of changes) {
+    const { key } = change;
+    const original = originalKeyOf(change);
+    if (change.value === undefined) {
+      writes.set(key, { type: 'delete', key });
+      writes.set(original, { type: 'delete', key: original });
+    } else {
       const facts = values.bytes();
       writes.set(key, { type: 'put', key, value: facts });
       writes.set(original, { type: 'put', key: original, value: entryWithin(facts) });
-    } else {
-      writes.set(key, { type: 'delete', key });
-      writes.set(original, { type: 'delete', key: original });
     }
   }
-  return writes;
+  return [...writes.values()];
 }
 
 /** Reused, so that its buffer need not grow again for each transaction. */
 const scratch = new BinaryWriter();
 
 /** Encodes our values for a whole transaction into one buffer, each preceded by its length. */
-function encodeFacts(changes: readonly KeyedChange[]): Uint8Array {
+function encodeFacts(changes: readonly Write<Mapping>[]): Uint8Array {
   try {
-    for (const { change } of changes) {
-      if (!('put' in change)) continue;
-      const mapping = change.put;
+    for (const { value: mapping } of changes) {
+      if (mapping === undefined) continue;
       const { hash, leaseSeconds } = mapping;
       const entry: MappingEntry = {
         clusterName: mapping.cluster.toWellFormed(),
@@ -113,11 +130,13 @@ function entryWithin(facts: Uint8Array): Uint8Array {
   return reader.bytes();
 }
 
-/** Decodes a value of ours. Throws if it is invalid. */
-export function readFacts(value: Uint8Array): Mapping {
+/** Decodes a value of ours. Throws if it is invalid, or belongs to another key. */
+function readFacts(key: string, value: Uint8Array): Mapping {
   const { entry, hash, leaseSeconds } = MappingFacts.decode(value);
   if (entry === undefined) throw new Error('no mapping entry in it');
-  return { ...fromEntry(entry), hash, leaseSeconds };
+  const mapping = { ...fromEntry(entry), hash, leaseSeconds };
+  if (factsKey(mapping) !== key) throw new Error('it belongs to another key');
+  return mapping;
 }
 
 /** Decodes a value of the original syncer. Throws if it is invalid. */

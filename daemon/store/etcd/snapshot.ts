@@ -1,24 +1,23 @@
-// Reads the whole mapping from etcd, as of one revision: our own entries, and those of the original syncer that we do
-// not have. They are decoded in parts, so that 150,000 of them do not block the process.
+// Reads and decodes one prefix of etcd as of one revision.
 
-import type { EtcdKv } from '../../support/etcd/kv.ts';
-import {
-  factsKey,
-  factsPrefix,
-  originalKey,
-  originalPrefix,
-  readFacts,
-  readFactsKey,
-  readOriginal,
-} from './mapping.ts';
-import type { Mapping } from '../ports.ts';
+import type { EtcdEntry, EtcdKv } from '../../support/etcd/kv.ts';
 
-export interface MappingSnapshot {
-  readonly mappings: readonly Mapping[];
-  /** How many of them are only under the original's keys. */
-  readonly original: number;
-  /** Values that cannot be read, and are left alone. */
-  readonly unreadable: readonly { readonly key: string; readonly error: string }[];
+export interface Versioned<V> {
+  readonly value: V;
+  /** The revision of etcd at which the key last changed. */
+  readonly revision: number;
+}
+
+export interface UnreadableValue {
+  readonly key: string;
+  readonly error: string;
+}
+
+export interface Snapshot<V> {
+  readonly entries: Map<string, Versioned<V>>;
+  readonly unreadable: readonly UnreadableValue[];
+  /** Whether the key that equals the prefix exists. That marker is not an entry. */
+  readonly hasMarker: boolean;
   readonly revision: number;
 }
 
@@ -26,58 +25,34 @@ export interface MappingSnapshot {
 const decodedAtOnce = 2_000;
 
 /** Rejects if etcd does not answer. */
-export async function readMappingSnapshot(etcd: EtcdKv): Promise<MappingSnapshot> {
-  const [facts, originalKeys] = await Promise.all([
-    etcd.read(factsPrefix),
-    etcd.read(originalPrefix, 'keys'),
-  ]);
-  const found = new Map<string, Mapping>();
-  const ours = new Set<string>();
-  const unreadable: { key: string; error: string }[] = [];
-  const decode = async (
-    entries: typeof facts.entries,
-    take: (key: string, value: Uint8Array) => void,
-  ): Promise<void> => {
-    for (const [index, { key, value }] of entries.entries()) {
-      if (index % decodedAtOnce === decodedAtOnce - 1) await new Promise(setImmediate);
-      try {
-        take(key, value);
-      } catch (error) {
-        unreadable.push({ key, error: String(error) });
-      }
-    }
-  };
-  await decode(facts.entries, (key, value) => {
-    ours.add(key);
-    found.set(key, readFactsOf(key, value));
+export async function readSnapshot<V>(
+  etcd: Pick<EtcdKv, 'read'>,
+  prefix: string,
+  decode: (key: string, value: Uint8Array) => V,
+): Promise<Snapshot<V>> {
+  const { entries: raw, revision } = await etcd.read(prefix);
+  const entries = new Map<string, Versioned<V>>();
+  let hasMarker = false;
+  const unreadable = await decodeEach(raw, ({ key, value, changedRevision }) => {
+    if (key === prefix) hasMarker = true;
+    else entries.set(key, { value: decode(key, value), revision: changedRevision });
   });
-  const before = found.size;
-  // Each of our entries was written together with one of the original's. Their values only have to
-  // be read if there are more of them.
-  const known = new Set([...found.values()].map(originalKey));
-  if (originalKeys.entries.some(({ key }) => !known.has(key))) {
-    const original = await etcd.read(originalPrefix);
-    const others = original.entries.filter(({ key }) => !known.has(key));
-    await decode(others, (_key, value) => {
-      const mapping = readOriginal(value);
-      const key = factsKey(mapping);
-      // An unreadable entry of ours is not replaced by the original's.
-      if (!ours.has(key)) found.set(key, mapping);
-    });
-  }
-  return {
-    mappings: [...found.values()],
-    original: found.size - before,
-    unreadable,
-    revision: facts.revision,
-  };
+  return { entries, unreadable, hasMarker, revision };
 }
 
-/** Decodes the value of a key of ours. Throws if it is invalid, or belongs to another key. */
-export function readFactsOf(key: string, value: Uint8Array): Mapping {
-  const mapping = readFacts(value);
-  if (readFactsKey(key) === undefined || factsKey(mapping) !== key) {
-    throw new Error('it belongs to another key');
+/** Calls `decode` with each entry, pausing so that 150,000 do not block the process. Returns those for which it threw. */
+export async function decodeEach(
+  entries: readonly EtcdEntry[],
+  decode: (entry: EtcdEntry) => void,
+): Promise<readonly UnreadableValue[]> {
+  const unreadable: UnreadableValue[] = [];
+  for (const [index, entry] of entries.entries()) {
+    if (index % decodedAtOnce === decodedAtOnce - 1) await new Promise(setImmediate);
+    try {
+      decode(entry);
+    } catch (error) {
+      unreadable.push({ key: entry.key, error: String(error) });
+    }
   }
-  return mapping;
+  return unreadable;
 }

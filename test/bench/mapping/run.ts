@@ -5,8 +5,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { mappingsPerCommit } from '../../../daemon/store/etcd/mapping.ts';
-import { batchesAtOnce } from '../../../daemon/store/etcd/pending-writes.ts';
+import { batchesAtOnce, batchSize } from '../../../daemon/store/etcd/pending-writes.ts';
 import { startLoneEtcd } from '../../support/lone-etcd.ts';
 import { goal, type BenchContext } from '../bench.ts';
 import { distribution } from '../statistics.ts';
@@ -60,7 +59,7 @@ export async function runMappingBench(context: BenchContext): Promise<object> {
   return {
     quick,
     mappings: count,
-    keysPerTransaction: 2 * mappingsPerCommit,
+    keysPerTransaction: 2 * batchSize,
     transactionsAtOnce: batchesAtOnce,
     bareMappingsPerSecond: bareRate,
     mappingsPerSecond: ourRate,

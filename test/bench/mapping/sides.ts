@@ -5,12 +5,8 @@ import { Etcd3 } from 'etcd3';
 import { mkdir } from 'node:fs/promises';
 import { performance } from 'node:perf_hooks';
 import { createEtcdClient } from '../../../daemon/support/etcd/client.ts';
-import {
-  changeWrites,
-  keyedChange,
-  mappingsPerCommit,
-} from '../../../daemon/store/etcd/mapping.ts';
-import { batchesAtOnce } from '../../../daemon/store/etcd/pending-writes.ts';
+import { mappingCodec, toWrite } from '../../../daemon/store/etcd/mapping.ts';
+import { batchesAtOnce, batchSize } from '../../../daemon/store/etcd/pending-writes.ts';
 import { createEtcdStore, type EtcdStore } from '../../../daemon/store/etcd/store.ts';
 import type { Mapping } from '../../../daemon/store/ports.ts';
 import { openSqliteStore } from '../../../daemon/store/sqlite/store.ts';
@@ -35,14 +31,16 @@ export async function writeBare(
   const client = new Etcd3({ hosts: url });
   try {
     const transactions = [];
-    for (let at = 0; at < mappings.length; at += mappingsPerCommit) {
-      const part = mappings.slice(at, at + mappingsPerCommit).map((put) => keyedChange({ put }));
+    for (let at = 0; at < mappings.length; at += batchSize) {
+      const part = mappings.slice(at, at + batchSize).map((put) => toWrite({ put }));
       transactions.push(
-        [...changeWrites(part).values()].flatMap((write) =>
-          write.type === 'put'
-            ? [{ request_put: { key: Buffer.from(write.key), value: Buffer.from(write.value) } }]
-            : [],
-        ),
+        mappingCodec
+          .encode(part)
+          .flatMap((write) =>
+            write.type === 'put'
+              ? [{ request_put: { key: Buffer.from(write.key), value: Buffer.from(write.value) } }]
+              : [],
+          ),
       );
     }
     const startMs = performance.now();

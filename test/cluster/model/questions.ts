@@ -2,7 +2,7 @@
 // the questions about them, and the answers in the order in which etcd stored them. Also checks what must
 // never happen.
 
-import { heldPrefix, readHeld, readHeldKey } from '../../../daemon/store/etcd/held-value.ts';
+import { heldCodec, heldPrefix, readHeldKey } from '../../../daemon/store/etcd/held-value.ts';
 import type { EtcdWrite } from '../../../daemon/support/etcd/kv.ts';
 import { isSameRemoval } from '../../../daemon/store/held-list.ts';
 import type { HeldRemoval } from '../../../daemon/store/ports.ts';
@@ -69,7 +69,7 @@ export class Questions {
         if (before !== undefined) this.#forgotten(node, before);
         continue;
       }
-      const held = readHeld(id, Buffer.from(write.value));
+      const held = heldCodec.decode(write.key, Buffer.from(write.value));
       if (!isSameRemoval(before, held)) {
         this.counts.asked += 1;
         if (before !== undefined) this.#forgotten(node, before);

@@ -4,7 +4,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import { leaderKey } from '../../../daemon/ha/keys.ts';
 import type { IncomingQuery, QueryOptions, QueryResult } from '../../../daemon/mesh/gossip/pool.ts';
 import { factsPrefix, originalKey, originalPrefix } from '../../../daemon/store/etcd/mapping.ts';
-import { readMappingSnapshot } from '../../../daemon/store/etcd/snapshot.ts';
+import { readMappings } from '../../../daemon/store/etcd/mapping-snapshot.ts';
 import type { HeldRemoval, Mapping } from '../../../daemon/store/ports.ts';
 import { seededRandom, type Random } from '../../../daemon/support/random.ts';
 import { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
@@ -311,8 +311,7 @@ export class Site {
   async #inEtcd(): Promise<{ mappings: readonly Mapping[]; unreadable: readonly string[] }> {
     const read = (prefix: string) =>
       Promise.resolve({ entries: this.etcd.entries(prefix), revision: 1 });
-    const { mappings, unreadable } = await readMappingSnapshot({ read } as never);
-    return { mappings, unreadable: unreadable.map(({ key }) => key) };
+    return readMappings({ read });
   }
 
   #leads(node: string, epoch: number): void {
