@@ -1,11 +1,10 @@
-// Sends the calls that transfer the mapping, over the connections of the npm package etcd3, which manages endpoints,
-// certificates and tokens. The messages are our own (`wire.ts`).
+// The client of the npm package etcd3 with two things that it has no options for: certificates that are renewed while
+// it runs, and a new token whenever etcd refuses the old one.
 
 import { createRequire } from 'node:module';
 import type * as Grpc from '@grpc/grpc-js';
 import { Etcd3, EtcdInvalidAuthTokenError, type IOptions } from 'etcd3';
 import { certificateTrouble, renewed, type TlsTexts } from '../renewed-certificates.ts';
-import { watchMethod, type EtcdMethod, type WatchAnswer, type WatchQuestion } from './wire.ts';
 
 /**
  * The grpc-js that etcd3 loads. The built program has a second copy in its bundle, and each copy refuses the
@@ -14,10 +13,6 @@ import { watchMethod, type EtcdMethod, type WatchAnswer, type WatchQuestion } fr
 const grpcOfEtcd3 = createRequire(createRequire(import.meta.url).resolve('etcd3'))(
   '@grpc/grpc-js',
 ) as typeof Grpc;
-
-interface Deadline {
-  readonly deadline: Date;
-}
 
 /**
  * With JWT, etcd refuses a token after every change of its users or roles, with a message that etcd3 does not
@@ -34,7 +29,6 @@ interface PoolInside {
   readonly hosts: readonly object[];
 }
 
-/** The client of the package, with two more calls. */
 export class EtcdCalls extends Etcd3 {
   readonly #tls: TlsTexts | undefined;
 
@@ -74,43 +68,6 @@ export class EtcdCalls extends Etcd3 {
       this.#inside.authenticator.invalidateMetadata();
       return call();
     }
-  }
-
-  /** Asks etcd's key-value service. Rejects with an error of the package. */
-  async ask<Question, Answer>(
-    method: EtcdMethod<Question, Answer>,
-    question: Question,
-    within: () => Deadline,
-  ): Promise<Answer> {
-    const { path, encode, decode } = method;
-    const call = (): Promise<Answer> =>
-      this.pool.withConnection(
-        'KV',
-        ({ client, metadata }) =>
-          new Promise<Answer>((resolve, reject) => {
-            client.makeUnaryRequest(
-              ...([path, encode, decode, question, metadata, within()] as const),
-              (error, answer) => {
-                if (error !== null) reject(error);
-                else if (answer === undefined) reject(new Error('etcd answered nothing'));
-                else resolve(answer);
-              },
-            );
-          }),
-      );
-    return this.#withFreshToken(call);
-  }
-
-  /** Opens a stream of watches, which has no deadline. */
-  watchStream(): Promise<Grpc.ClientDuplexStream<WatchQuestion, WatchAnswer>> {
-    const { path, encode, decode } = watchMethod;
-    return this.pool.withConnection('Watch', ({ resource, client, metadata }) => {
-      const stream = client.makeBidiStreamRequest(path, encode, decode, metadata);
-      stream.on('error', (error: Error) => {
-        if (stream.writable) this.pool.markFailed(resource, error);
-      });
-      return stream;
-    });
   }
 }
 

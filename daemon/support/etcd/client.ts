@@ -1,12 +1,12 @@
 // The etcd client of the cluster, based on the npm package etcd3: every call has a deadline, nothing is retried
 // silently, and a watch reports its end instead of hiding it.
 
-import { AlarmAction, EtcdPermissionDeniedError, type IOptions } from 'etcd3';
-import type { EtcdEntry, EtcdKv, EtcdWatch } from './kv.ts';
+import { AlarmAction, EtcdPermissionDeniedError } from 'etcd3';
+import type { ICompare, IEvent, IKeyValue, IOptions, IRequestOp } from 'etcd3';
+import type { EtcdChange, EtcdEntry, EtcdGuard, EtcdKv, EtcdWatch, EtcdWrite } from './kv.ts';
 import { trustSystemAuthorities } from '../system-ca.ts';
 import type { TlsTexts } from '../renewed-certificates.ts';
 import { EtcdCalls } from './calls.ts';
-import { rangeMethod, transactionMethod, type WatchAnswer } from './wire.ts';
 
 /** How to reach etcd. */
 export interface EtcdAccess {
@@ -97,6 +97,12 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
     ...(user === undefined
       ? {}
       : { auth: { username: user, password: password ?? '', callOptions: () => within(loginMs) } }),
+    // etcd3 asks for these after the login, which therefore does not use up the deadline of a call.
+    defaultCallOptions: (call) => {
+      if (call.isStream) return {};
+      const isPage = call.method === 'range' && call.params.range_end !== undefined;
+      return within(isPage ? longCallMs : callMs);
+    },
     grpcOptions: {
       'grpc.initial_reconnect_backoff_ms': 100,
       'grpc.max_reconnect_backoff_ms': 1_000,
@@ -115,30 +121,30 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
     (await client.maintenance.alarm({ action: AlarmAction.Get }, within())).alarms;
   return {
     async get(key) {
-      const one = { key: Buffer.from(key), limit: 0, revision: 0, keysOnly: false };
-      const { entries, revision } = await client.ask(rangeMethod, one, within);
-      return { entry: entries[0], revision };
+      const { kvs, header } = await client.kv.range({ key: Buffer.from(key) });
+      return { entry: kvs[0] && toEntry(kvs[0]), revision: Number(header.revision) };
     },
 
     async read(prefix, what) {
       const entries: EtcdEntry[] = [];
-      const end = prefixEnd(prefix);
-      let from = Buffer.from(prefix);
+      const range = { range_end: prefixEnd(prefix), limit: pageSize, keys_only: what === 'keys' };
+      let key = Buffer.from(prefix);
       let revision = 0;
       for (;;) {
-        const page = await client.ask(
-          rangeMethod,
-          { key: from, end, limit: pageSize, revision, keysOnly: what === 'keys' },
-          () => within(longCallMs),
-        );
-        revision = revision === 0 ? page.revision : revision;
-        for (const entry of page.entries) entries.push(entry);
-        if (!page.more || page.entries.length === 0) return { entries, revision };
-        from = Buffer.concat([page.lastKey, Buffer.from([0])]);
+        const { kvs, more, header } = await client.kv.range({ ...range, key, revision });
+        revision ||= Number(header.revision);
+        for (const kv of kvs) entries.push(toEntry(kv));
+        const last = kvs.at(-1);
+        if (!more || last === undefined) return { entries, revision };
+        key = Buffer.concat([last.key, Buffer.from([0])]);
       }
     },
 
-    commit: (guards, writes) => client.ask(transactionMethod, { guards, writes }, within),
+    async commit(guards, writes) {
+      const request = { compare: guards.map(toCompare), success: writes.map(toRequest) };
+      const { succeeded, header } = await client.kv.txn(request);
+      return { succeeded, revision: Number(header.revision) };
+    },
 
     watch(prefix, fromRevision, listener): EtcdWatch {
       let ended = false;
@@ -151,25 +157,32 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
         listener.ended({ reason, compacted });
       };
       void (async () => {
-        const stream = await client.watchStream();
+        const stream = await client.watchClient.watch();
         cancel = () => {
           stream.cancel();
         };
         if (isOver()) cancel();
         stream.on('error', (error: Error) => end(error.message));
         stream.on('end', () => end('the stream has ended'));
-        stream.on('data', (answer: WatchAnswer) => {
+        stream.on('data', (answer) => {
           if (answer.canceled) {
-            end(answer.reason, answer.compactRevision > 0);
+            end(answer.cancel_reason, Number(answer.compact_revision) > 0);
             return;
           }
           if (answer.created) listener.started?.();
           // If we are far behind, etcd sends a thousand revisions at once, under the newest revision of all. We have
           // then only received everything up to the last of these.
-          const last = answer.changes.at(-1);
-          if (last !== undefined) listener.changed(answer.changes, last.changedRevision);
+          const changes = answer.events.map(toChange);
+          const last = changes.at(-1);
+          if (last !== undefined) listener.changed(changes, last.changedRevision);
         });
-        stream.write({ key: Buffer.from(prefix), end: prefixEnd(prefix), fromRevision });
+        stream.write({
+          create_request: {
+            key: Buffer.from(prefix),
+            range_end: prefixEnd(prefix),
+            start_revision: fromRevision,
+          },
+        });
       })().catch((error: unknown) => end(String(error)));
       return {
         stop() {
@@ -293,6 +306,35 @@ function keepFromProxy(endpoints: readonly string[]): void {
  */
 export function unheardMsOf(grantedSeconds: number, leftSeconds: number): number | undefined {
   return leftSeconds < 0 ? undefined : Math.max(0, grantedSeconds - leftSeconds - 1) * 1_000;
+}
+
+function toEntry(kv: IKeyValue): EtcdEntry {
+  return {
+    key: kv.key.toString(),
+    value: kv.value,
+    createdRevision: Number(kv.create_revision),
+    changedRevision: Number(kv.mod_revision),
+    lease: kv.lease,
+  };
+}
+
+function toChange({ type, kv }: IEvent): EtcdChange {
+  return type === 'Put'
+    ? { type: 'put', ...toEntry(kv) }
+    : { type: 'delete', key: kv.key.toString(), changedRevision: Number(kv.mod_revision) };
+}
+
+function toCompare({ key, createdRevision = 0, changedRevision }: EtcdGuard): ICompare {
+  return changedRevision === undefined
+    ? { key: Buffer.from(key), result: 'Equal', target: 'Create', create_revision: createdRevision }
+    : { key: Buffer.from(key), result: 'Equal', target: 'Mod', mod_revision: changedRevision };
+}
+
+function toRequest(write: EtcdWrite): IRequestOp {
+  const key = Buffer.from(write.key);
+  return write.type === 'put'
+    ? { request_put: { key, value: Buffer.from(write.value), lease: write.lease ?? 0 } }
+    : { request_delete_range: { key } };
 }
 
 function isNoSpace({ alarm }: { readonly alarm: unknown }): boolean {
