@@ -8,7 +8,7 @@ import type { Config } from '../config/schema.ts';
 import { holdDataDir } from '../config/data-dir.ts';
 import { keptIdentity, rememberName } from '../config/site-name.ts';
 import { controlAddress } from '../../proto/control/address.ts';
-import { tellOrders } from '../ha/standalone-overrides.ts';
+import { serveOverrides } from '../ha/standalone-overrides.ts';
 import { shareRules } from '../ha/site-rules.ts';
 import { answerLookup, lookupQuery } from '../api/control/lookup.ts';
 import type { LogSource } from '../api/control/ports.ts';
@@ -316,7 +316,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     if (replica === undefined) {
       const isReplica = (name: string): boolean =>
         membership.view.replicas.some((member) => member.name === name);
-      tellOrders(pool, () => store.loadState(), isReplica);
+      serveOverrides(pool, () => store.loadState(), isReplica);
     }
     membership.start();
     undo.push({ name: 'membership', run: () => membership.stop() });
@@ -333,7 +333,7 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
     if (replica !== undefined && parts.rules !== undefined) {
       shareRules({
         node,
-        orders: replica.orders,
+        overrides: replica.orders,
         rules: parts.rules,
         clock,
         logger: log('cluster'),

@@ -1,29 +1,29 @@
 import { describe, expect, it } from 'vitest';
-import { clusterTrouble, spareOf, type ClusterFacts } from './diagnosis.ts';
+import { diagnoseCluster, faultToleranceOf, type ClusterFacts } from './diagnosis.ts';
 
 const well: ClusterFacts = {
   leader: 'two',
   single: undefined,
   etcd: undefined,
   foreign: undefined,
-  reaches: true,
-  othersReach: new Map(),
+  isRegistryReachable: true,
+  reachableFromOthers: new Map(),
   others: ['two', 'three'],
 };
 const quorum = { type: 'quorum', answering: 1, members: 3 } as const;
 const reason = (facts: Partial<ClusterFacts>) =>
-  clusterTrouble({ ...well, leader: undefined, ...facts });
+  diagnoseCluster({ ...well, leader: undefined, ...facts });
 
 describe('the trouble of a cluster', () => {
   it('is none while somebody leads and etcd answers', () => {
-    expect(clusterTrouble(well)).toBeUndefined();
+    expect(diagnoseCluster(well)).toBeUndefined();
     // The registry does not answer this replica, but the leader is another one.
-    expect(clusterTrouble({ ...well, reaches: false })).toBeUndefined();
+    expect(diagnoseCluster({ ...well, isRegistryReachable: false })).toBeUndefined();
   });
 
   it('is etcd, whether or not a leader is known from before', () => {
     expect(reason({ etcd: quorum })).toEqual({ code: 'no-leader', reason: quorum });
-    expect(clusterTrouble({ ...well, etcd: quorum })).toEqual({
+    expect(diagnoseCluster({ ...well, etcd: quorum })).toEqual({
       code: 'etcd-away',
       leader: 'two',
       reason: quorum,
@@ -32,17 +32,17 @@ describe('the trouble of a cluster', () => {
 
   it('is the registry, and concerns all replicas only if all have reported it', () => {
     const heard = new Map([['two', false]]);
-    expect(reason({ reaches: false, othersReach: heard })).toEqual({
+    expect(reason({ isRegistryReachable: false, reachableFromOthers: heard })).toEqual({
       code: 'no-leader',
       reason: { type: 'registry', replicas: 2, all: false },
     });
     const all = new Map([...heard, ['three', false]] as const);
-    expect(reason({ reaches: false, othersReach: all })).toEqual({
+    expect(reason({ isRegistryReachable: false, reachableFromOthers: all })).toEqual({
       code: 'no-leader',
       reason: { type: 'registry', replicas: 3, all: true },
     });
     const better = new Map([...heard, ['three', true]] as const);
-    expect(reason({ reaches: false, othersReach: better })).toMatchObject({
+    expect(reason({ isRegistryReachable: false, reachableFromOthers: better })).toMatchObject({
       reason: { replicas: 2, all: false },
     });
   });
@@ -55,13 +55,13 @@ describe('the trouble of a cluster', () => {
   it('is only the election if nothing else is wrong, and a single syncer comes first', () => {
     expect(reason({})).toEqual({ code: 'no-leader', reason: { type: 'electing' } });
     const waits = { code: 'waits-for-single', single: 'one' };
-    expect(clusterTrouble({ ...well, single: 'one', etcd: quorum })).toEqual(waits);
+    expect(diagnoseCluster({ ...well, single: 'one', etcd: quorum })).toEqual(waits);
   });
 });
 
 describe('one more machine', () => {
   const of = (answering: number, members: number, replicas = 3) =>
-    spareOf({ trouble: undefined, replicas, etcd: { answering, members } }).type;
+    faultToleranceOf({ problem: undefined, replicas, etcd: { answering, members } }).type;
 
   it('may fail if etcd keeps a majority without it and another replica runs', () => {
     expect(of(3, 3)).toBe('yes');
@@ -69,9 +69,11 @@ describe('one more machine', () => {
     expect(of(2, 2)).toBe('members');
     expect(of(3, 3, 1)).toBe('alone');
     const trouble = reason({ etcd: quorum });
-    expect(spareOf({ trouble, replicas: 3, etcd: { answering: 1, members: 3 } }).type).toBe(
-      'already',
+    expect(
+      faultToleranceOf({ problem: trouble, replicas: 3, etcd: { answering: 1, members: 3 } }).type,
+    ).toBe('already');
+    expect(faultToleranceOf({ problem: undefined, replicas: 2, etcd: undefined }).type).toBe(
+      'foreign',
     );
-    expect(spareOf({ trouble: undefined, replicas: 2, etcd: undefined }).type).toBe('foreign');
   });
 });

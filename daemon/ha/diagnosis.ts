@@ -2,7 +2,7 @@
 // The result is shown in the status and on the page.
 
 /** Why etcd does not answer. */
-export type EtcdTrouble =
+export type EtcdProblem =
   /** Its members are not founded yet, which takes two replicas. */
   | { readonly type: 'forming'; readonly replicas: number }
   | { readonly type: 'quorum'; readonly answering: number; readonly members: number }
@@ -14,28 +14,28 @@ export interface ClusterFacts {
   /** A running syncer in single mode, which the replicas wait for. */
   readonly single: string | undefined;
   /** `undefined` if it answers. */
-  readonly etcd: EtcdTrouble | undefined;
+  readonly etcd: EtcdProblem | undefined;
   /** A key of the election with a value that no syncer wrote. */
   readonly foreign: string | undefined;
   /** Whether the registry answers this replica. */
-  readonly reaches: boolean;
+  readonly isRegistryReachable: boolean;
   /** Whether the registry answers the other replicas, of those that have reported it. */
-  readonly othersReach: ReadonlyMap<string, boolean>;
+  readonly reachableFromOthers: ReadonlyMap<string, boolean>;
   /** Other live replicas. */
   readonly others: readonly string[];
 }
 
-export type ClusterTrouble =
+export type ClusterProblem =
   | { readonly code: 'waits-for-single'; readonly single: string }
   /** Nobody leads. */
   | { readonly code: 'no-leader'; readonly reason: NoLeaderReason }
   /**
    * A leader is known, but it writes no content, because etcd cannot confirm that it still leads.
    */
-  | { readonly code: 'etcd-away'; readonly leader: string; readonly reason: EtcdTrouble };
+  | { readonly code: 'etcd-away'; readonly leader: string; readonly reason: EtcdProblem };
 
 export type NoLeaderReason =
-  | EtcdTrouble
+  | EtcdProblem
   /** The registry answers none of `replicas`, which include this one. */
   | { readonly type: 'registry'; readonly replicas: number; readonly all: boolean }
   /** The key `detail` of the election holds a value that no syncer wrote. */
@@ -43,7 +43,7 @@ export type NoLeaderReason =
   /** Nothing known prevents an election, so it should end soon. */
   | { readonly type: 'electing' };
 
-export type Spare =
+export type FaultTolerance =
   /** One more machine may fail. */
   | { readonly type: 'yes' }
   /** One more syncer may fail. What the etcd can lose is unknown, because it is not ours. */
@@ -55,14 +55,14 @@ export type Spare =
   | { readonly type: 'members'; readonly answering: number; readonly members: number };
 
 /** Returns whether the cluster would survive the loss of one more machine. */
-export function spareOf(facts: {
-  readonly trouble: ClusterTrouble | undefined;
+export function faultToleranceOf(facts: {
+  readonly problem: ClusterProblem | undefined;
   /** Live replicas, including this one. */
   readonly replicas: number;
   /** Our own etcd members. `undefined` if the etcd is not ours. */
   readonly etcd: { readonly answering: number; readonly members: number } | undefined;
-}): Spare {
-  const { trouble, replicas, etcd } = facts;
+}): FaultTolerance {
+  const { problem: trouble, replicas, etcd } = facts;
   if (trouble !== undefined) return { type: 'already' };
   if (replicas < 2) return { type: 'alone' };
   if (etcd === undefined) return { type: 'foreign' };
@@ -70,8 +70,16 @@ export function spareOf(facts: {
 }
 
 /** Returns why nobody leads or the leader may not write, or `undefined` if all is well. */
-export function clusterTrouble(facts: ClusterFacts): ClusterTrouble | undefined {
-  const { leader, single, etcd, foreign, reaches, othersReach, others } = facts;
+export function diagnoseCluster(facts: ClusterFacts): ClusterProblem | undefined {
+  const {
+    leader,
+    single,
+    etcd,
+    foreign,
+    isRegistryReachable: reaches,
+    reachableFromOthers: othersReach,
+    others,
+  } = facts;
   if (single !== undefined) return { code: 'waits-for-single', single };
   if (etcd !== undefined) {
     return leader === undefined

@@ -7,4 +7,4 @@ export const leaderKey = `${ownPrefix}leader`;
 /** The cluster that the etcd serves. */
 export const clusterKey = `${ownPrefix}cluster`;
 /** The syncer in single mode that runs beside the replicas, or was running when last seen. */
-export const singleKey = `${ownPrefix}single`;
+export const standaloneKey = `${ownPrefix}single`;

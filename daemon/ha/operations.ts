@@ -9,17 +9,17 @@ import { readTags } from '../mesh/membership/tags.ts';
 import type { MappingState } from '../store/etcd/store.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
-import { forgetTaken } from './etcd-member/admission.ts';
+import { forgetAdmission } from './etcd-member/admission.ts';
 import type { LeaderEntry } from './election/election.ts';
 import type { EtcdClient } from '../support/etcd/client.ts';
 import type { EncryptionView } from './etcd-member/encryption.ts';
-import { forgetSingle } from './standalone.ts';
+import { forgetStandalone } from './standalone.ts';
 import {
-  clusterTrouble,
-  spareOf,
-  type ClusterTrouble,
-  type EtcdTrouble,
-  type Spare,
+  diagnoseCluster,
+  faultToleranceOf,
+  type ClusterProblem,
+  type EtcdProblem,
+  type FaultTolerance,
 } from './diagnosis.ts';
 import type { EtcdView } from './etcd-member/maintenance.ts';
 
@@ -54,9 +54,9 @@ export interface ClusterView {
   readonly encryption: EncryptionView;
   readonly mapping: MappingState;
   /** Why nobody leads, or why the leader may not write. */
-  readonly trouble: ClusterTrouble | undefined;
+  readonly trouble: ClusterProblem | undefined;
   /** Whether one more machine may fail now. */
-  readonly spare: Spare;
+  readonly spare: FaultTolerance;
   /** How long nobody has led. `undefined` if somebody leads, or etcd was not asked yet. */
   readonly leaderlessMs: number | undefined;
 }
@@ -73,7 +73,7 @@ export interface ClusterOperations {
   remove(node: string, rejoin: boolean): Promise<void>;
 }
 
-export interface OperationsParts {
+export interface OperationsOptions {
   readonly node: string;
   readonly pool: GossipPool;
   /** All replicas that the pool knows, including dead ones. */
@@ -93,9 +93,9 @@ export interface OperationsParts {
   /** Whether our own etcd has been started. */
   readonly etcdRuns: () => boolean;
   /** What the forming of the cluster waits for, for people. */
-  readonly trouble: () => string;
+  readonly startupDetail: () => string;
   /** Why our own etcd does not run. `undefined` if it runs, as far as is known. */
-  readonly memberTrouble: () => string | undefined;
+  readonly memberError: () => string | undefined;
   readonly encryption: () => EncryptionView;
   readonly mapping: () => MappingState;
   /** The syncer in single mode that runs beside the replicas. */
@@ -118,7 +118,7 @@ const removeTries = 10;
 const forgetTries = 5;
 
 /** Returns the operations. From now on this replica also answers hand-over queries. */
-export function createOperations(parts: OperationsParts): ClusterOperations {
+export function createOperations(parts: OperationsOptions): ClusterOperations {
   const { node, pool, clock, logger } = parts;
   const alive = (): readonly PoolMember[] =>
     parts.replicas().filter(({ status }) => status === 'alive');
@@ -140,13 +140,13 @@ export function createOperations(parts: OperationsParts): ClusterOperations {
       ...known.map(({ name }) => name),
       ...(parts.ownsEtcd ? members.map(({ name }) => name).filter((name) => name !== '') : []),
     ]);
-    const trouble = clusterTrouble({
+    const trouble = diagnoseCluster({
       leader: leader?.node,
       single: parts.single(),
       etcd: etcdTrouble(etcd),
       foreign: parts.leadership()?.foreign,
-      reaches: parts.reach().own,
-      othersReach: parts.reach().others,
+      isRegistryReachable: parts.reach().own,
+      reachableFromOthers: parts.reach().others,
       others: alive()
         .map(({ name }) => name)
         .filter((name) => name !== node && name !== parts.single()),
@@ -172,8 +172,8 @@ export function createOperations(parts: OperationsParts): ClusterOperations {
         };
       }),
       etcd: {
-        state: etcd === undefined ? 'forming' : etcd.trouble === undefined ? 'answering' : 'away',
-        detail: etcd === undefined ? parts.trouble() : (etcd.trouble ?? ''),
+        state: etcd === undefined ? 'forming' : etcd.error === undefined ? 'answering' : 'away',
+        detail: etcd === undefined ? parts.startupDetail() : (etcd.error ?? ''),
         version: etcd?.version ?? '',
         members: members.length,
         bytes: etcd?.dbBytes ?? 0,
@@ -181,8 +181,8 @@ export function createOperations(parts: OperationsParts): ClusterOperations {
       encryption: parts.encryption(),
       mapping: parts.mapping(),
       trouble,
-      spare: spareOf({
-        trouble,
+      spare: faultToleranceOf({
+        problem: trouble,
         replicas: alive().length,
         etcd: parts.ownsEtcd
           ? { answering: etcd?.answering ?? 0, members: members.length }
@@ -192,18 +192,18 @@ export function createOperations(parts: OperationsParts): ClusterOperations {
     };
   };
 
-  const etcdTrouble = (etcd: EtcdView | undefined): EtcdTrouble | undefined => {
+  const etcdTrouble = (etcd: EtcdView | undefined): EtcdProblem | undefined => {
     if (etcd === undefined) {
-      return parts.ownsEtcd && !parts.etcdRuns() && parts.memberTrouble() === undefined
+      return parts.ownsEtcd && !parts.etcdRuns() && parts.memberError() === undefined
         ? { type: 'forming', replicas: alive().length }
-        : { type: 'away', detail: parts.trouble() };
+        : { type: 'away', detail: parts.startupDetail() };
     }
-    if (etcd.trouble === undefined) return undefined;
+    if (etcd.error === undefined) return undefined;
     const members = etcd.members.length;
     const { answering = members } = etcd;
     return answering <= members / 2 && members > 0
       ? { type: 'quorum', answering, members }
-      : { type: 'away', detail: parts.memberTrouble() ?? etcd.trouble };
+      : { type: 'away', detail: parts.memberError() ?? etcd.error };
   };
 
   const transferLeader: ClusterOperations['transferLeader'] = async () => {
@@ -241,7 +241,8 @@ export function createOperations(parts: OperationsParts): ClusterOperations {
     const etcd = parts.etcd();
     if (!rejoin && etcd !== undefined && (await isForgotten(etcd, name))) return;
     if (!parts.ownsEtcd) throw new SyncerError('cluster.foreign-etcd');
-    if (etcd === undefined) throw new SyncerError('cluster.etcd-away', { reason: parts.trouble() });
+    if (etcd === undefined)
+      throw new SyncerError('cluster.etcd-away', { reason: parts.startupDetail() });
     const members = await etcd.members().catch((cause: unknown) => {
       throw new SyncerError('cluster.etcd-away', { reason: textOf(cause) }, cause);
     });
@@ -270,7 +271,7 @@ export function createOperations(parts: OperationsParts): ClusterOperations {
     if (parts.replicas().some((one) => one.name === name && one.status === 'alive')) {
       throw new SyncerError('cluster.still-alive', { node: name });
     }
-    const isGone = await forgetSingle(etcd, name).catch((cause: unknown) => {
+    const isGone = await forgetStandalone(etcd, name).catch((cause: unknown) => {
       throw new SyncerError('cluster.etcd-away', { reason: textOf(cause) }, cause);
     });
     if (!isGone) return false;
@@ -283,7 +284,7 @@ export function createOperations(parts: OperationsParts): ClusterOperations {
   const forgetSoon = async (etcd: EtcdClient, name: string): Promise<void> => {
     for (let tries = 1; tries <= forgetTries; tries += 1) {
       try {
-        await forgetTaken(etcd, name);
+        await forgetAdmission(etcd, name);
         return;
       } catch (error) {
         logger.debug({ replica: name, error: textOf(error) }, 'could not delete its record yet');

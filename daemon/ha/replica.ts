@@ -11,7 +11,7 @@ import type { RegistryDriver } from '../registry/driver.ts';
 import type { Replication } from '../mesh/replication/replication.ts';
 import { createEtcdStore, type EtcdStore } from '../store/etcd/store.ts';
 import { EtcdHeldList } from '../store/etcd/held.ts';
-import { EtcdOrders } from '../store/etcd/overrides.ts';
+import { EtcdOverrides } from '../store/etcd/overrides.ts';
 import type { HeldList, Store } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -23,18 +23,18 @@ import type { SitePool } from './etcd-member/certificates.ts';
 import { existingEncryption } from './etcd-member/encryption.ts';
 import { createEtcdEndpoints } from './etcd-member/endpoints.ts';
 import { fenceDriver } from './election/fence.ts';
-import { knock, type Pulse } from './failure-detector/tcp-probe.ts';
-import { watchPulse, type PulseWatch } from './failure-detector/liveness.ts';
+import { probeTcp, type Liveness } from './failure-detector/tcp-probe.ts';
+import { watchLiveness, type LivenessWatch } from './failure-detector/liveness.ts';
 import { Leadership } from './election/leadership.ts';
 import type { LeaderEntry } from './election/election.ts';
 import { createOperations, type ClusterOperations } from './operations.ts';
-import { prepareOwnEtcd } from './etcd-member/managed-etcd.ts';
+import { prepareManagedEtcd } from './etcd-member/managed-etcd.ts';
 import { register, type Registration } from './election/registration.ts';
-import { isServed, watchRegistryReach, type RegistryReach } from './election/registry-health.ts';
-import { secondSign } from './failure-detector/confirmation.ts';
-import { followOrders } from './standalone-overrides.ts';
-import { watchSingle, type SingleWatch } from './standalone.ts';
-import { startUpkeep, type Upkeep } from './etcd-member/maintenance.ts';
+import { isServed, watchRegistryHealth, type RegistryHealth } from './election/registry-health.ts';
+import { createConfirmation } from './failure-detector/confirmation.ts';
+import { followStandaloneOverrides } from './standalone-overrides.ts';
+import { watchStandalone, type StandaloneWatch } from './standalone.ts';
+import { startMaintenance, type Maintenance } from './etcd-member/maintenance.ts';
 
 export interface ReplicaOptions {
   readonly cluster: string;
@@ -68,7 +68,7 @@ export interface Replica {
   /** The held removals, shared by all replicas. */
   readonly held: HeldList;
   /** The orders of people, shared by all replicas. */
-  readonly orders: EtcdOrders;
+  readonly orders: EtcdOverrides;
   readonly role: SyncRole;
   /** The version of the etcd that it will run. `undefined` if it uses an existing one. */
   readonly etcdVersion: string | undefined;
@@ -93,8 +93,8 @@ const english = createTranslator('en');
 interface Running {
   readonly registration: Registration;
   readonly election: Leadership;
-  readonly single: SingleWatch;
-  readonly reach: RegistryReach;
+  readonly single: StandaloneWatch;
+  readonly reach: RegistryHealth;
 }
 
 /** Returns the replica. Rejects with `etcd.missing` or `etcd.unsupported`. */
@@ -103,7 +103,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
   const listeners = new Set<() => void>();
   const stopping = new AbortController();
   let around: ReplicaSurroundings | undefined;
-  let connection: { readonly etcd: EtcdClient; readonly upkeep: Upkeep } | undefined;
+  let connection: { readonly etcd: EtcdClient; readonly upkeep: Maintenance } | undefined;
   let running: Running | undefined;
   /** RPC address of the syncer whose export is followed. */
   let followed = '';
@@ -154,9 +154,9 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     announce();
   };
 
-  const ask = async (name: string): Promise<Pulse> => {
+  const ask = async (name: string): Promise<Liveness> => {
     const at = rpcAddressOf(name);
-    return at === undefined ? 'silent' : knock(at.host, at.port, at.tls);
+    return at === undefined ? 'silent' : probeTcp(at.host, at.port, at.tls);
   };
 
   const reaches = (): boolean => {
@@ -167,7 +167,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
 
   const poolChanged = ({ election, single }: Running): void => {
     const name = singleNode() ?? '';
-    single.look();
+    single.check();
     if (name !== loggedSingle) {
       logger.info(
         { single: name },
@@ -194,7 +194,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
 
   const own =
     options.etcd === undefined
-      ? await prepareOwnEtcd({
+      ? await prepareManagedEtcd({
           ...options,
           replicas,
           failed,
@@ -204,14 +204,14 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       : undefined;
   const store = await createEtcdStore(sqlite, options);
   const held = await EtcdHeldList.open(sqlite, options);
-  const orders = await EtcdOrders.open(sqlite, options);
+  const orders = await EtcdOverrides.open(sqlite, options);
 
   const start = async (surroundings: ReplicaSurroundings): Promise<void> => {
     const { pool, membership, replication, engine } = surroundings;
     const { signal } = stopping;
     const access = options.etcd ?? (await own?.start(pool)) ?? { endpoints: [] };
     const etcd = createEtcdEndpoints(access);
-    const upkeep = startUpkeep({
+    const upkeep = startMaintenance({
       etcd,
       own: own !== undefined,
       leads: () => running?.election.leads === true,
@@ -232,7 +232,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     store.attach(etcd);
     held.attach(etcd);
     orders.attach(etcd);
-    followOrders(
+    followStandaloneOverrides(
       { pool, single: singleNode, adopt: (...order) => orders.adopt(...order), clock, logger },
       signal,
     );
@@ -261,9 +261,9 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       changed,
       clock,
       logger,
-      probe: secondSign({
+      probe: createConfirmation({
         etcd,
-        ask,
+        probe: ask,
         node,
         clock,
         isSilent: (name) => pulse.of(name) === 'silent',
@@ -272,20 +272,20 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
         // Including those that gossip reports as failed: one that answers is alive.
         replicas: () => membership.view.replicas.map(({ name }) => name),
       }),
-      able: () => engine.viewed && reaches() && single.node === undefined && orders.isCurrent,
+      isEligible: () => engine.viewed && reaches() && single.node === undefined && orders.isCurrent,
       newestEpoch: () => engine.newestEpoch,
-      settled: () => Promise.all([store.settled(settleMs), held.settled(settleMs)]),
+      flushed: () => Promise.all([store.flushed(settleMs), held.flushed(settleMs)]),
     });
-    const pulse: PulseWatch = watchPulse(
+    const pulse: LivenessWatch = watchLiveness(
       {
         leader: () => (election.leader?.node === node ? undefined : election.leader?.node),
-        lost: (name) => election.doubt(name),
-        ask,
+        lost: (name) => election.suspect(name),
+        probe: ask,
         clock,
       },
       signal,
     );
-    const single = watchSingle(
+    const single = watchStandalone(
       {
         etcd,
         clock,
@@ -300,7 +300,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       },
       signal,
     );
-    const reach = watchRegistryReach(
+    const reach = watchRegistryHealth(
       {
         pool,
         clock,
@@ -318,7 +318,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     membership.onChange(() => poolChanged(parts));
     replication.onChange(() => {
       const { leader } = election;
-      if (leader !== undefined && suspects(leader)) election.doubt(leader.node);
+      if (leader !== undefined && suspects(leader)) election.suspect(leader.node);
     });
     poolChanged(parts);
     election.start();
@@ -365,8 +365,8 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
         etcd: () => connection?.etcd,
         etcdView: () => connection?.upkeep.view,
         ownsEtcd: options.etcd === undefined,
-        memberTrouble: () => own?.trouble,
-        trouble: () => own?.trouble ?? own?.waitsFor ?? 'starting',
+        memberError: () => own?.error,
+        startupDetail: () => own?.error ?? own?.waitsFor ?? 'starting',
         etcdRuns: () => own?.hasStarted === true,
         encryption: () => own?.encryption ?? existingEncryption(options.etcd),
         mapping: () => store.mapping,

@@ -8,7 +8,11 @@ import { SyncerError } from '../../proto/errors.ts';
 import { hasRules, pickValues, stricterValues, type RuleValues } from '../config/rule-values.ts';
 import { siteRulesSchema, type SiteRules } from '../config/rules-record.ts';
 import type { Rule } from '../model/rules.ts';
-import { ordersPrefix, type EtcdOrders, type OrderFollower } from '../store/etcd/overrides.ts';
+import {
+  overridesPrefix,
+  type EtcdOverrides,
+  type OverrideExtension,
+} from '../store/etcd/overrides.ts';
 import type { Clock } from '../support/clock.ts';
 import type { EtcdEntry, EtcdKv } from '../support/etcd/kv.ts';
 import { grpcReason } from '../support/grpc-reason.ts';
@@ -26,9 +30,9 @@ const founders = 3;
 /** Longer values are compressed, because etcd accepts 1.5 MiB. */
 const plainLength = 65_536;
 
-export interface SiteRulesParts {
+export interface SiteRulesOptions {
   readonly node: string;
-  readonly orders: EtcdOrders;
+  readonly overrides: EtcdOverrides;
   readonly rules: RulesInForce;
   /** The names of the syncers of this site that are alive. */
   readonly replicas: () => readonly string[];
@@ -41,20 +45,20 @@ export interface SiteRulesParts {
 }
 
 /** From now on, `rules` follows the site, and shares its changes. */
-export function shareRules(parts: SiteRulesParts): void {
+export function shareRules(parts: SiteRulesOptions): void {
   const sharing = new SiteRulesSharing(parts);
-  parts.orders.follow(sharing);
+  parts.overrides.extendWith(sharing);
   parts.rules.shareWith(sharing);
 }
 
 /** Returns the rules in etcd, if there are any. Rejects with `cluster.rules-unshared`. */
 export async function readSiteRules(etcd: EtcdKv): Promise<SiteRules | undefined> {
-  const { entry } = await answered(etcd.get(ordersPrefix + rulesKey));
+  const { entry } = await answered(etcd.get(overridesPrefix + rulesKey));
   return decode(entry && Buffer.from(entry.value).toString());
 }
 
-class SiteRulesSharing implements OrderFollower, RuleSharing {
-  readonly #parts: SiteRulesParts;
+class SiteRulesSharing implements OverrideExtension, RuleSharing {
+  readonly #parts: SiteRulesOptions;
   /** The value in etcd at the last reading. `site` is missing if there is none, or it is damaged. */
   #there: { readonly text?: string | undefined; readonly site?: SiteRules | undefined } = {};
   /** When this replica had first offered its rules and reported, on the monotonic clock. */
@@ -62,7 +66,7 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
   #hasWaited = false;
   #isUnreadable = false;
 
-  constructor(parts: SiteRulesParts) {
+  constructor(parts: SiteRulesOptions) {
     this.#parts = parts;
   }
 
@@ -75,7 +79,7 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
   }
 
   standing(): ReturnType<RuleSharing['standing']> {
-    const { orders, node, single } = this.#parts;
+    const { overrides: orders, node, single } = this.#parts;
     const others = this.#parts.replicas().filter((name) => name !== node);
     const hasAny = hasRules(this.#parts.rules.values);
     return {
@@ -87,7 +91,7 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
   }
 
   changed(): void {
-    const text = this.#parts.orders.shared.get(rulesKey);
+    const text = this.#parts.overrides.shared.get(rulesKey);
     if (text !== this.#there.text) this.#there = { text, site: decode(text) };
     if (this.#joinedMs !== undefined) this.#adopt();
   }
@@ -106,7 +110,7 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
   }
 
   async maintain(etcd: EtcdKv): Promise<void> {
-    const { orders, rules, node, clock } = this.#parts;
+    const { overrides: orders, rules, node, clock } = this.#parts;
     const former = await this.#formerLeader(etcd);
     const { text, site: there } = this.#there;
     const wanted = this.#awaiting(this.#preferred(there, former), former);
@@ -122,7 +126,7 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
   }
 
   async refresh(): Promise<void> {
-    await answered(this.#parts.orders.refresh());
+    await answered(this.#parts.overrides.refresh());
     if (this.#joinedMs === undefined) throw unshared('this replica is still starting');
     if (this.#isUnreadable) throw unshared('the rules of the site need a newer version');
   }
@@ -130,7 +134,7 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
   async publish(site: SiteRules): Promise<void> {
     const { text, site: there } = this.#there;
     const isNext = site.revision > (there?.revision ?? 0);
-    if (!isNext || !(await answered(this.#parts.orders.replace(rulesKey, text, encode(site))))) {
+    if (!isNext || !(await answered(this.#parts.overrides.replace(rulesKey, text, encode(site))))) {
       throw unshared('another replica has changed the rules at the same time');
     }
     this.#adopt();
@@ -141,7 +145,7 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
   }
 
   #hasReported(node: string): boolean {
-    return this.#parts.orders.shared.has(reportPrefix + node);
+    return this.#parts.overrides.shared.has(reportPrefix + node);
   }
 
   #unreported(): readonly string[] {
@@ -164,7 +168,7 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
     const node = entry && nodeOfTerm(entry);
     if (node === undefined || this.#hasReported(node)) return undefined;
     // A replica reports before it leads, but the watch may not have delivered its report yet.
-    await this.#parts.orders.refresh();
+    await this.#parts.overrides.refresh();
     return this.#hasReported(node) ? undefined : node;
   }
 
@@ -176,7 +180,7 @@ class SiteRulesSharing implements OrderFollower, RuleSharing {
 
   /** Returns the rules that the site should have: those in etcd, or ours. */
   #preferred(there: SiteRules | undefined, former: string | undefined): SiteRules {
-    const { node, rules, orders } = this.#parts;
+    const { node, rules, overrides: orders } = this.#parts;
     const { values, site: known } = rules;
     if (there === undefined) {
       const isFromLeader = former === node;

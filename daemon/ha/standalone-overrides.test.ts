@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { GossipPool, IncomingQuery } from '../mesh/gossip/pool.ts';
 import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
-import { followOrders, tellOrders } from './standalone-overrides.ts';
+import { followStandaloneOverrides, serveOverrides } from './standalone-overrides.ts';
 
 it('replicas know the pauses of the single syncer before it stops, and which have ended', async () => {
   const clock = new VirtualClock();
@@ -10,7 +10,7 @@ it('replicas know the pauses of the single syncer before it stops, and which hav
   for (let site = 10; site < 40; site++) state.set(`paused/site-${site}`, '{"sinceMs":1}');
   state.set('retired/old', 'true');
   let answer: (query: IncomingQuery) => unknown = () => undefined;
-  tellOrders(
+  serveOverrides(
     { answer: (_name, handler) => (answer = handler) },
     async () => state,
     (node) => node === 'replica',
@@ -23,7 +23,7 @@ it('replicas know the pauses of the single syncer before it stops, and which hav
   const orders = new Map<string, string>();
   const stopping = new AbortController();
   let single: string | undefined = 'single';
-  followOrders(
+  followStandaloneOverrides(
     {
       pool: { query },
       single: () => single,

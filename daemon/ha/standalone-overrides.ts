@@ -2,7 +2,7 @@
 // copies. They ask it over gossip as long as it runs, because one of them leads as soon as it stops.
 
 import type { GossipPool } from '../mesh/gossip/pool.ts';
-import { isOrder, orderKeys } from '../store/overrides.ts';
+import { isOverride, overrideKeys } from '../store/overrides.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 
@@ -17,7 +17,7 @@ const everyMs = 5_000;
 const answerBytes = 900;
 
 /** Answers the replicas of our cluster; `state` returns what is stored. */
-export function tellOrders(
+export function serveOverrides(
   pool: Pick<GossipPool, 'answer'>,
   state: () => Promise<Orders>,
   isReplica: (node: string) => boolean,
@@ -32,7 +32,7 @@ export function tellOrders(
 }
 
 /** Asks the syncer in single mode until `signal` aborts, and calls `adopt` with each order, and when it has ended. */
-export function followOrders(
+export function followStandaloneOverrides(
   parts: {
     readonly pool: Pick<GossipPool, 'query'>;
     /** Its name, while there is one. */
@@ -84,5 +84,5 @@ export function followOrders(
 
 /** Closed sites are left out: their copies are gone, and the replicas have never heard of them. */
 function isTaken(key: string): boolean {
-  return isOrder(key) && !key.startsWith(orderKeys.retired);
+  return isOverride(key) && !key.startsWith(overrideKeys.retired);
 }

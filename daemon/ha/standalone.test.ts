@@ -5,8 +5,13 @@ import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { MemoryEtcd } from './etcd.fixture.ts';
-import { singleKey } from './keys.ts';
-import { forgetSingle, judgeSingle, watchSingle, type PoolSyncer } from './standalone.ts';
+import { standaloneKey } from './keys.ts';
+import {
+  forgetStandalone,
+  decideStandaloneRecord,
+  watchStandalone,
+  type PoolSyncer,
+} from './standalone.ts';
 
 const alone = (status: string): PoolSyncer => ({ name: 'one', status, isSingle: true });
 const replica = (name: string, status = 'alive'): PoolSyncer => ({ name, status, isSingle: false });
@@ -14,9 +19,9 @@ const replica = (name: string, status = 'alive'): PoolSyncer => ({ name, status,
 describe('the record of a single syncer', () => {
   it('is written when the syncer is seen, whatever was recorded before', () => {
     const pool = [replica('two'), alone('alive')];
-    expect(judgeSingle(undefined, pool)).toEqual({ type: 'record', node: 'one' });
-    expect(judgeSingle('other', pool)).toEqual({ type: 'record', node: 'one' });
-    expect(judgeSingle('one', pool)).toEqual({ type: 'keep' });
+    expect(decideStandaloneRecord(undefined, pool)).toEqual({ type: 'record', node: 'one' });
+    expect(decideStandaloneRecord('other', pool)).toEqual({ type: 'record', node: 'one' });
+    expect(decideStandaloneRecord('one', pool)).toEqual({ type: 'keep' });
   });
 
   it.each([
@@ -27,7 +32,7 @@ describe('the record of a single syncer', () => {
     ['it is a replica now', [replica('one')], 'clear'],
     ['it was a replica that has failed', [replica('one', 'failed')], 'keep'],
   ])('when %s', (_when, pool, type) => {
-    expect(judgeSingle('one', pool)).toEqual({ type });
+    expect(decideStandaloneRecord('one', pool)).toEqual({ type });
   });
 
   it('outlives the replica that wrote it, and is deleted when the syncer has left', async () => {
@@ -37,13 +42,13 @@ describe('the record of a single syncer', () => {
     const told: (string | undefined)[] = [];
     const begin = (signal: AbortSignal) => {
       const parts = { etcd: memory.client(), clock, logger: silentLogger, pool: () => pool };
-      const watch = watchSingle({ ...parts, changed: () => told.push(watch.node) }, signal);
+      const watch = watchStandalone({ ...parts, changed: () => told.push(watch.node) }, signal);
       return watch;
     };
     const first = new AbortController();
     expect(begin(first.signal).node).toBe('one');
     await clock.advanceAsync(1_500);
-    expect(memory.value(singleKey)).toBe('{"node":"one"}');
+    expect(memory.value(standaloneKey)).toBe('{"node":"one"}');
     first.abort();
     // Another replica starts, cut off from the single syncer, and has never seen it.
     pool = [];
@@ -56,7 +61,7 @@ describe('the record of a single syncer', () => {
     pool = [alone('left')];
     await clock.advanceAsync(1_500);
     expect(second.node).toBeUndefined();
-    expect(memory.value(singleKey)).toBeUndefined();
+    expect(memory.value(standaloneKey)).toBeUndefined();
     expect(told.at(-1)).toBeUndefined();
   });
 
@@ -64,12 +69,12 @@ describe('the record of a single syncer', () => {
     const clock = new VirtualClock();
     const memory = new MemoryEtcd(clock);
     const etcd = memory.client();
-    const put = etcd.commit([], [{ type: 'put', key: singleKey, value: '{"node":"one"}' }]);
+    const put = etcd.commit([], [{ type: 'put', key: standaloneKey, value: '{"node":"one"}' }]);
     await clock.advanceAsync(10);
     await put;
-    const outcomes = [forgetSingle(etcd, 'two'), forgetSingle(etcd, 'one')];
+    const outcomes = [forgetStandalone(etcd, 'two'), forgetStandalone(etcd, 'one')];
     await clock.advanceAsync(10);
     expect(await Promise.all(outcomes)).toEqual([false, true]);
-    expect(memory.value(singleKey)).toBeUndefined();
+    expect(memory.value(standaloneKey)).toBeUndefined();
   });
 });

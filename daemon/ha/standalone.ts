@@ -6,7 +6,7 @@
 import type { EtcdGuard, EtcdKv, EtcdWrite } from '../support/etcd/kv.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
-import { singleKey } from './keys.ts';
+import { standaloneKey } from './keys.ts';
 
 /** A syncer of our cluster as the pool shows it. */
 export interface PoolSyncer {
@@ -17,11 +17,11 @@ export interface PoolSyncer {
 }
 
 /** No term can be won unless this guard holds. */
-export const noSingle: EtcdGuard = { key: singleKey, createdRevision: 0 };
+export const noStandalone: EtcdGuard = { key: standaloneKey, createdRevision: 0 };
 
 /** Returns the write that records `node` as running in single mode. */
-export function singleWrite(node: string): EtcdWrite {
-  return { type: 'put', key: singleKey, value: JSON.stringify({ node }) };
+export function standaloneWrite(node: string): EtcdWrite {
+  return { type: 'put', key: standaloneKey, value: JSON.stringify({ node }) };
 }
 
 function readSingle(value: Uint8Array | undefined): string | undefined {
@@ -30,7 +30,7 @@ function readSingle(value: Uint8Array | undefined): string | undefined {
 }
 
 /** Returns what to do with the record. */
-export function judgeSingle(
+export function decideStandaloneRecord(
   recorded: string | undefined,
   pool: readonly PoolSyncer[],
 ): { readonly type: 'record'; readonly node: string } | { readonly type: 'clear' | 'keep' } {
@@ -44,14 +44,14 @@ export function judgeSingle(
   return { type: hasLeft ? 'clear' : 'keep' };
 }
 
-export interface SingleWatch {
+export interface StandaloneWatch {
   /**
    * The syncer that runs in single mode, according to the pool or else to etcd. `undefined` if
    * there is none.
    */
   readonly node: string | undefined;
   /** Called when the pool has changed. */
-  look(): void;
+  check(): void;
 }
 
 /** How often the record is read. A higher value delays the first term after the syncer has left. */
@@ -61,7 +61,7 @@ const lookMs = 1_000;
  * Keeps the record up to date until `signal` aborts. Calls `changed` when it names another syncer
  * or none.
  */
-export function watchSingle(
+export function watchStandalone(
   parts: {
     readonly etcd: Pick<EtcdKv, 'get' | 'commit'>;
     readonly pool: () => readonly PoolSyncer[];
@@ -70,7 +70,7 @@ export function watchSingle(
     readonly logger: Logger;
   },
   signal: AbortSignal,
-): SingleWatch {
+): StandaloneWatch {
   const { etcd, pool, changed, clock, logger } = parts;
   let recorded: string | undefined;
   let looking = false;
@@ -79,18 +79,20 @@ export function watchSingle(
     pool().find(({ status, isSingle }) => status === 'alive' && isSingle)?.name ?? recorded;
 
   const look = async (): Promise<void> => {
-    const { entry } = await etcd.get(singleKey);
+    const { entry } = await etcd.get(standaloneKey);
     const before = recorded;
     recorded = readSingle(entry?.value);
-    const verdict = judgeSingle(recorded, pool());
+    const verdict = decideStandaloneRecord(recorded, pool());
     // Guarded by what was read, because another replica may have written meanwhile.
     const guard =
-      entry === undefined ? noSingle : { key: singleKey, changedRevision: entry.changedRevision };
+      entry === undefined
+        ? noStandalone
+        : { key: standaloneKey, changedRevision: entry.changedRevision };
     if (verdict.type === 'record') {
-      await etcd.commit([guard], [singleWrite(verdict.node)]);
+      await etcd.commit([guard], [standaloneWrite(verdict.node)]);
       recorded = verdict.node;
     } else if (verdict.type === 'clear') {
-      const { succeeded } = await etcd.commit([guard], [{ type: 'delete', key: singleKey }]);
+      const { succeeded } = await etcd.commit([guard], [{ type: 'delete', key: standaloneKey }]);
       if (succeeded) {
         logger.info(
           { single: recorded },
@@ -122,7 +124,7 @@ export function watchSingle(
     get node() {
       return shown();
     },
-    look: now,
+    check: now,
   };
 }
 
@@ -130,13 +132,13 @@ export function watchSingle(
  * Deletes the record after a person has confirmed that the syncer stopped for good. Returns false
  * if it names another one or does not exist.
  */
-export async function forgetSingle(
+export async function forgetStandalone(
   etcd: Pick<EtcdKv, 'get' | 'commit'>,
   node: string,
 ): Promise<boolean> {
-  const { entry } = await etcd.get(singleKey);
+  const { entry } = await etcd.get(standaloneKey);
   if (entry === undefined || readSingle(entry.value) !== node) return false;
-  const guard = { key: singleKey, changedRevision: entry.changedRevision };
-  const { succeeded } = await etcd.commit([guard], [{ type: 'delete', key: singleKey }]);
+  const guard = { key: standaloneKey, changedRevision: entry.changedRevision };
+  const { succeeded } = await etcd.commit([guard], [{ type: 'delete', key: standaloneKey }]);
   return succeeded;
 }

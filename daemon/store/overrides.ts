@@ -3,7 +3,7 @@
 
 import type { StateStore } from './ports.ts';
 
-export const orderKeys = {
+export const overrideKeys = {
   paused: 'paused/',
   pausedAll: 'paused-all',
   retired: 'retired/',
@@ -11,23 +11,23 @@ export const orderKeys = {
   waitEnded: 'wait-ended',
 } as const;
 
-export function isOrder(key: string): boolean {
-  return Object.values(orderKeys).some((one) =>
+export function isOverride(key: string): boolean {
+  return Object.values(overrideKeys).some((one) =>
     one.endsWith('/') ? key.startsWith(one) : key === one,
   );
 }
 
 /** `value` is `undefined` if the order has ended. */
-export type OrderListener = (key: string, value: string | undefined) => void;
+export type OverrideListener = (key: string, value: string | undefined) => void;
 
 /** The orders of one syncer, or of all replicas of a cluster (etcd/overrides.ts). */
-export interface OrderStore extends Pick<StateStore, 'putState' | 'deleteState'> {
+export interface OverrideStore extends Pick<StateStore, 'putState' | 'deleteState'> {
   /** Calls `listener` with the orders of other replicas. */
-  onChange(listener: OrderListener): () => void;
+  onChange(listener: OverrideListener): () => void;
 }
 
 /** Returns the orders of a single syncer, in its own store. */
-export function ownOrders(store: Pick<StateStore, 'putState' | 'deleteState'>): OrderStore {
+export function localOverrides(store: Pick<StateStore, 'putState' | 'deleteState'>): OverrideStore {
   return {
     putState: (key, value) => store.putState(key, value),
     deleteState: (key) => store.deleteState(key),

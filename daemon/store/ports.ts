@@ -168,10 +168,10 @@ export interface Store extends MappingStore, ExportStateStore, HeldStore, StateS
     readonly kind: 'fresh' | 'opened' | 'rebuilt';
     readonly detail: string;
     /** Whether a rebuilt file got the orders back from their second copy. */
-    readonly hasOrders?: boolean;
+    readonly hasOverrides?: boolean;
   };
   /** Why the disk refuses writes, if it does. They wait in memory meanwhile. */
-  readonly trouble: string | undefined;
+  readonly writeError: string | undefined;
   flush(): Promise<void>;
   close(): Promise<void>;
 }

@@ -235,7 +235,7 @@ export function describeStoreContract(name: string, open: OpenStore): void {
     it('is empty at first, and reports that it is new', async () => {
       const store = await openHere();
       expect(store.origin.kind).toBe('fresh');
-      expect(store.trouble).toBeUndefined();
+      expect(store.writeError).toBeUndefined();
       expect(await store.loadMappings()).toEqual([]);
       expect(await store.loadExport()).toBeUndefined();
       expect(await store.loadHeld()).toEqual([]);

@@ -11,7 +11,7 @@ import type { GuardLimits, Rule, Rules } from '../model/rules.ts';
 import type { RegistryCondition, RegistryDriver } from '../registry/driver.ts';
 import { sampleOf } from '../model/registry-sample.ts';
 import { openHeldList } from '../store/held-list.ts';
-import { ownOrders, type OrderStore } from '../store/overrides.ts';
+import { localOverrides, type OverrideStore } from '../store/overrides.ts';
 import type { HeldList, Store } from '../store/ports.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -71,7 +71,7 @@ export interface SyncEngineOptions {
   /** The held removals of all replicas. Default: this syncer's own, in its store. */
   readonly held?: HeldList;
   /** Orders from people at any replica. Default: this syncer's own, in its store. */
-  readonly orders?: OrderStore;
+  readonly orders?: OverrideStore;
   /** Checks whether anything listens at the endpoint of a copy. If missing, nothing is checked. */
   readonly knock?: Connect;
   /** Whether we may connect to a host that a cluster exports. Default: wherever rules/address-scope.ts allows it. */
@@ -118,7 +118,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   };
 
   // State
-  const orderStore = options.orders ?? ownOrders(store);
+  const orderStore = options.orders ?? localOverrides(store);
   const peers: PeerRegistry = new PeerRegistry(store, orderStore, clock, {
     serviceChanged: (peer, service) => events.peerServiceChanged(peer, service),
     peerChanged: (peer) => events.peerChanged(peer),

@@ -6,20 +6,20 @@ import type { Person } from '../model/person.ts';
 import { because } from '../model/reason.ts';
 import { isWaitForOwners } from '../registry/informer/trust.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
-import { orderKeys, type OrderStore } from '../store/overrides.ts';
+import { overrideKeys, type OverrideStore } from '../store/overrides.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import type { DecisionLog } from './history/decision-log.ts';
 import type { SyncState } from './plan/state.ts';
 
 /** The order for the other replicas, whose drivers wait too. Its value is when it was given. */
-const orderKey = orderKeys.waitEnded;
+const orderKey = overrideKeys.waitEnded;
 /** How long the driver may take to read what is missing once more. */
 const timeoutMs = 5_000;
 
 interface RecoveryWaitDependencies {
   readonly state: SyncState;
   readonly driver: Pick<RegistryDriver, 'stopWaiting' | 'wake'>;
-  readonly orderStore: OrderStore;
+  readonly orderStore: OverrideStore;
   readonly decisions: DecisionLog;
   readonly clock: Clock;
 }

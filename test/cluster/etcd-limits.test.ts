@@ -9,7 +9,7 @@ import path from 'node:path';
 import { Etcd3, Range } from 'etcd3';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { createEtcdClient, type EtcdClient } from '../../daemon/support/etcd/client.ts';
-import { startUpkeep } from '../../daemon/ha/etcd-member/maintenance.ts';
+import { startMaintenance } from '../../daemon/ha/etcd-member/maintenance.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
@@ -87,7 +87,7 @@ it('continues with a new token when somebody changes the users of etcd', async (
 it('reports that the database is full, and makes room if it is allowed to', async () => {
   const asRoot = createEtcdClient({ endpoints: [endpoint], user: 'root', password: 'secret' });
   const upkeepOf = (own: boolean) =>
-    startUpkeep({
+    startMaintenance({
       etcd: asRoot,
       own,
       leads: () => false,
@@ -102,10 +102,7 @@ it('reports that the database is full, and makes room if it is allowed to', asyn
         for (let count = 0; count < 40; count += 1) await put('/large', 'x'.repeat(1_000_000));
       })(),
     ).rejects.toThrow('database space exceeded');
-    await poll(
-      () => (watching.view.trouble?.includes('quota') === true ? true : undefined),
-      20_000,
-    );
+    await poll(() => (watching.view.error?.includes('quota') === true ? true : undefined), 20_000);
     // Our own members compact the history every hour. Here it is done by hand.
     const newer = new Etcd3({ hosts: endpoint, auth: { username: 'root', password: 'secret' } });
     const { header } = await newer.kv.range({ key: Buffer.from('/large') });

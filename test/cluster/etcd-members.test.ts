@@ -12,7 +12,7 @@ import { createEtcdClient, type EtcdClient } from '../../daemon/support/etcd/cli
 import { startEtcdMember, type EtcdMember } from '../../daemon/ha/etcd-member/member.ts';
 import { peerUrlOf } from '../../daemon/ha/etcd-member/peers.ts';
 import { findEtcd } from '../../daemon/ha/etcd-member/binary.ts';
-import { createFormation, type Formation } from '../../daemon/ha/etcd-member/bootstrap.ts';
+import { createBootstrap, type Bootstrap } from '../../daemon/ha/etcd-member/bootstrap.ts';
 import type { GossipPool, PoolMember } from '../../daemon/mesh/gossip/pool.ts';
 import { writeTags } from '../../daemon/mesh/membership/tags.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
@@ -27,7 +27,7 @@ interface Replica {
   readonly directory: string;
   readonly member: EtcdMember;
   readonly client: EtcdClient;
-  readonly formation: Formation;
+  readonly formation: Bootstrap;
   stop(): Promise<void>;
 }
 
@@ -76,7 +76,7 @@ async function start(name: string, version?: string): Promise<Replica> {
       return { responses: responses.filter((one) => one.payload !== undefined) };
     },
   } as unknown as GossipPool;
-  const formation = createFormation({
+  const formation = createBootstrap({
     cluster: 'west',
     node: name,
     pool,
@@ -87,7 +87,7 @@ async function start(name: string, version?: string): Promise<Replica> {
     version: async () => version ?? (await findEtcd('etcd')).version,
     signal: AbortSignal.timeout(90_000),
   });
-  await formation.formed();
+  await formation.initialCluster();
   const member = await startEtcdMember(
     {
       program: () => 'etcd',
@@ -95,7 +95,7 @@ async function start(name: string, version?: string): Promise<Replica> {
       name,
       listenHost: '127.0.0.1',
       token: 'west',
-      formed: () => formation.formed(),
+      initialCluster: () => formation.initialCluster(),
       lost: (how) => formation.lost(how),
       failed: (error) => expect(error).toBeUndefined(),
       peerUrl: peerUrlOf(memberOf(name), false),
@@ -240,11 +240,11 @@ describe('the etcd of a cluster', () => {
     for (const replica of running.values()) await replica.stop();
     for (const name of ['two', 'three']) rmSync(running.get(name)!.directory, { recursive: true });
     const one = await start('one');
-    expect(one.formation.stranded).toBeUndefined();
+    expect(one.formation.permanentError).toBeUndefined();
     const others = [start('two'), start('three')];
-    await poll(() => one.formation.stranded, 60_000);
-    expect(one.formation.stranded).toContain(`three, two came without the data of this etcd`);
-    expect(one.formation.stranded).toContain(`delete ${one.directory}`);
+    await poll(() => one.formation.permanentError, 60_000);
+    expect(one.formation.permanentError).toContain(`three, two came without the data of this etcd`);
+    expect(one.formation.permanentError).toContain(`delete ${one.directory}`);
     await one.stop();
     rmSync(one.directory, { recursive: true });
     const again = await start('one');

@@ -81,7 +81,7 @@ it('shows a follower what the leader writes, under the original keys too', async
   const [leader, follower] = [await open(directory(), etcd), await open(directory(), etcd)];
   leader.lead(guard);
   for (let number = 0; number < 500; number += 1) leader.putMapping(sampleMapping(number));
-  expect(await leader.settled(20_000)).toBe(true);
+  expect(await leader.flushed(20_000)).toBe(true);
   const has = (count: number): Promise<true> =>
     poll(async () => ((await follower.loadMappings()).length === count ? true : undefined), 20_000);
   await has(500);
@@ -170,7 +170,7 @@ it('ends with the last of many quick changes to a mapping, in etcd and on every 
     // In between, transactions complete and the watch reports them.
     if (round % 3 === 0) await new Promise((resolve) => setTimeout(resolve, 15));
   }
-  expect(await leader.settled(60_000)).toBe(true);
+  expect(await leader.flushed(60_000)).toBe(true);
   const { revision } = await etcd.get('/nothing');
   for (const store of [leader, follower]) {
     await poll(() => (store.mapping.revision >= revision ? true : undefined), 60_000);

@@ -76,7 +76,7 @@ describeHeldContract('etcd', async () => {
   return {
     async open() {
       // Like a replica that gives up the lead.
-      expect(await list?.settled(10_000)).not.toBe(false);
+      expect(await list?.flushed(10_000)).not.toBe(false);
       list?.close();
       list = await replica();
       await leads(list);
@@ -113,9 +113,9 @@ describe('the held removals of a cluster', () => {
     await leads(first);
     first.put(sampleHeld(1));
     first.put(sampleHeld(2));
-    expect(await first.settled(10_000)).toBe(true);
+    expect(await first.flushed(10_000)).toBe(true);
     first.delete(sampleHeld(1).id);
-    expect(await first.settled(10_000)).toBe(true);
+    expect(await first.flushed(10_000)).toBe(true);
     first.lead(undefined);
     await leads(next);
     await shows(next, [sampleHeld(2)]);
@@ -197,7 +197,7 @@ describe('the held removals of a cluster', () => {
     const list = await replica(late);
     await leads(list);
     list.put(sampleHeld(1));
-    expect(await list.settled(5_000)).toBe(true);
+    expect(await list.flushed(5_000)).toBe(true);
     hasQuorum = false;
     await expect(list.decide([{ ...sampleHeld(1), decision: 'approved' }])).rejects.toMatchObject({
       code: 'cluster.undecided',

@@ -3,8 +3,8 @@ import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import { EtcdOrders } from '../../daemon/store/etcd/overrides.ts';
-import { isOrder } from '../../daemon/store/overrides.ts';
+import { EtcdOverrides } from '../../daemon/store/etcd/overrides.ts';
+import { isOverride } from '../../daemon/store/overrides.ts';
 
 let clock: VirtualClock;
 let etcd: MemoryEtcd;
@@ -20,7 +20,7 @@ async function replica(state = new Map<string, string>(), watchHangs = false) {
     deleteState: (key: string) => void state.delete(key),
   };
   const parts = { clock, random: seededRandom(1), logger: silentLogger };
-  const orders = await EtcdOrders.open(store, parts);
+  const orders = await EtcdOverrides.open(store, parts);
   onTestFinished(() => orders.close());
   const told: unknown[] = [];
   orders.onChange((key, value) => told.push([key, value]));
@@ -51,7 +51,7 @@ it('the orders of a single syncer become those of its cluster', async () => {
   await clock.advanceAsync(5_000);
   const second = await replica(new Map([['retired/old', 'true']]));
   await clock.advanceAsync(5_000);
-  expect([...second.state].filter(([key]) => isOrder(key))).toEqual([['withdrawn', 'true']]);
+  expect([...second.state].filter(([key]) => isOverride(key))).toEqual([['withdrawn', 'true']]);
   expect(first.told).toEqual([]);
 });
 

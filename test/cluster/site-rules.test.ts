@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
-import { ordersPrefix } from '../../daemon/store/etcd/overrides.ts';
+import { overridesPrefix } from '../../daemon/store/etcd/overrides.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';
 import { migrateRules } from '../../daemon/ha/migrate/rules.ts';
 import { lose } from '../fail-closed/disk.ts';
@@ -21,7 +21,7 @@ async function expectHidden(all: readonly RulesMachine[], ...services: string[])
 }
 
 async function putRules(value: string): Promise<void> {
-  const write = { type: 'put', key: `${ordersPrefix}rules`, value } as const;
+  const write = { type: 'put', key: `${overridesPrefix}rules`, value } as const;
   await site.done(site.etcd.client().commit([], [write]));
 }
 
@@ -156,7 +156,7 @@ describe('a change at one replica', () => {
     const values = { 'rules.export': excluding(...names) };
     await site.done(a.running.rules.commit({ settings, values, doubt: undefined }));
     expect(a.running.rules.site?.revision).toBe((before?.revision ?? 0) + 1);
-    expect(site.etcd.value(`${ordersPrefix}rules`)?.length).toBeLessThan(1_500_000);
+    expect(site.etcd.value(`${overridesPrefix}rules`)?.length).toBeLessThan(1_500_000);
     expect(await b.lead()).toEqual(names);
   }, 60_000);
 });
@@ -272,14 +272,14 @@ describe('the rules of a site', () => {
   });
 
   it('return to an etcd that was restored from a backup, or whose value is damaged', async () => {
-    const backup = site.etcd.value(`${ordersPrefix}rules`) ?? '';
+    const backup = site.etcd.value(`${overridesPrefix}rules`) ?? '';
     await all[0].set('rules.export', excluding('payments', 'lab'));
     await site.settle();
     for (const value of [backup, 'garbage']) {
       await putRules(value);
       expect(await all[1].lead()).toEqual(['payments', 'lab']);
       await expectHidden(all, 'payments', 'lab');
-      expect(site.etcd.value(`${ordersPrefix}rules`)).toContain('"lab"');
+      expect(site.etcd.value(`${overridesPrefix}rules`)).toContain('"lab"');
     }
   });
 

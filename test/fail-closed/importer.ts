@@ -91,7 +91,7 @@ export async function startImporter(dataDir = newDataDir(), world = setUp()): Pr
     },
     reports() {
       const nowMs = clock.nowMs();
-      const conditions = storageConditions(storage.state(), store.trouble, nowMs);
+      const conditions = storageConditions(storage.state(), store.writeError, nowMs);
       return [
         ...conditions.map(({ text }) => renderText(text, english, nowMs)),
         ...engine.incidents.map((one) => renderSentence(incidentText(one), english, nowMs)),

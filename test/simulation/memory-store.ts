@@ -37,7 +37,7 @@ export class MemoryDisk {
 /** The store of one process over a disk. */
 export class MemoryStore implements Store {
   readonly origin = { kind: 'opened', detail: 'in memory' } as const;
-  readonly trouble = undefined;
+  readonly writeError = undefined;
   readonly #disk: MemoryDisk;
   readonly #clock: Clock;
   #queued: (() => void)[] = [];

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { expect } from 'vitest';
 import { ownServerName } from '../../daemon/ha/etcd-member/certificates.ts';
 import { memberAccess } from '../../daemon/ha/etcd-member/member.ts';
-import { askVersion } from '../../daemon/ha/etcd-member/version.ts';
+import { fetchVersion } from '../../daemon/ha/etcd-member/version.ts';
 import { createEtcdClient, type EtcdAccess } from '../../daemon/support/etcd/client.ts';
 import type { TlsTexts } from '../../daemon/support/renewed-certificates.ts';
 import { controlAddress } from '../../proto/control/address.ts';
@@ -111,7 +111,7 @@ export async function waysIn(
       const secured = scheme === 'https' ? { tls, serverName: ownServerName } : {};
       const isIn =
         (await reads({ endpoints: [url], ...secured })) ||
-        (await askVersion(url, tls)) !== undefined;
+        (await fetchVersion(url, tls)) !== undefined;
       return isIn ? [`${name} ${scheme}`] : [];
     }),
   );

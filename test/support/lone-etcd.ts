@@ -21,7 +21,7 @@ export async function startLoneEtcd(directory: string): Promise<EtcdMember> {
       listenHost: '127.0.0.1',
       token: 't',
       peerUrl,
-      formed: () =>
+      initialCluster: () =>
         Promise.resolve({ initialCluster: [{ name: 'alone', peerUrl }], initialState: 'new' }),
       lost: () => undefined,
       failed: () => undefined,

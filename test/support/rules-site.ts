@@ -12,7 +12,7 @@ import { readConfigText } from '../../daemon/config/machine.ts';
 import type { ConfigOutcome } from '../../daemon/config/live/types.ts';
 import { rulesConditions } from '../../daemon/monitor/health/rules-conditions.ts';
 import type { Rule } from '../../daemon/model/rules.ts';
-import { EtcdOrders } from '../../daemon/store/etcd/overrides.ts';
+import { EtcdOverrides } from '../../daemon/store/etcd/overrides.ts';
 import type { EtcdKv } from '../../daemon/support/etcd/kv.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
@@ -84,7 +84,7 @@ export class RulesSite {
 interface Running {
   readonly rules: RulesInForce;
   readonly access: FollowedConfig;
-  readonly orders: EtcdOrders;
+  readonly orders: EtcdOverrides;
   readonly unfollow: () => void;
 }
 
@@ -167,11 +167,11 @@ export class RulesMachine {
     });
     const ignore = (): undefined => undefined;
     const store = { loadState: async () => new Map(), putState: ignore, deleteState: ignore };
-    const orders = await EtcdOrders.open(store, surroundings);
+    const orders = await EtcdOverrides.open(store, surroundings);
     if (mode === 'cluster') {
       shareRules({
         node,
-        orders,
+        overrides: orders,
         rules,
         ...surroundings,
         replicas: () => [...site.alive],

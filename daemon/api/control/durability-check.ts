@@ -58,7 +58,7 @@ export function watchStorage(parts: StorageParts): Storage & { stop(): void } {
       upkeep();
       const refusal = await store.flush().then(
         () => undefined,
-        () => store.trouble,
+        () => store.writeError,
       );
       return unsaved() ?? refusal;
     },
@@ -71,7 +71,7 @@ export function watchStorage(parts: StorageParts): Storage & { stop(): void } {
 
 function recordLoss({ origin, audit }: StorageParts['store'], atMs: number): StorageState['lost'] {
   if (origin.kind !== 'rebuilt') return undefined;
-  const facts = { detail: origin.detail, orders: origin.hasOrders === true ? 'kept' : 'lost' };
+  const facts = { detail: origin.detail, orders: origin.hasOverrides === true ? 'kept' : 'lost' };
   const reason = because('state-lost', { ...facts, how: `orders_${facts.orders}` });
   audit.append({ timeMs: atMs, action: 'started', cluster: '', service: '', instance: '', reason });
   return { atMs, ...facts };

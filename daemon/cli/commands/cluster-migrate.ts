@@ -31,7 +31,7 @@ export const migrateCommand: CommandSpec = {
     const { config, problems } = loaded;
     if (config === undefined) throw refused(session, problems);
     // Loaded here, so that the other commands start without etcd's and SQLite's parts.
-    const { migrationPlaces } = await import('../../ha/migrate/stores.ts');
+    const { openMigrationStores: migrationPlaces } = await import('../../ha/migrate/stores.ts');
     const { migrateMapping } = await import('../../ha/migrate/migration.ts');
     const { say } = session;
     const planOnly = options.plan === true;

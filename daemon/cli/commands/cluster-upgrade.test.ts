@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vit
 import { controlAddress } from '../../../proto/control/address.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { ClusterOperations, ReplicaRow } from '../../ha/operations.ts';
-import type { Spare } from '../../ha/diagnosis.ts';
+import type { FaultTolerance } from '../../ha/diagnosis.ts';
 import { fixtureBackend, type FixtureBackend } from '../../api/control/backend.fixture.ts';
 import { startControlServer, type ControlServer } from '../../api/control/server.ts';
 import { systemClock } from '../../support/clock.ts';
@@ -18,7 +18,7 @@ let folder: string;
 let backend: FixtureBackend;
 let server: ControlServer;
 let leader: string;
-let spare: Spare;
+let spare: FaultTolerance;
 /** What happened, in order: hand-overs, and the lines that the commands write. */
 const log = (): Promise<string> => readFile(join(folder, 'log'), 'utf8');
 

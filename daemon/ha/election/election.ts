@@ -50,7 +50,7 @@ export interface ElectionState {
   /** The revision of etcd that `leader` was read at. Older events are ignored. */
   readonly seenRevision: number;
   /** The lease of the leader that is being probed, so that it is probed only once. */
-  readonly doubted: string | undefined;
+  readonly suspectedLease: string | undefined;
 }
 
 export type ElectionEvent =
@@ -137,7 +137,7 @@ export function following(node: string): ElectionState {
     validUntilMs: 0,
     etcdAway: false,
     seenRevision: 0,
-    doubted: undefined,
+    suspectedLease: undefined,
   };
 }
 
@@ -223,9 +223,9 @@ export function step(
     case 'doubt': {
       const { leader } = state;
       if (state.phase !== 'following' || leader?.node !== event.node) return stay;
-      if (state.doubted === leader.lease) return stay;
+      if (state.suspectedLease === leader.lease) return stay;
       return {
-        state: { ...state, doubted: leader.lease },
+        state: { ...state, suspectedLease: leader.lease },
         effects: [{ type: 'probe', leader }],
       };
     }
@@ -233,8 +233,8 @@ export function step(
       if (state.leader?.lease !== event.lease || state.phase !== 'following') return stay;
       return { state, effects: [{ type: 'depose', leader: state.leader }] };
     case 'doubt-refuted':
-      return state.doubted === event.lease
-        ? { ...stay, state: { ...state, doubted: undefined } }
+      return state.suspectedLease === event.lease
+        ? { ...stay, state: { ...state, suspectedLease: undefined } }
         : stay;
     case 'yield': {
       const lease = state.phase === 'leading' ? state.leader?.lease : undefined;

@@ -10,7 +10,7 @@ interface Steps {
   freeMs?: number;
 }
 
-export class HandOverTimes {
+export class FailoverTimes {
   readonly #clock: Clock;
   #steps: Steps | undefined;
 
@@ -19,7 +19,7 @@ export class HandOverTimes {
   }
 
   /** Notes the first sign about this leader. With `undefined`, no leader is in doubt any more. */
-  doubted(lease: string | undefined): void {
+  suspected(lease: string | undefined): void {
     if (lease === undefined) this.#steps = undefined;
     else if (this.#steps?.lease !== lease) {
       this.#steps = { lease, sinceMs: this.#clock.monotonicMs() };

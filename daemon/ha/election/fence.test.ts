@@ -147,7 +147,7 @@ describe('a background write of a driver', () => {
     const permits = new WritePermits({
       term: () => (state.leads ? { epoch, lease: 'lease' } : undefined),
       mayBegin: () => state.hasEtcd,
-      mayGoOn: () => state.leads,
+      mayContinue: () => state.leads,
       clock: systemClock,
     });
     const background = new BackgroundWrites();

@@ -74,7 +74,7 @@ export class LeaderKey {
   }
 
   /** Reads the key if it was not read for a while. */
-  look(): void {
+  poll(): void {
     const sinceMs = this.#parts.clock.monotonicMs() - this.#readMs;
     if (!this.#reading && sinceMs >= readEveryMs) void this.read();
   }

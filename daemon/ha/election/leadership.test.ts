@@ -6,11 +6,11 @@ import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { longValidityMs, writeValidityMs, type LeaderEntry } from './election.ts';
 import { MemoryEtcd } from '../etcd.fixture.ts';
-import { singleKey } from '../keys.ts';
+import { standaloneKey } from '../keys.ts';
 import { Leadership } from './leadership.ts';
 import type { WritePermit } from './permits.ts';
 import type { Verdict } from '../failure-detector/confirmation.ts';
-import { singleWrite } from '../standalone.ts';
+import { standaloneWrite } from '../standalone.ts';
 
 interface Replica {
   readonly node: string;
@@ -57,10 +57,10 @@ function cluster(probe: Verdict = 'dead', later: readonly string[] = []) {
         revoke: reach(client.revoke),
         unheardMs: reach(client.unheardMs),
       },
-      able: () => true,
+      isEligible: () => true,
       newestEpoch: () => 0,
       probe: (asked) => Promise.resolve(verdicts.get(asked) ?? probe),
-      settled: () => Promise.resolve(),
+      flushed: () => Promise.resolve(),
       suspects: () => false,
       changed: (leader: LeaderEntry | undefined, leads) => {
         if (leads && leader !== undefined) epochs.push(leader.epoch);
@@ -170,7 +170,7 @@ describe('leadership', () => {
     const others = replicas.filter((replica) => replica !== first);
     // Longer than a commit to etcd is repeated.
     for (const replica of others) replica.refusedUntilMs = fromMs + 600;
-    for (const { leadership } of others) leadership.doubt(first.node);
+    for (const { leadership } of others) leadership.suspect(first.node);
     await mayWrite(await leader(first), 5_000);
     expect(clock.monotonicMs() - fromMs).toBeLessThan(1_200);
   });
@@ -191,7 +191,7 @@ describe('leadership', () => {
     first.cut = true;
     const fromMs = clock.monotonicMs();
     for (const { leadership } of replicas) {
-      if (leadership !== first.leadership) leadership.doubt(first.node);
+      if (leadership !== first.leadership) leadership.suspect(first.node);
     }
     const next = await leader(first);
     await mayWrite(next, 5_000);
@@ -205,7 +205,7 @@ describe('leadership', () => {
     first.cut = true;
     const writesUntil = clock.monotonicMs() + writeValidityMs;
     for (const { leadership } of replicas) {
-      if (leadership !== first.leadership) leadership.doubt(first.node);
+      if (leadership !== first.leadership) leadership.suspect(first.node);
     }
     const next = await leader(first);
     await mayWrite(next, 5_000);
@@ -219,7 +219,7 @@ describe('leadership', () => {
     await clock.advanceAsync(5_000);
     first.cut = true;
     memory.away = true;
-    for (const replica of replicas) if (replica !== first) replica.leadership.doubt(first.node);
+    for (const replica of replicas) if (replica !== first) replica.leadership.suspect(first.node);
     await clock.advanceAsync(1_500);
     expect(leaders()).toEqual([first]);
     memory.away = false;
@@ -230,7 +230,7 @@ describe('leadership', () => {
     const { clock, replicas, leader, leaders } = cluster('answers');
     const first = await leader();
     for (let round = 0; round < 10; round += 1) {
-      for (const { leadership } of replicas) leadership.doubt(first.node);
+      for (const { leadership } of replicas) leadership.suspect(first.node);
       await clock.advanceAsync(500);
     }
     expect(leaders()).toEqual([first]);
@@ -263,11 +263,11 @@ describe('leadership', () => {
   it('belongs to no replica while etcd names a single syncer', async () => {
     const { clock, memory, leaders, leader } = cluster();
     const etcd = memory.client();
-    const recorded = etcd.commit([], [singleWrite('one')]);
+    const recorded = etcd.commit([], [standaloneWrite('one')]);
     await clock.advanceAsync(30_000);
     expect((await recorded).succeeded).toBe(true);
     expect(leaders()).toEqual([]);
-    const cleared = etcd.commit([], [{ type: 'delete', key: singleKey }]);
+    const cleared = etcd.commit([], [{ type: 'delete', key: standaloneKey }]);
     await leader();
     expect((await cleared).succeeded).toBe(true);
   });
@@ -279,7 +279,7 @@ describe('leadership', () => {
     first.cut = true;
     const writesUntil = clock.monotonicMs() + writeValidityMs;
     for (const { leadership } of replicas) {
-      if (leadership !== first.leadership) leadership.doubt(first.node);
+      if (leadership !== first.leadership) leadership.suspect(first.node);
     }
     const second = await leader(first);
     second.cut = true;
@@ -289,7 +289,7 @@ describe('leadership', () => {
     expect(await clock.runUntil(heard, 1_000)).toBe(true);
     // Its own late campaign is over.
     await clock.advanceAsync(50);
-    third.leadership.doubt(second.node);
+    third.leadership.suspect(second.node);
     expect(await clock.runUntil(() => third.leadership.leads, 1_000)).toBe(true);
     expect(clock.monotonicMs()).toBeLessThan(writesUntil);
     await mayWrite(third, 5_000);
@@ -302,14 +302,14 @@ describe('leadership', () => {
     await clock.advanceAsync(5_000);
     first.cut = true;
     for (const { leadership } of replicas) {
-      if (leadership !== first.leadership) leadership.doubt(first.node);
+      if (leadership !== first.leadership) leadership.suspect(first.node);
     }
     const second = await leader(first);
     const begunMs = clock.monotonicMs();
     const third = replicas.find((one) => one !== first && one !== second)!;
     await clock.advanceAsync(500);
     second.cut = true;
-    third.leadership.doubt(second.node);
+    third.leadership.suspect(second.node);
     expect(await clock.runUntil(() => third.leadership.leads, 1_000)).toBe(true);
     await mayWrite(third, 5_000);
     // When the second term began, the first leader had already lost its key. Its last request may take 250 ms more, and
@@ -326,7 +326,7 @@ describe('leadership', () => {
     const doubting = replicas.find((one) => one !== first)!;
     const renewedMs = clock.monotonicMs();
     first.cut = true;
-    doubting.leadership.doubt(first.node);
+    doubting.leadership.suspect(first.node);
     const second = await leader(first);
     await mayWrite(second, 10_000);
     expect(clock.monotonicMs()).toBeGreaterThanOrEqual(renewedMs + 1_200 + writeValidityMs);
@@ -385,7 +385,7 @@ describe('leadership', () => {
     first.cut = true;
     const writesUntil = clock.monotonicMs() + longValidityMs - 700;
     for (const { leadership } of replicas) {
-      if (leadership !== first.leadership) leadership.doubt(first.node);
+      if (leadership !== first.leadership) leadership.suspect(first.node);
     }
     await mayWrite(await leader(first), 5_000);
     expect(clock.monotonicMs()).toBeGreaterThanOrEqual(writesUntil);

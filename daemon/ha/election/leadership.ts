@@ -16,7 +16,7 @@ import {
   type LeaderEntry,
 } from './election.ts';
 import type { Fence } from './fence.ts';
-import { HandOverTimes } from './failover-times.ts';
+import { FailoverTimes } from './failover-times.ts';
 import { leaderKey } from '../keys.ts';
 import { LeaderKey } from './leader-key.ts';
 import { WritePermits, type WritePermit } from './permits.ts';
@@ -45,7 +45,7 @@ export interface LeadershipOptions {
   readonly node: string;
   readonly etcd: TermsEtcd;
   /** Whether this replica could lead, because it has read its registry. */
-  readonly able: () => boolean;
+  readonly isEligible: () => boolean;
   /**
    * The newest epoch known from elsewhere, such as stamps or earlier runs. The next one will be
    * higher.
@@ -60,7 +60,7 @@ export interface LeadershipOptions {
    * Resolves when everything written is in etcd, or after a moment. Called before the lead is given
    * back.
    */
-  readonly settled: () => Promise<unknown>;
+  readonly flushed: () => Promise<unknown>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -81,13 +81,13 @@ export class Leadership implements Fence {
   readonly #key: LeaderKey;
   readonly #permits: WritePermits;
   readonly #terms: Terms;
-  readonly #times: HandOverTimes;
+  readonly #times: FailoverTimes;
 
   constructor(options: LeadershipOptions) {
     const { node, etcd, clock, logger } = options;
     this.#options = options;
     this.#terms = new Terms(node, etcd, clock);
-    this.#times = new HandOverTimes(clock);
+    this.#times = new FailoverTimes(clock);
     this.#state = following(node);
     this.#key = new LeaderKey({
       etcd,
@@ -107,7 +107,8 @@ export class Leadership implements Fence {
         return this.leads && leader?.lease !== this.#ending ? leader : undefined;
       },
       mayBegin: () => mayWrite(this.#state, this.#nowMs),
-      mayGoOn: (lease) => this.#state.leader?.lease === lease && mayWrite(this.#state, this.#nowMs),
+      mayContinue: (lease) =>
+        this.#state.leader?.lease === lease && mayWrite(this.#state, this.#nowMs),
       clock,
     });
   }
@@ -171,7 +172,7 @@ export class Leadership implements Fence {
    * the next leader waits.
    */
   async #giveBack(event: ElectionEvent): Promise<void> {
-    const { etcd, settled } = this.#options;
+    const { etcd, flushed: settled } = this.#options;
     const lease = this.leads ? this.#state.leader?.lease : undefined;
     let isDrained = false;
     if (lease !== undefined) {
@@ -189,20 +190,20 @@ export class Leadership implements Fence {
     isDrained ||= await this.#permits.drained(drainMs);
     if (isDrained && cleared) {
       // Without this, the next leader waits until this one may no longer write.
-      await this.#terms.giveBack(guard, lease);
+      await this.#terms.release(guard, lease);
     }
     await etcd.revoke(lease).catch(() => undefined);
   }
 
-  /** Called when `able` may give another answer. */
+  /** Called when `isEligible` may give another answer. */
   reconsider(): void {
     if (!this.leads) this.#able();
   }
 
   /** Reports a first sign that a replica is dead. */
-  doubt(node: string): void {
+  suspect(node: string): void {
     const { leader } = this.#state;
-    if (leader?.node === node) this.#times.doubted(leader.lease);
+    if (leader?.node === node) this.#times.suspected(leader.lease);
     this.#feed({ type: 'doubt', node });
   }
 
@@ -224,7 +225,7 @@ export class Leadership implements Fence {
       if (state.leader !== undefined) this.#terms.noteBegun(state.leader);
       // The watch may report our own key before the campaign ends.
       const node = state.leader?.node;
-      if (node !== undefined && node !== state.node) this.#times.doubted(undefined);
+      if (node !== undefined && node !== state.node) this.#times.suspected(undefined);
     }
     if (before.leader?.lease !== state.leader?.lease || before.phase !== state.phase) {
       this.#options.changed(state.leader, this.leads);
@@ -268,7 +269,7 @@ export class Leadership implements Fence {
 
   #able(): void {
     if (this.#stopped || this.#nowMs < this.#yieldsUntilMs) return;
-    this.#feed({ type: 'able', able: this.#options.able() });
+    this.#feed({ type: 'able', able: this.#options.isEligible() });
   }
 
   #tick(): void {
@@ -276,10 +277,10 @@ export class Leadership implements Fence {
     this.#able();
     const { leader } = this.#state;
     if (!this.leads && leader !== undefined && this.#options.suspects(leader)) {
-      this.doubt(leader.node);
+      this.suspect(leader.node);
     }
     if (this.leads && !this.#keeping) void this.#keep();
-    if (!this.leads) this.#key.look();
+    if (!this.leads) this.#key.poll();
     this.#timer = this.#options.clock.after(keepEveryMs, () => this.#tick());
   }
 
@@ -321,7 +322,7 @@ export class Leadership implements Fence {
     if (this.#slowAnswers < slowAnswersLimit || !this.leads || leader === undefined) return;
     if (leader.validityMs === longValidityMs) return;
     try {
-      if (!(await this.#terms.bePatient(leader))) return;
+      if (!(await this.#terms.extendValidity(leader))) return;
     } catch (error) {
       // Repeated after the next slow answer.
       logger.debug({ error: String(error) }, 'could not record in etcd that this leader is slow');
@@ -351,7 +352,7 @@ export class Leadership implements Fence {
     const { probe, logger } = this.#options;
     const verdict = await probe(leader.node);
     if (verdict === 'answers') {
-      this.#times.doubted(undefined);
+      this.#times.suspected(undefined);
       this.#feed({ type: 'doubt-refuted', lease: leader.lease });
       return;
     }
@@ -368,7 +369,7 @@ export class Leadership implements Fence {
   /** Removes the key of a leader that is dead or silent, and campaigns at once. */
   async #depose(leader: LeaderEntry): Promise<void> {
     const { lease } = leader;
-    const revision = await this.#terms.depose(leader).catch(() => undefined);
+    const revision = await this.#terms.evict(leader).catch(() => undefined);
     this.#times.reached('freeMs', lease);
     if (typeof revision === 'number') {
       this.#feed({ type: 'seen', leader: undefined, revision });

@@ -22,7 +22,7 @@ export interface PermitRules {
   /** Whether a write may begin at this moment. */
   readonly mayBegin: () => boolean;
   /** Whether a write of this term may send its next request at this moment. */
-  readonly mayGoOn: (lease: string) => boolean;
+  readonly mayContinue: (lease: string) => boolean;
   readonly clock: Clock;
 }
 
@@ -74,7 +74,7 @@ export class WritePermits {
     asking: AbortSignal,
     isLate: boolean,
   ): WritePermit {
-    const { mayGoOn } = this.#rules;
+    const { mayContinue: mayGoOn } = this.#rules;
     const controller = new AbortController();
     const { signal } = controller;
     const follow = (): void => controller.abort(asking.reason);

@@ -3,7 +3,7 @@ import type { IncomingQuery } from '../../mesh/gossip/pool.ts';
 import type { UnknownReason } from '../../registry/driver.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { isServed, watchRegistryReach } from './registry-health.ts';
+import { isServed, watchRegistryHealth } from './registry-health.ts';
 
 /** Three replicas, with `one` as the first leader. The tests choose who reaches the registry. */
 function place() {
@@ -14,7 +14,7 @@ function place() {
   const stopping = new AbortController();
   const state = { leader: 'one', asked: 0 };
   for (const name of names) {
-    watchRegistryReach(
+    watchRegistryHealth(
       {
         pool: {
           answer: (_query, handler) => answers.set(name, handler),

@@ -8,7 +8,7 @@ import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { isAway } from '../../sync/plan/guard.ts';
 
-export interface RegistryReachParts {
+export interface RegistryHealthOptions {
   readonly pool: Pick<GossipPool, 'answer' | 'query'>;
   /** Whether the registry serves this replica (`isServed`). */
   readonly reaches: () => boolean;
@@ -43,13 +43,16 @@ export function isServed(condition: RegistryCondition | undefined): boolean {
   return condition !== undefined && !isAway(condition);
 }
 
-export interface RegistryReach {
+export interface RegistryHealth {
   /** Whether the registry answered the others when they were last asked. */
   readonly others: ReadonlyMap<string, boolean>;
 }
 
 /** Watches until `signal` aborts, and answers the same question of other replicas. */
-export function watchRegistryReach(parts: RegistryReachParts, signal: AbortSignal): RegistryReach {
+export function watchRegistryHealth(
+  parts: RegistryHealthOptions,
+  signal: AbortSignal,
+): RegistryHealth {
   const { pool, clock, logger } = parts;
   let awaySinceMs: number | undefined;
   let askFromMs = 0;

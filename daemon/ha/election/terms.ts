@@ -14,10 +14,10 @@ import {
   type LeaderEntry,
   type Term,
 } from './election.ts';
-import { insist } from '../etcd-member/retry.ts';
+import { retryHedged } from '../etcd-member/retry.ts';
 import { leaderKey } from '../keys.ts';
 import { readTerm } from './leader-values.ts';
-import { noSingle } from '../standalone.ts';
+import { noStandalone } from '../standalone.ts';
 
 /** The newest term (`Term`). */
 export const epochKey = `${ownPrefix}epoch`;
@@ -106,7 +106,7 @@ export class Terms {
         .commit(
           [
             { key: leaderKey, createdRevision: 0 },
-            noSingle,
+            noStandalone,
             known === undefined
               ? { key: epochKey, createdRevision: 0 }
               : { key: epochKey, changedRevision: known.changedRevision },
@@ -122,7 +122,8 @@ export class Terms {
         .catch(async (error: unknown) => {
           // etcd may have made the commit anyway. If nobody knew of that term, the next leader
           // would have to wait for it.
-          const entry = (await insist(this.#clock, () => etcd.get(leaderKey), insistMs))?.entry;
+          const entry = (await retryHedged(this.#clock, () => etcd.get(leaderKey), insistMs))
+            ?.entry;
           if (entry?.lease !== lease) throw error;
           return { succeeded: true, revision: entry.createdRevision };
         });
@@ -151,7 +152,7 @@ export class Terms {
    * Removes the key of a leader that is dead or silent. Returns the revision of etcd from which it
    * is gone, `false` if another replica was faster, and `undefined` if etcd did not answer.
    */
-  async depose(leader: LeaderEntry): Promise<number | false | undefined> {
+  async evict(leader: LeaderEntry): Promise<number | false | undefined> {
     const { lease } = leader;
     const isDead = lease === this.#deadLease;
     if (!isDead && leader.validityMs === undefined) {
@@ -162,7 +163,7 @@ export class Terms {
     // Sent together, so that the next campaign need not wait for its lease.
     this.#ahead = this.#grant();
     const marker = { type: 'put', key: overKey, value: lease } as const;
-    const outcome = await insist(
+    const outcome = await retryHedged(
       this.#clock,
       () => this.#etcd.commit([guardOf(leader)], isDead ? [gone, marker] : [gone]),
       deposeMs,
@@ -173,10 +174,10 @@ export class Terms {
   /**
    * Gives the key back and records that this term is over, so that the next leader need not wait.
    */
-  async giveBack(guard: EtcdGuard, lease: string): Promise<void> {
+  async release(guard: EtcdGuard, lease: string): Promise<void> {
     const marker = { type: 'put', key: overKey, value: lease } as const;
     // In one transaction, so that the next leader need not wait until the lease is revoked.
-    await insist(this.#clock, () => this.#etcd.commit([guard], [marker, gone]), insistMs);
+    await retryHedged(this.#clock, () => this.#etcd.commit([guard], [marker, gone]), insistMs);
   }
 
   /**
@@ -198,7 +199,7 @@ export class Terms {
    * Records that this leader writes for `longValidityMs` after a renewal. Returns false if it no
    * longer leads.
    */
-  async bePatient({ lease, ...key }: LeaderEntry): Promise<boolean> {
+  async extendValidity({ lease, ...key }: LeaderEntry): Promise<boolean> {
     const write = { type: 'put', key: patientKey, value: lease } as const;
     return (await this.#etcd.commit([guardOf(key)], [write])).succeeded;
   }

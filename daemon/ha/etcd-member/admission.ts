@@ -5,7 +5,7 @@ import { ownPrefix } from '../../store/etcd/mapping.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { EtcdClient, EtcdMemberEntry } from '../../support/etcd/client.ts';
 import { isTlsMember, withScheme } from './peers.ts';
-import type { FoundingPlan } from './bootstrap-paxos.ts';
+import type { BootstrapPlan } from './bootstrap-paxos.ts';
 
 export interface Joiner {
   readonly name: string;
@@ -15,7 +15,7 @@ export interface Joiner {
 }
 
 export type Admission =
-  | { readonly type: 'admitted'; readonly initialCluster: FoundingPlan }
+  | { readonly type: 'admitted'; readonly initialCluster: BootstrapPlan }
   | { readonly type: 'refused'; readonly members: string };
 
 /**
@@ -98,7 +98,10 @@ export async function admit(
 }
 
 /** Forgets which member a replica was admitted as, after that member is removed. */
-export async function forgetTaken(etcd: Pick<EtcdClient, 'commit'>, name: string): Promise<void> {
+export async function forgetAdmission(
+  etcd: Pick<EtcdClient, 'commit'>,
+  name: string,
+): Promise<void> {
   await etcd.commit([], [{ type: 'delete', key: takenPrefix + name }]);
 }
 

@@ -7,14 +7,14 @@ import type { RootId } from '../../mesh/trust/site-key.ts';
 import type { Logger } from '../../support/logger.ts';
 import { maxMembers, type Admission, type Joiner } from './admission.ts';
 import type { EtcdCertificates } from './certificates.ts';
-import type { FoundingReply, FoundingRequest } from './bootstrap-paxos.ts';
+import type { PaxosReply, PaxosRequest } from './bootstrap-paxos.ts';
 
-export type Question =
-  | { readonly cluster: string; readonly founding: FoundingRequest }
+export type BootstrapRequest =
+  | { readonly cluster: string; readonly founding: PaxosRequest }
   | { readonly cluster: string; readonly join: Joiner };
 
-export type Answer =
-  | { readonly founding: FoundingReply }
+export type BootstrapResponse =
+  | { readonly founding: PaxosReply }
   | { readonly admission: Admission }
   | { readonly nothing: true };
 
@@ -33,7 +33,10 @@ export interface MessageOptions {
   /** `undefined` in an open pool. */
   readonly certificates: Pick<EtcdCertificates, 'sign' | 'signerOf'> | undefined;
   /** `signer` is the root that has signed the question, if any. */
-  readonly answer: (question: Question, signer: RootId | undefined) => Promise<Answer>;
+  readonly answer: (
+    question: BootstrapRequest,
+    signer: RootId | undefined,
+  ) => Promise<BootstrapResponse>;
   readonly isEncrypted: () => boolean;
   /** Called if a replica of this site has answered that its etcd is encrypted. */
   readonly learnEncrypted: () => void;
@@ -41,8 +44,8 @@ export interface MessageOptions {
 }
 
 export type Ask = (
-  question: Question,
-) => Promise<readonly { readonly from: string; readonly answer: Answer }[]>;
+  question: BootstrapRequest,
+) => Promise<readonly { readonly from: string; readonly answer: BootstrapResponse }[]>;
 
 const queryName = 'syncer-etcd-formation';
 const queryMs = 1_500;
@@ -53,7 +56,7 @@ export function exchangeMessages(options: MessageOptions): Ask {
   /** The prefix keeps a signature from counting for anything else that the key signs. */
   const signedText = (content: object): string => `${queryName} ${JSON.stringify(content)}`;
 
-  const write = (message: Question | Answer): Buffer => {
+  const write = (message: BootstrapRequest | BootstrapResponse): Buffer => {
     const content = { ...message, ...(isEncrypted() ? { tls: true } : {}) };
     const signature = certificates?.sign(signedText(content));
     return Buffer.from(JSON.stringify({ ...content, signature }));
@@ -73,7 +76,7 @@ export function exchangeMessages(options: MessageOptions): Ask {
       // So two replicas that were downgraded found a new etcd. Beside a third one, they would be a second cluster.
       const isSurplus = 'founding' in content && options.replicas().length > maxMembers;
       if (signer === undefined && isEncrypted() && !isSurplus) return undefined;
-      return write(await options.answer(content as Question, signer));
+      return write(await options.answer(content as BootstrapRequest, signer));
     } catch (error) {
       logger.debug({ from, error: String(error) }, 'could not answer a question about etcd');
       return undefined;
@@ -93,6 +96,6 @@ export function exchangeMessages(options: MessageOptions): Ask {
     }
     return answers
       .filter(({ signer }) => signer !== undefined || !isEncrypted())
-      .map(({ from, content }) => ({ from, answer: content as Answer }));
+      .map(({ from, content }) => ({ from, answer: content as BootstrapResponse }));
   };
 }

@@ -3,17 +3,17 @@ import { describe, expect, it } from 'vitest';
 import {
   afterAccept,
   afterPrepare,
-  answerFounding,
-  unfounded,
+  answerPaxos,
+  initialAcceptorState,
   type Ballot,
-  type FoundingPlan,
+  type BootstrapPlan,
   type FromReplica,
-  type FoundingRequest,
-  type FoundingState,
+  type PaxosRequest,
+  type AcceptorState,
 } from './bootstrap-paxos.ts';
 
 const nodes = ['one', 'two', 'three'] as const;
-const planOf = (names: readonly string[]): FoundingPlan =>
+const planOf = (names: readonly string[]): BootstrapPlan =>
   [...names].sort().map((name) => ({ name, peerUrl: `http://${name}:1` }));
 
 const often = Array.from({ length: 12 }, () => 'deliver' as const);
@@ -22,9 +22,9 @@ const often = Array.from({ length: 12 }, () => 'deliver' as const);
 interface Proposer {
   readonly ballot: Ballot;
   phase: 'prepare' | 'accept' | 'over';
-  plan: FoundingPlan;
+  plan: BootstrapPlan;
   replies: FromReplica[];
-  decided?: FoundingPlan;
+  decided?: BootstrapPlan;
 }
 
 describe('founding', () => {
@@ -37,7 +37,7 @@ describe('founding', () => {
     });
     fc.assert(
       fc.property(fc.array(step, { minLength: 20, maxLength: 120 }), (steps) => {
-        const states: FoundingState[] = nodes.map(() => unfounded);
+        const states: AcceptorState[] = nodes.map(() => initialAcceptorState);
         const proposers: (Proposer | undefined)[] = nodes.map(() => undefined);
         const chosen = new Set<string>();
         let round = 0;
@@ -81,11 +81,11 @@ describe('founding', () => {
             }
             continue;
           }
-          const request: FoundingRequest =
+          const request: PaxosRequest =
             current.phase === 'prepare'
               ? { type: 'prepare', ballot: current.ballot }
               : { type: 'accept', ballot: current.ballot, plan: current.plan };
-          const answer = answerFounding(states[a]!, request);
+          const answer = answerPaxos(states[a]!, request);
           states[a] = answer.state;
           // An acceptor's repeated answer to a proposer counts once per phase.
           const others = current.replies.filter(({ from }) => from !== nodes[a]);
@@ -103,8 +103,8 @@ describe('founding', () => {
 
   it('answers later requests with the decision', () => {
     const plan = planOf(['one', 'two']);
-    const decided = answerFounding(unfounded, { type: 'decided', plan }).state;
-    const late = answerFounding(decided, { type: 'prepare', ballot: { round: 9, node: 'three' } });
+    const decided = answerPaxos(initialAcceptorState, { type: 'decided', plan }).state;
+    const late = answerPaxos(decided, { type: 'prepare', ballot: { round: 9, node: 'three' } });
     expect(late).toEqual({ state: decided, reply: { type: 'decided', plan } });
   });
 });

@@ -2,13 +2,13 @@
 // for ever, and a majority is two of at most three. These functions are pure; `bootstrap.ts`
 // exchanges the messages over gossip.
 
-export interface FoundingMember {
+export interface InitialMember {
   readonly name: string;
   readonly peerUrl: string;
 }
 
 /** The initial cluster, in the same order for every replica. */
-export type FoundingPlan = readonly FoundingMember[];
+export type BootstrapPlan = readonly InitialMember[];
 
 /** Ballots grow, and no two replicas use the same one. */
 export interface Ballot {
@@ -17,38 +17,38 @@ export interface Ballot {
 }
 
 /** The promises of a replica. They are on disk before its answer leaves. */
-export interface FoundingState {
+export interface AcceptorState {
   readonly promised: Ballot | undefined;
-  readonly accepted: { readonly ballot: Ballot; readonly plan: FoundingPlan } | undefined;
-  readonly decided: FoundingPlan | undefined;
+  readonly accepted: { readonly ballot: Ballot; readonly plan: BootstrapPlan } | undefined;
+  readonly decided: BootstrapPlan | undefined;
 }
 
-export type FoundingRequest =
+export type PaxosRequest =
   | { readonly type: 'prepare'; readonly ballot: Ballot }
-  | { readonly type: 'accept'; readonly ballot: Ballot; readonly plan: FoundingPlan }
-  | { readonly type: 'decided'; readonly plan: FoundingPlan };
+  | { readonly type: 'accept'; readonly ballot: Ballot; readonly plan: BootstrapPlan }
+  | { readonly type: 'decided'; readonly plan: BootstrapPlan };
 
-export type FoundingReply =
-  | { readonly type: 'promise'; readonly accepted: FoundingState['accepted'] }
+export type PaxosReply =
+  | { readonly type: 'promise'; readonly accepted: AcceptorState['accepted'] }
   | { readonly type: 'accepted' }
   /** A higher ballot was promised. */
   | { readonly type: 'refused'; readonly promised: Ballot }
-  | { readonly type: 'decided'; readonly plan: FoundingPlan };
+  | { readonly type: 'decided'; readonly plan: BootstrapPlan };
 
-export const unfounded: FoundingState = {
+export const initialAcceptorState: AcceptorState = {
   promised: undefined,
   accepted: undefined,
   decided: undefined,
 };
 
 /** Two of three, so that any two majorities share a replica. */
-export const foundingQuorum = 2;
+export const bootstrapQuorum = 2;
 
 /** Returns a replica's answer to a request, and the state to store before sending it. */
-export function answerFounding(
-  state: FoundingState,
-  request: FoundingRequest,
-): { readonly state: FoundingState; readonly reply: FoundingReply } {
+export function answerPaxos(
+  state: AcceptorState,
+  request: PaxosRequest,
+): { readonly state: AcceptorState; readonly reply: PaxosReply } {
   if (state.decided !== undefined) {
     return { state, reply: { type: 'decided', plan: state.decided } };
   }
@@ -76,16 +76,16 @@ export function answerFounding(
 
 /** Returns the next step of a proposer after the answers to its `prepare`. */
 export function afterPrepare(
-  own: FoundingPlan,
-  replies: readonly FoundingReply[],
+  own: BootstrapPlan,
+  replies: readonly PaxosReply[],
 ):
-  | { readonly type: 'decided'; readonly plan: FoundingPlan }
-  | { readonly type: 'accept'; readonly plan: FoundingPlan }
+  | { readonly type: 'decided'; readonly plan: BootstrapPlan }
+  | { readonly type: 'accept'; readonly plan: BootstrapPlan }
   | { readonly type: 'failed'; readonly highest: number } {
   const decided = replies.find((reply) => reply.type === 'decided');
   if (decided !== undefined) return decided;
   const promises = replies.filter((reply) => reply.type === 'promise');
-  if (promises.length < foundingQuorum) return { type: 'failed', highest: highestRound(replies) };
+  if (promises.length < bootstrapQuorum) return { type: 'failed', highest: highestRound(replies) };
   // A plan that may have been chosen before must be proposed again.
   const before = promises
     .flatMap(({ accepted }) => (accepted === undefined ? [] : [accepted]))
@@ -95,7 +95,7 @@ export function afterPrepare(
 
 export interface FromReplica {
   readonly from: string;
-  readonly reply: FoundingReply;
+  readonly reply: PaxosReply;
 }
 
 /**
@@ -104,10 +104,10 @@ export interface FromReplica {
  * could admit the others.
  */
 export function afterAccept(
-  plan: FoundingPlan,
+  plan: BootstrapPlan,
   answers: readonly FromReplica[],
 ):
-  | { readonly type: 'decided'; readonly plan: FoundingPlan }
+  | { readonly type: 'decided'; readonly plan: BootstrapPlan }
   | { readonly type: 'failed'; readonly highest: number } {
   const replies = answers.map(({ reply }) => reply);
   const decided = replies.find((reply) => reply.type === 'decided');
@@ -115,7 +115,7 @@ export function afterAccept(
   const accepted = answers.filter(
     ({ from, reply }) => reply.type === 'accepted' && plan.some(({ name }) => name === from),
   ).length;
-  return accepted >= foundingQuorum
+  return accepted >= bootstrapQuorum
     ? { type: 'decided', plan }
     : { type: 'failed', highest: highestRound(replies) };
 }
@@ -125,7 +125,7 @@ function compareBallots(left: Ballot, right: Ballot): number {
   return left.node < right.node ? -1 : left.node > right.node ? 1 : 0;
 }
 
-function highestRound(replies: readonly FoundingReply[]): number {
+function highestRound(replies: readonly PaxosReply[]): number {
   return Math.max(
     0,
     ...replies.map((reply) => (reply.type === 'refused' ? reply.promised.round : 0)),

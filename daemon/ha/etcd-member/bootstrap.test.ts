@@ -10,7 +10,7 @@ import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
 import { EtcdCertificates, type SitePool } from './certificates.ts';
 import { exchangeMessages } from './bootstrap-messages.ts';
-import { createFormation } from './bootstrap.ts';
+import { createBootstrap } from './bootstrap.ts';
 import { poolOfWest } from '../site-pool.fixture.ts';
 
 const question = { cluster: 'west', founding: { type: 'decided', plan: [] } } as const;
@@ -74,7 +74,7 @@ describe('a replica with an encrypted etcd', () => {
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const formed = { initialCluster: [], initialState: 'new' };
     writeFileSync(path.join(directory, 'formation.json'), JSON.stringify({ formed, tls: true }));
-    const formation = createFormation({
+    const formation = createBootstrap({
       cluster: 'west',
       node: 'one',
       directory,
@@ -87,7 +87,7 @@ describe('a replica with an encrypted etcd', () => {
       version: async () => '3.5.36',
       signal: AbortSignal.abort(new Error('still waiting at the stop')),
     });
-    await expect(formation.formed()).rejects.toThrow('still waiting at the stop');
-    expect(formation.stranded).toContain('“syncer join” here');
+    await expect(formation.initialCluster()).rejects.toThrow('still waiting at the stop');
+    expect(formation.permanentError).toContain('“syncer join” here');
   });
 });

@@ -15,31 +15,35 @@ import { randomInt, type Random } from '../../support/random.ts';
 import { admit, maxMembers } from './admission.ts';
 import type { EtcdClient } from '../../support/etcd/client.ts';
 import type { EtcdCertificates } from './certificates.ts';
-import { checkNeighbours, fitting, isTlsUrl, peerUrlOf } from './peers.ts';
-import { exchangeMessages, type Answer, type Question } from './bootstrap-messages.ts';
+import { checkPeers, compatibleReplicas, isTlsUrl, peerUrlOf } from './peers.ts';
+import {
+  exchangeMessages,
+  type BootstrapResponse,
+  type BootstrapRequest,
+} from './bootstrap-messages.ts';
 import {
   afterAccept,
   afterPrepare,
-  answerFounding,
-  foundingQuorum,
-  unfounded,
+  answerPaxos,
+  bootstrapQuorum,
+  initialAcceptorState,
   type FromReplica,
-  type FoundingPlan,
-  type FoundingRequest,
-  type FoundingState,
+  type BootstrapPlan,
+  type PaxosRequest,
+  type AcceptorState,
 } from './bootstrap-paxos.ts';
 
 /** The initial cluster that etcd starts with. */
-export interface Formed {
-  readonly initialCluster: FoundingPlan;
+export interface InitialCluster {
+  readonly initialCluster: BootstrapPlan;
   readonly initialState: 'new' | 'existing';
 }
 
 interface Kept {
   /** Created with the data directory. A new value means that the old data is lost. */
   readonly incarnation: string;
-  readonly founding: FoundingState;
-  readonly formed: Formed | undefined;
+  readonly founding: AcceptorState;
+  readonly formed: InitialCluster | undefined;
   /** The etcd that last ran on the data, if known. */
   readonly version?: string | undefined;
   /** Its etcd member was removed or never started. It has to join, and may not found a cluster. */
@@ -48,7 +52,7 @@ interface Kept {
   readonly tls?: boolean;
 }
 
-export interface FormationOptions {
+export interface BootstrapOptions {
   readonly cluster: string;
   readonly node: string;
   readonly pool: GossipPool;
@@ -78,30 +82,30 @@ const roundMs = 500;
 /** A replica that waits to be admitted asks again within this time. */
 const askedAgainMs = 30_000;
 
-export interface Formation {
-  /** What `formed` is waiting for, for people. */
+export interface Bootstrap {
+  /** What `initialCluster` is waiting for, for people. */
   readonly waitsFor: string;
   /**
    * Why our etcd will never have a quorum again, and what to do: most of its members are back without their data, or
    * it is encrypted and this replica has no key. `undefined` if that is not so.
    */
-  readonly stranded: string | undefined;
+  readonly permanentError: string | undefined;
   /**
    * Resolves when etcd may start. Rejects with `cluster.fourth-replica`, `etcd.apart` or
    * `etcd.data-apart`, or if aborted.
    */
-  formed(): Promise<Formed & { readonly tls: boolean }>;
+  initialCluster(): Promise<InitialCluster & { readonly tls: boolean }>;
   /** From its next start on, the member listens with TLS. Throws if that cannot be stored. */
   encrypt(): void;
   /**
-   * Called if etcd could not start as it was formed. The next `formed` asks the others again. With
+   * Called if etcd could not start as it was formed. The next `initialCluster` asks the others again. With
    * `removed`, its member was removed from the cluster and its data is useless.
    */
   lost(how: 'removed' | 'never-started'): void;
 }
 
 /** Returns the formation, which answers the other replicas from now on. */
-export function createFormation(options: FormationOptions): Formation {
+export function createBootstrap(options: BootstrapOptions): Bootstrap {
   const { cluster, node, pool, certificates, clock, logger, signal } = options;
   const file = path.join(options.directory, fileName);
   mkdirSync(options.directory, { recursive: true, mode: 0o700 });
@@ -119,7 +123,10 @@ export function createFormation(options: FormationOptions): Formation {
   };
   const lacksKey = (): boolean => kept.tls === true && certificates === undefined;
 
-  const answer = async (question: Question, signer?: RootId): Promise<Answer> => {
+  const answer = async (
+    question: BootstrapRequest,
+    signer?: RootId,
+  ): Promise<BootstrapResponse> => {
     if (question.cluster !== cluster) return { nothing: true };
     if ('join' in question) {
       const etcd = options.etcd();
@@ -132,7 +139,7 @@ export function createFormation(options: FormationOptions): Formation {
       notAdmitted.clear();
       return { admission };
     }
-    const { state, reply } = answerFounding(kept.founding, question.founding);
+    const { state, reply } = answerPaxos(kept.founding, question.founding);
     if (state !== kept.founding) keep({ founding: state });
     return { founding: reply };
   };
@@ -148,7 +155,7 @@ export function createFormation(options: FormationOptions): Formation {
     learnEncrypted: encrypt,
   });
 
-  const askFounding = async (founding: FoundingRequest): Promise<readonly FromReplica[]> => {
+  const askFounding = async (founding: PaxosRequest): Promise<readonly FromReplica[]> => {
     const own = { from: node, answer: await answer({ cluster, founding }) };
     const others = await ask({ cluster, founding });
     return [own, ...others].flatMap((one) =>
@@ -156,16 +163,16 @@ export function createFormation(options: FormationOptions): Formation {
     );
   };
 
-  const decide = (plan: FoundingPlan): void => {
+  const decide = (plan: BootstrapPlan): void => {
     if (kept.founding.decided === undefined) {
-      keep({ founding: answerFounding(kept.founding, { type: 'decided', plan }).state });
+      keep({ founding: answerPaxos(kept.founding, { type: 'decided', plan }).state });
     }
     logger.info({ plan }, 'the etcd cluster is agreed on');
   };
 
   /** Rejects if this version of etcd is incompatible with the others or with our data. */
   const check = async (version: string): Promise<void> => {
-    const { areEncrypted } = await checkNeighbours({
+    const { areEncrypted } = await checkPeers({
       node,
       version,
       before: kept.version,
@@ -193,7 +200,7 @@ export function createFormation(options: FormationOptions): Formation {
    * missing. Returns the highest round that was seen.
    */
   const propose = async (round: number): Promise<number> => {
-    const own = planOf(fitting(options.replicas()), foundsEncrypted());
+    const own = planOf(compatibleReplicas(options.replicas()), foundsEncrypted());
     const ballot = { round, node };
     const promises = await askFounding({ type: 'prepare', ballot });
     const prepared = afterPrepare(
@@ -213,7 +220,7 @@ export function createFormation(options: FormationOptions): Formation {
     return round;
   };
 
-  const join = async (): Promise<Formed | undefined> => {
+  const join = async (): Promise<InitialCluster | undefined> => {
     const self = options.replicas().find(({ name }) => name === node);
     if (self === undefined) return undefined;
     const { incarnation } = kept;
@@ -230,7 +237,7 @@ export function createFormation(options: FormationOptions): Formation {
     return undefined;
   };
 
-  const form = async (): Promise<Formed> => {
+  const form = async (): Promise<InitialCluster> => {
     const version = await options.version();
     let round = 0;
     let companySinceMs: number | undefined;
@@ -249,8 +256,8 @@ export function createFormation(options: FormationOptions): Formation {
         if (joined !== undefined) keep({ formed: joined });
       }
       if (kept.formed !== undefined) return kept.formed;
-      const names = fitting(options.replicas()).map(({ name }) => name);
-      if (names.length < foundingQuorum) {
+      const names = compatibleReplicas(options.replicas()).map(({ name }) => name);
+      if (names.length < bootstrapQuorum) {
         companySinceMs = undefined;
         continue;
       }
@@ -269,7 +276,7 @@ export function createFormation(options: FormationOptions): Formation {
     get waitsFor() {
       return waitsFor;
     },
-    get stranded() {
+    get permanentError() {
       if (lacksKey()) {
         return (
           `it is encrypted, but this syncer has no key of a closed pool. Run “syncer invite” at another replica, ` +
@@ -285,7 +292,7 @@ export function createFormation(options: FormationOptions): Formation {
         `If that data is lost, stop this syncer, delete ${options.directory}, and start it again`
       );
     },
-    async formed() {
+    async initialCluster() {
       const formed = kept.formed ?? (await form());
       if (formed.initialCluster.some(({ peerUrl }) => isTlsUrl(peerUrl))) encrypt();
       // The daemon keeps running, so that `syncer join` can give it a key. That restarts it.
@@ -310,7 +317,7 @@ export function createFormation(options: FormationOptions): Formation {
 }
 
 /** Returns whether this replica voted for the decision and is one of its members. */
-function hasAgreed({ accepted, decided }: FoundingState, node: string): boolean {
+function hasAgreed({ accepted, decided }: AcceptorState, node: string): boolean {
   if (decided?.some(({ name }) => name === node) !== true) return false;
   return JSON.stringify(accepted?.plan) === JSON.stringify(decided);
 }
@@ -320,7 +327,7 @@ function newIncarnation(random: Random): string {
 }
 
 /** Returns at most three members, in the same order on every replica. */
-function planOf(replicas: readonly PoolMember[], tls: boolean): FoundingPlan {
+function planOf(replicas: readonly PoolMember[], tls: boolean): BootstrapPlan {
   return replicas
     .map((member) => ({ name: member.name, peerUrl: peerUrlOf(member, tls) }))
     .sort((left, right) => (left.name < right.name ? -1 : 1))
@@ -328,7 +335,11 @@ function planOf(replicas: readonly PoolMember[], tls: boolean): FoundingPlan {
 }
 
 /** Returns the host by which the other etcd members know ours. `undefined` before it has been formed. */
-export function formedHost(directory: string, node: string, random: Random): string | undefined {
+export function storedPeerHost(
+  directory: string,
+  node: string,
+  random: Random,
+): string | undefined {
   const { formed } = load(path.join(directory, fileName), random);
   const own = formed?.initialCluster.find(({ name }) => name === node);
   return own && readAddress(own.peerUrl).host;
@@ -340,7 +351,7 @@ function load(file: string, random: Random): Kept {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
       const incarnation = newIncarnation(random);
-      return { incarnation, founding: unfounded, formed: undefined, outside: false };
+      return { incarnation, founding: initialAcceptorState, formed: undefined, outside: false };
     }
     throw new SyncerError('data-dir.unusable', { directory: file, reason: String(error) }, error);
   }

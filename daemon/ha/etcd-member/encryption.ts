@@ -8,11 +8,17 @@ import { sleep, type Clock } from '../../support/clock.ts';
 import type { EtcdAccess, EtcdClient, EtcdMemberEntry } from '../../support/etcd/client.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import type { Logger } from '../../support/logger.ts';
-import { nextStep, unable, type ReplicaFacts, type Step, type Wait } from './tls-migration.ts';
+import {
+  nextStep,
+  waitForUnready,
+  type ReplicaFacts,
+  type Step,
+  type Wait,
+} from './tls-migration.ts';
 import type { EtcdCertificates } from './certificates.ts';
 import type { EtcdMember } from './member.ts';
-import { answeringOf, isTlsMember, isTlsUrl, peerUrlOf } from './peers.ts';
-import { askVersion } from './version.ts';
+import { reachableMembers, isTlsMember, isTlsUrl, peerUrlOf } from './peers.ts';
+import { fetchVersion } from './version.ts';
 import type { EtcdView } from './maintenance.ts';
 
 export interface EncryptionView {
@@ -64,7 +70,7 @@ export function keepEncrypted(
   let lastProblem = '';
 
   const answering = (members: readonly EtcdMemberEntry[]) =>
-    answeringOf(members, certificates.peerTls);
+    reachableMembers(members, certificates.peerTls);
 
   const lacksOf = (name: string): ReplicaFacts['lacks'] => {
     const replica = options.replicas().find((one) => one.name === name);
@@ -72,7 +78,7 @@ export function keepEncrypted(
     return certificates.isAdmitted(name) ? 'version' : 'certificate';
   };
   const unableReplicas = (): Wait | undefined =>
-    unable(options.replicas().map(({ name }) => ({ node: name, lacks: lacksOf(name) })));
+    waitForUnready(options.replicas().map(({ name }) => ({ node: name, lacks: lacksOf(name) })));
 
   const publishTrust = async (): Promise<void> => {
     const value = certificates.loaded.join();
@@ -94,7 +100,7 @@ export function keepEncrypted(
       for (const tls of isTlsMember(silent) ? [true] : [true, false]) {
         const url = peerUrlOf(replica, tls);
         if (silent.peerUrls.includes(url)) continue;
-        if ((await askVersion(url, certificates.peerTls)) === undefined) continue;
+        if ((await fetchVersion(url, certificates.peerTls)) === undefined) continue;
         await etcd.updateMember(silent.id, url);
         logger.info(
           { replica: silent.name, url },
@@ -198,7 +204,7 @@ export function keepEncrypted(
   };
 
   const look = async (): Promise<void> => {
-    const { trouble, members, answering: count } = options.etcdView();
+    const { error: trouble, members, answering: count } = options.etcdView();
     if (trouble === undefined) answeredMs = clock.monotonicMs();
     if (member.isEncrypted) {
       waiting = undefined;

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
 import { systemClock } from '../../support/clock.ts';
 import { systemRandom } from '../../support/random.ts';
-import { startUpkeep } from './maintenance.ts';
+import { startMaintenance } from './maintenance.ts';
 
 let peer: Server;
 beforeAll(async () => {
@@ -23,7 +23,7 @@ async function look(leads: boolean, leaderId: string, refuses = '') {
     { id: '4', name: 'four', peerUrls: [alive] },
   ];
   const moved: string[] = [];
-  const upkeep = startUpkeep({
+  const upkeep = startMaintenance({
     etcd: {
       get: async () => ({ entry: undefined, revision: 1 }),
       members: async () => members,

@@ -8,12 +8,12 @@ import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { EtcdClient, EtcdMemberEntry } from '../../support/etcd/client.ts';
 import type { EtcdCertificates } from './certificates.ts';
-import { answeringOf } from './peers.ts';
+import { reachableMembers } from './peers.ts';
 
 /** etcd as this replica sees it. */
 export interface EtcdView {
   /** Why it does not answer, for people. `undefined` if it answers. */
-  readonly trouble: string | undefined;
+  readonly error: string | undefined;
   /** How many members answer their peers. `undefined` if they are not ours. */
   readonly answering: number | undefined;
   /** From the last answer. */
@@ -22,7 +22,7 @@ export interface EtcdView {
   readonly dbBytes: number;
 }
 
-export interface Upkeep {
+export interface Maintenance {
   readonly view: EtcdView;
   stop(): void;
 }
@@ -54,7 +54,7 @@ const makeRoomEveryMs = 60_000;
  * Looks after etcd until stopped. `own` means that the member is ours, so that we maintain its
  * file.
  */
-export function startUpkeep(options: {
+export function startMaintenance(options: {
   readonly etcd: Pick<
     EtcdClient,
     'get' | 'members' | 'status' | 'moveLeader' | 'defragment' | 'isFull' | 'endFull'
@@ -66,10 +66,10 @@ export function startUpkeep(options: {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-}): Upkeep {
+}): Maintenance {
   const { etcd, own, leads, clock, random, logger } = options;
   let view: EtcdView = {
-    trouble: 'not asked yet',
+    error: 'not asked yet',
     answering: undefined,
     members: [],
     version: '',
@@ -85,7 +85,7 @@ export function startUpkeep(options: {
   let makeRoomAtMs = 0;
 
   const reached = (members: readonly EtcdMemberEntry[]) =>
-    answeringOf(members, options.certificates?.peerTls);
+    reachableMembers(members, options.certificates?.peerTls);
   const countAnswering = async (members: readonly EtcdMemberEntry[]) =>
     own && members.length > 0 ? (await reached(members)).length : undefined;
 
@@ -100,8 +100,14 @@ export function startUpkeep(options: {
       ]);
       const before = namesOf(view.members);
       const trouble = isFull ? fullWords : undefined;
-      if (isFull && trouble !== view.trouble) logger.error({ dbBytes }, fullWords);
-      view = { trouble, answering: await countAnswering(members), members, version, dbBytes };
+      if (isFull && trouble !== view.error) logger.error({ dbBytes }, fullWords);
+      view = {
+        error: trouble,
+        answering: await countAnswering(members),
+        members,
+        version,
+        dbBytes,
+      };
       if (namesOf(members) !== before) {
         logger.info({ members, version }, `the members of etcd: ${namesOf(members)}`);
       }
@@ -117,8 +123,8 @@ export function startUpkeep(options: {
       }
     } catch (error) {
       const trouble = grpcReason(error);
-      if (trouble !== view.trouble) logger.warn({ trouble }, `etcd does not answer: ${trouble}`);
-      view = { ...view, trouble, answering: await countAnswering(view.members) };
+      if (trouble !== view.error) logger.warn({ trouble }, `etcd does not answer: ${trouble}`);
+      view = { ...view, error: trouble, answering: await countAnswering(view.members) };
     }
     if (!stopped) timer = clock.after(lookMs, () => void look());
   };

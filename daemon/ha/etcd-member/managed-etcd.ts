@@ -12,9 +12,9 @@ import { keepEncrypted, type EncryptionOptions, type EncryptionView } from './en
 import { memberAccess, startEtcdMember, type EtcdMember } from './member.ts';
 import { peerUrlOf } from './peers.ts';
 import { findEtcd } from './binary.ts';
-import { createFormation, formedHost, type Formation } from './bootstrap.ts';
+import { createBootstrap, storedPeerHost, type Bootstrap } from './bootstrap.ts';
 
-export interface OwnEtcdOptions {
+export interface ManagedEtcdOptions {
   readonly cluster: string;
   readonly node: string;
   readonly dataDir: string;
@@ -34,7 +34,7 @@ export interface OwnEtcdOptions {
   readonly signal: AbortSignal;
 }
 
-export interface OwnEtcd {
+export interface ManagedEtcd {
   /** The version of the program. */
   readonly version: string;
   /** The address at which the other replicas expect the member, if it has run before. */
@@ -43,7 +43,7 @@ export interface OwnEtcd {
   readonly certificates: EtcdCertificates | undefined;
   readonly hasStarted: boolean;
   /** Why the member does not run or will never have a quorum, for people. */
-  readonly trouble: string | undefined;
+  readonly error: string | undefined;
   /** What its first start waits for, for people. */
   readonly waitsFor: string;
   readonly encryption: EncryptionView;
@@ -55,11 +55,11 @@ export interface OwnEtcd {
 }
 
 /** Rejects with `etcd.missing` or `etcd.unsupported`. */
-export async function prepareOwnEtcd(options: OwnEtcdOptions): Promise<OwnEtcd> {
+export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<ManagedEtcd> {
   const { cluster, node, closedPool, replicas, clock, random, logger, signal } = options;
   const directory = path.join(options.dataDir, 'etcd');
   let program = await findEtcd(options.etcdBinary);
-  const host = formedHost(directory, node, random);
+  const host = storedPeerHost(directory, node, random);
   const hosts = new Set(host === undefined ? [] : [host]);
   const self = (): PoolMember | undefined => replicas().find(({ name }) => name === node);
   const knownHosts = (): readonly string[] => {
@@ -68,7 +68,7 @@ export async function prepareOwnEtcd(options: OwnEtcdOptions): Promise<OwnEtcd> 
     return [...hosts];
   };
   const certificates = closedPool && new EtcdCertificates(closedPool, directory, knownHosts, clock);
-  let formation: Formation | undefined;
+  let formation: Bootstrap | undefined;
   let member: EtcdMember | undefined;
   let encryption: (() => EncryptionView) | undefined;
 
@@ -79,8 +79,8 @@ export async function prepareOwnEtcd(options: OwnEtcdOptions): Promise<OwnEtcd> 
     get hasStarted() {
       return member !== undefined;
     },
-    get trouble() {
-      return member?.trouble ?? formation?.stranded;
+    get error() {
+      return member?.error ?? formation?.permanentError;
     },
     get waitsFor() {
       return formation?.waitsFor ?? 'starting';
@@ -92,7 +92,7 @@ export async function prepareOwnEtcd(options: OwnEtcdOptions): Promise<OwnEtcd> 
     },
 
     async start(pool) {
-      const forming = createFormation({
+      const forming = createBootstrap({
         cluster,
         node,
         pool,
@@ -111,7 +111,7 @@ export async function prepareOwnEtcd(options: OwnEtcdOptions): Promise<OwnEtcd> 
         },
       });
       formation = forming;
-      await forming.formed();
+      await forming.initialCluster();
       const own = self();
       if (own === undefined) throw new Error('this replica is not in its own pool');
       member = await startEtcdMember(
@@ -124,7 +124,7 @@ export async function prepareOwnEtcd(options: OwnEtcdOptions): Promise<OwnEtcd> 
           token: cluster,
           program: () => program.file,
           tlsFlags: certificates && (() => certificates.prepareStart(program.version)),
-          formed: () => forming.formed(),
+          initialCluster: () => forming.initialCluster(),
           lost: (how) => forming.lost(how),
         },
         options,

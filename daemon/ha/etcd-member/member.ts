@@ -13,10 +13,10 @@ import type { Random } from '../../support/random.ts';
 import { clientTls, ownServerName } from './certificates.ts';
 import { isTlsUrl, withScheme } from './peers.ts';
 import { spawnEtcd, type EtcdProcess } from './process.ts';
-import type { FoundingPlan } from './bootstrap-paxos.ts';
+import type { BootstrapPlan } from './bootstrap-paxos.ts';
 
 export interface EtcdMemberSettings {
-  /** Called before each start, after `formed`. */
+  /** Called before each start, after `initialCluster`. */
   readonly program: () => string;
   /** `etcd` below the data directory: member data, log, process id. */
   readonly directory: string;
@@ -28,8 +28,8 @@ export interface EtcdMemberSettings {
   /** The address on which it listens for the other members. */
   readonly listenHost: string;
   /** The cluster to start with, called before each start. etcd uses it only if it has no data. */
-  readonly formed: () => Promise<{
-    readonly initialCluster: FoundingPlan;
+  readonly initialCluster: () => Promise<{
+    readonly initialCluster: BootstrapPlan;
     /** `new` founds the cluster, `existing` joins one that has added this member. */
     readonly initialState: 'new' | 'existing';
     /** Whether it listens for the other members with TLS. */
@@ -37,7 +37,7 @@ export interface EtcdMemberSettings {
   }>;
   /** Called if it cannot start as it was formed (`Formation.lost`). */
   readonly lost: (how: 'removed' | 'never-started') => void;
-  /** Called if it will not start, because `formed` has rejected. */
+  /** Called if it will not start, because `initialCluster` has rejected. */
   readonly failed: (error: unknown) => void;
   readonly token: string;
 }
@@ -46,7 +46,7 @@ export interface EtcdMember {
   /** The address at which this daemon reaches it. */
   readonly clientUrl: string;
   /** Why it does not run, for people. `undefined` if it runs. */
-  readonly trouble: string | undefined;
+  readonly error: string | undefined;
   /** Whether it was last started with TLS on its peer port. */
   readonly isEncrypted: boolean;
   /** Ends it at once, and starts it as it is formed now. */
@@ -69,7 +69,7 @@ export function memberAccess(directory: string): EtcdAccess {
   return { endpoints: [url], tls: clientTls(directory), serverName: ownServerName };
 }
 
-/** Starts the member and keeps it running. Rejects if `formed` does. */
+/** Starts the member and keeps it running. Rejects if `initialCluster` does. */
 export async function startEtcdMember(
   settings: EtcdMemberSettings,
   parts: { readonly clock: Clock; readonly random: Random; readonly logger: Logger },
@@ -90,7 +90,7 @@ export async function startEtcdMember(
   /** Where the log of this run begins. */
   let logStart = 0;
 
-  let formed = await settings.formed();
+  let formed = await settings.initialCluster();
 
   const start = (): void => {
     if (stopped) return;
@@ -119,11 +119,11 @@ export async function startEtcdMember(
     timer = clock.after(waits.nextMs(), () => void again());
   };
 
-  /** Starts it again. If it still runs, it is ended only at the last moment: `formed` may take seconds. */
+  /** Starts it again. If it still runs, it is ended only at the last moment: `initialCluster` may take seconds. */
   const again = async (): Promise<void> => {
     replaced = running;
     try {
-      const next = await settings.formed();
+      const next = await settings.initialCluster();
       await running?.stop('KILL');
       running = undefined;
       formed = next;
@@ -145,7 +145,7 @@ export async function startEtcdMember(
   start();
   return {
     clientUrl,
-    get trouble() {
+    get error() {
       return trouble;
     },
     get isEncrypted() {
@@ -165,7 +165,11 @@ export async function startEtcdMember(
 
 function argumentsOf(
   settings: EtcdMemberSettings,
-  { initialCluster, initialState, tls = false }: Awaited<ReturnType<EtcdMemberSettings['formed']>>,
+  {
+    initialCluster,
+    initialState,
+    tls = false,
+  }: Awaited<ReturnType<EtcdMemberSettings['initialCluster']>>,
   clientUrl: string,
 ): readonly string[] {
   const { name, directory, peerUrl, listenHost, token } = settings;

@@ -7,8 +7,8 @@ import type { PoolMember } from '../../mesh/gossip/pool.ts';
 import { readTags } from '../../mesh/membership/tags.ts';
 import { hostPort } from '../../support/address.ts';
 import type { EtcdMemberEntry } from '../../support/etcd/client.ts';
-import { apartFrom, askVersion, goTogether, type ReplicaEtcd } from './version.ts';
-import type { FoundingPlan } from './bootstrap-paxos.ts';
+import { findIncompatible, fetchVersion, areCompatible, type ReplicaEtcd } from './version.ts';
+import type { BootstrapPlan } from './bootstrap-paxos.ts';
 
 /** Returns the address at which the other members reach a member's etcd. */
 export function peerUrlOf(member: PoolMember, tls: boolean): string {
@@ -28,12 +28,12 @@ export function isTlsMember({ peerUrls }: EtcdMemberEntry): boolean {
 }
 
 /** Returns the members that answer at the peer address that etcd lists for them. */
-export async function answeringOf(
+export async function reachableMembers(
   members: readonly EtcdMemberEntry[],
   tls: SecureContextOptions | undefined,
 ): Promise<readonly EtcdMemberEntry[]> {
   const versions = await Promise.all(
-    members.map(({ peerUrls }) => askVersion(peerUrls[0] ?? '', tls)),
+    members.map(({ peerUrls }) => fetchVersion(peerUrls[0] ?? '', tls)),
   );
   return members.filter((_, index) => versions[index] !== undefined);
 }
@@ -42,14 +42,14 @@ export async function answeringOf(
  * Returns the replicas without those whose etcd is incompatible with the others. Those end by
  * themselves.
  */
-export function fitting(replicas: readonly PoolMember[]): readonly PoolMember[] {
+export function compatibleReplicas(replicas: readonly PoolMember[]): readonly PoolMember[] {
   const etcds = replicas.flatMap((member): ReplicaEtcd[] => {
     const version = readTags(member)?.etcd;
     return version === undefined ? [] : [{ node: member.name, version, runs: false }];
   });
   const apart = etcds.filter(
     (one) =>
-      apartFrom(
+      findIncompatible(
         one,
         etcds.filter((other) => other !== one),
       ) !== undefined,
@@ -62,19 +62,19 @@ export function fitting(replicas: readonly PoolMember[]): readonly PoolMember[] 
  * `etcd.data-apart` if it is incompatible with our data, which `before` wrote. `founders` may run
  * although the pool does not know them yet. Returns whether one of the others already uses TLS.
  */
-export async function checkNeighbours(own: {
+export async function checkPeers(own: {
   readonly node: string;
   readonly version: string;
   readonly before: string | undefined;
   /** Where our data is. */
   readonly directory: string;
   readonly replicas: readonly PoolMember[];
-  readonly founders: FoundingPlan;
+  readonly founders: BootstrapPlan;
   /** `undefined` in an open pool. */
   readonly tls: SecureContextOptions | undefined;
 }): Promise<{ readonly areEncrypted: boolean }> {
   const { node, version, before, replicas, founders, directory, tls } = own;
-  if (before !== undefined && !goTogether(version, before)) {
+  if (before !== undefined && !areCompatible(version, before)) {
     throw new SyncerError('etcd.data-apart', { node, version, before, directory });
   }
   const urls = new Map([
@@ -85,16 +85,16 @@ export async function checkNeighbours(own: {
   let areEncrypted = false;
   const others = await Promise.all(
     [...urls].map(async ([name, url]): Promise<readonly ReplicaEtcd[]> => {
-      const encrypted = tls && (await askVersion(withScheme(url, true), tls));
+      const encrypted = tls && (await fetchVersion(withScheme(url, true), tls));
       areEncrypted ||= encrypted !== undefined;
-      const running = encrypted ?? (await askVersion(withScheme(url, false)));
+      const running = encrypted ?? (await fetchVersion(withScheme(url, false)));
       const member = replicas.find((one) => one.name === name);
       const known = running ?? (member === undefined ? undefined : readTags(member)?.etcd);
       const runs = running !== undefined;
       return known === undefined ? [] : [{ node: name, version: known, runs }];
     }),
   );
-  const other = apartFrom({ node, version, runs: false }, others.flat());
+  const other = findIncompatible({ node, version, runs: false }, others.flat());
   if (other === undefined) return { areEncrypted };
   throw new SyncerError('etcd.apart', { node, version, beside: other.node, other: other.version });
 }

@@ -12,7 +12,7 @@ const impatienceMs = 250;
  * Returns the first answer to `call`, which may be made several times, or `undefined` if there is
  * none within `forMs`.
  */
-export async function insist<T>(
+export async function retryHedged<T>(
   clock: Clock,
   call: () => Promise<T>,
   forMs: number,

@@ -24,7 +24,7 @@ export interface Wait {
 export type Step = Wait | { readonly type: 'reload' | 'encrypt' };
 
 /** Returns the replicas that need a person before they can use TLS, or `undefined`. */
-export function unable(
+export function waitForUnready(
   replicas: readonly Pick<ReplicaFacts, 'node' | 'lacks'>[],
 ): Wait | undefined {
   return (
@@ -36,7 +36,8 @@ export function unable(
 /** Returns the next step of the replica `own`, whose member listens in plain text. */
 export function nextStep(own: ReplicaFacts, others: readonly ReplicaFacts[], leads: boolean): Step {
   // A restart must not cost the quorum.
-  const blocked = unable(others) ?? waitFor('away', [own, ...others], ({ answers }) => !answers);
+  const blocked =
+    waitForUnready(others) ?? waitFor('away', [own, ...others], ({ answers }) => !answers);
   if (blocked !== undefined) return blocked;
   // The leader has to hand over before a restart, so it goes last and as seldom as possible.
   const distrusting = waitFor('turn', others, ({ trustsAll }) => !trustsAll);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { apartFrom, goTogether, type ReplicaEtcd } from './version.ts';
+import { findIncompatible, areCompatible, type ReplicaEtcd } from './version.ts';
 
 /** Parses `3.4.23` (not started yet) or `3.4.23 runs` (a member that answers). */
 const etcd = (text: string, node: string): ReplicaEtcd => {
@@ -30,12 +30,12 @@ describe('an etcd beside others', () => {
     ['3.5.36', [], undefined],
   ])('%s beside %j', (own, others, apart) => {
     const known = others.map((text, index) => etcd(text, 'abc'[index] ?? ''));
-    expect(apartFrom(etcd(own, 'own'), known)?.node).toBe(apart);
+    expect(findIncompatible(etcd(own, 'own'), known)?.node).toBe(apart);
   });
 
   it('accepts the data of the next and the previous minor version', () => {
-    expect(goTogether('3.5.36', '3.4.23')).toBe(true);
-    expect(goTogether('3.5.0', '3.6.17')).toBe(true);
-    expect(goTogether('3.6.17', '3.4.23')).toBe(false);
+    expect(areCompatible('3.5.36', '3.4.23')).toBe(true);
+    expect(areCompatible('3.5.0', '3.6.17')).toBe(true);
+    expect(areCompatible('3.6.17', '3.4.23')).toBe(false);
   });
 });

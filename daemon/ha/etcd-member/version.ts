@@ -29,14 +29,14 @@ export interface ReplicaEtcd {
  * incompatible ones the running one stays, else the one that is compatible with more of the others,
  * else the older one. So all replicas decide the same.
  */
-export function apartFrom(
+export function findIncompatible(
   own: ReplicaEtcd,
   others: readonly ReplicaEtcd[],
 ): ReplicaEtcd | undefined {
   const company = (one: ReplicaEtcd): number =>
-    [own, ...others].filter((other) => goTogether(one.version, other.version)).length;
+    [own, ...others].filter((other) => areCompatible(one.version, other.version)).length;
   return others.find((other) => {
-    if (goTogether(own.version, other.version)) return false;
+    if (areCompatible(own.version, other.version)) return false;
     if (own.runs !== other.runs) return other.runs;
     const difference = company(own) - company(other);
     return difference === 0 ? minorOf(own.version) > minorOf(other.version) : difference < 0;
@@ -44,7 +44,7 @@ export function apartFrom(
 }
 
 /** Returns whether members of these versions may form a cluster, or use each other's data. */
-export function goTogether(one: string, other: string): boolean {
+export function areCompatible(one: string, other: string): boolean {
   return Math.abs(minorOf(one) - minorOf(other)) <= 1;
 }
 
@@ -55,7 +55,7 @@ const peerMs = 1_000;
  * Returns the version of the member at this peer address, or `undefined` if it does not answer. An `https` address
  * needs `tls`.
  */
-export async function askVersion(
+export async function fetchVersion(
   peerUrl: string,
   tls?: SecureContextOptions,
 ): Promise<string | undefined> {

@@ -1,14 +1,18 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { MemoryEtcd } from '../etcd.fixture.ts';
-import type { Pulse } from './tcp-probe.ts';
-import { secondSign, type Verdict } from './confirmation.ts';
+import type { Liveness } from './tcp-probe.ts';
+import { createConfirmation, type Verdict } from './confirmation.ts';
 
 /**
  * Lets replicas doubt the leader `one`, and returns their verdicts and how long each took. The
  * leader renews its lease if `isHeard`.
  */
-async function doubt(found: Readonly<Record<string, Pulse>>, isHeard: boolean, isEtcdAway = false) {
+async function doubt(
+  found: Readonly<Record<string, Liveness>>,
+  isHeard: boolean,
+  isEtcdAway = false,
+) {
   const clock = new VirtualClock();
   const memory = new MemoryEtcd(clock);
   const etcd = memory.client();
@@ -27,11 +31,11 @@ async function doubt(found: Readonly<Record<string, Pulse>>, isHeard: boolean, i
   const verdicts: Record<string, Verdict> = {};
   const ended: Record<string, number> = {};
   for (const [node, pulse] of Object.entries(found)) {
-    const ask = secondSign({
+    const ask = createConfirmation({
       etcd,
       node,
       clock,
-      ask: () => Promise.resolve(pulse),
+      probe: () => Promise.resolve(pulse),
       isSilent: () => pulse === 'silent',
       leader: () => ({ node: 'one', epoch: 1, lease, createdRevision: 2 }),
       revisionBefore: () => 1,

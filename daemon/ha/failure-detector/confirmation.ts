@@ -6,16 +6,16 @@ import { ownPrefix } from '../../store/etcd/mapping.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import type { EtcdClient } from '../../support/etcd/client.ts';
 import type { LeaderEntry } from '../election/election.ts';
-import { insist } from '../etcd-member/retry.ts';
-import type { Pulse } from './tcp-probe.ts';
+import { retryHedged } from '../etcd-member/retry.ts';
+import type { Liveness } from './tcp-probe.ts';
 
 /** `unconfirmed`: neither the leader nor etcd answers, so nothing confirms that the leader is lost. */
-export type Verdict = Pulse | 'unconfirmed';
+export type Verdict = Liveness | 'unconfirmed';
 
-export interface SecondSignParts {
+export interface ConfirmationOptions {
   readonly etcd: Pick<EtcdClient, 'commit' | 'get' | 'unheardMs'>;
   /** Connects to a replica. */
-  readonly ask: (node: string) => Promise<Pulse>;
+  readonly probe: (node: string) => Promise<Liveness>;
   /** Returns whether the last connection to it got no answer. */
   readonly isSilent: (node: string) => boolean;
   readonly leader: () => LeaderEntry | undefined;
@@ -44,8 +44,10 @@ const patienceMs = 1_300;
 const againMs = 100;
 
 /** Returns the function that looks for the second sign about a leader. */
-export function secondSign(parts: SecondSignParts): (leader: string) => Promise<Verdict> {
-  const { etcd, ask, isSilent, node, clock } = parts;
+export function createConfirmation(
+  parts: ConfirmationOptions,
+): (leader: string) => Promise<Verdict> {
+  const { etcd, probe: ask, isSilent, node, clock } = parts;
 
   /**
    * Returns whether another replica was refused just now, too. Without another replica, nothing can
@@ -56,7 +58,7 @@ export function secondSign(parts: SecondSignParts): (leader: string) => Promise<
     if (others.length === 0) return false;
     const before = parts.revisionBefore();
     const own = { type: 'put', key: refusedPrefix + node, value: lease } as const;
-    if ((await insist(clock, () => etcd.commit([], [own]), sayMs)) === undefined) return false;
+    if ((await retryHedged(clock, () => etcd.commit([], [own]), sayMs)) === undefined) return false;
     const untilMs = clock.monotonicMs() + othersMs;
     while (clock.monotonicMs() < untilMs) {
       const said = await Promise.all(others.map((name) => etcd.get(refusedPrefix + name)));

@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import type { Pulse } from './tcp-probe.ts';
-import { watchPulse } from './liveness.ts';
+import type { Liveness } from './tcp-probe.ts';
+import { watchLiveness } from './liveness.ts';
 
 it('reports a leader that does not answer, each time, and no other replica', async () => {
   const clock = new VirtualClock();
   const told: string[] = [];
-  const pulses = new Map<string, Pulse>([
+  const pulses = new Map<string, Liveness>([
     ['one', 'answers'],
     ['two', 'answers'],
   ]);
   let leader: string | undefined = 'one';
   const stop = new AbortController();
-  const watch = watchPulse(
+  const watch = watchLiveness(
     {
       leader: () => leader,
-      ask: (node) => Promise.resolve(pulses.get(node) ?? 'silent'),
+      probe: (node) => Promise.resolve(pulses.get(node) ?? 'silent'),
       lost: (node) => void told.push(node),
       clock,
     },

@@ -2,7 +2,7 @@
 // and gossip takes seconds to call it failed.
 
 import type { Clock } from '../../support/clock.ts';
-import type { Pulse } from './tcp-probe.ts';
+import type { Liveness } from './tcp-probe.ts';
 
 /**
  * How often the leader is asked. A higher value saves connections, but delays the replacement of a
@@ -10,28 +10,28 @@ import type { Pulse } from './tcp-probe.ts';
  */
 const everyMs = 250;
 
-export interface PulseWatch {
+export interface LivenessWatch {
   /** Returns the result of the newest question if `node` was asked. */
-  of(node: string): Pulse | undefined;
+  of(node: string): Liveness | undefined;
 }
 
 /**
  * Asks until `signal` aborts. `lost` is called each time the leader does not answer, and must look
  * for a second sign.
  */
-export function watchPulse(
+export function watchLiveness(
   parts: {
     /** Returns the leader if it is another replica. */
     readonly leader: () => string | undefined;
-    readonly ask: (node: string) => Promise<Pulse>;
+    readonly probe: (node: string) => Promise<Liveness>;
     readonly lost: (node: string) => void;
     readonly clock: Clock;
   },
   signal: AbortSignal,
-): PulseWatch {
-  const { leader, ask, clock } = parts;
+): LivenessWatch {
+  const { leader, probe: ask, clock } = parts;
   let asked: string | undefined;
-  let pulse: Pulse | undefined;
+  let pulse: Liveness | undefined;
   const look = async (): Promise<void> => {
     const node = leader();
     const found = node === undefined ? undefined : await ask(node);

@@ -1,6 +1,6 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { knock } from './tcp-probe.ts';
+import { probeTcp } from './tcp-probe.ts';
 
 const open: Server[] = [];
 
@@ -19,13 +19,13 @@ afterEach(() => open.splice(0).forEach((server) => server.close()));
 describe('knocking at a process', () => {
   it('finds one alive that greets', async () => {
     const port = await listen((socket) => void socket.end('hello'));
-    expect(await knock('127.0.0.1', port)).toBe('answers');
+    expect(await probeTcp('127.0.0.1', port)).toBe('answers');
   });
 
   it('finds one dead if nobody listens', async () => {
     const port = await listen(() => undefined);
     await new Promise((resolve) => open.splice(0)[0]?.close(resolve));
-    expect(await knock('127.0.0.1', port)).toBe('dead');
+    expect(await probeTcp('127.0.0.1', port)).toBe('dead');
   });
 
   it.each([
@@ -36,18 +36,18 @@ describe('knocking at a process', () => {
       server.close();
       cut(socket);
     });
-    expect(await knock('127.0.0.1', port)).toBe('dead');
+    expect(await probeTcp('127.0.0.1', port)).toBe('dead');
   });
 
   it('finds one silent that accepts connections and sends nothing', async () => {
     const sockets: Socket[] = [];
     const port = await listen((socket) => sockets.push(socket));
-    expect(await knock('127.0.0.1', port)).toBe('silent');
+    expect(await probeTcp('127.0.0.1', port)).toBe('silent');
     for (const socket of sockets) socket.destroy();
   });
 
   it('finds one silent that keeps cutting connections', async () => {
     const port = await listen((socket) => socket.resetAndDestroy());
-    expect(await knock('127.0.0.1', port)).toBe('silent');
+    expect(await probeTcp('127.0.0.1', port)).toBe('silent');
   });
 });

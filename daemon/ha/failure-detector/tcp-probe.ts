@@ -5,7 +5,7 @@ import { createConnection } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** `dead`: the process is gone. `silent`: it may still run. `answers`: it runs. */
-export type Pulse = 'dead' | 'silent' | 'answers';
+export type Liveness = 'dead' | 'silent' | 'answers';
 
 /**
  * How long an answer may take. A higher value mistakes fewer slow processes for silent ones, but
@@ -24,7 +24,7 @@ const oldHello = Buffer.from(`160301002d010000290301${'00'.repeat(33)}000200ff01
  * greet first. While the system ends a process, it may still accept a connection and cut it at
  * once. So a cut connection is tried again.
  */
-export async function knock(host: string, port: number, isTls = false): Promise<Pulse> {
+export async function probeTcp(host: string, port: number, isTls = false): Promise<Liveness> {
   const untilMs = performance.now() + patienceMs;
   for (;;) {
     const pulse = await knockOnce({ host, port }, isTls, untilMs - performance.now());
@@ -38,11 +38,11 @@ function knockOnce(
   place: { readonly host: string; readonly port: number },
   isTls: boolean,
   withinMs: number,
-): Promise<Pulse | 'cut'> {
+): Promise<Liveness | 'cut'> {
   return new Promise((resolve) => {
     const socket = createConnection(place);
     if (isTls) socket.write(oldHello);
-    const end = (pulse: Pulse | 'cut'): void => {
+    const end = (pulse: Liveness | 'cut'): void => {
       clearTimeout(timer);
       socket.destroy();
       resolve(pulse);

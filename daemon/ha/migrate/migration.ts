@@ -15,9 +15,9 @@ import type { MappingChange } from '../../store/sqlite/operations.ts';
 import { heldPrefix, heldWrites, readHeldEntries } from '../../store/etcd/held-value.ts';
 import type { HeldRemoval, Mapping } from '../../store/ports.ts';
 import { clusterKey, leaderKey } from '../keys.ts';
-import { singleWrite } from '../standalone.ts';
+import { standaloneWrite } from '../standalone.ts';
 
-export interface MappingPlace {
+export interface MigrationStore {
   /** Rejects with `cluster.*` or `store.*` errors. */
   read(): Promise<{ readonly mappings: readonly Mapping[]; readonly unreadable: number }>;
   /** Called before the first write. Rejects if this place may not be written to now. */
@@ -31,7 +31,7 @@ export interface MappingPlace {
   writeHeld(held: readonly HeldRemoval[]): Promise<void>;
 }
 
-export interface MigrationOutcome {
+export interface MigrationResult {
   readonly plan: Pick<MappingDifference, 'puts' | 'deletes' | 'equal'>;
   readonly unreadable: number;
   readonly written: number;
@@ -44,7 +44,7 @@ export interface MigrationOutcome {
 export interface MigrationOptions {
   /** Only reports the plan. */
   readonly planOnly: boolean;
-  readonly planned: (plan: MigrationOutcome['plan'], unreadable: number) => void;
+  readonly planned: (plan: MigrationResult['plan'], unreadable: number) => void;
   readonly progress: (done: number, total: number) => void;
   readonly signal: AbortSignal;
 }
@@ -59,12 +59,12 @@ const passes = 3;
  * Makes `to` equal to `from`. Rejects with the errors of the places, or with `request.cancelled`.
  */
 export async function migrateMapping(
-  from: MappingPlace,
-  to: MappingPlace,
+  from: MigrationStore,
+  to: MigrationStore,
   options: MigrationOptions,
-): Promise<MigrationOutcome> {
+): Promise<MigrationResult> {
   let written = 0;
-  let plan: MigrationOutcome['plan'] | undefined;
+  let plan: MigrationResult['plan'] | undefined;
   for (let pass = 1; ; pass += 1) {
     const [source, target] = [await from.read(), await to.read()];
     const { changes, ...counts } = mappingDifference(source.mappings, target.mappings);
@@ -88,8 +88,8 @@ export async function migrateMapping(
 }
 
 async function migrateHeld(
-  from: MappingPlace,
-  to: MappingPlace,
+  from: MigrationStore,
+  to: MigrationStore,
   isPrepared: boolean,
 ): Promise<void> {
   const byId = (held: readonly HeldRemoval[]): unknown => new Map(held.map((one) => [one.id, one]));
@@ -103,7 +103,7 @@ async function migrateHeld(
  * Returns etcd as a place. It can only be written to while no replica leads, and only by its own
  * cluster.
  */
-export function etcdPlace(etcd: EtcdKv, cluster: string): MappingPlace {
+export function etcdMigrationStore(etcd: EtcdKv, cluster: string): MigrationStore {
   const nobodyLeads = { key: leaderKey, createdRevision: 0 };
   const refuse = async (count: number): Promise<void> => {
     const node = await leaderIn(etcd);
@@ -152,7 +152,7 @@ export function etcdPlace(etcd: EtcdKv, cluster: string): MappingPlace {
  */
 export async function announceSingle(etcd: EtcdKv, node: string): Promise<void> {
   const nobodyLeads = { key: leaderKey, createdRevision: 0 };
-  const { succeeded } = await answer(etcd.commit([nobodyLeads], [singleWrite(node)]));
+  const { succeeded } = await answer(etcd.commit([nobodyLeads], [standaloneWrite(node)]));
   if (succeeded) return;
   const leader = await leaderIn(etcd);
   throw new SyncerError('cluster.two-writers', { node: leader ?? '?', single: node });

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { SyncerError } from '../../../proto/errors.ts';
 import { createEtcdEndpoints } from '../etcd-member/endpoints.ts';
 import { memberAccess } from '../etcd-member/member.ts';
-import { announceSingle, etcdPlace, type MappingPlace } from './migration.ts';
+import { announceSingle, etcdMigrationStore, type MigrationStore } from './migration.ts';
 import { holdDataDir } from '../../config/data-dir.ts';
 import type { Config } from '../../config/schema.ts';
 import { rememberName } from '../../config/site-name.ts';
@@ -20,9 +20,9 @@ import { etcdAccess } from '../../config/registry-access.ts';
 import { migrateRules } from './rules.ts';
 import type { RulesStart } from '../../config/live/active-rules.ts';
 
-export interface MigrationPlaces {
-  readonly etcd: MappingPlace;
-  readonly sqlite: MappingPlace;
+export interface MigrationStores {
+  readonly etcd: MigrationStore;
+  readonly sqlite: MigrationStore;
   /**
    * Writes into etcd that `node` runs alone, so that no replica leads beside it. Rejects with `cluster.two-writers` if
    * one does.
@@ -40,15 +40,15 @@ const changesPerTransaction = 1_000;
  * Returns the places. The file of SQLite may be missing if it is the target. Throws `cluster.no-etcd` or
  * `tls.file-unreadable`.
  */
-export function migrationPlaces(
+export function openMigrationStores(
   config: Config,
   target: 'etcd' | 'sqlite',
   clock: Clock,
-): MigrationPlaces {
+): MigrationStores {
   const etcd = createEtcdEndpoints(etcdAccess(config.cluster) ?? ownMember(config.dataDir));
   const sqlite = sqlitePlace(config, target === 'sqlite', clock);
   return {
-    etcd: etcdPlace(etcd, config.clusterName),
+    etcd: etcdMigrationStore(etcd, config.clusterName),
     sqlite,
     announceSingle: (node) => announceSingle(etcd, node),
     migrateRules: (start) => migrateRules(etcd, start),
@@ -73,7 +73,7 @@ function sqlitePlace(
   { dataDir: directory, clusterName }: Pick<Config, 'dataDir' | 'clusterName'>,
   mayBeNew: boolean,
   clock: Clock,
-): MappingPlace & { close(): Promise<void> } {
+): MigrationStore & { close(): Promise<void> } {
   let opened: { readonly store: Store; release(): void } | undefined;
   return {
     changesPerWrite: changesPerTransaction,

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { healthTable, renderSentence, renderText, type HealthCode } from '../../../proto/health.ts';
 import type { ConfigProblem } from '../../config/problems.ts';
 import type { SyncStatus } from '../../sync/types.ts';
-import type { ClusterTrouble } from '../../ha/diagnosis.ts';
+import type { ClusterProblem } from '../../ha/diagnosis.ts';
 import { poolMember } from '../../api/control/samples.fixture.ts';
 import { assess, type HealthInput } from './assess.ts';
 import { condition } from './condition.ts';
@@ -219,7 +219,7 @@ describe('conditions', () => {
 
   const electing = { code: 'no-leader', reason: { type: 'electing' } } as const;
   const quorum = { type: 'quorum', answering: 1, members: 3 } as const;
-  const troubles: readonly (readonly [ClusterTrouble, RegExp, RegExp])[] = [
+  const troubles: readonly (readonly [ClusterProblem, RegExp, RegExp])[] = [
     [
       { code: 'no-leader', reason: quorum },
       /etcd has no quorum: 1 of 3 members answers\.$/,

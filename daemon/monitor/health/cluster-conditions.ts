@@ -1,7 +1,7 @@
 // Problems with the leader of a cluster of replicas, and with the encryption of their etcd.
 
 import type { EncryptionView } from '../../ha/etcd-member/encryption.ts';
-import type { ClusterTrouble, NoLeaderReason } from '../../ha/diagnosis.ts';
+import type { ClusterProblem, NoLeaderReason } from '../../ha/diagnosis.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/health.ts';
 import { condition, type Condition } from './condition.ts';
@@ -9,7 +9,7 @@ import { condition, type Condition } from './condition.ts';
 /** The lead as a replica knows it. */
 export interface LeadView {
   readonly cluster: string;
-  readonly trouble: ClusterTrouble | undefined;
+  readonly trouble: ClusterProblem | undefined;
   /** How long there has been no leader, if known. */
   readonly leaderlessMs: number | undefined;
   readonly encryption?: EncryptionView;
@@ -30,7 +30,7 @@ export function leadConditions(view: LeadView, nowMs: number): readonly Conditio
 /** Returns the condition for a problem. */
 export function leadCondition(
   cluster: string,
-  trouble: ClusterTrouble,
+  trouble: ClusterProblem,
   leaderlessMs: number | undefined,
   nowMs: number,
 ): Condition {

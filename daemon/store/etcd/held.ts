@@ -8,7 +8,7 @@ import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { isSameRemoval } from '../held-list.ts';
 import type { HeldList, HeldRemoval, HeldStore } from '../ports.ts';
-import type { StoreSurroundings } from '../sqlite/store.ts';
+import type { StoreContext } from '../sqlite/store.ts';
 import { heldCodec, heldKey, heldPrefix, readHeldKey } from './held-value.ts';
 import type { MapChange } from './local-copy.ts';
 import { ReplicatedMap } from './replicated-map.ts';
@@ -33,7 +33,7 @@ export class EtcdHeldList implements HeldList {
   #wasOpen = false;
   #announcement: { readonly clusters: Set<string>; readonly timer: Timer } | undefined;
 
-  private constructor(sqlite: HeldStore, context: StoreSurroundings, held: readonly HeldRemoval[]) {
+  private constructor(sqlite: HeldStore, context: StoreContext, held: readonly HeldRemoval[]) {
     this.all = new Map(held.map((one) => [one.id, one]));
     this.#clock = context.clock;
     this.#map = new ReplicatedMap(
@@ -60,7 +60,7 @@ export class EtcdHeldList implements HeldList {
   }
 
   /** Returns the list as this replica last saw it. `attach` updates it. */
-  static async open(sqlite: HeldStore, context: StoreSurroundings): Promise<EtcdHeldList> {
+  static async open(sqlite: HeldStore, context: StoreContext): Promise<EtcdHeldList> {
     return new EtcdHeldList(sqlite, context, await sqlite.loadHeld());
   }
 
@@ -78,7 +78,7 @@ export class EtcdHeldList implements HeldList {
   }
 
   /** Waits until etcd has all writes, which the next leader needs. Resolves with false after `timeoutMs`. */
-  settled(timeoutMs: number): Promise<boolean> {
+  flushed(timeoutMs: number): Promise<boolean> {
     return this.#map.flushed(timeoutMs);
   }
 

@@ -4,16 +4,16 @@
 import { Emitter } from '../../../proto/emitter.ts';
 import type { Timer } from '../../support/clock.ts';
 import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
-import { isOrder, type OrderListener, type OrderStore } from '../overrides.ts';
+import { isOverride, type OverrideListener, type OverrideStore } from '../overrides.ts';
 import type { StateStore } from '../ports.ts';
-import type { StoreSurroundings } from '../sqlite/store.ts';
+import type { StoreContext } from '../sqlite/store.ts';
 import type { MapChange } from './local-copy.ts';
 import { ownPrefix } from './mapping.ts';
 import { batchSize } from './pending-writes.ts';
 import { encodeWith, markerWrite, ReplicatedMap, type Codec } from './replicated-map.ts';
 import { readSnapshot, type Snapshot } from './snapshot.ts';
 
-export const ordersPrefix = `${ownPrefix}orders/`;
+export const overridesPrefix = `${ownPrefix}orders/`;
 /** In SQLite: the names that etcd does not have yet, so that a restart does not undo them. */
 const pendingStateKey = 'orders-unshared';
 /** In SQLite: the revision of the newest override. An etcd that is behind it was lost or restored. */
@@ -30,7 +30,7 @@ const codec: Codec<string> = {
 };
 
 /** Keeps values of its own under the prefix of the overrides, as the rules of the site do (ha/site-rules.ts). */
-export interface OrderFollower {
+export interface OverrideExtension {
   /** Whether this replica may lead. */
   readonly isCurrent: boolean;
   /** `shared` may have changed. */
@@ -41,15 +41,15 @@ export interface OrderFollower {
   leads(): void;
 }
 
-export class EtcdOrders implements OrderStore {
+export class EtcdOverrides implements OverrideStore {
   readonly #sqlite: StateStore;
-  readonly #context: StoreSurroundings;
+  readonly #context: StoreContext;
   readonly #map: ReplicatedMap<string>;
   /** The overrides that apply here, by name. */
   readonly #overrides: Map<string, string>;
-  readonly #changed = new Emitter<Parameters<OrderListener>>();
+  readonly #changed = new Emitter<Parameters<OverrideListener>>();
   #shared: ReadonlyMap<string, string> = new Map();
-  #extension: OrderFollower | undefined;
+  #extension: OverrideExtension | undefined;
   #timer: Timer | undefined;
   #isCurrent = false;
   #isClosed = false;
@@ -60,18 +60,18 @@ export class EtcdOrders implements OrderStore {
 
   private constructor(
     sqlite: StateStore,
-    context: StoreSurroundings,
+    context: StoreContext,
     state: ReadonlyMap<string, string>,
   ) {
     this.#sqlite = sqlite;
     this.#context = context;
-    this.#overrides = new Map([...state].filter(([name]) => isOrder(name)));
+    this.#overrides = new Map([...state].filter(([name]) => isOverride(name)));
     this.#storedRevision = Number(state.get(revisionStateKey) ?? 0);
     this.#storedPending = state.get(pendingStateKey) ?? '[]';
     this.#map = new ReplicatedMap(
       {
         noun: 'an override',
-        prefix: ordersPrefix,
+        prefix: overridesPrefix,
         codec,
         leaderOnly: false,
         resyncMs,
@@ -91,8 +91,8 @@ export class EtcdOrders implements OrderStore {
   }
 
   /** Returns the overrides as this replica last knew them. `attach` updates them. */
-  static async open(sqlite: StateStore, context: StoreSurroundings): Promise<EtcdOrders> {
-    return new EtcdOrders(sqlite, context, await sqlite.loadState());
+  static async open(sqlite: StateStore, context: StoreContext): Promise<EtcdOverrides> {
+    return new EtcdOverrides(sqlite, context, await sqlite.loadState());
   }
 
   /** Whether the overrides were read since the start. Before, the cached ones may have ended long ago. */
@@ -110,7 +110,7 @@ export class EtcdOrders implements OrderStore {
     return this.#shared;
   }
 
-  follow(extension: OrderFollower): void {
+  extendWith(extension: OverrideExtension): void {
     this.#extension = extension;
   }
 
@@ -152,7 +152,7 @@ export class EtcdOrders implements OrderStore {
     this.#changed.emit(name, value);
   }
 
-  onChange(listener: OrderListener): () => void {
+  onChange(listener: OverrideListener): () => void {
     return this.#changed.on(listener);
   }
 
@@ -176,7 +176,7 @@ export class EtcdOrders implements OrderStore {
   }
 
   #store(name: string, value: string | undefined): void {
-    if (!isOrder(name)) return;
+    if (!isOverride(name)) return;
     if (value === undefined) {
       this.#overrides.delete(name);
       this.#sqlite.deleteState(name);
@@ -209,7 +209,7 @@ export class EtcdOrders implements OrderStore {
       this.#sqlite.putState(revisionStateKey, String(newest));
     }
     for (const { key, value } of changes) {
-      if (isOrder(nameOf(key))) this.#changed.emit(nameOf(key), value);
+      if (isOverride(nameOf(key))) this.#changed.emit(nameOf(key), value);
     }
     try {
       this.#notifyExtension();
@@ -230,12 +230,12 @@ export class EtcdOrders implements OrderStore {
 
   /** Seeds an etcd without overrides with ours, which are from a single syncer or from an etcd that was lost. */
   async #readOrSeed(etcd: EtcdKv): Promise<Snapshot<string>> {
-    const snapshot = await readSnapshot(etcd, ordersPrefix, codec.decode);
+    const snapshot = await readSnapshot(etcd, overridesPrefix, codec.decode);
     if (snapshot.hasMarker) return snapshot;
     const ours = [...this.#overrides].map(([name, value]) => ({ key: keyOf(name), value }));
     // The marker comes last, because it tells the others that the list is complete.
-    const writes = [...codec.encode(ours), markerWrite(ordersPrefix)];
-    const unmarked = { key: ordersPrefix, createdRevision: 0 };
+    const writes = [...codec.encode(ours), markerWrite(overridesPrefix)];
+    const unmarked = { key: overridesPrefix, createdRevision: 0 };
     for (let at = 0; at < writes.length; at += batchSize) {
       await etcd.commit([unmarked], writes.slice(at, at + batchSize));
     }
@@ -268,9 +268,9 @@ export class EtcdOrders implements OrderStore {
 }
 
 function keyOf(name: string): string {
-  return ordersPrefix + name;
+  return overridesPrefix + name;
 }
 
 function nameOf(key: string): string {
-  return key.slice(ordersPrefix.length);
+  return key.slice(overridesPrefix.length);
 }

@@ -5,7 +5,7 @@ import { backoff, type Backoff } from '../../support/backoff.ts';
 import { every, type Timer } from '../../support/clock.ts';
 import type { EtcdChange, EtcdKv, EtcdWatch } from '../../support/etcd/kv.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
-import type { StoreSurroundings } from '../sqlite/store.ts';
+import type { StoreContext } from '../sqlite/store.ts';
 
 /** etcd replays missed changes in parts, up to 100 ms apart. After this time without one, there are no more. */
 const quietMs = 250;
@@ -45,7 +45,7 @@ export class PrefixWatcher {
   readonly #options: WatchOptions;
   readonly #checkpoint: Checkpoint | undefined;
   readonly #handler: WatchHandler;
-  readonly #context: StoreSurroundings;
+  readonly #context: StoreContext;
   readonly #retry: Backoff;
   #checks: Timer | undefined;
   #isClosed = false;
@@ -67,7 +67,7 @@ export class PrefixWatcher {
     options: WatchOptions,
     checkpoint: Checkpoint | undefined,
     handler: WatchHandler,
-    context: StoreSurroundings,
+    context: StoreContext,
   ) {
     this.#options = options;
     this.#checkpoint = checkpoint;

@@ -6,7 +6,7 @@ import { backoff, type Backoff } from '../../support/backoff.ts';
 import type { Timer } from '../../support/clock.ts';
 import type { EtcdGuard, EtcdKv, EtcdWrite } from '../../support/etcd/kv.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
-import type { StoreSurroundings } from '../sqlite/store.ts';
+import type { StoreContext } from '../sqlite/store.ts';
 import { LocalCopy, type MapCache, type MapChange } from './local-copy.ts';
 import { PendingWrites, type PendingWrite, type Write } from './pending-writes.ts';
 import {
@@ -54,7 +54,7 @@ export interface ReplicatedMapOptions<V> extends WatchOptions {
 
 export class ReplicatedMap<V> {
   readonly #options: ReplicatedMapOptions<V>;
-  readonly #context: StoreSurroundings;
+  readonly #context: StoreContext;
   readonly #pending = new PendingWrites<V>();
   readonly #copy: LocalCopy<V>;
   readonly #watcher: PrefixWatcher;
@@ -65,7 +65,7 @@ export class ReplicatedMap<V> {
   #writeError = '';
   #isClosed = false;
 
-  constructor(options: ReplicatedMapOptions<V>, context: StoreSurroundings) {
+  constructor(options: ReplicatedMapOptions<V>, context: StoreContext) {
     const { prefix, cache, codec, noun } = options;
     this.#options = options;
     this.#context = context;

@@ -4,7 +4,7 @@
 import { SyncerError } from '../../../proto/errors.ts';
 import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
 import type { Mapping, Store } from '../ports.ts';
-import type { StoreSurroundings } from '../sqlite/store.ts';
+import type { StoreContext } from '../sqlite/store.ts';
 import { originalRevision, readMappingSnapshot } from './mapping-snapshot.ts';
 import { factsKey, factsPrefix, mappingCodec, readFactsKey } from './mapping.ts';
 import type { WatchState } from './prefix-watcher.ts';
@@ -27,7 +27,7 @@ export interface EtcdStore extends Store {
   /** Starts writing, for as long as the guard holds, or stops if it is `undefined`. */
   lead(guard: EtcdGuard | undefined): void;
   /** Waits until etcd has all writes. Resolves with false after `timeoutMs`. */
-  settled(timeoutMs: number): Promise<boolean>;
+  flushed(timeoutMs: number): Promise<boolean>;
   readonly mapping: MappingState;
 }
 
@@ -48,10 +48,7 @@ export function forgetEtcd(sqlite: Store): void {
 }
 
 /** Wraps the SQLite store, and closes it when it is closed itself. */
-export async function createEtcdStore(
-  sqlite: Store,
-  context: StoreSurroundings,
-): Promise<EtcdStore> {
+export async function createEtcdStore(sqlite: Store, context: StoreContext): Promise<EtcdStore> {
   const load = async (): Promise<Map<string, Mapping>> =>
     new Map((await sqlite.loadMappings()).map((mapping) => [factsKey(mapping), mapping]));
   const map = new ReplicatedMap<Mapping>(
@@ -96,7 +93,7 @@ export async function createEtcdStore(
   return {
     attach: (etcd) => map.attach(etcd),
     lead: (guard) => map.lead(guard),
-    settled: (timeoutMs) => map.flushed(timeoutMs),
+    flushed: (timeoutMs) => map.flushed(timeoutMs),
     get mapping() {
       return {
         state: map.state,
@@ -134,8 +131,8 @@ export async function createEtcdStore(
 
     origin: sqlite.origin,
     audit: sqlite.audit,
-    get trouble() {
-      return sqlite.trouble;
+    get writeError() {
+      return sqlite.writeError;
     },
     loadExport: () => sqlite.loadExport(),
     startEpoch: (epoch) => sqlite.startEpoch(epoch),

@@ -6,10 +6,10 @@ import path from 'node:path';
 import type { Database } from '../../support/sqlite.ts';
 import { StoredFile } from '../../support/stored-file.ts';
 import type { Operation } from './operations.ts';
-import { isOrder } from '../overrides.ts';
+import { isOverride } from '../overrides.ts';
 import { readState } from './rows.ts';
 
-export class OrderCopy {
+export class OverrideBackup {
   /** The orders of the last run, as writes; `undefined` if there is no readable copy. */
   readonly found: readonly Operation[] | undefined;
   readonly #file: StoredFile;
@@ -22,7 +22,7 @@ export class OrderCopy {
 
   /** Copies the orders of the database. If the disk refuses, `retry` tries again. */
   update(database: Database): void {
-    const orders = [...readState(database)].filter(([key]) => isOrder(key));
+    const orders = [...readState(database)].filter(([key]) => isOverride(key));
     this.#file.save(`${JSON.stringify(Object.fromEntries(orders))}\n`);
   }
 
@@ -35,7 +35,7 @@ function read(file: string): readonly Operation[] | undefined {
   try {
     const orders = JSON.parse(readFileSync(file, 'utf8')) as Record<string, unknown>;
     return Object.entries(orders).map(([key, value]) => {
-      if (!isOrder(key) || typeof value !== 'string') throw new Error(`${key} is no order`);
+      if (!isOverride(key) || typeof value !== 'string') throw new Error(`${key} is no order`);
       return { type: 'put-state', key, value };
     });
   } catch {

@@ -214,10 +214,10 @@ describe('a disk that refuses', () => {
     for (let number = 0; number < 5000; number += 1) small.putMapping(sampleMapping(number));
     await expect(small.flush()).rejects.toMatchObject({ code: 'store.unwritable' });
     // Exactly the words of SQLite, which readers get in their language.
-    expect(small.trouble).toBe('database or disk is full (SQLITE_FULL)');
+    expect(small.writeError).toBe('database or disk is full (SQLITE_FULL)');
     // Most of the pending writes are deleted again, so that there is enough space.
     for (let number = 100; number < 5000; number += 1) small.deleteMapping(sampleMapping(number));
-    await until(() => small.trouble === undefined);
+    await until(() => small.writeError === undefined);
     await small.flush();
     expect(await small.loadMappings()).toHaveLength(100);
     await small.close();

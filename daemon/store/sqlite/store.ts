@@ -46,7 +46,7 @@ export interface SqliteStoreSettings {
   readonly maxPages?: number;
 }
 
-export interface StoreSurroundings {
+export interface StoreContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -58,7 +58,7 @@ export interface StoreSurroundings {
  */
 export async function openSqliteStore(
   settings: SqliteStoreSettings,
-  surroundings: StoreSurroundings,
+  surroundings: StoreContext,
 ): Promise<Store> {
   const workerSettings = {
     file: path.join(settings.directory, 'state.db'),
@@ -76,7 +76,7 @@ class SqliteStore implements Store {
   readonly origin: Store['origin'];
   readonly audit: AuditLog;
   readonly #settings: WorkerSettings;
-  readonly #surroundings: StoreSurroundings;
+  readonly #surroundings: StoreContext;
   readonly #queue = new WriteQueue();
   readonly #retry: Backoff;
   #client: WorkerClient;
@@ -85,7 +85,7 @@ class SqliteStore implements Store {
   #refusal: string | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(settings: WorkerSettings, client: WorkerClient, surroundings: StoreSurroundings) {
+  constructor(settings: WorkerSettings, client: WorkerClient, surroundings: StoreContext) {
     this.#settings = settings;
     this.#client = client;
     this.#surroundings = surroundings;
@@ -97,13 +97,13 @@ class SqliteStore implements Store {
     };
   }
 
-  get trouble(): string | undefined {
+  get writeError(): string | undefined {
     return this.#refusal;
   }
 
   async loadMappings(): Promise<readonly Mapping[]> {
     await this.flush();
-    return (await this.#client.ask({ type: 'read-mappings' })).map(mappingOfRow);
+    return (await this.#client.request({ type: 'read-mappings' })).map(mappingOfRow);
   }
 
   putMapping(mapping: Mapping): void {
@@ -120,11 +120,11 @@ class SqliteStore implements Store {
 
   async loadExport(): ReturnType<Store['loadExport']> {
     await this.flush();
-    const [head] = await this.#client.ask({ type: 'read-export-head' });
+    const [head] = await this.#client.request({ type: 'read-export-head' });
     if (head === undefined) return undefined;
     const keys: ExportedKey[] = [];
     const tombstones: Tombstone[] = [];
-    for (const row of await this.#client.ask({ type: 'read-export-keys' })) {
+    for (const row of await this.#client.request({ type: 'read-export-keys' })) {
       if ('proof' in row) tombstones.push(row);
       else keys.push(row);
     }
@@ -152,7 +152,7 @@ class SqliteStore implements Store {
 
   async loadHeld(): Promise<readonly HeldRemoval[]> {
     await this.flush();
-    return this.#client.ask({ type: 'read-held' });
+    return this.#client.request({ type: 'read-held' });
   }
 
   putHeld(held: HeldRemoval): void {
@@ -165,7 +165,7 @@ class SqliteStore implements Store {
 
   async loadState(): Promise<ReadonlyMap<string, string>> {
     await this.flush();
-    return new Map(await this.#client.ask({ type: 'read-state' }));
+    return new Map(await this.#client.request({ type: 'read-state' }));
   }
 
   putState(key: string, value: string): void {
@@ -247,7 +247,7 @@ class SqliteStore implements Store {
     const { logger } = this.#surroundings;
     try {
       if (this.#client.isDead) this.#client = await WorkerClient.open(this.#settings);
-      const rejected = await this.#client.ask(writeOf(batch));
+      const rejected = await this.#client.request(writeOf(batch));
       for (const reason of rejected)
         logger.error({ reason }, 'the state file can never accept this write');
       this.#queue.written();
@@ -277,7 +277,7 @@ class SqliteStore implements Store {
   async #readAudit(filter: AuditFilter): Promise<readonly AuditEntry[]> {
     await this.flush().catch(() => undefined);
     const waiting = [...this.#queue.auditWaiting()].filter((entry) => matches(entry, filter));
-    const written = await this.#client.ask({ type: 'read-audit', filter });
+    const written = await this.#client.request({ type: 'read-audit', filter });
     return [...waiting.reverse(), ...written].slice(0, Math.max(0, filter.limit));
   }
 }

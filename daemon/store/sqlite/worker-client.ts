@@ -58,7 +58,7 @@ export class WorkerClient {
   }
 
   /** Returns the rows that answer a request. Rejects if the disk refuses. */
-  async ask<R extends Request>(request: R): Promise<readonly Rows[R['type']][]> {
+  async request<R extends Request>(request: R): Promise<readonly Rows[R['type']][]> {
     const rows = await new Promise<readonly unknown[]>((resolve, reject) => {
       if (this.#dead !== undefined) {
         reject(this.#dead);
@@ -73,7 +73,7 @@ export class WorkerClient {
 
   async close(): Promise<void> {
     if (this.#dead !== undefined) return;
-    await this.ask({ type: 'close' });
+    await this.request({ type: 'close' });
     await this.#worker.terminate();
   }
 

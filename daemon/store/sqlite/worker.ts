@@ -7,8 +7,8 @@ import { pragma, sqliteCode, type Database } from '../../support/sqlite.ts';
 import { NewerVersionError } from './migrations.ts';
 import { openDatabase } from './open-database.ts';
 import type { Operation } from './operations.ts';
-import { OrderCopy } from './override-backup.ts';
-import { isOrder } from '../overrides.ts';
+import { OverrideBackup } from './override-backup.ts';
+import { isOverride } from '../overrides.ts';
 import type { Store } from '../ports.ts';
 import { auditBound, operationWriter, readAudit, readExportHead } from './rows.ts';
 import { readExportKeys, readHeld, readMappingRows, readState } from './rows.ts';
@@ -30,7 +30,7 @@ try {
   const hands = {
     writer: operationWriter(database),
     bound: auditBound(database, settings.maxAuditEntries),
-    orders: new OrderCopy(settings.file),
+    orders: new OverrideBackup(settings.file),
   };
   const origin = recoverOrders(database, hands, opened.origin);
   port.on('message', (request: Request) => {
@@ -52,7 +52,7 @@ try {
 interface Hands {
   readonly writer: OperationWriter;
   readonly bound: ReturnType<typeof auditBound>;
-  readonly orders: OrderCopy;
+  readonly orders: OverrideBackup;
 }
 
 /** Gives a new file the orders of the one that it replaces, and returns its origin. */
@@ -63,7 +63,7 @@ function recoverOrders(database: Database, hands: Hands, origin: Store['origin']
   hands.orders.update(database);
   if (!isReplaced) return origin;
   const detail = origin.kind === 'fresh' ? 'the file was missing' : origin.detail;
-  return { kind: 'rebuilt', detail, hasOrders: true };
+  return { kind: 'rebuilt', detail, hasOverrides: true };
 }
 
 function answer(
@@ -130,7 +130,8 @@ function write(
 
 function isOrderChange(operation: Operation): boolean {
   return (
-    (operation.type === 'put-state' || operation.type === 'delete-state') && isOrder(operation.key)
+    (operation.type === 'put-state' || operation.type === 'delete-state') &&
+    isOverride(operation.key)
   );
 }
 

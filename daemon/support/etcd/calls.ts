@@ -29,7 +29,7 @@ interface PoolInside {
   readonly hosts: readonly object[];
 }
 
-export class EtcdCalls extends Etcd3 {
+export class EtcdConnection extends Etcd3 {
   readonly #tls: TlsTexts | undefined;
 
   /** With `tls`, connections use TLS. Each new one uses the present content of the files. */

@@ -6,7 +6,7 @@ import type { ICompare, IEvent, IKeyValue, IOptions, IRequestOp } from 'etcd3';
 import type { EtcdChange, EtcdEntry, EtcdGuard, EtcdKv, EtcdWatch, EtcdWrite } from './kv.ts';
 import { trustSystemAuthorities } from '../system-ca.ts';
 import type { TlsTexts } from '../renewed-certificates.ts';
-import { EtcdCalls } from './calls.ts';
+import { EtcdConnection } from './calls.ts';
 
 /** How to reach etcd. */
 export interface EtcdAccess {
@@ -116,7 +116,7 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
       IOptions['faultHandling']
     >,
   };
-  const client = new EtcdCalls(options, isSecure ? (tls ?? {}) : undefined);
+  const client = new EtcdConnection(options, isSecure ? (tls ?? {}) : undefined);
   const alarms = async () =>
     (await client.maintenance.alarm({ action: AlarmAction.Get }, within())).alarms;
   return {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { ownOrders } from '../../store/overrides.ts';
+import { localOverrides } from '../../store/overrides.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { Pauses } from './pauses.ts';
 
 describe('a pause', () => {
   const state = new Map<string, string>();
-  const orders = ownOrders({
+  const orders = localOverrides({
     putState: (key: string, value: string) => void state.set(key, value),
     deleteState: (key: string) => void state.delete(key),
   });

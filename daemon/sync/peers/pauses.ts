@@ -1,9 +1,9 @@
 // Which peers a person has paused, since when and until when. Kept across restarts.
 
-import { orderKeys, type OrderStore } from '../../store/overrides.ts';
+import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import type { Clock } from '../../support/clock.ts';
 
-const { paused: onePrefix, pausedAll: allKey } = orderKeys;
+const { paused: onePrefix, pausedAll: allKey } = overrideKeys;
 
 /** Times are milliseconds since 1970. */
 export interface Pause {
@@ -14,7 +14,7 @@ export interface Pause {
 }
 
 export class Pauses {
-  readonly #orders: OrderStore;
+  readonly #orders: OverrideStore;
   readonly #clock: Clock;
   /** By cluster; `undefined` stands for all peers. */
   readonly #pauses = new Map<string | undefined, Pause>();
@@ -22,7 +22,7 @@ export class Pauses {
   readonly #dueMs = new Map<string | undefined, number>();
   readonly #endedMs = new Map<string | undefined, number>();
 
-  constructor(orders: OrderStore, clock: Clock) {
+  constructor(orders: OverrideStore, clock: Clock) {
     this.#orders = orders;
     this.#clock = clock;
   }

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { ownOrders } from '../../store/overrides.ts';
+import { localOverrides } from '../../store/overrides.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { nullStore } from '../export/offers.ts';
 import { PeerRegistry } from './peer-registry.ts';
 
 it('brings back a closed site that has returned while all copies were withdrawn', () => {
-  const peers = new PeerRegistry(nullStore, ownOrders(nullStore), new VirtualClock(), {
+  const peers = new PeerRegistry(nullStore, localOverrides(nullStore), new VirtualClock(), {
     serviceChanged: () => undefined,
     peerChanged: () => undefined,
     reportTo: () => undefined,

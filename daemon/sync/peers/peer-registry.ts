@@ -1,6 +1,6 @@
 // All known peers, and what is stored about them: when each was last heard from, and which are away, paused or closed.
 
-import { orderKeys, type OrderStore } from '../../store/overrides.ts';
+import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import type { StateStore } from '../../store/ports.ts';
 import type { Clock } from '../../support/clock.ts';
 import { Pauses, type Pause } from './pauses.ts';
@@ -8,14 +8,14 @@ import { PeerState, type PeerObserver } from './peer-state.ts';
 
 const heardPrefix = 'peer-heard/';
 const awayPrefix = 'peer-away/';
-const { retired: retiredPrefix, withdrawn: withdrawnKey } = orderKeys;
+const { retired: retiredPrefix, withdrawn: withdrawnKey } = overrideKeys;
 
 /** How often the last sign of life is stored. After a restart, we assume that it was this much later. */
 const saveIntervalMs = 10_000;
 
 export class PeerRegistry {
   readonly #store: StateStore;
-  readonly #orders: OrderStore;
+  readonly #orders: OverrideStore;
   readonly #clock: Clock;
   readonly #observer: PeerObserver;
   readonly #peers = new Map<string, PeerState>();
@@ -25,7 +25,7 @@ export class PeerRegistry {
   readonly #retired = new Set<string>();
   #withdrawn = false;
 
-  constructor(store: StateStore, orders: OrderStore, clock: Clock, observer: PeerObserver) {
+  constructor(store: StateStore, orders: OverrideStore, clock: Clock, observer: PeerObserver) {
     this.#store = store;
     this.#orders = orders;
     this.#clock = clock;

@@ -84,7 +84,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
       0,
     ),
     contested: sources.tamperDetector.figures(),
-    storeTrouble: sources.store.trouble,
+    storeTrouble: sources.store.writeError,
   };
 }
 

@@ -81,7 +81,7 @@ export async function writeOurs(
     const startMs = performance.now();
     store.lead(guard);
     for (const mapping of mappings) store.putMapping(mapping);
-    if (!(await store.settled(600_000))) throw new Error('the mapping was not written');
+    if (!(await store.flushed(600_000))) throw new Error('the mapping was not written');
     return (performance.now() - startMs) / 1_000;
   } finally {
     await store.close();

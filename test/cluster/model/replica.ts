@@ -3,7 +3,7 @@
 
 import { fenceDriver } from '../../../daemon/ha/election/fence.ts';
 import { Leadership } from '../../../daemon/ha/election/leadership.ts';
-import { watchRegistryReach } from '../../../daemon/ha/election/registry-health.ts';
+import { watchRegistryHealth } from '../../../daemon/ha/election/registry-health.ts';
 import type { GossipPool } from '../../../daemon/mesh/gossip/pool.ts';
 import { because } from '../../../daemon/model/reason.ts';
 import type { RegistryDriver } from '../../../daemon/registry/driver.ts';
@@ -87,10 +87,10 @@ export class ModelReplica {
       probe: parts.probe,
       clock: process,
       logger: silentLogger,
-      able: () => this.#view !== undefined && this.#reaches(),
+      isEligible: () => this.#view !== undefined && this.#reaches(),
       newestEpoch: () => Math.max(0, ...[...(this.#view ?? [])].map(([, { epoch }]) => epoch)),
       suspects: (leader) => leader.node !== node && parts.suspects(leader.node),
-      settled: () => store.settled(1_000),
+      flushed: () => store.flushed(1_000),
       changed: (leader, leads) => {
         store.lead(this.leadership.guard);
         list.lead(this.leadership.guard);
@@ -110,7 +110,7 @@ export class ModelReplica {
       others: parts.others,
       handOver: () => this.leadership.handOver(),
     };
-    watchRegistryReach({ ...reach, clock: process, logger: silentLogger }, this.#stopping.signal);
+    watchRegistryHealth({ ...reach, clock: process, logger: silentLogger }, this.#stopping.signal);
     store.attach(client);
     list.attach(client);
     this.leadership.start();
