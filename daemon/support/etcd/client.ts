@@ -6,7 +6,7 @@ import type { ICompare, IEvent, IKeyValue, IOptions, IRequestOp } from 'etcd3';
 import type { EtcdChange, EtcdEntry, EtcdGuard, EtcdKv, EtcdWatch, EtcdWrite } from './kv.ts';
 import { trustSystemAuthorities } from '../system-ca.ts';
 import type { TlsTexts } from '../renewed-certificates.ts';
-import { EtcdConnection } from './calls.ts';
+import { EtcdConnection } from './connection.ts';
 
 /** How to reach etcd. */
 export interface EtcdAccess {
