@@ -1,6 +1,6 @@
 // Options that several kinds of registry have in common.
 
-import type { DriverOption } from './plugin/definition.ts';
+import type { DriverOption } from './option-types.ts';
 
 export const requestTimeoutMs = {
   type: 'number',

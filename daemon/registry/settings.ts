@@ -1,20 +1,29 @@
-// What a driver is told, as it declared it: its own options with their defaults, beside where its
-// registry is. The configuration is checked with the same shapes.
+// Validates the settings of a driver: the shared ones, and its own options with their defaults. The configuration is
+// checked with the same schemas.
 
 import * as z from 'zod';
 import { shapeOfAccess, type Login, type RegistryAccess } from './access.ts';
-import type { DriverDescription, DriverOption, OptionValuesOf } from './plugin/definition.ts';
+import type {
+  AddressFacts,
+  DriverOption,
+  DriverOptions,
+  LocalText,
+  OptionValuesOf,
+} from './option-types.ts';
 
 /** What is known of a kind without its driver. */
-export type KindDescription = Pick<DriverDescription, 'kind' | 'title' | 'options'> & {
-  readonly address: NonNullable<DriverDescription['address']>;
+export interface KindDescription {
+  readonly kind: string;
+  readonly title: LocalText;
+  readonly options: DriverOptions;
+  readonly address: AddressFacts;
   readonly login: readonly Login[];
-};
+}
 
 export type SettingsOf<Kind extends KindDescription> = RegistryAccess<Kind['login'][number]> &
   OptionValuesOf<Kind['options']>;
 
-/** Returns the settings out of anything; throws an error that names what is wrong. */
+/** Throws an error that names the invalid setting. */
 export function readSettings<const Kind extends KindDescription>(
   { kind, options, login }: Kind,
   given: unknown,
@@ -26,7 +35,7 @@ export function readSettings<const Kind extends KindDescription>(
 }
 
 /** Returns the shape of `registry.options` for a driver that declares these. */
-export function shapeOfOptions(options: DriverDescription['options']): z.ZodObject {
+export function shapeOfOptions(options: DriverOptions): z.ZodObject {
   return z.strictObject(
     Object.fromEntries(Object.entries(options).map(([name, option]) => [name, shapeOf(option)])),
   );

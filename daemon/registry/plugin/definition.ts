@@ -4,40 +4,16 @@
 import type { Login, RegistryAccess } from '../access.ts';
 import type { BackgroundWrites } from '../writer/background-writes.ts';
 import type { DriverEnvironment, RegistryDriver } from '../driver.ts';
+import type { AddressFacts, DriverOption, LocalText } from '../option-types.ts';
 import type { ContentRules } from './content-rules.ts';
+
+export type * from '../option-types.ts';
 
 /**
  * Version of the definition, the calls and the common model. Raise it if existing drivers would no longer work
  * correctly.
  */
 export const driverApi = 1;
-
-/** Without a Chinese text, the English one is shown. */
-export interface LocalText {
-  readonly en: string;
-  readonly 'zh-CN'?: string | undefined;
-}
-
-/** One option of a driver: `registry.options.<name>` in the configuration. */
-export interface DriverOption {
-  readonly type: 'text' | 'number' | 'whole-number' | 'boolean' | 'list';
-  readonly about: LocalText;
-  readonly required?: boolean | undefined;
-  readonly default?: string | number | boolean | readonly string[] | undefined;
-  /** Never displayed. */
-  readonly secret?: boolean | undefined;
-  /** The allowed values of a text. */
-  readonly words?: readonly string[] | undefined;
-  readonly minimum?: number | undefined;
-  readonly maximum?: number | undefined;
-}
-
-export interface AddressFacts {
-  /** The default address of such a registry, with its scheme. */
-  readonly usual: string;
-  /** Whether a path may follow the port. */
-  readonly path?: boolean | undefined;
-}
 
 export interface DriverDescription {
   /** The `driverApi` that the driver uses. */
@@ -89,27 +65,6 @@ export interface BuiltInEnvironment extends PluginEnvironment {
 export type OptionValues = Readonly<
   Record<string, string | number | boolean | readonly string[] | undefined>
 >;
-
-type ValueOf<Option extends DriverOption> = Option extends { type: 'number' | 'whole-number' }
-  ? number
-  : Option extends { type: 'boolean' }
-    ? boolean
-    : Option extends { type: 'list' }
-      ? readonly string[]
-      : Option extends { words: readonly (infer Word)[] }
-        ? Word
-        : string;
-
-type Sure<Options> = {
-  [Name in keyof Options]: Options[Name] extends { default: unknown } | { required: true }
-    ? Name
-    : never;
-}[keyof Options];
-
-/** Infers the types of the values from options that are declared `as const`. */
-export type OptionValuesOf<Options extends DriverDescription['options']> = {
-  readonly [Name in Sure<Options>]: ValueOf<Options[Name]>;
-} & { readonly [Name in Exclude<keyof Options, Sure<Options>>]?: ValueOf<Options[Name]> };
 
 export interface DriverDefinition extends DriverDescription {
   /** Creates the driver without calling the registry. Throws for invalid options that only the driver can detect. */
