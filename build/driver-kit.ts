@@ -20,6 +20,10 @@ await build({
   format: 'esm',
   target: 'node22',
   splitting: true,
+  // undici is a CommonJS package, which loads Node's modules with `require`.
+  banner: {
+    js: "import { createRequire as kitRequire } from 'node:module';const require = kitRequire(import.meta.url);",
+  },
   logLevel: 'warning',
 });
 execFileSync(

@@ -51,6 +51,27 @@ export {
 } from '../model/stamp.ts';
 
 export {
+  assembleDriver,
+  type DriverContext,
+  type DriverParts,
+  type Entry,
+  type ListResult,
+  type Page,
+  type Sink,
+  type Source,
+} from './assembly.ts';
+export type {
+  ImpliedServices,
+  Put,
+  SinkResult,
+  StoredServices,
+  Written,
+} from '../registry/writer/sink.ts';
+export type { RegistryError, Result } from '../registry/result.ts';
+export { createHttpClient, type HttpClient, type HttpRequest } from '../registry/http/client.ts';
+export { AnswerError, listOf, objectOf } from '../registry/http/json.ts';
+
+export {
   createSnapshotFeed,
   type ReadingTrouble,
   type Snapshot,
@@ -66,7 +87,9 @@ export { refusalToRemove, refusalToReplace } from '../registry/writer/ownership.
 export {
   conflict,
   done,
+  failedAs,
   notOurs,
+  serviceGone,
   tooLarge,
   type Failed,
 } from '../registry/http/write-failure.ts';

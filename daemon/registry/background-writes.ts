@@ -42,7 +42,7 @@ export class BackgroundWrites {
   /** Returns the result of `write`, or `fenced` if it was not allowed, or was aborted by the term's end or `signal`. */
   async run<T>(
     write: (permit: BackgroundPermit) => Promise<T>,
-    signal = new AbortController().signal,
+    signal: AbortSignal = new AbortController().signal,
   ): Promise<T | 'fenced'> {
     const permit = signal.aborted ? undefined : await this.#fence.permit(signal);
     if (permit === undefined) return 'fenced';

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { leaseSecondsOf, type Instance, type Service } from '@servicecenter-syncer/driver-kit';
 
 /** How often to remove expired instances. */
-const lookEveryMs = 100;
+const expiryIntervalMs = 100;
 
 export class FakeRegistry {
   readonly services = new Map<string, Service>();
@@ -13,7 +13,7 @@ export class FakeRegistry {
   #server: Server | undefined;
   #port = 0;
   #frozen: (() => unknown)[] | undefined;
-  readonly #leases = setInterval(() => this.#endLeases(), lookEveryMs);
+  readonly #leases = setInterval(() => this.#endLeases(), expiryIntervalMs);
 
   get address(): string {
     return `http://127.0.0.1:${this.#port}`;

@@ -4,7 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { Instance, InstanceRef, Service } from '@servicecenter-syncer/driver-kit';
 import type { DriverFixture, NativeApplication } from '@servicecenter-syncer/driver-kit/testing';
 import { FakeRegistry } from './fake-registry.ts';
-import { serviceIdOf } from './writer.ts';
+import { serviceIdOf } from './sink.ts';
 
 /** Longer than the longest time between two readings (5 s), so that the driver notices even on a busy machine. */
 const downMs = 7_000;
@@ -17,11 +17,8 @@ export async function makeFixture(): Promise<DriverFixture> {
     refusedService: { name: '' },
     // Short, because some tests wait until it expires.
     shortLease: { mode: 'push', port: 0, interval: 2, times: 4, url: '' },
-    options: ({ pollMinMs }) => ({
-      address: registry.address,
-      everyMs: pollMinMs ?? 100,
-      ownersWaitMs: downMs,
-    }),
+    registry: { addresses: [registry.address] },
+    options: () => ({ ownersWaitMs: downMs }),
     async restart(data) {
       await registry.shut();
       if (data === 'lose') registry.lose();
