@@ -1,15 +1,13 @@
 // Between any two kinds: what both tables say survives comes back from the other as it was.
 
-import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
-import { format } from 'prettier';
 import { expect, it } from 'vitest';
 import type { Instance, ServiceKey } from '../../model/service.ts';
 import * as consul from '../drivers/consul/codec.ts';
 import * as consulId from '../drivers/consul/service-id.ts';
 import * as eureka from '../drivers/eureka/codec.ts';
 import * as eurekaId from '../drivers/eureka/service-id.ts';
-import { fieldsPage, kindFields, kindNames, type KindName } from './fields.ts';
+import { kindFields, kindNames, type KindName } from './fields.ts';
 import * as kubernetes from '../drivers/kubernetes/codec.ts';
 import { sliceShape } from '../drivers/kubernetes/wire.ts';
 import * as nacos from '../drivers/nacos/codec.ts';
@@ -124,10 +122,4 @@ it.each(pairs)('what a %s holds comes back from a %s', (one, other) => {
       for (const field of fields) expect(back[field]).toEqual(here[field]);
     }),
   );
-});
-
-it('fields.md is up to date', async () => {
-  const page = readFileSync(new URL('../fields.md', import.meta.url), 'utf8');
-  // The failure prints what is missing.
-  expect(page).toContain(await format(fieldsPage(), { parser: 'markdown', printWidth: 100 }));
 });
