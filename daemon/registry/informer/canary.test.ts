@@ -1,4 +1,4 @@
-// Each kind of view reports the canary, and keeps it out of its decisions. For ServiceCenter, see its lost-data.test.ts.
+// The snapshot feed and the guard of external drivers report the canary, and keep it out of their decisions.
 
 import { describe, expect, it } from 'vitest';
 import { canaryKey } from '../../model/canary.ts';
@@ -8,7 +8,6 @@ import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { RegistryChange, RegistryCondition, RegistryMemory } from '../driver.ts';
 import { createViewGuard } from '../plugin/view-guard.ts';
-import { keptOf, ListedView, type ListedEntry } from './listed-view.ts';
 import { createSnapshotFeed } from './snapshot-feed.ts';
 
 const tenant = { domain: 'd', project: 'p' };
@@ -99,31 +98,6 @@ describe('a feed of complete readings', () => {
     expect(read(natives(8))).toEqual({ state: 'answering' });
     expect(proofs()).toEqual(['absence', 'absence']);
   });
-});
-
-it('a view of instances neither counts a canary nor takes it for a witness', () => {
-  class View extends ListedView<ListedEntry, { key: Service }> {
-    read(instances: readonly Instance[]) {
-      return this.take(
-        instances.map((instance) => ({
-          instance,
-          identity: () => ({ key: orders }),
-          entry: {
-            ...keptOf(instance),
-            key: instance.instanceId,
-            registered: '1',
-            from: undefined,
-            content: undefined,
-            weight: 0,
-            listed: true,
-          },
-        })),
-      );
-    }
-  }
-  const view = new View();
-  expect(view.read([native(0), ...canaries]).instances).toHaveLength(4);
-  expect([view.listed, view.witnesses(), view.hasKept(['1 b'])]).toEqual([1, ['1 i0'], false]);
 });
 
 it('the guard of an external driver does not hold a canary, and lets a person end the wait', () => {

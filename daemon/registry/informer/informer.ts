@@ -304,7 +304,9 @@ export class Informer<Data = undefined> {
     if ('instanceId' in ref) {
       const group = this.#groupOf(ref);
       writes.deleted(group, instanceKey(ref));
-      if (this.source.traits?.readsAfterWrite === true) this.#schedule.hint(group);
+      const record = tracker.cache.find(ref);
+      const isOfCanary = record !== undefined && tracker.cache.isCanary(record);
+      if (this.source.traits?.readsAfterWrite === true && !isOfCanary) this.#schedule.hint(group);
     } else writes.deleted(undefined, ref.serviceId);
     tracker.explainByDeletion(ref);
   }

@@ -1,0 +1,344 @@
+// The proof of removals, through the informer.
+
+import { describe, expect, it } from 'vitest';
+import {
+  instanceOf,
+  leaseMs,
+  numbered,
+  refOf,
+  ScriptedRegistry,
+  serviceOf,
+} from './source.fixture.ts';
+import type { Source } from './source.ts';
+
+const ten = numbered('a/', 10);
+const twenty = numbered('a/', 20);
+const as = (proof: string, names: readonly string[]) => names.map((name) => `${name} ${proof}`);
+const waitMs = leaseMs + 3_000;
+
+/** A registry that only knows instances, such as Eureka. */
+const plain = (): Partial<Source> => ({});
+/** A registry with everything that a source can offer, such as ServiceCenter. */
+const rich = (registry: ScriptedRegistry): Partial<Source> => ({
+  traits: {
+    realServices: true,
+    perTenant: true,
+    exactLeases: true,
+    markersProveContinuity: true,
+    judgesCopies: true,
+  },
+  lookUpServices: async (refs) => ({
+    absent: refs.filter(({ serviceId }) => !registry.services.has(serviceId)),
+  }),
+  count: async ({ project }) =>
+    [...registry.entries.keys()].filter((name) => refOf(name).project === project).length,
+});
+
+describe.each([
+  ['derived services', plain],
+  ['real services', rich],
+])('with %s', (_name, script) => {
+  const started = (names: readonly string[]) => new ScriptedRegistry(script).add(names).start();
+
+  it('one instance is removed at once, as a tombstone, after one lookup', async () => {
+    const registry = await started(ten);
+    registry.remove('a/3');
+    await registry.pass();
+    expect([registry.removed, registry.lookedUp]).toEqual([['a/3 tombstone'], ['a/3']]);
+    expect(registry.conditions).toHaveLength(2);
+  });
+
+  it('nothing is removed that the lookup finds, and it is asked for once a second', async () => {
+    const registry = await started(ten);
+    registry.unlisted.add('a/3');
+    await registry.pass(4_500);
+    expect([registry.removed, registry.condition]).toEqual([[], 'answering']);
+    expect(registry.lookedUp).toHaveLength(5);
+  });
+
+  it('nothing is removed while the lookup fails', async () => {
+    const registry = await started(ten);
+    registry.lookUpFails = true;
+    registry.remove('a/3');
+    await registry.pass();
+    expect([registry.removed, registry.condition]).toEqual([[], 'bad-answer']);
+    registry.lookUpFails = false;
+    await registry.pass(1_000);
+    expect(registry.removed).toHaveLength(1);
+  });
+
+  it('what a restart may have lost is held until it returns', async () => {
+    const registry = await started(ten);
+    await registry.restart(() => registry.remove('a/9'));
+    expect(registry.conditions.at(-1)).toMatchObject({
+      reason: 'waiting-for-owners',
+      missing: { instances: 1 },
+    });
+    await registry.add(['a/9']).pass(60_000);
+    expect([registry.removed, registry.condition]).toEqual([[], 'answering']);
+  });
+
+  it('an absence is looked up once more after the wait', async () => {
+    const registry = await started(ten);
+    await registry.restart(() => registry.remove('a/8', 'a/9'));
+    registry.add(['a/9']).unlisted.add('a/9');
+    await registry.pass(waitMs);
+    expect(registry.removed).toEqual(['a/8 absence']);
+  });
+
+  it('a person can end the wait', async () => {
+    const registry = await started(ten);
+    await registry.restart(() => registry.remove('a/9'));
+    registry.informer.stopWaiting();
+    await registry.pass();
+    expect([registry.removed, registry.condition]).toEqual([['a/9 absence'], 'answering']);
+  });
+
+  it('a registry that is empty after a restart is never believed', async () => {
+    const registry = await started(['a/1', 'canary/1']);
+    await registry.restart(() => {
+      registry.remove('a/1');
+      registry.services.delete('a');
+    });
+    await registry.pass(130_000);
+    expect([registry.removed, registry.condition]).toEqual([[], 'suspicious-loss']);
+  });
+
+  it('the loss of most instances is held, even if they disappear one after the other', async () => {
+    const registry = await started(twenty);
+    for (const name of twenty) {
+      registry.remove(name);
+      await registry.pass(200);
+    }
+    expect(registry.removed).toEqual(as('tombstone', twenty.slice(0, 10)));
+    expect(registry.condition).toBe('suspicious-loss');
+    await registry.pass(waitMs);
+    expect(registry.removed.slice(10)).toEqual(as('absence', twenty.slice(10)));
+  });
+
+  it('a loss is a restart of applications once as many instances are new', async () => {
+    const registry = await started(twenty);
+    registry.remove(...twenty);
+    await registry.pass();
+    await registry.add(numbered('a/new', 19)).pass();
+    expect(registry.removed).toEqual([]);
+    await registry.add(['a/last']).pass();
+    expect(registry.removed).toEqual(as('tombstone', twenty));
+  });
+
+  it('nothing is removed while the servers differ', async () => {
+    const registry = await started(ten);
+    registry.status = { serversDiffer: 'one has less' };
+    registry.remove('a/3');
+    await registry.pass(2 * waitMs);
+    expect([registry.removed, registry.condition]).toEqual([[], 'differing-nodes']);
+  });
+
+  it('the wait for an owner ends if a server has the instance again after its silence', async () => {
+    const registry = await started(ten);
+    await registry.restart(() => registry.remove('a/9'));
+    expect(registry.condition).toBe('waiting-for-owners');
+    registry.elsewhere.add('a/9');
+    await registry.pass(2 * waitMs);
+    expect([registry.removed, registry.condition]).toEqual([[], 'differing-nodes']);
+    registry.elsewhere.clear();
+    await registry.pass(1_500);
+    expect(registry.removed).toEqual(['a/9 tombstone']);
+  });
+
+  it('a page does not miss a copy that we wrote after it was requested', async () => {
+    const registry = await started([...ten, 'a/copy']);
+    registry.remove('a/copy');
+    registry.duringRead = () => {
+      registry.duringRead = undefined;
+      registry.add(['a/copy']).informer.context.wrote(serviceOf('a'), instanceOf('a/copy'));
+    };
+    await registry.pass();
+    expect([registry.removed, registry.lookedUp]).toEqual([[], []]);
+  });
+});
+
+describe('in a registry that only knows instances', () => {
+  const started = (names: readonly string[]) => new ScriptedRegistry().add(names).start();
+
+  it('the last instance leaves like any other', async () => {
+    const registry = await started(['a/1']);
+    registry.remove('a/1');
+    await registry.pass();
+    expect([registry.removed, registry.condition]).toEqual([['a/1 tombstone'], 'answering']);
+  });
+
+  it('missing copies are reported at once, so that they are written again', async () => {
+    const copies = numbered('a/copy', 20);
+    const registry = await started(['a/1', ...copies]);
+    await registry.restart(() => registry.remove(...copies));
+    expect([registry.removed, registry.condition]).toEqual([as('absence', copies), 'answering']);
+  });
+
+  it('a suspicious loss causes one read of everything', async () => {
+    const registry = await started(ten);
+    registry.scopes.length = 0;
+    registry.remove(...ten.slice(2));
+    await registry.pass(waitMs);
+    expect(registry.scopes.filter((scope) => scope === 'all')).toHaveLength(1);
+    expect(registry.removed).toHaveLength(8);
+  });
+
+  it.each([
+    ['lossless', { lossless: true }],
+    ['deregistered', { deleted: ten.map((key) => ({ key, deregistered: true })) }],
+  ])('any number may leave at once if they are %s', async (_how, page) => {
+    const registry = await started(ten);
+    registry.page = page;
+    registry.remove(...ten);
+    await registry.pass();
+    expect(registry.removed).toEqual(as('tombstone', ten));
+  });
+
+  it.each([
+    [true, as('tombstone', ten.slice(1))],
+    [false, []],
+  ])('what left during a gap is proven only by keptData: %s', async (keptData, removed) => {
+    const registry = await started(ten);
+    registry.result = { keptData };
+    await registry.restart(() => registry.remove(...ten.slice(1)));
+    expect(registry.removed).toEqual(removed);
+  });
+
+  it('a later gap without loss does not prove what an earlier one may have lost', async () => {
+    const registry = await started(ten);
+    registry.result = { keptData: false };
+    registry.lookUpFails = true;
+    await registry.restart(() => registry.remove(...ten.slice(1)));
+    registry.result = { keptData: true };
+    registry.lookUpFails = false;
+    await registry.pass(10_000);
+    expect(registry.removed).toEqual([]);
+  });
+
+  it('lagging servers may lack a new instance, and keep a removed one', async () => {
+    const registry = new ScriptedRegistry().add(ten);
+    registry.status = { lagMs: 5_000 };
+    await registry.start();
+    await registry.add(['a/new']).pass();
+    registry.remove('a/new', 'a/3');
+    registry.elsewhere.add('a/3');
+    await registry.pass(4_000);
+    expect([registry.removed, registry.condition]).toEqual([[], 'answering']);
+    await registry.pass(1_500);
+    expect(registry.condition).toBe('differing-nodes');
+    expect(registry.removed).toEqual(['a/new tombstone']);
+  });
+});
+
+describe('in a registry with real services, totals and exact leases', () => {
+  const started = (names: readonly string[], more: Partial<Source> = {}) =>
+    new ScriptedRegistry((registry) => ({ ...rich(registry), ...more })).add(names).start();
+
+  it('a service outlives its instances, and goes only after the last one', async () => {
+    const registry = await started(['a/1', 'a/2', 'b/1', 'c/1']);
+    registry.services.delete('a');
+    registry.remove('a/1', 'b/1');
+    await registry.pass();
+    expect([registry.removed.length, registry.removedServices]).toEqual([2, []]);
+    registry.remove('a/2');
+    await registry.pass();
+    expect(registry.removedServices).toEqual(['a tombstone']);
+    expect(registry.informer.context.cacheOf(refOf('a')).service('a')).toBeUndefined();
+  });
+
+  it('a service stays while its lookup is undecided', async () => {
+    const registry = await started(['a/1', 'b/1'], {
+      lookUpServices: async () => ({ absent: [] }),
+    });
+    registry.services.delete('a');
+    registry.remove('a/1');
+    await registry.pass(130_000);
+    expect(registry.removedServices).toEqual([]);
+  });
+
+  it('a loss stays suspicious while the registry counts more than it lists', async () => {
+    let count = 10;
+    const registry = await started(ten, { count: async () => count });
+    registry.remove(...ten);
+    await registry.pass(2 * waitMs);
+    expect(registry.removed).toEqual([]);
+    count = 0;
+    await registry.pass();
+    expect(registry.removed).toEqual(as('absence', ten));
+  });
+
+  it.each([
+    ['only it is missing', [], ['a/1 tombstone']],
+    ['the total shows a larger loss', numbered('b/', 20), []],
+  ])('a read of one group decides if %s', async (_when, others, removed) => {
+    const pacing = () => ({ minIntervalMs: 900 });
+    const registry = await started(['a/1', ...numbered('b/', 20)], { pacing });
+    registry.remove('a/1', ...others);
+    registry.informer.context.hint('a');
+    await registry.pass(1);
+    expect(registry.removed).toEqual(removed);
+    await registry.pass(1_000);
+    expect(registry.removed).toEqual(removed);
+  });
+
+  it('a small tenant that vanishes beside a large one is a suspicious loss', async () => {
+    const small = numbered('small:b/', 6);
+    const registry = await started([...twenty, ...small]);
+    registry.remove(...small);
+    await registry.pass();
+    expect([registry.removed, registry.condition]).toEqual([[], 'suspicious-loss']);
+  });
+
+  it('any number may leave before their first lease can end', async () => {
+    const young = numbered('a/young', 20);
+    const registry = await started(['a/1', 'a/2']);
+    await registry.add(young).pass(10_000);
+    registry.remove(...young);
+    await registry.pass();
+    expect(registry.removed).toEqual(as('tombstone', young));
+  });
+
+  it('a restart is harmless if the newest registration has survived it', async () => {
+    const registry = await started(ten);
+    await registry.restart(() => registry.remove('a/0'));
+    expect([registry.removed, registry.condition]).toEqual([['a/0 tombstone'], 'answering']);
+  });
+
+  it('our own deletions and canaries are no loss', async () => {
+    const gone = [...numbered('a/copy', 6), 'a/0', 'a/1', ...numbered('canary/', 6)];
+    const registry = await started([...gone, 'a/2', 'a/3']);
+    for (const name of gone.slice(0, 6)) registry.informer.context.deleted(refOf(name));
+    registry.remove(...gone);
+    await registry.pass();
+    expect([registry.removed, registry.condition]).toEqual([as('tombstone', gone), 'answering']);
+  });
+
+  it('copies that returned after our deletion, and disappear much later, are a loss', async () => {
+    const copies = numbered('a/copy', 10);
+    const registry = await started(copies);
+    for (const name of copies) registry.informer.context.deleted(refOf(name));
+    await registry.pass(60_000);
+    registry.remove(...copies);
+    await registry.pass();
+    expect([registry.removed, registry.condition]).toEqual([[], 'suspicious-loss']);
+  });
+
+  it('a copy that we wrote is missed although no read has shown it', async () => {
+    const registry = await started(ten);
+    registry.informer.context.wrote(serviceOf('a'), instanceOf('a/copy'));
+    await registry.pass();
+    expect(registry.removed).toEqual(['a/copy tombstone']);
+  });
+
+  it('a copy in a service that no list ever shows is forgotten', async () => {
+    const registry = await started(ten);
+    const { context } = registry.informer;
+    context.wrote(serviceOf('b'), instanceOf('b/copy'));
+    await registry.pass();
+    expect([registry.removed, context.cacheOf(refOf('b')).instancesOf('b')]).toEqual([
+      [],
+      undefined,
+    ]);
+  });
+});
