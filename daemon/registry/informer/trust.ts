@@ -35,7 +35,7 @@ const maxGaps = 16;
 /** After a gap, leases that ended in it are still answered for some milliseconds (§12: 11 ms seen). */
 export const settleMs = 3_000;
 /** A lease ends up to 0.5 s after its time (§5); and clocks of timers are not exact. */
-const leaseSlackMs = 2_000;
+export const leaseSlackMs = 2_000;
 /**
  * How long a missing copy is waited for at most. Its lease may be a day, but its owner is this syncer, which has either
  * written it again by then, or no longer wants it.

@@ -1,36 +1,25 @@
 // Decides which removals an external driver may report. The driver must prove them. But if it omits instances after a
-// restart, or reports that most of them left at once, it may be wrong. Such instances stay for a lease and are then
-// read.
+// restart, or reports that most of them left at once, it may be wrong. The informer's rules (absences.ts) then hold
+// them for a lease, and the caller looks them up.
 
 import { isCanary, isCanaryService } from '../../model/canary.ts';
+import type { RemovalProof } from '../../model/records.ts';
 import { leaseSecondsOf, type Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
-import { heldTogether, type Held, type Hold } from '../informer/condition.ts';
 import { instanceKey } from '../codec/instance-fields.ts';
-import { isMassLoss, lossWindow } from '../informer/loss-window.ts';
-import { copyWaitMs } from '../informer/trust.ts';
-import type { InstanceRef, RegistryChange, ServiceRef, UnknownReason } from '../driver.ts';
-
-/** A registry removes an instance a little later than its lease ends. */
-const leaseSlackMs = 2_000;
-/** For a service whose instances are unknown. */
-const serviceLeaseMs = 120_000;
+import type { InstanceRef, RegistryChange, ServiceRef } from '../driver.ts';
+import { Absences, type Leaver } from '../informer/absences.ts';
+import { heldTogether, type Held, type Hold } from '../informer/condition.ts';
+import { serviceLeaseMs } from '../informer/services.ts';
+import { copyWaitMs, leaseSlackMs, unseen } from '../informer/trust.ts';
 
 type RemovedInstance = RegistryChange['removedInstances'][number];
 type RemovedService = RegistryChange['removedServices'][number];
 
-/** A removal that was reported together with too many others. */
-interface Loss {
-  readonly proof: RemovedInstance['proof'];
-  /** How many instances there were. */
-  readonly before: number;
-}
-
-interface Known {
+interface Reported extends Leaver {
   readonly ref: InstanceRef;
-  readonly leaseMs: number;
-  /** The disappearance of a copy is no loss, because it is written again. */
-  readonly isCopy: boolean;
+  /** The driver's proof, once it has reported the removal. */
+  readonly proof?: RemovalProof;
 }
 
 /** The situation in which a change arrives. */
@@ -47,12 +36,12 @@ export interface ViewGuard {
   take(change: RegistryChange, around: ChangeCircumstances): RegistryChange;
   /** Held instances whose time is over. The caller reads each one, past all caches. */
   due(nowMs: number): readonly InstanceRef[];
-  /** Call this for those that no longer exist. Returns the removals to report, including empty services. */
+  /** Takes those that no longer exist, and returns the removals to report, including empty services. */
   confirmed(
     refs: readonly InstanceRef[],
     nowMs: number,
   ): Pick<RegistryChange, 'removedInstances' | 'removedServices'>;
-  /** Call this for one that still exists. */
+  /** Releases one that still exists. */
   refuted(ref: InstanceRef): void;
   held(): Held | undefined;
   /** Makes everything that is held due. */
@@ -63,13 +52,14 @@ export interface ViewGuard {
 
 export function createViewGuard(): ViewGuard {
   const services = new Map<string, ServiceRef>();
-  const instances = new Map<string, Known>();
+  const instances = new Map<string, Reported>();
   const counts = new Map<string, number>();
-  const heldInstances = new Map<string, Hold & { readonly loss?: Loss | undefined }>();
+  /** `omitted`: the driver had reported the instance before its restart, and no longer does. */
+  const absences = new Absences<Reported, 'removed' | 'omitted'>();
   const heldServices = new Map<string, Hold>();
-  const losses = lossWindow();
   /** The ids of canaries and of their services. They pass unguarded. */
   const canaries = new Set<string>();
+  let continuity = unseen;
 
   const count = (serviceId: string, step: number): void => {
     const next = (counts.get(serviceId) ?? 0) + step;
@@ -77,47 +67,49 @@ export function createViewGuard(): ViewGuard {
     else counts.set(serviceId, next);
   };
   const put = (instance: Instance): void => {
+    const key = instanceKey(instance);
     if (isCanary(instance)) {
-      canaries.add(instanceKey(instance));
+      canaries.add(key);
       return;
     }
     const service = services.get(instance.serviceId);
     if (service === undefined) {
       throw new Error(`instance ${instance.instanceId} belongs to a service that was not reported`);
     }
+    if (!instances.has(key)) count(instance.serviceId, 1);
     const ref = { ...service, instanceId: instance.instanceId };
-    const key = instanceKey(ref);
-    if (!instances.has(key)) count(ref.serviceId, 1);
-    const isCopy = readInstanceStamp(instance.properties) !== undefined;
-    const leaseMs = Math.min(leaseSecondsOf(instance) * 1_000, isCopy ? copyWaitMs : Infinity);
-    instances.set(key, { ref, leaseMs, isCopy });
-    heldInstances.delete(key);
+    const from = readInstanceStamp(instance.properties)?.originCluster;
+    const maxLeaseMs = from === undefined ? Infinity : copyWaitMs;
+    const leaseMs = Math.min(leaseSecondsOf(instance) * 1_000, maxLeaseMs);
+    instances.set(key, { key, ref, leaseMs, from });
+    absences.forget({ key });
   };
-  const drop = (key: string): void => {
-    const known = instances.get(key);
-    if (known === undefined) return;
+  const remove = ({ key, ref, proof = 'absence' }: Reported): RemovedInstance => {
     instances.delete(key);
-    heldInstances.delete(key);
-    count(known.ref.serviceId, -1);
+    absences.forget({ key });
+    count(ref.serviceId, -1);
+    return { ...ref, proof };
   };
-  const hold = (key: string, reason: UnknownReason, nowMs: number, loss?: Loss): void => {
-    const leaseMs = instances.get(key)?.leaseMs ?? 0;
-    if (!heldInstances.has(key)) {
-      heldInstances.set(key, { reason, untilMs: nowMs + leaseMs + leaseSlackMs, loss });
-    }
-  };
-  /** Removals that are believed now, because `left` instances are as many as there were before. */
-  const madeUp = (left: number): RemovedInstance[] =>
-    [...heldInstances].flatMap(([key, { loss }]) => {
-      const ref = instances.get(key)?.ref;
-      if (ref === undefined || loss === undefined || left < loss.before) return [];
-      drop(key);
-      return [{ ...ref, proof: loss.proof }];
+  const judge = (nowMs: number) =>
+    absences.judge(({ where, missing }) => {
+      // The driver's restart is a gap, but only for what it has omitted since.
+      const restart = { endMs: missing.sinceMs, lengthMs: 0, interrupted: true };
+      return {
+        nowMs,
+        continuity: where === 'omitted' ? { ...continuity, gaps: [restart] } : continuity,
+        empty: false,
+        lastEmptyMs: undefined,
+        totalsAgree: true,
+        nodesDiffer: false,
+      };
     });
-  /** Holds what the driver reported before its restart, and no longer does. */
-  const holdUnnamed = (change: RegistryChange, nowMs: number): void => {
+
+  const holdOmitted = (change: RegistryChange, nowMs: number): void => {
     const named = new Set(change.instances.map(instanceKey));
-    for (const key of instances.keys()) if (!named.has(key)) hold(key, 'waiting-for-owners', nowMs);
+    const omitted = [...instances.values()].filter(
+      (each) => !named.has(each.key) && !absences.of(each),
+    );
+    absences.noteFound(omitted, 'omitted', nowMs);
     const namedServices = new Set(change.services.map(({ serviceId }) => serviceId));
     for (const serviceId of services.keys()) {
       if ([namedServices, heldServices, canaries].some((ids) => ids.has(serviceId))) continue;
@@ -125,8 +117,43 @@ export function createViewGuard(): ViewGuard {
       heldServices.set(serviceId, { reason: 'waiting-for-owners', untilMs });
     }
   };
-  /** Services without instances, whose time is over. */
-  const emptiedServices = (nowMs: number): RemovedService[] => {
+
+  const guardInstances = (
+    removals: readonly RemovedInstance[],
+    { nowMs, unknownSinceMs = Infinity }: ChangeCircumstances,
+  ): RemovedInstance[] => {
+    const removed = new Map<string, Reported>();
+    for (const { proof, ...ref } of removals) {
+      const reported = instances.get(instanceKey(ref));
+      if (reported === undefined || absences.of(reported)?.where === 'removed') continue;
+      absences.forget(reported);
+      removed.set(reported.key, { ...reported, proof });
+    }
+    absences.listed = instances.size - absences.size - removed.size;
+    absences.noteLost([...removed.values()], 'removed', { nowMs, lastWholeMs: nowMs });
+    // The driver has already waited for these, while its condition was unknown.
+    const waitedFor = [...removed.values()]
+      .filter(
+        ({ proof, leaseMs }) =>
+          proof === 'absence' && nowMs - unknownSinceMs >= leaseMs - leaseSlackMs,
+      )
+      .map(remove);
+    return [...waitedFor, ...judge(nowMs).gone.map(({ entry }) => remove(entry))];
+  };
+
+  const guardService = ({ serviceId }: RemovedService, nowMs: number): boolean => {
+    if (!services.has(serviceId)) return false;
+    if (counts.has(serviceId)) {
+      heldServices.set(serviceId, { reason: 'suspicious-loss', untilMs: nowMs });
+      return false;
+    }
+    services.delete(serviceId);
+    heldServices.delete(serviceId);
+    return true;
+  };
+
+  /** Removes the held services that have no instances, and whose time is over. */
+  const removeEmptyServices = (nowMs: number): RemovedService[] => {
     const gone: RemovedService[] = [];
     for (const [serviceId, { untilMs }] of heldServices) {
       const ref = services.get(serviceId);
@@ -138,17 +165,9 @@ export function createViewGuard(): ViewGuard {
     return gone;
   };
 
-  const passes = (removed: RemovedInstance, around: ChangeCircumstances): boolean => {
-    const { unknownSinceMs, nowMs } = around;
-    const known = instances.get(instanceKey(removed));
-    if (removed.proof === 'tombstone' || unknownSinceMs === undefined) return false;
-    return known === undefined || nowMs - unknownSinceMs >= known.leaseMs - leaseSlackMs;
-  };
-
   return {
     take(change, around) {
-      const { nowMs } = around;
-      const before = instances.size;
+      const hadInstances = instances.size > 0;
       for (const service of change.services) {
         const { domain, project, serviceId } = service;
         if (isCanaryService(service)) canaries.add(serviceId);
@@ -157,72 +176,32 @@ export function createViewGuard(): ViewGuard {
         heldServices.delete(serviceId);
       }
       for (const instance of change.instances) put(instance);
-      if (around.whole && before > 0) holdUnnamed(change, nowMs);
-
-      const removals = change.removedInstances.filter((ref) => {
-        const key = instanceKey(ref);
-        return instances.has(key) && heldInstances.get(key)?.loss === undefined;
-      });
-      const isCopy = (ref: InstanceRef): boolean =>
-        instances.get(instanceKey(ref))?.isCopy === true;
-      const gone = removals.filter((ref) => !isCopy(ref)).length;
-      const left = instances.size - heldInstances.size - removals.length;
-      const most = gone > 0 ? losses.add(nowMs, gone, left) : left;
-      const suspicious = isMassLoss(most, left);
-      const restarted = madeUp(left);
-      const told = removals.filter((removed) => {
-        const key = instanceKey(removed);
-        if (suspicious && !isCopy(removed) && !passes(removed, around)) {
-          hold(key, 'suspicious-loss', nowMs, { proof: removed.proof, before: most });
-          return false;
-        }
-        drop(key);
-        return true;
-      });
-      const toldServices = change.removedServices.filter(({ serviceId }) => {
-        if (!services.has(serviceId)) return false;
-        if (counts.has(serviceId)) {
-          heldServices.set(serviceId, { reason: 'suspicious-loss', untilMs: nowMs });
-          return false;
-        }
-        services.delete(serviceId);
-        heldServices.delete(serviceId);
-        return true;
-      });
-      const ofCanaries = change.removedInstances.filter((ref) => canaries.delete(instanceKey(ref)));
-      return {
-        ...change,
-        removedInstances: [...restarted, ...told, ...ofCanaries],
-        removedServices: toldServices,
-      };
+      if (around.whole && hadInstances) holdOmitted(change, around.nowMs);
+      const removedInstances = [
+        ...guardInstances(change.removedInstances, around),
+        ...change.removedInstances.filter((ref) => canaries.delete(instanceKey(ref))),
+      ];
+      const removedServices = change.removedServices.filter((ref) =>
+        guardService(ref, around.nowMs),
+      );
+      return { ...change, removedInstances, removedServices };
     },
 
-    due: (nowMs) =>
-      [...heldInstances].flatMap(([key, { untilMs }]) => {
-        const ref = instances.get(key)?.ref;
-        return ref !== undefined && nowMs >= untilMs ? [ref] : [];
-      }),
+    due: (nowMs) => judge(nowMs).matured.map(({ ref }) => ref),
 
     confirmed(refs, nowMs) {
-      const removedInstances: RemovedInstance[] = [];
-      for (const ref of refs) {
-        if (!heldInstances.has(instanceKey(ref))) continue;
-        drop(instanceKey(ref));
-        removedInstances.push({ ...ref, proof: 'absence' });
-      }
-      return { removedInstances, removedServices: emptiedServices(nowMs) };
+      const held = refs.flatMap((ref) => absences.of({ key: instanceKey(ref) })?.entry ?? []);
+      const removedInstances = held.map((each) => remove({ ...each, proof: 'absence' }));
+      return { removedInstances, removedServices: removeEmptyServices(nowMs) };
     },
 
-    refuted(ref) {
-      heldInstances.delete(instanceKey(ref));
-    },
+    refuted: (ref) => absences.forget({ key: instanceKey(ref) }),
 
-    held: () => heldTogether([...heldInstances.values()], [...heldServices.values()]),
+    held: () => heldTogether(absences.holds(), [...heldServices.values()]),
 
     stopWaiting(nowMs) {
-      for (const held of [heldInstances, heldServices]) {
-        for (const [key, each] of held) held.set(key, { ...each, untilMs: nowMs });
-      }
+      continuity = { ...continuity, waitEndedMs: nowMs };
+      for (const [key, hold] of heldServices) heldServices.set(key, { ...hold, untilMs: nowMs });
     },
 
     get size() {
