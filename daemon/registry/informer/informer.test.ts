@@ -70,14 +70,10 @@ describe('changes', () => {
     registry.services.delete('a');
     registry.add(['b/1'], { key: 'k' });
     await registry.pass();
-<<<<<<< Updated upstream
     expect([registry.removed, registry.removedServices]).toEqual([
       ['a/1 tombstone'],
       ['a tombstone'],
     ]);
-=======
-    expect([registry.removed, registry.removedServices]).toEqual([['a/1 tombstone'], ['a tombstone']]);
->>>>>>> Stashed changes
     expect(registry.lookedUp).toEqual([]);
   });
 
@@ -123,14 +119,10 @@ describe('a derived service', () => {
 
   it('has the content of its latest copy, and is native as soon as one instance is', async () => {
     const registry = new ScriptedRegistry();
-<<<<<<< Updated upstream
     await registry
       .add(['a/copy1'], carrying('new', 2))
       .add(['a/copy2'], carrying('old', 1))
       .start();
-=======
-    await registry.add(['a/copy1'], carrying('new', 2)).add(['a/copy2'], carrying('old', 1)).start();
->>>>>>> Stashed changes
     const { cache } = registry.informer.context;
     expect(cache.service('a')?.description).toBe('new');
     expect(cache.serviceIdOf(serviceOf('a'))).toBe('a');

@@ -248,13 +248,9 @@ describe('in a registry with real services, totals and exact leases', () => {
   });
 
   it('a service stays while its lookup is undecided', async () => {
-<<<<<<< Updated upstream
     const registry = await started(['a/1', 'b/1'], {
       lookUpServices: async () => ({ absent: [] }),
     });
-=======
-    const registry = await started(['a/1', 'b/1'], { lookUpServices: async () => ({ absent: [] }) });
->>>>>>> Stashed changes
     registry.services.delete('a');
     registry.remove('a/1');
     await registry.pass(130_000);
@@ -340,13 +336,9 @@ describe('in a registry with real services, totals and exact leases', () => {
     const { context } = registry.informer;
     context.wrote(serviceOf('b'), instanceOf('b/copy'));
     await registry.pass();
-<<<<<<< Updated upstream
     expect([registry.removed, context.cacheOf(refOf('b')).instancesOf('b')]).toEqual([
       [],
       undefined,
     ]);
-=======
-    expect([registry.removed, context.cacheOf(refOf('b')).instancesOf('b')]).toEqual([[], undefined]);
->>>>>>> Stashed changes
   });
 });

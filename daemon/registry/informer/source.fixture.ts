@@ -28,15 +28,11 @@ import type {
 
 export const leaseMs = 20_000;
 export const pollMs = 100;
-<<<<<<< Updated upstream
 export const unreachable: ReadError = {
   reason: 'unreachable',
   detail: 'refused',
   interrupts: true,
 };
-=======
-export const unreachable: ReadError = { reason: 'unreachable', detail: 'refused', interrupts: true };
->>>>>>> Stashed changes
 
 /** A name is `service/instance`. A service `small:orders` is in the project `small`. */
 export function refOf(name: string): InstanceRef {
@@ -55,16 +51,12 @@ export function serviceOf(serviceId: string): Service {
 /** An instance whose id begins with `copy`, or that is in the service `canary`, has a stamp. */
 export function instanceOf(name: string): Instance {
   const { serviceId, instanceId } = refOf(name);
-<<<<<<< Updated upstream
   const stamp = {
     originCluster: 'north',
     originService: 's',
     originInstance: instanceId,
     epoch: 1,
   };
-=======
-  const stamp = { originCluster: 'north', originService: 's', originInstance: instanceId, epoch: 1 };
->>>>>>> Stashed changes
   const own = serviceId === 'canary' ? { [stampKeys.canary]: '1' } : {};
   const isCopy = instanceId.startsWith('copy') || serviceId === 'canary';
   return {
@@ -85,12 +77,8 @@ export function numbered(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${prefix}${index}`);
 }
 
-<<<<<<< Updated upstream
 const nameOf = ({ serviceId, instanceId }: InstanceRef | Instance): string =>
   `${serviceId}/${instanceId}`;
-=======
-const nameOf = ({ serviceId, instanceId }: InstanceRef | Instance): string => `${serviceId}/${instanceId}`;
->>>>>>> Stashed changes
 
 /** Each service is a group. The fields are the script. */
 export class ScriptedRegistry {
@@ -174,15 +162,9 @@ export class ScriptedRegistry {
     this.informer.start(
       {
         changed: (change) => {
-<<<<<<< Updated upstream
           this.changes.push(change);
           this.conditionAtLastChange = this.condition;
         },
-=======
- this.changes.push(change);
- this.conditionAtLastChange = this.condition;
-},
->>>>>>> Stashed changes
         condition: (condition) => this.conditions.push(condition),
       },
       memory,
@@ -209,13 +191,9 @@ export class ScriptedRegistry {
     this.scopes.push(scope);
     if (this.listError !== undefined) return { ok: false, error: this.listError };
     context.answered();
-<<<<<<< Updated upstream
     const listed = [...this.entries].flatMap(([name, entry]) =>
       this.unlisted.has(name) ? [] : [entry],
     );
-=======
-    const listed = [...this.entries].flatMap(([name, entry]) => (this.unlisted.has(name) ? [] : [entry]));
->>>>>>> Stashed changes
     this.duringRead?.();
     const tenants = ['default', 'small'].map((project) => ({ domain: 'default', project }));
     const cached = tenants.flatMap((tenant) => [...context.cacheOf(tenant).groups()]);
@@ -225,13 +203,9 @@ export class ScriptedRegistry {
         output.emit({ tenant, services: ids.map(serviceOf), serviceIds: new Set(ids) });
       }
     }
-<<<<<<< Updated upstream
     for (const group of typeof scope === 'string'
       ? new Set([...this.services, ...cached])
       : scope) {
-=======
-    for (const group of typeof scope === 'string' ? new Set([...this.services, ...cached]) : scope) {
->>>>>>> Stashed changes
       if (throttled.has(group)) continue;
       const entries = listed.filter(({ instance }) => instance.serviceId === group);
       output.emit({ group, tenant: refOf(group), entries, complete: true, ...this.page });
