@@ -1,5 +1,14 @@
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -21,8 +30,8 @@ it('replaces the content, and leaves no other file', () => {
   expect(readdirSync(directory)).toEqual(['state.json']);
 });
 
-it('makes the file private, even if a crash left a public draft', { tags: 'posix' }, () => {
-  writeFileSync(`${file}.new`, 'half', { mode: 0o644 });
+it('makes the file private, even if it was public', { tags: 'posix' }, () => {
+  chmodSync(file, 0o644);
   replaceFile(file, 'new');
   expect(statSync(file).mode & 0o777).toBe(0o600);
 });
@@ -45,4 +54,16 @@ it('replaces a file that somebody else has open for a moment', async () => {
 
 it('throws the error of the system', () => {
   expect(() => replaceFile(path.join(directory, 'missing', 'state.json'), 'new')).toThrow('ENOENT');
+});
+
+it('keeps the old content if only a part of the new one fits', { tags: 'posix' }, () => {
+  const module = new URL('replace-file.ts', import.meta.url).href;
+  const program = `import { replaceFile } from ${JSON.stringify(module)};
+    process.on('SIGXFSZ', () => {});
+    replaceFile(process.argv[1], 'x'.repeat(100_000));`;
+  const node = [process.execPath, '--input-type=module', '-e', program, file];
+  const { stderr } = spawnSync('sh', ['-c', 'ulimit -f 8 && exec "$@"', 'sh', ...node]);
+  expect(String(stderr)).toContain('EFBIG');
+  expect(readFileSync(file, 'utf8')).toBe('old');
+  expect(readdirSync(directory)).toEqual(['state.json']);
 });

@@ -1,25 +1,26 @@
 // Replaces a file atomically: after a crash there is the old content or the new one, never a mix.
 
-import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import writeFileAtomic, { type Options } from 'write-file-atomic';
 
 /** The errors with which Windows refuses to rename a file that is open, or to rename over one. */
 const sharingViolations = new Set(['EPERM', 'EACCES', 'EBUSY']);
 /** A second in all, which is enough for a virus scanner, the search indexer or a command that reads the file. */
 const retryDelaysMs = [5, 15, 30, 50, 100, 200, 300, 300];
 
-/** Writes a file that only its owner can read. Throws the system's error. */
-export function replaceFile(file: string, content: string): void {
-  const draft = `${file}.new`;
-  // A leftover would keep its mode.
-  rmSync(draft, { force: true });
-  try {
-    writeFileSync(draft, content, { mode: 0o600, flush: true });
-    renameWithRetry(draft, file);
-  } catch (error) {
-    rmSync(draft, { force: true });
-    throw error;
-  }
+export type Ownership = Pick<Options, 'mode' | 'chown'>;
+
+/** Writes a file, by default one that only its owner can read. A symbolic link is followed. Throws the system's error. */
+export function replaceFile(file: string, content: string, ownership: Ownership = {}): void {
+  retryOnWindows(() =>
+    writeFileAtomic.sync(file, '', {
+      mode: 0o600,
+      ...ownership,
+      // The library ignores a short write, so a disk that fills up would replace the file by a part of the content.
+      tmpfileCreated: (temporary) => writeFileSync(temporary, content),
+    }),
+  );
   syncDirectory(dirname(file));
 }
 
@@ -38,14 +39,18 @@ function syncDirectory(directory: string): void {
 
 /** `renameSync`, which on Windows waits for other programs to close the files. The caller must have closed both. */
 export function renameWithRetry(from: string, to: string): void {
+  retryOnWindows(() => renameSync(from, to));
+}
+
+function retryOnWindows(attempt: () => void): void {
   for (const delayMs of process.platform === 'win32' ? retryDelaysMs : []) {
     try {
-      renameSync(from, to);
+      attempt();
       return;
     } catch (error) {
       if (!sharingViolations.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs);
     }
   }
-  renameSync(from, to);
+  attempt();
 }

@@ -1,6 +1,7 @@
 // Builds commander's commands from the specs, in the reader's language, and runs one.
 
 import { Argument, Command, CommanderError, Help, Option } from 'commander';
+import stringWidth from 'string-width';
 import { exitCodes, SyncerError, type ExitCodeName, wrongArgument } from '../../proto/errors.ts';
 import type { Locale, Translate } from '../../proto/translate.ts';
 import { shellWord } from '../../proto/typed-text.ts';
@@ -9,7 +10,7 @@ import { nearest } from '../support/nearest.ts';
 import type { CommandSpec, OptionSpec, OptionValues } from './command.ts';
 import type { CliIo } from './io.ts';
 import { createSession } from './session.ts';
-import { displayWidth, wrap } from './width.ts';
+import { wrap } from './width.ts';
 
 /** Exit codes that every command can end with. */
 const commonExits: readonly ExitCodeName[] = [
@@ -189,7 +190,7 @@ function dress(command: Command, { io, say }: ProgramParts): Command {
       .configureHelp({
         helpWidth: Math.min(io.columns, 100),
         // Chinese characters take two columns, and have no blanks in between.
-        displayWidth,
+        stringWidth,
         // Without the English word that commander puts before the choices.
         optionDescription: ({ description, argChoices: choices }) =>
           choices === undefined ? description : `${description} (${choices.join(', ')})`,

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import stringWidth from 'string-width';
 import { exitCodes } from '../../proto/errors.ts';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl } from '../../proto/control/client.ts';
@@ -20,7 +21,6 @@ import { startControlServer, type ControlServer } from '../api/control/server.ts
 import { systemClock, type Clock } from '../support/clock.ts';
 import { commands } from './commands.ts';
 import { runCli } from './run-cli.ts';
-import { displayWidth } from './width.ts';
 
 let directory: string;
 let backend: FixtureBackend;
@@ -244,7 +244,7 @@ describe('every command that reads', () => {
       expect(code).toBe(exitCodes.ok);
       expect(out).not.toMatch(/%cli\.|undefined|NaN/);
       expect(out).not.toContain('\u001B');
-      for (const line of out.split('\n')) expect(displayWidth(line)).toBeLessThanOrEqual(80);
+      for (const line of out.split('\n')) expect(stringWidth(line)).toBeLessThanOrEqual(80);
     }
   });
 
@@ -290,7 +290,7 @@ describe('every command that reads', () => {
     async (...words) => {
       const { out } = await run([...words, '--help', '--lang', 'zh-CN']);
       const lines = out.split('示例：')[0]?.split('\n') ?? [];
-      for (const line of lines) expect(displayWidth(line)).toBeLessThanOrEqual(80);
+      for (const line of lines) expect(stringWidth(line)).toBeLessThanOrEqual(80);
       expect(out).toContain('选项：');
       expect(out).not.toContain('choices');
     },

@@ -1,18 +1,19 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import stringWidth from 'string-width';
 import { harmless } from '../../proto/harmless.ts';
 import { createStyle } from './style.ts';
 import { renderTable } from './table.ts';
-import { displayWidth, pad, truncate, truncateMiddle, wrap } from './width.ts';
+import { pad, truncate, truncateMiddle, wrap } from './width.ts';
 
 const style = createStyle({ isTerminal: false, environment: {} });
 const text = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '注', '册', '，', 'é', '👩‍💻') });
 
 describe('width', () => {
   it('counts a Chinese character as two columns, and combining marks as none', () => {
-    expect(displayWidth('注册中心')).toBe(8);
-    expect(displayWidth('e\u0301')).toBe(1);
-    expect(displayWidth('👩‍💻')).toBe(2);
+    expect(stringWidth('注册中心')).toBe(8);
+    expect(stringWidth('e\u0301')).toBe(1);
+    expect(stringWidth('👩‍💻')).toBe(2);
   });
 
   it.each([
@@ -27,8 +28,8 @@ describe('width', () => {
     fc.assert(
       fc.property(text, fc.nat(40), (value, columns) => {
         for (const cut of [truncate(value, columns), truncateMiddle(value, columns)]) {
-          expect(displayWidth(cut)).toBeLessThanOrEqual(columns);
-          expect(displayWidth(pad(cut, columns, 'left'))).toBe(columns);
+          expect(stringWidth(cut)).toBeLessThanOrEqual(columns);
+          expect(stringWidth(pad(cut, columns, 'left'))).toBe(columns);
         }
       }),
     );
@@ -69,7 +70,7 @@ describe('a table', () => {
       fc.property(rows, fc.integer({ min: 20, max: 100 }), (content, width) => {
         const lines = renderTable(content, columns, { columns: width, wide: false, style });
         expect(lines).toHaveLength(content.length + 1);
-        for (const line of lines) expect(displayWidth(line)).toBeLessThanOrEqual(width);
+        for (const line of lines) expect(stringWidth(line)).toBeLessThanOrEqual(width);
       }),
     );
   });

@@ -1,9 +1,10 @@
 // Tables that fit the terminal. Columns are as wide as their content. If they do not fit, the widest
 // ones are cut.
 
+import stringWidth from 'string-width';
 import { harmless } from '../../proto/harmless.ts';
 import type { Style, Tone } from './style.ts';
-import { displayWidth, pad, truncate, truncateMiddle } from './width.ts';
+import { pad, truncate, truncateMiddle } from './width.ts';
 
 export interface Cell {
   readonly text: string;
@@ -40,10 +41,7 @@ export function renderTable<Row>(
   const shown = columns.filter((column) => layout.wide || column.wide !== true);
   const body = rows.map((row) => shown.map((column) => cellOf(column.cell(row))));
   const natural = shown.map((column, index) =>
-    Math.max(
-      displayWidth(column.title),
-      ...body.map((row) => displayWidth(row[index]?.text ?? '')),
-    ),
+    Math.max(stringWidth(column.title), ...body.map((row) => stringWidth(row[index]?.text ?? ''))),
   );
   const widths = layout.wide ? natural : fit(natural, layout.columns);
   const line = (cells: readonly Cell[]): string =>

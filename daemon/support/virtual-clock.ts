@@ -2,10 +2,9 @@
 // always in the same way.
 
 import type { Clock, Timer } from './clock.ts';
+import { DeadlineQueue } from './deadline-queue.ts';
 
 interface Entry {
-  readonly dueMs: number;
-  readonly order: number;
   run: (() => void) | undefined;
 }
 
@@ -17,9 +16,9 @@ interface Entry {
 export class VirtualClock implements Clock {
   #elapsedMs = 0;
   #wallMs: number;
-  #order = 0;
-  /** A binary heap by (dueMs, order). Cancelled entries stay until they surface. */
-  readonly #heap: Entry[] = [];
+  #pending = 0;
+  /** Cancelled entries stay until they are due. */
+  readonly #timers = new DeadlineQueue<Entry>();
 
   /** @param wallMs what the wall clock shows at the start, milliseconds since 1970 */
   constructor(wallMs = 1_700_000_000_000) {
@@ -35,17 +34,10 @@ export class VirtualClock implements Clock {
   }
 
   after(delayMs: number, run: () => void): Timer {
-    const entry: Entry = {
-      dueMs: this.#elapsedMs + Math.max(0, delayMs),
-      order: this.#order++,
-      run,
-    };
-    this.#push(entry);
-    return {
-      cancel: () => {
-        entry.run = undefined;
-      },
-    };
+    const entry: Entry = { run };
+    this.#timers.put(this.#elapsedMs + Math.max(0, delayMs), entry);
+    this.#pending++;
+    return { cancel: () => this.#cancel(entry) };
   }
 
   /** Changes only the wall clock, as an administrator or NTP would. */
@@ -55,7 +47,7 @@ export class VirtualClock implements Clock {
 
   /** Number of waiting timers, without cancelled ones. */
   get pending(): number {
-    return this.#heap.reduce((sum, entry) => sum + (entry.run === undefined ? 0 : 1), 0);
+    return this.#pending;
   }
 
   /** Moves time by `durationMs` and fires the due timers, all synchronously. */
@@ -89,53 +81,22 @@ export class VirtualClock implements Clock {
 
   #fireNext(endMs: number): boolean {
     for (;;) {
-      const next = this.#heap[0];
-      if (next === undefined || next.dueMs > endMs) return false;
-      this.#pop();
-      if (next.run === undefined) continue;
-      this.#elapsedMs = Math.max(this.#elapsedMs, next.dueMs);
-      const run = next.run;
-      next.run = undefined;
+      const dueMs = this.#timers.nextMs;
+      const due = this.#timers.takeDue(endMs);
+      if (dueMs === undefined || due === undefined) return false;
+      const { run } = due.item;
+      if (run === undefined) continue;
+      this.#elapsedMs = Math.max(this.#elapsedMs, dueMs);
+      this.#cancel(due.item);
       run();
       return true;
     }
   }
 
-  #push(entry: Entry): void {
-    const heap = this.#heap;
-    let index = heap.length;
-    heap.push(entry);
-    while (index > 0) {
-      const parentIndex = (index - 1) >> 1;
-      const parent = heap[parentIndex];
-      if (parent === undefined || isBefore(parent, entry)) break;
-      heap[index] = parent;
-      index = parentIndex;
-    }
-    heap[index] = entry;
+  #cancel(entry: Entry): void {
+    if (entry.run !== undefined) this.#pending--;
+    entry.run = undefined;
   }
-
-  #pop(): void {
-    const heap = this.#heap;
-    const last = heap.pop();
-    if (last === undefined || heap.length === 0) return;
-    let index = 0;
-    for (;;) {
-      const left = heap[2 * index + 1];
-      const right = heap[2 * index + 2];
-      if (left === undefined) break;
-      const useRight = right !== undefined && isBefore(right, left);
-      const child = useRight ? right : left;
-      if (isBefore(last, child)) break;
-      heap[index] = child;
-      index = 2 * index + (useRight ? 2 : 1);
-    }
-    heap[index] = last;
-  }
-}
-
-function isBefore(left: Entry, right: Entry): boolean {
-  return left.dueMs < right.dueMs || (left.dueMs === right.dueMs && left.order < right.order);
 }
 
 /** Resolves once all ready promise reactions have run, including those they cause. */

@@ -14,16 +14,6 @@ export function newDataDir(): string {
   return dataDir;
 }
 
-/**
- * Makes `replaceFile` fail for a file, as on a full disk, and returns a function that ends this. It works on every
- * system, and for root.
- */
-export function blockWrites(file: string): () => void {
-  const draft = `${file}.new`;
-  mkdirSync(draft);
-  return () => rmSync(draft, { recursive: true });
-}
-
 export function empty(file: string): void {
   writeFileSync(file, '');
 }

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { backUp, blockWrites, empty, lose } from './disk.ts';
+import { backUp, empty, lose } from './disk.ts';
+import { blockWrites } from '../../proto/replace-file.fixture.ts';
 import { closedPool, hourMs, outcomeOf, type Machine } from './machine.ts';
 import { row } from './table.ts';
 

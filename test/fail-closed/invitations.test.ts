@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { readCode, writeCode } from '../../daemon/mesh/trust/code.ts';
-import { backUp, blockWrites, damage, empty, lose } from './disk.ts';
+import { backUp, damage, empty, lose } from './disk.ts';
+import { blockWrites } from '../../proto/replace-file.fixture.ts';
 import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';
 import { row } from './table.ts';
 

@@ -3,7 +3,8 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { rulesRecordFile } from '../../daemon/config/rules-record.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';
 import { excluding, fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
-import { backUp, blockWrites, damage, empty, lose } from './disk.ts';
+import { backUp, damage, empty, lose } from './disk.ts';
+import { blockWrites } from '../../proto/replace-file.fixture.ts';
 import { row } from './table.ts';
 
 const strict = fileHiding('bank', 'payments');

@@ -1,7 +1,8 @@
 import { expect } from 'vitest';
 import { compareTokens } from '../../daemon/mesh/trust/shared-tokens.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
-import { backUp, blockWrites, damage, empty, lose } from './disk.ts';
+import { backUp, damage, empty, lose } from './disk.ts';
+import { blockWrites } from '../../proto/replace-file.fixture.ts';
 import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';
 import { row } from './table.ts';
 

@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { blockWrites } from '../../../proto/replace-file.fixture.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { createSessions } from './sessions.ts';
 
@@ -44,8 +45,7 @@ it('keeps the ID token for the sign-out, encrypted', () => {
 
 it('does not bring a session back whose end could not be written', () => {
   const { file, restart, secret } = storedSession();
-  // Nothing can be written where the draft of the file belongs.
-  mkdirSync(`${file}.new`);
+  blockWrites(file);
   restart().end(secret);
   expect(restart().find(secret)).toBeUndefined();
 });

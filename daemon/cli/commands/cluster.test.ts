@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import stringWidth from 'string-width';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
 import type { ClusterOperations, ClusterView, ReplicaRow } from '../../ha/operations.ts';
@@ -12,7 +13,6 @@ import { viewState } from '../../api/control/state-view.ts';
 import { startControlServer, type ControlServer } from '../../api/control/server.ts';
 import { systemClock } from '../../support/clock.ts';
 import { runCli } from '../run-cli.ts';
-import { displayWidth } from '../width.ts';
 
 let directory: string;
 let backend: FixtureBackend;
@@ -98,7 +98,7 @@ describe('syncer cluster', () => {
       for (const word of ['syncer011', 'syncer012', 'syncer013', '3.4.23', '7']) {
         expect(out).toContain(word);
       }
-      for (const line of out.split('\n')) expect(displayWidth(line)).toBeLessThanOrEqual(80);
+      for (const line of out.split('\n')) expect(stringWidth(line)).toBeLessThanOrEqual(80);
     },
   );
 

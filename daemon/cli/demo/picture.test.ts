@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import stringWidth from 'string-width';
 import { createTranslator } from '../../../proto/translate.ts';
 import { createStyle } from '../style.ts';
-import { displayWidth } from '../width.ts';
 import { demoPicture } from './picture.ts';
 
 const site = (cluster: string) => ({ cluster, url: 'http://127.0.0.1:65535', native: 12 });
@@ -25,7 +25,7 @@ it.each(['en', 'zh-CN'] as const)('fits a terminal of 80×24, and cuts nothing, 
   const lines = demoPicture([site('beijing'), site('shanghai')], steps, say, style, size);
   expect(lines.length).toBeLessThanOrEqual(24);
   for (const line of lines) {
-    expect(displayWidth(line)).toBeLessThan(80);
+    expect(stringWidth(line)).toBeLessThan(80);
     expect(line).not.toContain('…');
   }
 });

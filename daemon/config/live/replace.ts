@@ -1,52 +1,39 @@
-// Writes the configuration file and the version before it.
+// Writes the configuration file and its previous version.
 
-import {
-  chmodSync,
-  chownSync,
-  copyFileSync,
-  existsSync,
-  realpathSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { renameWithRetry } from '../../../proto/replace-file.ts';
+import { replaceFile, type Ownership } from '../../../proto/replace-file.ts';
 
-/**
- * Writes the whole file or nothing. Only the owner may read it: it may hold a password. As root, owner and rights
- * are those of `like`: the daemon has a user of its own, and reads the file after `sudo syncer config set`, too. Throws
- * `settings.unwritable`.
- */
-export function replaceConfig(file: string, text: string, like: string): void {
-  // People keep their settings elsewhere, and link to them.
-  const place = existsSync(file) ? realpathSync(file) : file;
-  const unfinished = `${place}.new`;
+/** Writes the whole file or nothing. `configFile` is the configuration that it belongs to. Throws `settings.unwritable`. */
+export function replaceConfig(file: string, text: string, configFile: string): void {
   try {
-    writeFileSync(unfinished, text, { mode: 0o600, flush: true });
-    if (process.getuid?.() === 0) {
-      const isNew = !existsSync(like);
-      const { uid, gid, mode } = statSync(isNew ? dirname(like) : like);
-      chownSync(unfinished, uid, gid);
-      if (!isNew) chmodSync(unfinished, mode & 0o777);
-    }
-    put(unfinished, place);
+    replaceOrOverwrite(file, text, ownershipLike(configFile));
   } catch (cause) {
-    if (statSync(unfinished, { throwIfNoEntry: false })?.isFile() === true) rmSync(unfinished);
-    const reason = errorMessage(cause);
-    throw new SyncerError('settings.unwritable', { file: like, reason }, cause);
+    throw new SyncerError(
+      'settings.unwritable',
+      { file: configFile, reason: errorMessage(cause) },
+      cause,
+    );
   }
 }
 
-function put(unfinished: string, file: string): void {
+/** The daemon has a user of its own, and must still be able to read the file after `sudo syncer config set`. */
+function ownershipLike(configFile: string): Ownership {
+  if (process.getuid?.() !== 0) return {};
+  const isNew = !existsSync(configFile);
+  const { uid, gid, mode } = statSync(isNew ? dirname(configFile) : configFile);
+  return { chown: { uid, gid }, ...(isNew ? {} : { mode: mode & 0o777 }) };
+}
+
+function replaceOrOverwrite(file: string, text: string, ownership: Ownership): void {
   try {
-    renameWithRetry(unfinished, file);
+    replaceFile(file, text, ownership);
   } catch (thrown) {
     // A single file that is mounted into a container, or open in an editor on Windows, can be written, but not replaced.
-    if (!['EBUSY', 'EPERM'].includes((thrown as NodeJS.ErrnoException).code ?? '')) throw thrown;
-    copyFileSync(unfinished, file);
-    rmSync(unfinished);
+    const { syscall, code = '' } = thrown as NodeJS.ErrnoException;
+    if (syscall !== 'rename' || !['EBUSY', 'EPERM'].includes(code)) throw thrown;
+    writeFileSync(file, text, { flush: true });
   }
 }

@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { blockWrites } from '../../../proto/replace-file.fixture.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { createPool } from './enrolment.ts';
 import { ClosedPool } from './closed-pool.ts';
@@ -14,9 +15,7 @@ it('goes on while its disk is full, and stores what it has learned as soon as th
   const pool = new ClosedPool(dataDir, clock);
   let changes = 0;
   pool.onChange(() => (changes += 1));
-  // In its place, no file can be written.
-  const obstacle = join(dataDir, 'pool.json.new');
-  mkdirSync(obstacle);
+  const unblock = blockWrites(join(dataDir, 'pool.json'));
   const neighbours = [{ site: 'b', gossip: '10.0.0.2:1', rpc: '10.0.0.2:2' }];
   pool.see(neighbours, undefined);
   const key = { number: 9, key: Buffer.alloc(32, 1).toString('base64') };
@@ -24,7 +23,7 @@ it('goes on while its disk is full, and stores what it has learned as soon as th
   expect(changes).toBe(1);
   expect(() => pool.invite(['10.0.0.1:2'], 60_000)).toThrow('cannot be written');
 
-  rmSync(obstacle, { recursive: true });
+  unblock();
   pool.upkeep();
   const next = new ClosedPool(dataDir, clock);
   expect(next.neighbours).toEqual(neighbours);
