@@ -1,0 +1,87 @@
+// Requests about the daemon itself: its version, its configuration, restart and stop.
+
+import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
+import { because } from '../../../model/reason.ts';
+import { textArguments } from '../../../../proto/health.ts';
+import type { ProbeResult } from '../../../../proto/probes/result.ts';
+import { probeJoin } from '../../../../proto/probes/join-probe.ts';
+import { probeListen } from '../../../../proto/probes/listen-probe.ts';
+import { probeRegistry } from '../../../../proto/probes/registry-probe.ts';
+import { controlApi, rangesOverlap } from '../../../../proto/control/api-version.ts';
+import { accountName } from '../../../../proto/control/caller.ts';
+import { editsOf, errorOf, viewConfig, viewOutcome, viewVerdict } from '../config-view.ts';
+import type { ControlBackend } from '../ports.ts';
+import { type Serve } from '../serve.ts';
+import { audit } from './audit.ts';
+
+export function daemonHandlers(backend: ControlBackend, serve: Serve) {
+  const { storage } = backend;
+  return {
+    getVersion: serve.unary((request) => ({
+      version: backend.identity.version,
+      apiMin: controlApi.min,
+      apiMax: controlApi.max,
+      compatible: rangesOverlap(controlApi, { min: request.apiMin, max: request.apiMax }),
+      runtime: `node ${process.version}`,
+      pid: process.pid,
+      startedMs: backend.identity.startedMs,
+      dataDirectory: backend.identity.dataDirectory,
+      user: accountName(),
+    })),
+    getConfig: serve.unary(() => viewConfig(backend.config.view())),
+    validateConfig: serve.unary(({ changes }) =>
+      viewVerdict(backend.config.validate(editsOf(changes))),
+    ),
+    applyConfig: serve.unary(async (request, _signal, by) => {
+      const { expectedVersion, changes, unconfirmed = false, overwrite = false } = request;
+      const how = { isUnconfirmed: unconfirmed, overwrites: overwrite };
+      const outcome = await backend.config.apply(expectedVersion, editsOf(changes), how);
+      const keys = changes.map(({ key }) => key).join(', ');
+      if (outcome.problems.length === 0)
+        audit(backend, by, 'configured', because('configured', { keys: keys || 'none' }));
+      return viewOutcome(outcome);
+    }),
+    rollBackConfig: serve.unary(async ({ expectedVersion }, _signal, by) => {
+      const outcome = await backend.config.rollBack(expectedVersion);
+      if (outcome.problems.length === 0)
+        audit(backend, by, 'configured', because('configured-back'));
+      return viewOutcome(outcome);
+    }),
+    probeAddress: serve.unary(async ({ kind, address }) => {
+      const { detail, ...found } = await probeOf(kind)(address);
+      return { ...found, detail: textArguments(detail) };
+    }),
+    restart: serve.unary(async (_request, _signal, by) => {
+      // Refuse a configuration that cannot start now, while the person can still read the reason.
+      const [mistake] = backend.config.validate([]).problems;
+      if (mistake !== undefined) throw errorOf(mistake);
+      const reason = await storage.flush();
+      if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });
+      audit(backend, by, 'restart', because('restart-ordered'));
+      setImmediate(() => backend.restart());
+      return {};
+    }),
+    accept: serve.unary(({ dryRun }, _signal, by) => {
+      const accepted = backend.accept(dryRun);
+      const what = [accepted.site, accepted.registry].filter((text) => text !== '').join(', ');
+      if (dryRun || what === '') return accepted;
+      audit(backend, by, 'accepted', because('accepted', { what }));
+      setImmediate(() => backend.restart());
+      return accepted;
+    }),
+    shutdown: serve.unary(({ reason }, _signal, by) => {
+      audit(backend, by, 'stop', because('stop-ordered'));
+      // The answer must be sent first, because the server waits for open calls when it stops.
+      setImmediate(() => backend.shutdown(reason));
+      return {};
+    }),
+  } satisfies Partial<ControlServiceServer>;
+}
+
+function probeOf(kind: string): (address: string) => Promise<ProbeResult> {
+  if (kind === 'registry') return probeRegistry;
+  if (kind === 'join') return probeJoin;
+  if (kind === 'listen') return probeListen;
+  throw wrongArgument('kind', kind, 'registry, join, listen');
+}

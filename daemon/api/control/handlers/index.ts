@@ -1,0 +1,20 @@
+// The handlers of all requests of the control API. proto/control/requests.ts declares the requests.
+
+import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { accessHandlers } from './access.ts';
+import { daemonHandlers } from './daemon.ts';
+import { poolHandlers } from './pool.ts';
+import { stateHandlers } from './state.ts';
+import { syncHandlers } from './sync.ts';
+import type { ControlBackend } from '../ports.ts';
+import type { Serve } from '../serve.ts';
+
+export function createHandlers(backend: ControlBackend, serve: Serve): ControlServiceServer {
+  return {
+    ...stateHandlers(backend, serve),
+    ...syncHandlers(backend, serve),
+    ...poolHandlers(backend, serve),
+    ...accessHandlers(backend, serve),
+    ...daemonHandlers(backend, serve),
+  };
+}

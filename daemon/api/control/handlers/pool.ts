@@ -1,0 +1,124 @@
+// Requests about the members of the pool, and the replicas of this site.
+
+import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
+import type { GossipPool, KeyOperation } from '../../../mesh/gossip/pool.ts';
+import { because } from '../../../model/reason.ts';
+import { longestAbsenceMs } from '../../../model/records.ts';
+import { replicasOf, viewCluster } from '../cluster-view.ts';
+import type { ControlBackend } from '../ports.ts';
+import { runQuery } from '../query.ts';
+import { type Serve } from '../serve.ts';
+import { listMembers } from '../state-view.ts';
+import { audit, auditRestriction } from './audit.ts';
+import { requireText } from './arguments.ts';
+
+export function poolHandlers(backend: ControlBackend, serve: Serve) {
+  const { storage } = backend;
+  return {
+    listMembers: serve.unary(({ status, cluster }) => ({
+      members: listMembers(backend).filter(
+        (member) =>
+          (status === '' || member.status === status) &&
+          (cluster === '' || member.cluster === cluster),
+      ),
+    })),
+    query: serve.unary((request) => runQuery(backend, request)),
+    leave: serve.unary(async ({ forMs }, _signal, by) => {
+      poolOf(backend);
+      const absence = absenceOf(forMs);
+      audit(backend, by, 'left-pool', because('left-pool'));
+      const shortLeases = await backend.leave(absence);
+      const reason = await storage.flush();
+      if (reason !== undefined) throw new SyncerError('store.left-unsaved', { reason });
+      return { shortLeases };
+    }),
+    forceLeave: serve.unary(async ({ node, prune }, _signal, by) => {
+      const pool = poolOf(backend);
+      if (!pool.members().some(({ name }) => name === node)) {
+        throw new SyncerError('request.not-found', { kind: 'member', name: node });
+      }
+      await pool.forceLeave(node, prune);
+      audit(backend, by, 'member-removed', because('member-removed', { node }));
+      return {};
+    }),
+    keys: serve.unary(async ({ operation, key }, _signal, by) => {
+      const outcome = await poolOf(backend).keys(
+        keyOperationOf(operation, key),
+        key === '' ? undefined : key,
+      );
+      if (operation !== 'list') audit(backend, by, 'keys', because('keys', { operation }));
+      return {
+        asked: outcome.asked,
+        answered: outcome.answered,
+        errors: { ...outcome.errors },
+        keys: { ...outcome.keys },
+        primaryKeys: { ...outcome.primaryKeys },
+      };
+    }),
+    invite: serve.unary(async (request, _signal, by) => {
+      const invitation = await backend.poolDesk.invite(request);
+      audit(backend, by, 'invited', because('invited'));
+      return invitation;
+    }),
+    joinPool: serve.unary(async (request, _signal, by) => {
+      const joined = await backend.poolDesk.join(request);
+      audit(backend, by, 'joined-pool', because('joined-pool', { site: joined.site }));
+      return joined;
+    }),
+    expel: serve.unary(async (request, _signal, by) => {
+      requireText('site', request.site);
+      const outcome = await auditRestriction(
+        backend,
+        by,
+        'expelled',
+        because('expelled', { site: request.site }),
+        () => backend.poolDesk.expel(request),
+      );
+      if (request.removeCopies) await storage.confirmOrders();
+      return outcome;
+    }),
+    secure: serve.unary((request, _signal, by) =>
+      auditRestriction(backend, by, 'secured', because('secured'), () =>
+        backend.poolDesk.secure(request),
+      ),
+    ),
+    getCluster: serve.unary(() => viewCluster(backend)),
+    transferLeader: serve.unary(async (_request, _signal, by) => {
+      const moved = await replicasOf(backend).transferLeader();
+      audit(backend, by, 'lead-moved', because('lead-moved', { node: moved.to }));
+      return moved;
+    }),
+    removeReplica: serve.unary(async ({ node, rejoin }, _signal, by) => {
+      requireText('node', node);
+      await replicasOf(backend).remove(node, rejoin);
+      audit(backend, by, 'member-removed', because('member-removed', { node }));
+      return {};
+    }),
+  } satisfies Partial<ControlServiceServer>;
+}
+
+function absenceOf(forMs: number | undefined): number | undefined {
+  if (forMs === undefined || (forMs > 0 && forMs <= longestAbsenceMs)) return forMs;
+  throw wrongArgument('for_ms', String(forMs), '1s … 365d');
+}
+
+function poolOf(backend: ControlBackend): GossipPool {
+  if (backend.pool === undefined) throw new SyncerError('control.no-pool');
+  return backend.pool;
+}
+
+const keyOperations: readonly string[] = ['list', 'install', 'use', 'remove'];
+const keyLengths: readonly number[] = [16, 24, 32];
+
+/** Keys are base64 of 16, 24 or 32 bytes (serf.md, keyring). */
+function keyOperationOf(operation: string, key: string): KeyOperation {
+  if (!keyOperations.includes(operation)) {
+    throw wrongArgument('operation', operation, keyOperations.join(', '));
+  }
+  if (operation !== 'list' && !keyLengths.includes(Buffer.from(key, 'base64').length)) {
+    // The key is a secret, so it is not repeated.
+    throw wrongArgument('key', '(hidden)', 'base64 of 16, 24 or 32 bytes');
+  }
+  return operation as KeyOperation;
+}

@@ -1,0 +1,86 @@
+// Requests that read the state, the lists and the history.
+
+import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-checks.ts';
+import { topologyOf } from '../../../../proto/topology.ts';
+import { compareSites } from '../difference-list.ts';
+import { findInstance, listInstances } from '../instance-list.ts';
+import { streamLogs } from '../log-stream.ts';
+import { createPlanner } from '../planner.ts';
+import type { ControlBackend } from '../ports.ts';
+import {
+  viewActivity,
+  viewExplanation,
+  viewIncident,
+  viewInstance,
+  viewInstanceDetail,
+  viewService,
+} from '../row-view.ts';
+import { type Serve } from '../serve.ts';
+import { listServices } from '../service-list.ts';
+import { viewState } from '../state-view.ts';
+import { watchState } from '../state-watch.ts';
+import { suggest } from '../suggest.ts';
+import { why } from '../why.ts';
+import { requireText } from './arguments.ts';
+
+const defaultActivityLimit = 100;
+const maxActivityLimit = 1_000;
+
+export function stateHandlers(backend: ControlBackend, serve: Serve) {
+  const { engine } = backend;
+  const plan = createPlanner(backend);
+  const sharedChecks: SharedRuns = new Map();
+  return {
+    getState: serve.unary(() => viewState(backend)),
+    watchState: serve.stream((request, signal, inTurn) =>
+      watchState(backend, request.minIntervalMs, signal, inTurn),
+    ),
+    getTopology: serve.unary(() => topologyOf(viewState(backend))),
+    listServices: serve.unary((request) => {
+      const { rows, total } = listServices(engine, request);
+      return { rows: rows.map(viewService), total };
+    }),
+    listInstances: serve.unary((request) => {
+      const { rows, total } = listInstances(engine, request);
+      return { rows: rows.map(viewInstance), total, nowMs: backend.clock.nowMs() };
+    }),
+    getInstance: serve.unary((request) =>
+      viewInstanceDetail(findInstance(engine, request.instanceId, request.serviceId)),
+    ),
+    explain: serve.unary(async ({ subject }) => {
+      requireText('subject', subject);
+      return viewExplanation(await engine.explain(subject));
+    }),
+    why: serve.unary(async ({ subject }) => {
+      requireText('subject', subject.trim());
+      return why(backend, subject);
+    }),
+    suggest: serve.unary(({ text }) => ({ subjects: [...suggest(engine, text)] })),
+    plan: serve.unary(({ rules }, signal, _by, inTurn) => plan(rules, signal, inTurn)),
+    listDifferences: serve.unary((request) => compareSites(backend, request)),
+    listActivity: serve.unary(async (request) => {
+      const limit = Math.min(request.limit || defaultActivityLimit, maxActivityLimit);
+      const entries = await backend.audit.read({
+        ...(request.cluster === '' ? {} : { cluster: request.cluster }),
+        ...(request.service === '' ? {} : { service: request.service }),
+        ...(request.instance === '' ? {} : { instance: request.instance }),
+        ...(request.action === '' ? {} : { action: request.action }),
+        ...(request.beforeMs === undefined ? {} : { beforeMs: request.beforeMs }),
+        limit,
+      });
+      return { entries: entries.map(viewActivity) };
+    }),
+    listIncidents: serve.unary(({ cluster, limit, troubles }) => ({
+      incidents: engine.incidents
+        .filter(({ kind }) => !troubles || kind !== 'changes')
+        .filter((incident) => cluster === '' || incident.cluster === cluster)
+        .slice(0, Math.min(limit || defaultActivityLimit, maxActivityLimit))
+        .map(viewIncident),
+    })),
+    streamLogs: serve.stream((request, signal) => streamLogs(backend.logs, request, signal)),
+    runDiagnostics: serve.stream(({ checks }, signal, inTurn) =>
+      runChecks(backend.checkContext(), checks, signal, sharedChecks, inTurn),
+    ),
+  } satisfies Partial<ControlServiceServer>;
+}

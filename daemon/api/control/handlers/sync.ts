@@ -1,0 +1,92 @@
+// Requests by which people steer synchronisation: held removals, pauses, retiring a site.
+
+import type {
+  ControlServiceServer,
+  HeldSelection as HeldSelectionMessage,
+  PauseResponse,
+} from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
+import { longestAbsenceMs } from '../../../model/records.ts';
+import type { HeldSelection } from '../../../sync/types.ts';
+import { closeSite } from '../retire-site.ts';
+import type { ControlBackend } from '../ports.ts';
+import { type Serve } from '../serve.ts';
+
+export function syncHandlers(backend: ControlBackend, serve: Serve) {
+  const { engine, storage } = backend;
+  return {
+    listHeld: serve.unary(({ cluster }) => ({
+      held: engine
+        .held()
+        .filter((held) => cluster === '' || held.cluster === cluster)
+        .map((held) => ({ ...held })),
+    })),
+    approve: serve.unary(async (selection, _signal, by) => ({
+      count: await engine.approve(selectionOf(selection), by),
+    })),
+    keep: serve.unary(async ({ selection, untilMs }, _signal, by) => ({
+      count: await engine.keep(selectionOf(selection), untilMs, by),
+    })),
+    pause: serve.unary(async ({ cluster, untilMs }, _signal, by) => {
+      engine.pause(knownPeer(backend, cluster), endOfPause(untilMs, backend.clock.nowMs()), by);
+      await storage.confirmOrders();
+      return pausedNow(backend);
+    }),
+    resume: serve.unary(async ({ cluster }, _signal, by) => {
+      engine.resume(knownPeer(backend, cluster), by);
+      await storage.confirmOrders();
+      return pausedNow(backend);
+    }),
+    stopWaiting: serve.unary(async (_request, _signal, by) => ({
+      ended: await engine.stopWaiting(by),
+    })),
+    closeSite: serve.unary(async ({ cluster, action }, _signal, by) => {
+      const outcome = closeSite(backend, cluster, action, by);
+      if (action === 'close' || action === 'reopen') await storage.confirmOrders();
+      return outcome;
+    }),
+  } satisfies Partial<ControlServiceServer>;
+}
+
+function endOfPause(untilMs: number | undefined, nowMs: number): number | undefined {
+  if (untilMs === undefined || (untilMs > nowMs && untilMs <= nowMs + longestAbsenceMs)) {
+    return untilMs;
+  }
+  throw wrongArgument(
+    'until_ms',
+    Number.isFinite(untilMs) ? new Date(untilMs).toISOString() : String(untilMs),
+    'a time to come, within 365d',
+  );
+}
+
+/** Throws for an unknown cluster, so that a typing mistake does not look like a success. */
+function knownPeer({ engine }: ControlBackend, cluster: string): string | undefined {
+  if (cluster === '') return undefined;
+  const status = engine.status();
+  if (status.peers.some((peer) => peer.cluster === cluster)) return cluster;
+  throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
+}
+
+function pausedNow({ engine }: ControlBackend): PauseResponse {
+  const status = engine.status();
+  return {
+    pausedAll: status.pausedAll,
+    pausedClusters: status.peers.filter((peer) => peer.paused).map((peer) => peer.cluster),
+  };
+}
+
+function selectionOf(message: HeldSelectionMessage | undefined): HeldSelection {
+  const which = message?.which;
+  switch (which?.$case) {
+    case 'ids':
+      return { ids: which.ids.ids };
+    case 'cluster':
+      return { cluster: which.cluster };
+    case 'all':
+      if (which.all) return { all: true };
+      break;
+    case undefined:
+      break;
+  }
+  throw wrongArgument('selection', 'nothing', 'ids, a cluster, or all');
+}
