@@ -25,11 +25,11 @@ export const layers = [
   'support',
 ];
 
-/** Folders that may import even less: only what begins with one of these paths, and `support`. */
+/** Folders that may import even less: `support`, and these layers, files, or folders (with a slash). */
 const narrower: Readonly<Record<string, readonly string[]>> = {
   // A registry of its own, which must not share a fault with the product that it tests.
   lab: [],
-  'monitor/explain': ['sync', 'registry', 'store', 'model'],
+  'monitor/explain': ['sync/', 'registry', 'store', 'model'],
   'mesh/trust': ['mesh/replication', 'mesh/gossip'],
   'mesh/membership': ['mesh/gossip', 'model'],
   'mesh/replication': ['model'],
@@ -37,9 +37,11 @@ const narrower: Readonly<Record<string, readonly string[]>> = {
   'mesh/gossip': [],
   // A driver only speaks its protocol: it reaches the informer and the writer through `assembleDriver` alone.
   'registry/drivers': [
-    ...['assemble.ts', 'driver.ts', 'result.ts', 'plugin/definition.ts', 'http', 'codec'].map(
-      (name) => `registry/${name}`,
-    ),
+    'registry/assemble.ts',
+    'registry/plugin/definition.ts',
+    'registry/http',
+    'registry/codec',
+    'registry',
     'model',
   ],
 };
@@ -70,6 +72,8 @@ export function importViolation(importer: string, imported: string): string | un
     return `${from} is below ${to ?? imported}.`;
   if (to === 'lab' && from !== 'cli') return 'Only the command line may import the lab.';
   const allowed = narrower[from];
-  if (allowed === undefined || allowed.some((each) => isWithin(imported, each))) return undefined;
+  const matches = (each: string): boolean =>
+    each.endsWith('/') ? imported.startsWith(each) : each === to || each === imported;
+  if (allowed === undefined || allowed.some(matches)) return undefined;
   return `${from} may import only ${[...allowed, 'support'].join(', ')}.`;
 }

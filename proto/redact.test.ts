@@ -50,3 +50,7 @@ it('applies to every error and every status text', () => {
   expect(all).toContain('cannot parse');
   expect(all).not.toContain('hunter2');
 });
+
+it.each(['x', 'x/'])('hides a password of any length in an address: %s…', (part) => {
+  expect(redact(`http://admin:${part.repeat(5_000)}@proxy`)).toBe('http://<redacted>@proxy');
+});

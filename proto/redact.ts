@@ -5,11 +5,11 @@ export const redacted = '<redacted>';
 
 const secretWord = String.raw`(?:passw(?:or)?d|passphrase|secret|token|authorization|(?:api|access)[-_]?key)`;
 
-/** All stop at quotes and backslashes, so that JSON stays valid, and take linear time. */
+/** All stop at quotes and backslashes, so that JSON stays valid, and where the next match could begin, so that they take linear time. */
 const patterns: readonly (readonly [RegExp, string])[] = [
-  [/(:[/\\]{1,4})[^/\s"]{0,512}@/g, `$1${redacted}@`],
+  [/(:[/\\]{1,4})(?:(?!:\\)[^/\s"])*@/g, `$1${redacted}@`],
   // A password with a slash that was not escaped. After a port, the slash begins a path.
-  [/(:\/\/)[^\s"/:@[<]{0,128}:(?!\d+[/?#])[^\s"]{0,512}@(?=[\w[])/g, `$1${redacted}@`],
+  [/(:\/\/)[^\s"/:@[<]*:(?!\d+[/?#])(?:(?!:\/\/)[^\s"])*@(?=[\w[])/g, `$1${redacted}@`],
   [/\b(Bearer|Basic) (?!auth|token\b|realm\b|error\b)[\w.~+/=-]{4,}/g, `$1 ${redacted}`],
   [new RegExp(String.raw`(${secretWord}": ?)"(?:[^"\\]|\\.)*"`, 'gi'), `$1"${redacted}"`],
   [new RegExp(String.raw`(${secretWord}\\": ?\\")[^"\\]*`, 'gi'), `$1${redacted}`],
@@ -28,11 +28,16 @@ const mayMatch = /[@="]|Bearer |Basic |eyJ|-----/;
 const minSecretLength = 4;
 
 /** Replaces the values of `secrets`, and everything that looks like a secret. */
-export function redact(text: string, secrets: readonly string[] = []): string {
+export function redact(
+  text: string,
+  secrets: readonly string[] = [],
+  minLength = minSecretLength,
+): string {
   let result = text;
+  const found = secrets.filter((secret) => secret.length >= minLength && text.includes(secret));
   // The longest first, because one may contain another.
-  for (const secret of secrets.toSorted((left, right) => right.length - left.length)) {
-    if (secret.length >= minSecretLength) result = result.replaceAll(secret, redacted);
+  for (const secret of found.sort((left, right) => right.length - left.length)) {
+    result = result.replaceAll(secret, redacted);
   }
   if (!mayMatch.test(result)) return result;
   for (const [pattern, replacement] of patterns) result = result.replace(pattern, replacement);

@@ -22,3 +22,13 @@ it.each([
   });
   expect(redact(`http://a:8848/nacos refuses ${password}`, secretsOf(config!))).toBe(logged);
 });
+
+it('hides a token even if it is part of an address', () => {
+  const { config } = loadConfig({
+    flags: { 'sc-plugin': 'consul', 'sc-addr': 'http://consul-lab:8500', 'data-dir': '/d' },
+    environment: { SYNCER_REGISTRY_CREDENTIALS_TOKEN: 'consul-lab' },
+    readFile: () => '',
+    machine: thisMachine({}),
+  });
+  expect(secretsOf(config!)).toContain('consul-lab');
+});

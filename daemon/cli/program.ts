@@ -190,7 +190,7 @@ function dress(command: Command, { io, say }: ProgramParts): Command {
       .configureHelp({
         helpWidth: Math.min(io.columns, 100),
         // Chinese characters take two columns, and have no blanks in between.
-        stringWidth,
+        displayWidth: stringWidth,
         // Without the English word that commander puts before the choices.
         optionDescription: ({ description, argChoices: choices }) =>
           choices === undefined ? description : `${description} (${choices.join(', ')})`,

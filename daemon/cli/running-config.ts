@@ -15,7 +15,7 @@ import { parametersOf } from '../../proto/health.ts';
 import type { MessageKey } from '../../proto/translate.ts';
 import { readEnvironment } from '../config/layers.ts';
 import { configFileOf, isFileNamed, type LoadedConfig } from '../config/load.ts';
-import { redacted } from '../config/problems.ts';
+import { redacted } from '../../proto/redact.ts';
 import type { ConfigEdit, ConfigMistake, ConfigVerdict } from '../config/live/types.ts';
 import type { OptionValues } from './command.ts';
 import { configInput, orOfService } from './config-options.ts';

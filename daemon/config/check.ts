@@ -7,7 +7,8 @@ import type { MessageKey, MessageParameters } from '../../proto/translate.ts';
 import { unknownKey } from './layers.ts';
 import type { RawValue } from './layers.ts';
 import { nearest } from '../support/nearest.ts';
-import { maxProblems, redacted, showValue, sourceName } from './problems.ts';
+import { maxProblems, showValue, sourceName } from './problems.ts';
+import { redacted } from '../../proto/redact.ts';
 import type { ConfigProblem, Message } from './problems.ts';
 
 /** Returns the problems of a value, if any. */

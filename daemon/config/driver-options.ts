@@ -15,7 +15,8 @@ import { asMeant } from './coerce.ts';
 import { checkValue } from './check.ts';
 import { checkForKind, checkLogin } from './kind-rules.ts';
 import type { RawValue } from './layers.ts';
-import { redacted, type ConfigProblem, type ValueSource } from './problems.ts';
+import { type ConfigProblem, type ValueSource } from './problems.ts';
+import { redacted } from '../../proto/redact.ts';
 
 /** The key of all options. */
 export const optionsKey = 'registry.options';

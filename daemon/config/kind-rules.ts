@@ -3,7 +3,8 @@
 import type { Login } from '../registry/access.ts';
 import type { KindDescription } from '../registry/settings.ts';
 import type { RawValue } from './layers.ts';
-import { redacted, sourceName, type ConfigProblem } from './problems.ts';
+import { sourceName, type ConfigProblem } from './problems.ts';
+import { redacted } from '../../proto/redact.ts';
 
 /** Returns the problems of this kind of registry with the common keys. */
 export function checkForKind(

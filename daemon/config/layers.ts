@@ -6,7 +6,8 @@ import { isSecretName } from '../../proto/redact.ts';
 import { configGroups, configKeys, findKey, type ConfigKey } from './keys.ts';
 import { nearest } from '../support/nearest.ts';
 import { originalKeyReplacement } from './go-syncer-keys.ts';
-import { maxProblems, redacted, showValue, sourceName } from './problems.ts';
+import { maxProblems, showValue, sourceName } from './problems.ts';
+import { redacted } from '../../proto/redact.ts';
 import type { ConfigProblem, ValueSource } from './problems.ts';
 import { colonProblem, readYamlText, slipProblem, syntaxProblem } from './yaml-document.ts';
 

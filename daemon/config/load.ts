@@ -3,7 +3,7 @@
 
 import path from 'node:path';
 import * as z from 'zod';
-import { errorMessage } from '../../proto/error-message.ts';
+import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { asMeant } from './coerce.ts';
 import { checkValue } from './check.ts';
@@ -20,7 +20,8 @@ import {
   type NodeFacts,
   type NodeRecord,
 } from './node-name.ts';
-import { capped, redacted, showValue, sourceName } from './problems.ts';
+import { capped, showValue, sourceName } from './problems.ts';
+import { redacted } from '../../proto/redact.ts';
 import type { ConfigProblem, Message, ValueSource } from './problems.ts';
 import { configSchema } from './schema.ts';
 import { isSealed, type Sealing } from './sealing.ts';
@@ -197,7 +198,7 @@ function keepDirectory(file: string, values: Map<string, RawValue>): void {
 }
 
 function isMissing(thrown: unknown): boolean {
-  return thrown instanceof Error && (thrown as NodeJS.ErrnoException).code === 'ENOENT';
+  return errorCode(thrown) === 'ENOENT';
 }
 
 function readConfigFile(input: ConfigInput, file: string | undefined): Layer {

@@ -90,8 +90,6 @@ export function sourceName(source: ValueSource): string {
   }
 }
 
-export { redacted };
-
 /** A file with more mistakes than this is usually the wrong file, and describing each takes time. */
 export const maxProblems = 30;
 
@@ -118,7 +116,8 @@ export function showValue(value: unknown): string {
 
 /** A mistyped value may also be an account in an address without a scheme, or `password:x` without its space. */
 function withoutSecrets(text: string): string {
-  return redact(text.slice(0, 2_000))
+  return redact(text)
+    .slice(0, 2_000)
     .replaceAll(/(^|[\s",;])[^\s"/:@<>]+:[^\s"/@]+@(?=[\w[])/g, `$1${redacted}@`)
     .replaceAll(/((?:password|secret|token)(?:[:：] ?| ))[^\s"]+/gi, `$1${redacted}`);
 }

@@ -24,7 +24,7 @@ import { joinPool } from './trust/join.ts';
 import type { Neighbour } from './trust/pool-file.ts';
 import { shareTokens, type TokenList } from './trust/shared-tokens.ts';
 import type { Statement } from './trust/statement.ts';
-import type { Clock, Timer } from '../support/clock.ts';
+import { every, type Clock, type Timer } from '../support/clock.ts';
 import { hostAddresses } from '../support/host-addresses.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
@@ -137,7 +137,6 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
     }
   };
   const keepLooking = (): void => {
-    timer = clock.after(lookMs, keepLooking);
     look().catch((error: unknown) => logger.error({ err: error }, 'the pool could not be checked'));
   };
 
@@ -192,6 +191,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
     stops.push(pool.onChange(({ news }) => carryOut(news)));
     // The port for members has been open for a while.
     carryOut(pool.sinceStart);
+    timer = every(clock, lookMs, keepLooking);
     keepLooking();
   }
 

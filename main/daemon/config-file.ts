@@ -14,6 +14,7 @@ import type {
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textArguments } from '../../proto/health.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
+import { redacted } from '../../proto/redact.ts';
 import { renameWithRetry } from '../../proto/replace-file.ts';
 import * as z from 'zod';
 import type { EndedRun } from './launcher.ts';
@@ -114,7 +115,7 @@ export function configFileHandlers(parts: ConfigFileParts): ConfigHandlers {
         ...rest,
         entries: entries.map(({ key, value, source, from, locked, live, about }) => ({
           key,
-          valueJson: JSON.stringify(value === '<redacted>' ? '(hidden)' : value),
+          valueJson: JSON.stringify(value === redacted ? '(hidden)' : value),
           source: from === 'default' || from === 'derived' ? from : source,
           locked,
           live,

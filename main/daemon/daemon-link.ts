@@ -7,6 +7,7 @@ import {
   controlLink,
   type ControlLink,
 } from '../../proto/control/contract-handlers.ts';
+import { Emitter } from '../../proto/emitter.ts';
 import { SyncerError, type ErrorCode } from '../../proto/errors.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonHandlers } from '../../proto/ipc/contract.ts';
@@ -47,14 +48,14 @@ export function createDaemonLink(settings: LinkSettings): DaemonLink {
   let address = settings.own;
   let state: State | undefined;
   let watching: AbortController | undefined;
-  const listeners = new Set<() => void>();
+  const changes = new Emitter();
   const control = controlLink(() => connectControl(address, { version }, lookTimeoutMs));
   const handlers = contractHandlers(control, version);
 
   const tell = (next: State | undefined): void => {
     if (next === state) return;
     state = next;
-    for (const listener of listeners) listener();
+    changes.emit();
   };
 
   /** Follows the state until `signal` aborts, over every loss of the connection. */
@@ -116,8 +117,7 @@ export function createDaemonLink(settings: LinkSettings): DaemonLink {
     },
     watch,
     onState(listener) {
-      listeners.add(listener);
-      return () => void listeners.delete(listener);
+      return changes.on(listener);
     },
     close() {
       watching?.abort();

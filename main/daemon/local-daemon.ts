@@ -2,6 +2,7 @@
 // our own. Every launch checks for the service first, so there is never a second daemon beside it.
 
 import { userInfo } from 'node:os';
+import { Emitter } from '../../proto/emitter.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { SystemService } from '../../proto/service/service.ts';
@@ -36,9 +37,9 @@ export interface LocalDaemon {
 
 export async function openLocalDaemon(parts: LocalDaemonParts): Promise<LocalDaemon> {
   const { version, places, launcher } = parts;
-  const listeners = new Set<() => void>();
+  const changes = new Emitter();
   const changed = (): void => {
-    for (const listener of listeners) listener();
+    changes.emit();
   };
   /** Kept once found: a unit that was started but not enabled must still be the one to start again. */
   let system:
@@ -105,10 +106,7 @@ export async function openLocalDaemon(parts: LocalDaemonParts): Promise<LocalDae
       if (system === undefined) throw new SyncerError('service.not-installed');
       return system.service.allow(accountName());
     },
-    onChange(listener) {
-      listeners.add(listener);
-      return () => void listeners.delete(listener);
-    },
+    onChange: changes.on,
     async close() {
       system?.supervisor.close();
       if (own.process.state !== 'attached') await own.end();

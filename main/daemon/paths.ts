@@ -7,6 +7,7 @@ import {
   namedControlAddress,
   type ControlAddress,
 } from '../../proto/control/address.ts';
+import { errorCode } from '../../proto/error-message.ts';
 
 export interface DaemonPlaces {
   /** Of a daemon that we start. */
@@ -53,7 +54,7 @@ export function ensureConfigFile(file: string): void {
       },
     );
   } catch (error) {
-    if (!(error instanceof Error && 'code' in error && error.code === 'EEXIST')) throw error;
+    if (errorCode(error) !== 'EEXIST') throw error;
   }
 }
 

@@ -1,5 +1,6 @@
 // Carries out the decisions of the state machine (machine.ts): finds, starts, watches and stops the daemon.
 
+import { Emitter } from '../../proto/emitter.ts';
 import { errorMessage } from '../../proto/error-message.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { LaunchedDaemon, Launcher } from './launcher.ts';
@@ -62,7 +63,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
   let output = createOutputLines();
   let child: LaunchedDaemon | undefined;
   let timer: { cancel(): void } | undefined;
-  const listeners = new Set<() => void>();
+  const changes = new Emitter();
 
   const dispatch = (event: MachineEvent): void => {
     const before = state;
@@ -70,7 +71,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     state = next.state;
     if (state.phase !== before.phase) timer?.cancel();
     for (const effect of next.effects) run(effect);
-    if (state !== before) for (const listener of listeners) listener();
+    if (state !== before) changes.emit();
   };
 
   const run = (effect: Effect): void => {
@@ -159,19 +160,16 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     },
     suspended: () => dispatch({ type: 'suspended' }),
     resumed: () => dispatch({ type: 'resumed' }),
-    onChange(listener) {
-      listeners.add(listener);
-      return () => void listeners.delete(listener);
-    },
+    onChange: changes.on,
     end() {
       return new Promise((resolve) => {
         const look = (): void => {
           if (state.phase !== 'stopped' && state.phase !== 'failed') return;
-          listeners.delete(look);
+          unsubscribe();
           timer?.cancel();
           resolve();
         };
-        listeners.add(look);
+        const unsubscribe = changes.on(look);
         dispatch({ type: 'stop' });
         look();
       });

@@ -4,7 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
 import * as z from 'zod';
-import { errorMessage } from '../../proto/error-message.ts';
+import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { decodeText } from '../../proto/decode-text.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { settingsSchema, type Settings } from '../../proto/ipc/settings.ts';
@@ -99,7 +99,7 @@ function readEntries(file: string): Record<string, unknown> {
   try {
     bytes = readFileSync(file);
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return {};
+    if (errorCode(error) === 'ENOENT') return {};
     throw error;
   }
   const content: unknown = parse(decodeText(bytes, file), { logLevel: 'error' }) ?? {};

@@ -6,6 +6,7 @@ import { decodeText } from '../../proto/decode-text.ts';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isMap, parseDocument, visit } from 'yaml';
+import { errorCode } from '../../proto/error-message.ts';
 import { settingsSchema, settingsVersion, type Settings } from '../../proto/ipc/settings.ts';
 import { replaceFile } from '../../proto/replace-file.ts';
 import { migrate } from './migrations.ts';
@@ -30,7 +31,7 @@ export function readSettings(file: string, nowMs: number): ReadSettings {
   try {
     text = decodeText(readFileSync(file), file);
   } catch (error) {
-    const missing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
+    const missing = errorCode(error) === 'ENOENT';
     // One that exists and cannot be read is left where it is.
     return { ...fresh(), setAside: missing ? '' : file };
   }

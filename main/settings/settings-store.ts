@@ -1,5 +1,6 @@
 // The effective settings: the user's file, overridden by what an administrator fixes.
 
+import { Emitter } from '../../proto/emitter.ts';
 import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { Settings, SettingsState, settingsPatch } from '../../proto/ipc/settings.ts';
@@ -39,7 +40,7 @@ export function openSettings({ file, policy = noPolicy, nowMs }: SettingsPlaces)
   const policyProblems = policy.problems.map(remoteFailure);
   const { document, setAside } = read;
   let own = read.settings;
-  const listeners = new Set<(settings: Settings) => void>();
+  const changes = new Emitter<[settings: Settings]>();
   const inForce = (): Settings => ({ ...own, ...policy.values });
   const state = (): SettingsState => ({ settings: inForce(), locked, policyProblems, setAside });
 
@@ -51,7 +52,7 @@ export function openSettings({ file, policy = noPolicy, nowMs }: SettingsPlaces)
       throw new SyncerError('settings.unwritable', { file, reason }, cause);
     }
     own = next;
-    for (const listener of listeners) listener(inForce());
+    changes.emit(inForce());
     return state();
   };
 
@@ -82,10 +83,7 @@ export function openSettings({ file, policy = noPolicy, nowMs }: SettingsPlaces)
       // `wizardDone` belongs to this machine, so it is not imported.
       return take({ ...parsed.settings, wizardDone: own.wizardDone });
     },
-    onChange(listener) {
-      listeners.add(listener);
-      return () => void listeners.delete(listener);
-    },
+    onChange: changes.on,
   };
 }
 

@@ -11,7 +11,7 @@ import {
   type AppUpdater,
   type UpdateInfo,
 } from 'electron-updater';
-import { errorMessage } from '../../proto/error-message.ts';
+import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { restartArguments } from '../command-line.ts';
 import { isSecureUrl, type Feed } from './feed.ts';
@@ -141,7 +141,7 @@ async function sha512Of(file: string): Promise<string> {
 }
 
 function isChecksumMismatch(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ERR_CHECKSUM_MISMATCH';
+  return errorCode(error) === 'ERR_CHECKSUM_MISMATCH';
 }
 
 /** The library's messages go on with headers and a stack trace. */

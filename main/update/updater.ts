@@ -1,6 +1,7 @@
 // The steps of an update: check, download, install. Only the check runs by itself, because installing
 // restarts the daemon.
 
+import { Emitter } from '../../proto/emitter.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { remoteFailure } from '../../proto/ipc/failure.ts';
 import {
@@ -53,7 +54,7 @@ const dayMs = 24 * hourMs;
 
 export function createUpdater(ports: UpdaterPorts): Updater {
   const { version, attempted } = ports;
-  const listeners = new Set<() => void>();
+  const changes = new Emitter();
   let state: UpdateState = { state: 'unchecked', version };
   let client: FeedClient | undefined;
   let release: Release | undefined;
@@ -61,7 +62,7 @@ export function createUpdater(ports: UpdaterPorts): Updater {
 
   const set = (next: UpdateState): void => {
     state = next;
-    for (const listener of listeners) listener();
+    changes.emit();
   };
   const fail = (as: 'failed' | 'check-failed', error: unknown): void =>
     set({ state: as, version, failure: remoteFailure(error) });
@@ -135,9 +136,6 @@ export function createUpdater(ports: UpdaterPorts): Updater {
       checkedMs = nowMs;
       await run('check');
     },
-    onChange(listener) {
-      listeners.add(listener);
-      return () => void listeners.delete(listener);
-    },
+    onChange: changes.on,
   };
 }

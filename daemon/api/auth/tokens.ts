@@ -4,7 +4,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { errorMessage } from '../../../proto/error-message.ts';
+import { Emitter } from '../../../proto/emitter.ts';
+import { errorCode, errorMessage } from '../../../proto/error-message.ts';
 import { isRole, roles, type Role } from '../../../proto/control/roles.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { renameWithRetry } from '../../../proto/replace-file.ts';
@@ -69,7 +70,7 @@ export class Tokens {
   readonly #file: StoredFile;
   readonly #expiry: Expiry;
   readonly #clock: Clock;
-  readonly #listeners = new Set<() => void>();
+  readonly #changes = new Emitter();
   /** By the hash of their secret. */
   #tokens: TokenMap;
   #withdrawn: Withdrawals;
@@ -102,8 +103,7 @@ export class Tokens {
 
   /** Called when one was made or withdrawn, here or at another syncer of this site. */
   onChange(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    return this.#changes.on(listener);
   }
 
   /** All tokens. An expired one is listed until another takes its name. */
@@ -227,7 +227,7 @@ export class Tokens {
   }
 
   #tell(): void {
-    for (const listener of this.#listeners) listener();
+    this.#changes.emit();
   }
 
   /** Takes effect even on a full disk, which must neither delay a withdrawal nor lock anybody out. */
@@ -266,7 +266,7 @@ function readTokens(file: string, clock: Clock, logger: Logger): Kept {
   try {
     text = readFileSync(file, 'utf8');
   } catch (thrown) {
-    if (thrown instanceof Error && 'code' in thrown && thrown.code === 'ENOENT') return none;
+    if (errorCode(thrown) === 'ENOENT') return none;
     const reason = errorMessage(thrown);
     throw new SyncerError('store.unreadable', { file, reason }, thrown);
   }

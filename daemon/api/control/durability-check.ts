@@ -6,7 +6,7 @@ import type { Storage } from './ports.ts';
 import type { StorageState } from '../../monitor/health/storage-conditions.ts';
 import { because } from '../../model/reason.ts';
 import type { Store } from '../../store/ports.ts';
-import type { Clock } from '../../support/clock.ts';
+import { every, type Clock } from '../../support/clock.ts';
 
 /** A part that keeps decisions in a `StoredFile`. */
 interface FileOwner {
@@ -36,11 +36,7 @@ export function watchStorage(parts: StorageParts): Storage & { stop(): void } {
   const upkeep = (): void => {
     for (const file of files) file.upkeep();
   };
-  const repeat = (): void => {
-    timer = clock.after(upkeepMs, repeat);
-    upkeep();
-  };
-  let timer = clock.after(upkeepMs, repeat);
+  const timer = every(clock, upkeepMs, upkeep);
 
   return {
     state: () => ({ unsaved: unsaved(), lost, markers }),

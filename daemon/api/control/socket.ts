@@ -3,7 +3,7 @@
 
 import { chmod, lstat, unlink } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { errorMessage } from '../../../proto/error-message.ts';
+import { errorCode, errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
 import type { ControlAddress, SocketAddress } from '../../../proto/control/address.ts';
@@ -75,7 +75,7 @@ async function exists(path: string): Promise<boolean> {
 }
 
 function isNotFound(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
+  return errorCode(error) === 'ENOENT';
 }
 
 function inUse(address: string): SyncerError {

@@ -11,7 +11,7 @@ import type { Call, Stream } from '../../../proto/ipc/verbs.ts';
 import type { Person } from '../../model/person.ts';
 import type { Lives } from '../auth/session-expiry.ts';
 import type { Access } from '../auth/auth.ts';
-import type { Clock } from '../../support/clock.ts';
+import { every, type Clock } from '../../support/clock.ts';
 import { begin, sendJson } from './responses.ts';
 import { readBody, readBytes } from './body.ts';
 import { relay } from './relay.ts';
@@ -114,11 +114,7 @@ async function sendItems(
 ): Promise<void> {
   begin(response, 200, { 'content-type': 'application/jsonl' });
   response.flushHeaders();
-  let timer = clock.after(keepAliveMs, keepAlive);
-  function keepAlive(): void {
-    response.write('\n');
-    timer = clock.after(keepAliveMs, keepAlive);
-  }
+  const timer = every(clock, keepAliveMs, () => response.write('\n'));
   try {
     for await (const item of items) {
       if (signal.aborted) break;

@@ -4,7 +4,8 @@
 
 import { SyncerError } from '../../../proto/errors.ts';
 import { isFileNamed, type ConfigInput, type LoadedConfig } from '../load.ts';
-import { redacted, sourceName, type ConfigProblem } from '../problems.ts';
+import { sourceName, type ConfigProblem } from '../problems.ts';
+import { redacted } from '../../../proto/redact.ts';
 import {
   differingKeys,
   exportKey,

@@ -3,6 +3,7 @@
 
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import { Emitter } from '../../../proto/emitter.ts';
 import { replaceFile } from '../../../proto/replace-file.ts';
 import { outlineOf } from '../file-outline.ts';
 import type { ConfigEntry, ConfigInput, LoadedConfig } from '../load.ts';
@@ -60,7 +61,7 @@ export interface RulesInForceOptions {
 
 export class RulesInForce {
   readonly #options: RulesInForceOptions;
-  readonly #listeners = new Set<() => void>();
+  readonly #changes = new Emitter();
   #record: RulesRecord;
   #config: RuleConfig;
   /** The settings as they were last read, whether they count or not. */
@@ -115,7 +116,7 @@ export class RulesInForce {
   }
 
   onChange(listener: () => void): void {
-    this.#listeners.add(listener);
+    this.#changes.on(listener);
   }
 
   shareWith(sharing: RuleSharing): void {
@@ -276,7 +277,7 @@ export class RulesInForce {
     }
     if (!isDeepStrictEqual(config, this.#config)) {
       this.#config = config;
-      for (const listener of this.#listeners) listener();
+      this.#changes.emit();
     }
     return true;
   }

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isBlank } from '../file-outline.ts';
 import { configFileOf, loadConfig, type ConfigInput, type LoadedConfig } from '../load.ts';
-import { redacted } from '../problems.ts';
+import { redacted } from '../../../proto/redact.ts';
 import { defaultRuleValues, differingKeys } from '../rule-values.ts';
 import { readRulesRecord } from '../rules-record.ts';
 import { optionBefore } from '../typed-value.ts';

@@ -1,7 +1,7 @@
 // Sends one message to one receiver, and reports why it did not arrive.
 
 import { request, type Dispatcher } from 'undici';
-import { redacted } from '../../config/problems.ts';
+import { redact } from '../../../proto/redact.ts';
 import { internetAgent } from '../../support/internet-agent.ts';
 import { trustSystemAuthorities } from '../../support/system-ca.ts';
 import { judge, retryAfterMsOf, type Delivery } from './responses.ts';
@@ -24,7 +24,7 @@ export async function deliver(
   const result = await post(receiver, message, signal);
   if (result.ok) return result;
   // Error pages often quote the request.
-  const why = receiver.secrets.reduce((text, one) => text.replaceAll(one, redacted), result.why);
+  const why = redact(result.why, receiver.secrets, 1);
   return { ...result, why: oneLine(why).slice(0, maxReasonLength) };
 }
 

@@ -2,7 +2,7 @@
 
 import { createTranslator } from '../../../proto/translate.ts';
 import type { FailingWebhook } from '../health/notify-conditions.ts';
-import type { Clock } from '../../support/clock.ts';
+import { every, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { Delivery } from './responses.ts';
@@ -138,9 +138,8 @@ export function startNotifier(settings: NotifySettings, parts: NotifierParts): N
       }
     }
     for (const channel of channels) channel.flush();
-    timer = clock.after(lookEveryMs, look);
   };
-  let timer = clock.after(lookEveryMs, look);
+  const timer = every(clock, lookEveryMs, look);
   parts.receipts?.listen((receipt) => {
     if (ended.signal.aborted) return;
     heard = { receipt, atMs: clock.monotonicMs() };

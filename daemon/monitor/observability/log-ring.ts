@@ -1,6 +1,8 @@
 // Keeps the last lines of the log in memory, for the control API. Each level has its own limit, so that a flood of
 // one does not push out the errors.
 
+import { Emitter } from '../../../proto/emitter.ts';
+
 export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal';
 
 export interface LogEntry {
@@ -15,7 +17,7 @@ export interface LogEntry {
 export class LogRing {
   readonly #perLevel: number;
   readonly #lines = new Map<LogLevel, { readonly order: number; readonly entry: LogEntry }[]>();
-  readonly #listeners = new Set<(entry: LogEntry) => void>();
+  readonly #appended = new Emitter<[entry: LogEntry]>();
   #order = 0;
 
   /** @param perLevel how many lines of each level are kept, at about 300 bytes each */
@@ -29,7 +31,7 @@ export class LogRing {
     lines.push({ order: (this.#order += 1), entry });
     // Removing half at a time is cheaper than shifting the whole array for each line.
     if (lines.length >= this.#perLevel * 2) lines.splice(0, lines.length - this.#perLevel);
-    for (const listener of this.#listeners) listener(entry);
+    this.#appended.emit(entry);
   }
 
   /** Returns the kept lines, oldest first. */
@@ -42,7 +44,6 @@ export class LogRing {
 
   /** Calls the listener with every new line; returns a function that ends this. */
   onLine(listener: (entry: LogEntry) => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    return this.#appended.on(listener);
   }
 }

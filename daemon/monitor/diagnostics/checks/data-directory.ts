@@ -2,6 +2,7 @@
 
 import { mkdtemp, rmdir, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { errorCode } from '../../../../proto/error-message.ts';
 import { thisHost, type Host } from '../../../../proto/service/host.ts';
 import { isServiceDirectory } from '../../../../proto/service/paths.ts';
 import { otherAccounts, sids } from '../../../../proto/service/windows-acl.ts';
@@ -12,7 +13,7 @@ export function dataDirectory(host: Host = thisHost()): Check {
     id: 'data-directory',
     async run({ dataDirectory: directory }) {
       const found = await stat(directory).catch((error: unknown) => {
-        if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+        if (errorCode(error) === 'ENOENT') return undefined;
         throw error;
       });
       if (found === undefined) return skipped('doctor.text.data-directory-absent', { directory });

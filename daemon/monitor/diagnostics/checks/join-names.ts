@@ -2,6 +2,7 @@
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
+import { errorCode } from '../../../../proto/error-message.ts';
 import { fail, ok, skipped, type Check } from '../check.ts';
 import { splitAddress } from '../../../config/addresses.ts';
 
@@ -16,8 +17,7 @@ export const joinNames: Check = {
       try {
         await lookup(name, { all: true });
       } catch (error) {
-        const detail =
-          error instanceof Error && 'code' in error ? String(error.code) : String(error);
+        const detail = errorCode(error) ?? String(error);
         return fail('doctor.text.join-names-unknown', 'doctor.remedy.join-names', { name, detail });
       }
     }
