@@ -1,24 +1,18 @@
 // With logins, 2.x answers 401 to a call about a service that does not exist.
 
 import { expect, it } from 'vitest';
-import { createApi, type ServiceCenterApi } from './api.ts';
-import { createServerDefaults } from './server-defaults.ts';
-import type { Answer, Call } from './client.ts';
-import { createInstanceWriter } from './sink.ts';
+import { createApi } from './api.ts';
+import type { Answer } from '../../http/answer.ts';
+import type { Call } from './client.ts';
+import { driverWith, ok, refused } from './driver.fixture.ts';
 
 const tenant = { domain: 'default', project: 'default' };
 const { signal } = new AbortController();
-const unscoped: Answer = {
-  kind: 'refused',
-  status: 401,
-  code: '401201',
-  message: 'Request unauthorized: no valid resouce scope',
-};
+const unscoped = refused(401, '401201', 'Request unauthorized: no valid resouce scope');
 
 /** A server with one service, `there`, of one instance. `cannotLook`: its database does not answer. */
-function strictServer(cannotLook = false): { readonly api: ServiceCenterApi; renewed: string[] } {
+function strictServer(cannotLook = false) {
   const server = { renewed: [] as string[] };
-  const ok = (body: unknown): Answer => ({ kind: 'ok', status: 200, body, summary: '' });
   const call = async ({ path, body = '' }: Call): Promise<Answer> => {
     const [, id] = /\/microservices\/([^/?]+)/.exec(path) ?? [];
     if (id !== undefined && (id !== 'there' || cannotLook)) return unscoped;
@@ -34,7 +28,7 @@ function strictServer(cannotLook = false): { readonly api: ServiceCenterApi; ren
     return ok({ instances });
   };
   const api = createApi({ address: '', call, close: async () => undefined });
-  return Object.assign(server, { api });
+  return Object.assign(server, { api, call });
 }
 
 it('knows that a service is gone, if the list does not contain it either', async () => {
@@ -56,21 +50,10 @@ it('concludes nothing if the list contains the service', async () => {
 
 it('renews all other instances if a service is gone', async () => {
   const server = strictServer();
-  const writer = createInstanceWriter({
-    api: server.api,
-    habits: createServerDefaults(
-      () => undefined,
-      () => 0,
-    ),
-    nowMs: () => 0,
-    server: () => undefined,
-    isUnknown: () => false,
-    registered: () => undefined,
-    takenOut: () => undefined,
-  });
+  const { driver } = driverWith(server.call);
   const there = { ...tenant, serviceId: 'there', instanceId: 'a' };
   const gone = { ...there, serviceId: 'gone' };
-  const renewed = await writer.renew([gone, there], signal);
+  const renewed = await driver.renew([gone, there], signal);
   expect(renewed).toEqual({ ok: true, value: { missing: [gone] } });
   expect(server.renewed).toEqual(['there']);
 });

@@ -2,11 +2,12 @@
 // contain no decisions.
 
 import type { Instance, Schema, StringMap } from '../../../model/service.ts';
+import type { Answer } from '../../http/answer.ts';
 import { AnswerError, decoded, listIn, objectOf } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import { createSharedRead } from '../../../support/single-flight.ts';
 import { findBodies, type AskedName } from './find-bodies.ts';
-import { isUnscoped, type Answer, type Call, type Client } from './client.ts';
+import { isUnscoped, unchanged, type Call, type Client } from './client.ts';
 import type { Tenant } from './options.ts';
 import { isAddressable } from './service-id.ts';
 import {
@@ -20,11 +21,11 @@ import {
 } from './wire.ts';
 
 /** The result of a batch find for one name. */
-type FoundItem =
+export type FoundItem =
   | { readonly kind: 'same' }
   | { readonly kind: 'updated'; readonly rev: string; readonly instances: readonly unknown[] }
   | { readonly kind: 'unknown-name' }
-  | { readonly kind: 'trouble'; readonly detail: string };
+  | { readonly kind: 'error'; readonly detail: string };
 
 /** Error codes that decisions depend on (servicecenter.md §2). */
 export const codes = {
@@ -41,6 +42,8 @@ export const codes = {
 } as const;
 
 export interface ServiceCenterApi {
+  /** The address in use. */
+  readonly address: string;
   version(address?: string): Promise<Result<unknown>>;
   /** Bypasses the cache, because properties and schema ids may be damaged there (§10). */
   listServices(tenant: Tenant, address?: string): Promise<Result<readonly ListedService[]>>;
@@ -109,7 +112,7 @@ export interface ServiceCenterApi {
 }
 
 export function createApi(http: Client): ServiceCenterApi {
-  /** By tenant. A reading of all services is for everybody who needs it at the same time. */
+  /** By tenant. Callers that need the list at the same time share one request. */
   const lists = new Map<string, () => Promise<Result<readonly ListedService[]>>>();
   const listNow = ({ domain, project }: Tenant): Promise<Result<readonly ListedService[]>> => {
     const key = JSON.stringify([domain, project]);
@@ -157,6 +160,9 @@ export function createApi(http: Client): ServiceCenterApi {
   };
 
   const api: ServiceCenterApi = {
+    get address() {
+      return http.address;
+    },
     version: async (address) =>
       outcome(await get(home, '/registry/version', { address }), (body) =>
         objectOf(body, 'version'),
@@ -168,7 +174,7 @@ export function createApi(http: Client): ServiceCenterApi {
     async listAgain(tenant, isKnown) {
       const repeats = isKnown ? 'again' : 'anew';
       const answer = await get(tenant, listPath, { large: true, repeats });
-      if (answer.kind === 'ok' && answer.isSame === true) return { ok: true, value: undefined };
+      if (answer.kind === 'ok' && answer.body === unchanged) return { ok: true, value: undefined };
       return outcome(answer, (body) => decodeServices(body, tenant));
     },
     async service(tenant, serviceId, noCache, signal) {
@@ -236,7 +242,7 @@ export function isRefusal(answer: Answer | RegistryError, code: string): boolean
   return answer.kind === 'refused' && answer.code === code;
 }
 
-/** Decodes a successful answer. If its shape is wrong, the trouble is `bad-answer`. */
+/** Decodes a successful answer. If its shape is wrong, the error is `bad-answer`. */
 export function outcome<T>(answer: Answer, decode: (body: unknown) => T): Result<T> {
   if (answer.kind !== 'ok') return { ok: false, error: answer };
   return decoded(() => decode(answer.body));
@@ -263,13 +269,10 @@ function decodeFound(body: unknown, count: number): readonly FoundItem[] {
     const gone = errorCode === codes.serviceGone || errorCode === codes.versionGone;
     const item: FoundItem = gone
       ? { kind: 'unknown-name' }
-      : { kind: 'trouble', detail: `${String(errorCode)} ${String(errorMessage)}` };
+      : { kind: 'error', detail: `${String(errorCode)} ${String(errorMessage)}` };
     for (const index of listIn(indexes, 'indexes')) place(index, item);
   }
-  return Array.from(
-    items,
-    (item) => item ?? { kind: 'trouble', detail: 'left out of a batch find' },
-  );
+  return Array.from(items, (item) => item ?? { kind: 'error', detail: 'left out of a batch find' });
 }
 
 function decodeStatistics(body: unknown): { services: number; instances: number } {

@@ -3,21 +3,15 @@
 import { expect, it } from 'vitest';
 import type { Instance } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { createApi } from './api.ts';
 import { findCapabilities, type Capabilities } from './capabilities.ts';
+import { ok, refused } from './driver.fixture.ts';
 import { createServerDefaults } from './server-defaults.ts';
-import type { Answer } from './client.ts';
-import { createInstanceWriter } from './sink.ts';
+import { createSink, type SinkOptions } from './sink.ts';
 
 const tenant = { domain: 'default', project: 'default' };
 const { signal } = new AbortController();
-const ok = (body: unknown): Answer => ({ kind: 'ok', status: 200, body, summary: '' });
-const refused = (status: number, code: string): Answer => ({
-  kind: 'refused',
-  status,
-  code,
-  message: '',
-});
 
 /** A 2.x whose only instance is `there`. It shows `settings` to administrators only. */
 function serverOf(settings: object | undefined, there?: Instance) {
@@ -55,9 +49,9 @@ it('knows the settings of a 2.x that change leases', async () => {
     floorIsSure: true,
     ttlSeconds: 600,
   });
-  const usual = { healthFloor: { interval: 5, times: 3 }, ttlSeconds: undefined };
-  expect(await capabilitiesFor({})).toMatchObject({ ...usual, floorIsSure: true });
-  expect(await capabilitiesFor(undefined)).toMatchObject({ ...usual, floorIsSure: false });
+  const floor = { healthFloor: { interval: 5, times: 3 }, ttlSeconds: undefined };
+  expect(await capabilitiesFor({})).toMatchObject({ ...floor, floorIsSure: true });
+  expect(await capabilitiesFor(undefined)).toMatchObject({ ...floor, floorIsSure: false });
 });
 
 it('recognises a 2.x by an account that may use only some services', async () => {
@@ -72,8 +66,8 @@ it('recognises a 2.x by an account that may use only some services', async () =>
         : refused(403, '403205');
     },
   });
-  const usual = { interval: 5, times: 3 };
-  expect(await findCapabilities(api, tenant)).toMatchObject({ value: { healthFloor: usual } });
+  const floor = { interval: 5, times: 3 };
+  expect(await findCapabilities(api, tenant)).toMatchObject({ value: { healthFloor: floor } });
 });
 
 it('does not replace a copy again and again because the server raises its health check', async () => {
@@ -93,20 +87,22 @@ it('does not replace a copy again and again because the server raises its health
   const key = { ...tenant, environment: '', app: 'a', name: 'n', version: '1.0.0' };
   const put = async (settings: object | undefined): Promise<readonly string[]> => {
     const server = await capabilitiesFor(settings);
-    const { api, writes } = serverOf(settings, { ...copy, healthCheck: raised });
-    const writer = createInstanceWriter({
+    const existing = { ...copy, healthCheck: raised };
+    const { api, writes } = serverOf(settings, existing);
+    const capabilities = (): Capabilities => server;
+    const sink = createSink({
       api,
-      nowMs: () => 0,
-      server: () => server,
-      isUnknown: () => false,
-      habits: createServerDefaults(
-        () => server,
-        () => 0,
-      ),
-      registered: () => undefined,
-      takenOut: () => undefined,
-    });
-    expect(await writer.putInstance(key, copy, signal)).toEqual({ ok: true, value: undefined });
+      clock: new VirtualClock(),
+      capabilities,
+      defaults: createServerDefaults(capabilities, () => 0),
+      informer: { wrote: () => undefined, deleted: () => undefined },
+    } as Partial<SinkOptions> as SinkOptions);
+    const ref = { ...tenant, serviceId: 's', instanceId: 'i' };
+    const result = await sink.put(
+      { ref, key, copy, existing, confirmed: true, service: undefined },
+      signal,
+    );
+    expect(result).toEqual(writes.length === 0 ? 'unchanged' : { ok: true, value: undefined });
     return writes;
   };
   expect(await put({ 'registry.instance.minInterval': '15s' })).toEqual([]);

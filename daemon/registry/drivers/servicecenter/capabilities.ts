@@ -30,12 +30,12 @@ export interface Capabilities {
 }
 
 /** Without a setting, 2.x raises health checks to these values. */
-const usualFloor: HealthFloor = { interval: 5, times: 3 };
+const defaultFloor: HealthFloor = { interval: 5, times: 3 };
 /** An id that no registry has, so that the probes find nothing. */
 const nobody = 'syncer-probe-of-nobody';
 
 /**
- * Sends the probes. If the version call fails, returns its trouble, because nothing is known
+ * Sends the probes. If the version call fails, returns its error, because nothing is known
  * without it.
  */
 export async function findCapabilities(
@@ -139,8 +139,8 @@ async function leaseSettingsOf(
   const settings = asObject(shown);
   const ttl = Number(settings.INSTANCE_TTL ?? settings['registry.instance.ttl']);
   const floor = {
-    interval: secondsIn(settings['registry.instance.minInterval']) ?? usualFloor.interval,
-    times: Number(settings['registry.instance.minTimes'] ?? usualFloor.times),
+    interval: secondsIn(settings['registry.instance.minInterval']) ?? defaultFloor.interval,
+    times: Number(settings['registry.instance.minTimes'] ?? defaultFloor.times),
   };
   return {
     healthFloor: is2x ? floor : undefined,

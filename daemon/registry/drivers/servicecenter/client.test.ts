@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { createClient, type Call, type Client } from './client.ts';
+import { createClient, unchanged, type Call, type Client } from './client.ts';
 import type { Credentials } from './options.ts';
 
 const hourMs = 3_600_000;
@@ -394,7 +394,7 @@ describe('http client', () => {
     const client = clientOf([address]);
     const again = { ...read, repeats: 'again' } as const;
     expect(await client.call(again)).toMatchObject({ body: { value: 1 } });
-    expect(await client.call(again)).toMatchObject({ isSame: true, body: undefined });
+    expect(await client.call(again)).toMatchObject({ body: unchanged });
     expect(await client.call({ ...read, repeats: 'anew' })).toMatchObject({ body: { value: 1 } });
     text = '{"value":2}';
     expect(await client.call(again)).toMatchObject({ body: { value: 2 } });

@@ -1,65 +1,39 @@
-// The HTTP client for one registry with several addresses: connection pools, deadlines, gzip,
-// failover, TLS and the login token. It distinguishes the reasons of failures (servicecenter.md §2,
-// §14).
+// What a ServiceCenter adds to the common JSON client: the domain header, the login token, its error bodies, and
+// repeated answers that need not be parsed (servicecenter.md §2, §14).
 
-import { textOf, type ExchangeAnswer } from '../../http/exchange.ts';
+import type { IncomingHttpHeaders } from 'node:http';
+import { readAnswer, type Answer, type AnswerFormat } from '../../http/answer.ts';
+import { createHttpClient, type HttpRequest } from '../../http/client.ts';
+import type { ExchangeAnswer } from '../../http/exchange.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
-import { createRegistryHttp } from '../../http/client.ts';
-import { badAnswer, type RegistryError } from '../../result.ts';
-import type { ServiceCenterSettings } from './options.ts';
 import { createLogin } from './login.ts';
+import type { ServiceCenterSettings } from './options.ts';
 
-export interface Call {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
-  /** Path with query, already escaped. */
-  readonly path: string;
+export interface Call extends Pick<HttpRequest, 'method' | 'path' | 'body' | 'signal' | 'address'> {
   readonly domain: string;
-  readonly body?: string | Buffer | undefined;
-  /** Which connections to use. Reads must not wait for queued writes. */
   readonly use: 'read' | 'write';
   /** Requests gzip, for large answers. */
   readonly large?: boolean | undefined;
   /**
-   * For calls whose answer is usually the same as the last one. With `again`, an identical answer
-   * is returned as `isSame`, without its body. With `anew`, the body is always returned.
+   * For calls whose answer is usually the same as the last one. With `again`, the body of an identical answer is
+   * `unchanged`. With `anew`, it is always parsed.
    */
   readonly repeats?: 'anew' | 'again' | undefined;
-  readonly signal?: AbortSignal | undefined;
-  /** Uses only this address, without failover. */
-  readonly address?: string | undefined;
 }
 
-/** The result of a call. */
-export type Answer =
-  /** 2xx. `body` is `undefined` if the answer is empty, or if its content type is not JSON. */
-  | {
-      readonly kind: 'ok';
-      readonly status: number;
-      readonly body: unknown;
-      readonly summary: string;
-      /**
-       * True if the answer to a repeated call is identical to the last one. Then there is no body.
-       */
-      readonly isSame?: boolean;
-    }
-  /** The code of a refusal is ServiceCenter's `errorCode`, or empty if there is none. */
-  | RegistryError;
+export const unchanged = Symbol('unchanged');
 
 export interface Client {
   /** The address in use. */
   readonly address: string;
-  /** Rejects only when `signal` is aborted. */
+  /** Rejects only when `signal` is aborted. The code of a refusal is ServiceCenter's `errorCode`, if it has one. */
   call(call: Call): Promise<Answer>;
   close(): Promise<void>;
 }
 
-/**
- * Connections for reads, per address. With a higher value, the details of services are read faster
- * after a start.
- */
 const readConnections = 8;
+const format: AnswerFormat = { errorOf, parse };
 
-/** Returns the client. It connects at the first call. */
 export function createClient(
   settings: Pick<
     ServiceCenterSettings,
@@ -68,76 +42,55 @@ export function createClient(
   nowMs: () => number,
   events: FailoverEvents,
 ): Client {
-  const http = createRegistryHttp<Call['use'], string>({
-    settings,
-    events,
-    connections: { read: readConnections, write: settings.writeConnections },
-  });
+  const connections = { read: readConnections, write: settings.writeConnections };
+  const http = createHttpClient({ settings, events, connections, ...format });
   /** The last answers to repeated calls, as they were received, by domain, address and path. */
-  const last = new Map<string, Buffer>();
+  const lastBodies = new Map<string, Buffer>();
 
-  const readRepeated = async (key: string, given: ExchangeAnswer, isKnown: boolean) => {
-    const isSame = given.status === 200 && last.get(key)?.equals(given.body) === true;
-    if (isSame && isKnown) {
-      return { kind: 'ok', status: 200, body: undefined, summary: '', isSame } as const;
+  const readRepeated = async (
+    call: Call,
+    response: ExchangeAnswer,
+    address: string,
+  ): Promise<Answer> => {
+    const { status, headers, body } = response;
+    const key = `${call.domain} ${address}${call.path}`;
+    if (call.repeats === 'again' && status === 200 && lastBodies.get(key)?.equals(body) === true) {
+      return { kind: 'ok', status, headers, body: unchanged };
     }
-    const answer = await read(given);
-    if (answer.kind === 'ok') last.set(key, given.body);
-    else last.delete(key);
+    const answer = await readAnswer(response, format);
+    if (answer.kind === 'ok') lastBodies.set(key, body);
+    else lastBodies.delete(key);
     return answer;
   };
 
-  const send = (
-    address: string,
-    call: Call,
-    token: string | undefined,
-    silence?: AbortSignal,
-  ): Promise<Answer> => {
-    const { method, path, body, use, signal, repeats } = call;
+  const send = (call: Call, token?: string): Promise<Answer> => {
+    const { method, path, body, use, signal, address, repeats } = call;
     // Headers consist of bytes, which the server reads as UTF-8.
     const domain = Buffer.from(call.domain).toString('latin1');
     const headers: Record<string, string> = { 'x-domain-name': domain };
-    if (body !== undefined) headers['content-type'] = 'application/json';
     if (call.large === true) headers['accept-encoding'] = 'gzip';
     if (token !== undefined) headers.authorization = `Bearer ${token}`;
-    const request = { method, path, headers, body };
-    return http.send(address, use, request, { signal, silence }, (given) =>
-      repeats === undefined
-        ? read(given)
-        : readRepeated(`${call.domain} ${address}${path}`, given, repeats === 'again'),
-    );
+    const read: HttpRequest['read'] =
+      repeats && ((response, from) => readRepeated(call, response, from));
+    return http.call({ method, path, headers, body, use, signal, address, read });
   };
 
-  const { credentials } = settings;
-  const keeper =
-    credentials &&
-    createLogin(credentials, nowMs, (body) =>
-      http.ask('read', (address, silence) => {
-        const call = {
-          method: 'POST',
-          path: '/v4/token',
-          domain: 'default',
-          body,
-          use: 'read',
-        } as const;
-        return send(address, call, undefined, silence);
-      }),
+  const login =
+    settings.credentials &&
+    createLogin(settings.credentials, nowMs, (body) =>
+      send({ method: 'POST', path: '/v4/token', domain: 'default', body, use: 'read' }),
     );
-
-  const ask = (call: Call, token?: string): Promise<Answer> =>
-    http.ask(call.use, (address, silence) => send(address, call, token, silence), call.address);
 
   return {
     get address() {
       return http.address;
     },
-    // Without a token, nothing is sent. So the login must come first, or its refusal would count as
-    // an answer to the call.
+    // The login wraps the failover. Inside it, a refused login would count as an answer to a call that was never sent.
     call: (call) =>
-      keeper === undefined
-        ? ask(call)
-        : keeper.call(
-            (token) => ask(call, token),
+      login === undefined
+        ? send(call)
+        : login.call(
+            (token) => send(call, token),
             (answer) => answer.kind === 'refused' && answer.status === 401 && !isUnscoped(answer),
             // The account's roles are part of the token.
             (answer) => answer.kind === 'refused' && answer.status === 403,
@@ -147,8 +100,8 @@ export function createClient(
 }
 
 /**
- * Returns whether a 2.x with logins did not find a service that the call is about. It says so only to
- * accounts that are no administrators, and like for an invalid token.
+ * Returns whether a 2.x with logins did not find a service that the call is about. It says so only to accounts that are
+ * no administrators, and with the status of an invalid token.
  */
 export function isUnscoped(answer: Answer): answer is Extract<Answer, { kind: 'refused' }> {
   return (
@@ -158,33 +111,17 @@ export function isUnscoped(answer: Answer): answer is Extract<Answer, { kind: 'r
   );
 }
 
-async function read(answer: ExchangeAnswer): Promise<Answer> {
-  const { status, headers } = answer;
-  const text = await textOf(answer);
-  const json = (headers['content-type'] ?? '').includes('json');
-  if (status < 200 || status > 299) {
-    const { code, message } = errorOf(text);
-    return { kind: 'refused', status, code, message };
-  }
-  const summary = String(headers['x-schema-summary'] ?? '');
-  if (!json || text === '') return { kind: 'ok', status, body: undefined, summary };
-  try {
-    return { kind: 'ok', status, body: JSON.parse(text) as unknown, summary };
-  } catch {
-    return badAnswer(`answer that is not JSON: ${text.slice(0, 100)}`);
-  }
+function parse(text: string, headers: IncomingHttpHeaders): unknown {
+  const isJson = text !== '' && headers['content-type']?.includes('json') === true;
+  return isJson ? JSON.parse(text) : undefined;
 }
 
 function errorOf(text: string): { readonly code: string; readonly message: string } {
   try {
-    const body = JSON.parse(text) as {
-      errorCode?: unknown;
-      errorMessage?: unknown;
-      detail?: unknown;
-    };
-    const parts = [body.errorMessage, body.detail].filter((part) => typeof part === 'string');
+    const { errorCode, errorMessage, detail } = JSON.parse(text) as Record<string, unknown>;
+    const parts = [errorMessage, detail].filter((part) => typeof part === 'string');
     return {
-      code: typeof body.errorCode === 'string' ? body.errorCode : '',
+      code: typeof errorCode === 'string' ? errorCode : '',
       message: parts.join(': ').slice(0, 500),
     };
   } catch {

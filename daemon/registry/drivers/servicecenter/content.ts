@@ -1,49 +1,17 @@
-// Compares content. An instance or a service has one hash, which does not depend on the order of
-// maps.
+// Normalises instances as the server does, and compares them.
 
 import {
   leaseSecondsOf,
   type HealthCheck,
   type Instance,
-  type Service,
   type StringMap,
 } from '../../../model/service.ts';
-import { hash52 } from '../../../support/hash.ts';
 import { contentText, defaultHealthCheck } from '../../codec/instance-fields.ts';
-import type { ListedService } from './wire.ts';
 
 /** Minimum values to which a 2.x server raises a health check (servicecenter.md §15). */
 export interface HealthFloor {
   readonly interval: number;
   readonly times: number;
-}
-
-/** The same list is compared many times, and its entries never change, so the hashes are kept. */
-const listedHashes = new WeakMap<ListedService, number>();
-
-/** Returns a hash of the content that the service list shows. */
-export function listedServiceHash(service: ListedService): number {
-  let known = listedHashes.get(service);
-  if (known === undefined) listedHashes.set(service, (known = hashListed(service)));
-  return known;
-}
-
-function hashListed(service: ListedService): number {
-  const { properties, paths, framework, ...rest } = service;
-  return hash52(
-    JSON.stringify([
-      Object.entries(rest).sort(([left], [right]) => (left < right ? -1 : 1)),
-      sorted(properties),
-      paths.map(({ path, property }) => [path, sorted(property)]),
-      framework === undefined ? [] : [framework.name, framework.version],
-    ]),
-  );
-}
-
-/** Returns a hash of a service's tags and schemas. */
-export function detailsHash(details: Pick<Service, 'tags' | 'schemas'>): number {
-  const schemas = details.schemas.map(({ id, summary, text }) => [id, summary, text ?? null]);
-  return hash52(JSON.stringify([sorted(details.tags), schemas]));
 }
 
 /**

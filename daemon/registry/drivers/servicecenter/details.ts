@@ -1,13 +1,10 @@
-// Reads tags and schema texts. No list contains them, so they are read for each service: if it is
-// new or its list entry has changed, if the dump shows other tags or summaries, and by a slow sweep
-// over all services.
+// Reads the tags and schema texts of a service, and the dump, which shows where they have changed.
 
 import type { Service, StringMap } from '../../../model/service.ts';
 import { listIn, objectOf } from '../../http/json.ts';
 import type { Result } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
 import type { Tenant } from './options.ts';
-import type { TenantView } from './tenant-view.ts';
 import type { ListedService } from './wire.ts';
 
 export type Details = Pick<Service, 'tags' | 'schemas'>;
@@ -98,26 +95,4 @@ function* elements(
     const parts = key.slice(start + head.length).split('/');
     if (parts.length === depth) yield { parts, rev: String(rev), value };
   }
-}
-
-/** Returns the services whose tags or summaries differ from the dump. */
-export function differingDetails(
-  view: TenantView,
-  dumped: DumpedTenant,
-  before: ReadonlyMap<string, string> | undefined,
-): readonly string[] {
-  const differing: string[] = [];
-  for (const [serviceId, { service }] of view.services) {
-    const summaries = dumped.summaries.get(serviceId) ?? '';
-    const moved = before !== undefined && (before.get(serviceId) ?? '') !== summaries;
-    if (moved || !sameTags(service.tags, dumped.tags.get(serviceId) ?? {})) {
-      differing.push(serviceId);
-    }
-  }
-  return differing;
-}
-
-function sameTags(left: StringMap, right: StringMap): boolean {
-  const keys = Object.keys(left);
-  return keys.length === Object.keys(right).length && keys.every((key) => left[key] === right[key]);
 }

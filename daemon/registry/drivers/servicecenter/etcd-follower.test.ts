@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { RegistryChange } from '../../driver.ts';
 import { Scene } from './source.fixture.ts';
 
-describe('reader that follows the etcd', () => {
+describe('the source that follows the etcd', () => {
   const following = async (): Promise<Scene> => {
     const scene = new Scene(500, 'applications', ['http://127.0.0.1:1']);
     await scene.settle();
-    // Halfway between two rounds.
+    // Halfway between two polls.
     await scene.clock.runUntil(() => scene.finds.includes(500), 2_000);
     await scene.clock.advanceAsync(400);
     return scene;
@@ -26,11 +26,11 @@ describe('reader that follows the etcd', () => {
     await scene.stop();
   });
 
-  it('dates a change by the report, and not by the last round', async () => {
+  it('dates a change by the report, and not by the last poll', async () => {
     const scene = await following();
     const changedMs = scene.clock.nowMs();
     await scene.delay(scene.change('s1', { status: 'DOWN' }), has('s1'));
-    const { spans } = scene.told.findLast((told) => has('s1')(told.change))!;
+    const { spans } = scene.reports.findLast((report) => has('s1')(report.change))!;
     const { fromMs, toMs } = spans[0]!;
     expect(fromMs).toBeLessThanOrEqual(changedMs);
     expect(toMs).toBeGreaterThanOrEqual(changedMs);
@@ -38,12 +38,13 @@ describe('reader that follows the etcd', () => {
     await scene.stop();
   });
 
-  it('does not trust the time of a report after rounds were missed', async () => {
+  it('does not trust the time of a report after polls were missed', async () => {
     const scene = await following();
     scene.stallMs = 5_000;
     await scene.clock.advanceAsync(4_000);
     await scene.delay(scene.change('s1', { status: 'DOWN' }), has('s1'));
-    const { fromMs, toMs } = scene.told.findLast((told) => has('s1')(told.change))!.spans[0]!;
+    const { fromMs, toMs } = scene.reports.findLast((report) => has('s1')(report.change))!
+      .spans[0]!;
     expect(toMs - fromMs).toBeGreaterThan(5_000);
     await scene.stop();
   });
@@ -57,7 +58,7 @@ describe('reader that follows the etcd', () => {
     await scene.stop();
   });
 
-  it('reads a name that had to rest as soon as it may, between two rounds', async () => {
+  it('reads a name that was throttled as soon as it may, between two polls', async () => {
     const scene = await following();
     const ids = Array.from({ length: 4_100 }, (_, index) => `i${index}`);
     await scene.delay(scene.change('s1', { ids }), has('s1'));

@@ -1,128 +1,112 @@
-// Uses the registry's own etcd. When it reports a change, the names are read at once. If it
-// provably belongs to the registry, complete rounds are only a check.
+// Turns the changes in the registry's own etcd into hints, and finds out whether that etcd belongs to the registry.
 
-import type { Clock, Timer } from '../../../support/clock.ts';
-import type { EtcdAccess } from '../../../support/etcd/client.ts';
-import type { Logger } from '../../../support/logger.ts';
-import type { Random } from '../../../support/random.ts';
-import { createEtcdWatcher, type EtcdState, type EtcdWatcherOptions } from './etcd-watch.ts';
-import { createHintedLooks } from './hinted-looks.ts';
+import type { Clock } from '../../../support/clock.ts';
+import type { Group, InformerContext } from '../../assemble.ts';
+import {
+  createEtcdWatcher,
+  type EtcdState,
+  type EtcdWatcher,
+  type EtcdWatcherOptions,
+} from './etcd-watch.ts';
 import type { Tenant } from './options.ts';
-import type { TenantReader } from './tenant-reader.ts';
+import { noRevision, type ServiceCatalog } from './service-catalog.ts';
 
-/** How often the etcd is compared with the registry, until it provably belongs to it. */
-const compareMs = 1_000;
-/**
- * An etcd reports a change within about this time (servicecenter.md §17). A higher value makes the measured delay look
- * longer, and less exact.
- */
+/** How often the etcd is compared with the registry, until it is known whose it is. */
+const openCompareMs = 1_000;
+/** An etcd reports a change within about this time (servicecenter.md §17). */
 const reportsWithinMs = 20;
 
-export interface EtcdFollower {
-  start(): void;
-  stop(): void;
-  /** Compares the etcd with the result of a round, if that is due. */
-  compare(readers: readonly TenantReader[]): Promise<void>;
-  /**
-   * Whether the etcd belongs to the registry and reports every change, so that rounds are only a
-   * check.
-   */
-  readonly isProven: boolean;
-  /**
-   * Returns the time after which a service has changed, on the monotonic clock, if that was reported and is not read yet.
-   * Otherwise returns -Infinity.
-   */
-  changedAfterMs(serviceId: string): number;
-  readonly standing: EtcdState;
+export interface EtcdFollowerOptions extends Omit<
+  EtcdWatcherOptions,
+  'tenants' | 'changed' | 'started'
+> {
+  readonly catalogs: readonly ServiceCatalog[];
+  readonly informer: Pick<InformerContext, 'hint' | 'hasUnreadPut'>;
+  /** How often the comparison is repeated afterwards. */
+  readonly compareMs: number;
 }
 
-export interface EtcdFollowerParts {
-  readonly access: EtcdAccess;
-  readonly tenants: readonly Tenant[];
-  readonly settings: { readonly pollMinMs: number; readonly auditMs: number };
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly connect?: EtcdWatcherOptions['connect'];
-  /** Called when the watch starts. Earlier changes have to be found by a round. */
-  started(): void;
-  /** Reads these services, because something changed in them. Returns those that have to be read later. */
-  look(tenant: Tenant, serviceIds: readonly string[]): Promise<readonly string[]>;
+export interface Hint {
+  readonly tenant: Tenant;
+  readonly serviceId: string;
+  readonly atMs: number;
 }
 
-export function createEtcdFollower(parts: EtcdFollowerParts): EtcdFollower {
-  const { clock, logger, settings } = parts;
-  /** When services were first reported, by their ids: those that wait, and those that are being read. */
-  const hinted = new Map<Tenant, Map<string, number>>();
-  let looking: ReadonlyMap<string, number> | undefined;
-  let again: Timer | undefined;
-  let comparedAtMs = -Infinity;
+export class EtcdFollower {
+  readonly #options: EtcdFollowerOptions;
+  readonly #clock: Clock;
+  readonly #watcher: EtcdWatcher;
+  /** The first report for each group that is not being read yet. */
+  readonly #hints = new Map<Group, Hint>();
+  #comparedAtMs = -Infinity;
 
-  const note = (tenant: Tenant, serviceId: string, atMs = clock.monotonicMs()): void => {
-    const services = hinted.get(tenant) ?? new Map<string, number>();
-    hinted.set(tenant, services.set(serviceId, Math.min(atMs, services.get(serviceId) ?? atMs)));
-  };
+  constructor(options: EtcdFollowerOptions) {
+    const { catalogs, informer, clock } = options;
+    this.#options = options;
+    this.#clock = clock;
+    this.#watcher = createEtcdWatcher({
+      ...options,
+      tenants: catalogs.map(({ tenant }) => tenant),
+      // Earlier changes have to be found by a poll.
+      started: () => informer.hint(),
+      changed: (tenant, serviceId) => {
+        const name = catalogs.find((catalog) => catalog.tenant === tenant)?.nameOf(serviceId);
+        // The name of a new service is not known before the service is read.
+        const group = name?.group ?? `${tenant.domain}/${tenant.project}/#${serviceId}`;
+        if (!this.#hints.has(group)) {
+          this.#hints.set(group, { tenant, serviceId, atMs: clock.monotonicMs() });
+        }
+        informer.hint(group);
+      },
+    });
+  }
 
-  const look = async (tenants: ReadonlySet<Tenant>): Promise<void> => {
-    for (const tenant of tenants) {
-      const services = hinted.get(tenant);
-      if (services === undefined) continue;
-      hinted.delete(tenant);
-      looking = services;
-      const postponed = await parts.look(tenant, [...services.keys()]);
-      looking = undefined;
-      for (const serviceId of postponed) note(tenant, serviceId, services.get(serviceId));
-      if (postponed.length > 0) {
-        again ??= clock.after(settings.pollMinMs, () => {
-          again = undefined;
-          for (const each of hinted.keys()) looks.hint(each);
-        });
-      }
+  get state(): EtcdState {
+    return this.#watcher.state;
+  }
+
+  start(): void {
+    this.#watcher.start();
+  }
+
+  stop(): void {
+    this.#watcher.stop();
+  }
+
+  /** Returns and forgets the reports for these groups, or for all. */
+  take(groups: Iterable<Group> = this.#hints.keys()): readonly Hint[] {
+    const taken: Hint[] = [];
+    for (const group of groups) {
+      const hint = this.#hints.get(group);
+      if (hint !== undefined) taken.push(hint);
+      this.#hints.delete(group);
     }
-  };
-  const looks = createHintedLooks<Tenant>({
-    clock,
-    longestPauseMs: settings.pollMinMs,
-    look: (tenants) =>
-      look(tenants).catch((error: unknown) => logger.error({ err: error }, 'a look broke')),
-  });
-  const watcher = createEtcdWatcher({
-    ...parts,
-    changed(tenant, serviceId) {
-      note(tenant, serviceId);
-      looks.hint(tenant);
-    },
-  });
+    return taken;
+  }
 
-  return {
-    start: () => watcher.start(),
-    stop() {
-      watcher.stop();
-      looks.stop();
-      again?.cancel();
-    },
-    async compare(readers) {
-      const { state: standing } = watcher;
-      const everyMs = standing === 'open' ? compareMs : settings.auditMs;
-      if (standing === 'away' || clock.monotonicMs() - comparedAtMs < everyMs) return;
-      comparedAtMs = clock.monotonicMs();
-      for (const reader of readers) {
-        const sample = reader.comparable();
-        if (sample === undefined) continue;
-        await watcher.compare(reader.view.tenant, sample.serviceId, sample.revision);
+  /** Returns the time until which a group was unchanged, if the etcd has reported it and belongs to the registry. */
+  changedAfterMs(group: Group, hint = this.#hints.get(group)): number | undefined {
+    return hint === undefined || this.state !== 'proven' ? undefined : hint.atMs - reportsWithinMs;
+  }
+
+  /** Compares the etcd with a revision that the registry has reported, if that is due. */
+  async compare(): Promise<void> {
+    const { catalogs, informer, compareMs } = this.#options;
+    const nowMs = this.#clock.monotonicMs();
+    const everyMs = this.state === 'open' ? openCompareMs : compareMs;
+    if (this.state === 'away' || nowMs - this.#comparedAtMs < everyMs) return;
+    this.#comparedAtMs = nowMs;
+    for (const { tenant, names, cache } of catalogs) {
+      for (const { group, rev } of names.values()) {
+        if (rev === noRevision || informer.hasUnreadPut(group, Infinity)) continue;
+        const [serviceId, other] = new Set(
+          Array.from(cache.entries(group), (each) => each.serviceId),
+        );
+        // With several versions, the revision is made of more than one, so it cannot be compared.
+        if (serviceId === undefined || other !== undefined) continue;
+        await this.#watcher.compare(tenant, serviceId, rev);
         return;
       }
-    },
-    get isProven() {
-      return watcher.state === 'proven';
-    },
-    changedAfterMs(serviceId) {
-      const services = [looking, ...hinted.values()].find((each) => each?.has(serviceId));
-      const atMs = watcher.state === 'proven' ? services?.get(serviceId) : undefined;
-      return (atMs ?? -Infinity) - reportsWithinMs;
-    },
-    get standing() {
-      return watcher.state;
-    },
-  };
+    }
+  }
 }

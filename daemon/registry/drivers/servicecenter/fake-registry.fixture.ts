@@ -1,24 +1,23 @@
-// A reader whose HTTP calls go to a small model of a ServiceCenter, on a virtual clock.
+// A driver whose HTTP calls go to a small model of a ServiceCenter, on a virtual clock.
 
 import { onTestFinished } from 'vitest';
 import { hash52 } from '../../../support/hash.ts';
-import { silentLogger } from '../../../support/logger.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
 import type { RegistryChange, RegistryCondition, RegistryMemory } from '../../driver.ts';
-import { createApi } from './api.ts';
-import type { Answer, Call } from './client.ts';
-import { serviceCenterSettings } from './options.ts';
-import { createReader } from './source.ts';
+import type { Answer } from '../../http/answer.ts';
+import type { Call } from './client.ts';
+import { driverWith, ok, refused } from './driver.fixture.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 
-const ok = (body: unknown): Answer => ({ kind: 'ok', status: 200, body, summary: '' });
-const refused = (status: number, code = ''): Answer => {
-  return { kind: 'refused', status, code, message: '' };
-};
+export const ids = (prefix: string, count: number): string[] =>
+  Array.from({ length: count }, (_, index) => `${prefix}${index}`);
 
 export class FakeRegistry {
-  readonly #clock = new VirtualClock();
+  readonly #running = driverWith((call) => this.#answer(call));
+  readonly #clock = this.#running.clock;
+  readonly driver = this.#running.driver;
+  readonly interrupt = this.#running.interrupt;
+  readonly calls: Call[] = [];
   readonly services = new Map<string, { service: Json; instances: Map<string, Json> }>();
   readonly changes: RegistryChange[] = [];
   /** Every condition that was reported, and the last one. */
@@ -26,23 +25,23 @@ export class FakeRegistry {
   condition: RegistryCondition | undefined;
   /** Returns the status with which a call fails, if it does. */
   refuses: (path: string) => number | undefined = () => undefined;
-  readonly reader = createReader(
-    createApi({
-      address: '',
-      close: async () => undefined,
-      call: async (call) => this.#answer(call),
-    }),
-    serviceCenterSettings({ addresses: ['http://127.0.0.1:1'] }),
-    { clock: this.#clock, random: { next: () => 0.5 }, logger: silentLogger },
-    () => '',
-  );
+  /** Instances that only a read past the cache shows. */
+  findsLack: ReadonlySet<string> = new Set();
+  /** Services that look deleted, although their instances are found. */
+  readonly hiddenServices = new Set<string>();
+  extraInTotals = 0;
+
+  /** The reason of every condition that was reported, or `answering`. */
+  get states(): readonly string[] {
+    return this.conditions.map((each) => (each.state === 'answering' ? each.state : each.reason));
+  }
 
   async start(memory?: RegistryMemory): Promise<void> {
     const changed = (change: RegistryChange): void => void this.changes.push(change);
     const condition = (next: RegistryCondition): void =>
       void this.conditions.push((this.condition = next));
-    this.reader.start({ changed, condition }, memory);
-    onTestFinished(() => this.reader.stop());
+    this.driver.start({ changed, condition }, memory);
+    onTestFinished(() => this.driver.stop());
     await this.pass(10_000);
   }
 
@@ -81,17 +80,22 @@ export class FakeRegistry {
     return all.flatMap(({ serviceId, proof }) => (serviceId === service ? [proof] : []));
   }
 
-  #answer({ path, body }: Call): Answer {
+  #answer(call: Call): Answer {
+    const { method, path, body } = call;
+    this.calls.push(call);
     const status = this.refuses(path);
     if (status !== undefined) return refused(status);
-    this.reader.answered();
     const all = [...this.services.values()];
     if (path.endsWith('/version')) return ok({ version: '1.4.8', config: { enableCache: true } });
     if (path.endsWith('/microservices?noCache=1')) {
-      return ok({ services: all.map(({ service }) => service) });
+      return ok({
+        services: [...this.services].flatMap(([id, { service }]) =>
+          this.hiddenServices.has(id) ? [] : [service],
+        ),
+      });
     }
     if (path.endsWith('=statistics')) {
-      const count = all.reduce((sum, { instances }) => sum + instances.size, 0);
+      const count = all.reduce((sum, { instances }) => sum + instances.size, this.extraInTotals);
       return ok({ statistics: { services: { count: all.length }, instances: { count } } });
     }
     if (path.includes('?type=query') && body !== '{}') return this.#find(String(body));
@@ -101,6 +105,18 @@ export class FakeRegistry {
     if (/%2F|^\.\.?$/.test(id)) return refused(404);
     const found = this.services.get(id);
     if (found === undefined) return refused(400, '400012');
+    const [, instanceId] = /\/instances\/([^/?]+)/.exec(path) ?? [];
+    if (instanceId !== undefined) {
+      const instance = found.instances.get(instanceId);
+      if (method === 'DELETE') found.instances.delete(instanceId);
+      return instance === undefined ? refused(400, '400017') : ok({ instance });
+    }
+    if (method === 'POST') {
+      const { instance } = JSON.parse(String(body)) as { instance: Json & { instanceId: string } };
+      found.instances.set(instance.instanceId, { ...instance, serviceId: id });
+      return ok();
+    }
+    if (this.hiddenServices.has(id) && !path.includes('/instances')) return refused(400, '400012');
     return ok({ service: found.service, instances: [...found.instances.values()] });
   }
 
@@ -112,7 +128,9 @@ export class FakeRegistry {
       const versions = [...this.services.values()].filter(
         ({ service }) => service.serviceName === key.serviceName,
       );
-      const instances = versions.flatMap((each) => [...each.instances.values()]);
+      const instances = versions
+        .flatMap((each) => [...each.instances.values()])
+        .filter(({ instanceId }) => !this.findsLack.has(String(instanceId)));
       if (versions.length === 0) indexes.push(index);
       else updated.push({ index, rev: String(hash52(JSON.stringify(instances))), instances });
     }

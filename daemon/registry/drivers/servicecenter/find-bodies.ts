@@ -1,9 +1,7 @@
 // Creates the bodies of batch finds. While nothing changes, the same names are requested several
 // times a second with the same revisions, so their body is created only once.
 
-/**
- * One (environment, app, name), with all versions of the service. The change feed reads by name.
- */
+/** One (environment, app, name), with all versions of the service. */
 export interface NameKey {
   readonly environment: string;
   readonly app: string;

@@ -2,9 +2,9 @@
 // of this machine: after three, 1.4.8 locks out its address for an hour, and 2.x locks out the
 // account there for 15 minutes.
 
+import type { Answer } from '../../http/answer.ts';
 import { LoginKeeper, tokenIn, type LoggedIn } from '../../http/login.ts';
 import { badAnswer } from '../../result.ts';
-import type { Answer } from './client.ts';
 import type { Credentials } from './options.ts';
 
 const minuteMs = 60_000;
@@ -18,7 +18,7 @@ const pauseMs = { first: 61 * minuteMs, longest: 24 * 60 * minuteMs };
 /** Pause while somebody's failures lock us out (403). Attempts do not count during this time. */
 const shutOutMs = 16 * minuteMs;
 
-/** Returns the keeper. `login` posts the JSON of an account to `/v4/token`. */
+/** `login` posts the JSON of an account to `/v4/token`. */
 export function createLogin(
   credentials: Credentials,
   nowMs: () => number,

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { canaryKey } from '../../../model/canary.ts';
 import { stampInstance, stampKeys, stampService } from '../../../model/stamp.ts';
-import { FakeRegistry } from './fake-registry.fixture.ts';
+import { FakeRegistry, ids } from './fake-registry.fixture.ts';
 
 const stamp = { originCluster: 'b', originService: 's', originInstance: 'i', epoch: 1 };
 const day = { mode: 'push', interval: 21_600, times: 3 };
@@ -15,16 +15,13 @@ function addCanary(registry: FakeRegistry): void {
   registry.register('canary', ['c'], { properties, healthCheck: day });
 }
 
-const ids = (prefix: string, count: number): string[] =>
-  Array.from({ length: count }, (_, index) => `${prefix}${index}`);
-
 async function wiped(add: (registry: FakeRegistry) => void = () => undefined) {
   const registry = new FakeRegistry();
   registry.register('orders', ids('i', 3));
   add(registry);
   await registry.start();
   registry.services.clear();
-  registry.reader.interrupted();
+  registry.interrupt();
   await registry.pass(5_000);
   return registry;
 }
@@ -51,7 +48,7 @@ describe('a registry that has lost its data', () => {
     const registry = await wiped();
     await registry.pass(150_000);
     expect(registry.condition).toMatchObject({ reason: 'suspicious-loss' });
-    registry.reader.stopWaiting();
+    registry.driver.stopWaiting?.();
     await registry.pass(5_000);
     expect(registry.removed('orders')).toEqual(['absence', 'absence', 'absence']);
     expect(registry.condition).toEqual({ state: 'answering' });
@@ -59,12 +56,12 @@ describe('a registry that has lost its data', () => {
 
   it('is waited for again after the next loss', async () => {
     const registry = await wiped();
-    registry.reader.stopWaiting();
+    registry.driver.stopWaiting?.();
     await registry.pass(5_000);
     registry.register('stock', ids('i', 3));
     await registry.pass(5_000);
     registry.services.clear();
-    registry.reader.interrupted();
+    registry.interrupt();
     await registry.pass(150_000);
     expect(registry.removed('stock')).toEqual([]);
   });
@@ -74,9 +71,9 @@ it('takes a registry that only has a canary for empty, until a person ends the w
   const registry = new FakeRegistry();
   addCanary(registry);
   await registry.start({ known: 3 });
-  expect(registry.reader.witnesses()).toEqual([]);
+  expect(registry.driver.witnesses?.()).toEqual([]);
   expect(registry.condition).toMatchObject({ reason: 'suspicious-loss' });
-  registry.reader.stopWaiting();
+  registry.driver.stopWaiting?.();
   await registry.pass(5_000);
   expect(registry.condition).toEqual({ state: 'answering' });
 });
@@ -92,7 +89,7 @@ describe('a registry that returns to a backup', () => {
   }
 
   it.each([
-    ['restarts', async (registry: FakeRegistry) => registry.reader.interrupted()],
+    ['restarts', async (registry: FakeRegistry) => registry.interrupt()],
     [
       'answers with errors meanwhile',
       async (registry: FakeRegistry) => {
@@ -113,7 +110,7 @@ describe('a registry that returns to a backup', () => {
 
   it('is not suspected of that while it has its newest registrations', async () => {
     const registry = await backedUp();
-    registry.reader.interrupted();
+    registry.interrupt();
     registry.deregister('orders', ['old0']);
     await registry.pass(5_000);
     expect(registry.removed('orders')).toHaveLength(1);

@@ -1,35 +1,18 @@
 // A 2.x lists only the services that the labels of a role include. All others look deleted.
 
 import { expect, it } from 'vitest';
-import { silentLogger } from '../../../support/logger.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
 import type { RegistryCondition, RegistryMemory } from '../../driver.ts';
-import { createApi } from './api.ts';
-import type { Answer } from './client.ts';
-import { serviceCenterSettings } from './options.ts';
-import { createReader } from './source.ts';
-
-const ok = (body: unknown): Answer => ({ kind: 'ok', status: 200, body, summary: '' });
-const refused = (status: number, code: string): Answer => ({
-  kind: 'refused',
-  status,
-  code,
-  message: '',
-});
+import { driverWith, ok, refused } from './driver.fixture.ts';
 
 /** Runs a syncer at a registry with the services `a` and `b`, which have one instance each. */
 function start(memory?: RegistryMemory, domains = ['default']) {
-  const clock = new VirtualClock();
   const services = new Set(['a', 'b']);
   const hidden = new Set<string>();
   const asked: string[] = [];
   const content = { rev: '1' };
   const changed: string[] = [];
-  const api = createApi({
-    address: '',
-    close: async () => undefined,
-    async call({ path, body, domain }) {
-      reader.answered();
+  const { clock, driver } = driverWith(
+    ({ path, body, domain }) => {
       if (path.endsWith('/version')) return ok({ version: '2.2.0' });
       if (path.endsWith('/microservices?noCache=1')) {
         const listed = [...services].filter((id) => domain !== 'default' || !hidden.has(id));
@@ -53,20 +36,14 @@ function start(memory?: RegistryMemory, domains = ['default']) {
       }));
       return ok({ services: { updated } });
     },
-  });
-  const reader = createReader(
-    api,
-    serviceCenterSettings({
-      addresses: ['http://127.0.0.1:1'],
+    {
       credentials: { token: 'narrow' },
       tenants: domains.map((domain) => ({ domain, projects: ['default'] })),
-    }),
-    { clock, random: { next: () => 0.5 }, logger: silentLogger },
-    () => 'http://127.0.0.1:1',
+    },
   );
   let condition: RegistryCondition | undefined;
   const removed: string[] = [];
-  reader.start(
+  driver.start(
     {
       condition: (now) => void (condition = now),
       changed({ instances, removedInstances, removedServices }) {

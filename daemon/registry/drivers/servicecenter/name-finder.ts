@@ -1,237 +1,191 @@
-// Finds the instances of one tenant by name and revision (servicecenter.md §7, §11). It also knows
-// which names should be read early, and which have cost enough for now.
+// Finds the instances of one tenant by name and revision (servicecenter.md §7, §11), and emits a page for each name
+// whose revision has changed.
 
-import { isCanary } from '../../../model/canary.ts';
 import type { Instance } from '../../../model/service.ts';
-import { decoded } from '../../http/json.ts';
+import { readInstanceStamp } from '../../../model/stamp.ts';
 import { inBatches } from '../../../support/batches.ts';
+import type { Clock } from '../../../support/clock.ts';
+import type { CacheView, Entry, Group, InformerContext, PageOutput } from '../../assemble.ts';
+import { decoded } from '../../http/json.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';
-import type { InstanceRef, Span } from '../../driver.ts';
-import type { ServiceCenterApi } from './api.ts';
-import { createContentBudget } from './content-budget.ts';
-import { nameText, type NameEntry, type TenantView } from './tenant-view.ts';
+import type { FoundItem, ServiceCenterApi } from './api.ts';
+import type { ServerDefaults } from './server-defaults.ts';
+import { noRevision, type Name, type ServiceCatalog } from './service-catalog.ts';
+import { decodeInstance, registeredIn } from './wire.ts';
 
 /** Names in one find if most are unchanged (§11). */
-const chunkOfKnown = 1_000;
-/**
- * How many instances one answer of a full reading should contain. This limits how long the process
- * is blocked while it parses the answer.
- */
-const instancesAnAnswer = 4_000;
-/**
- * For this long after a change, a name is read more often. A higher value costs the registry more.
- */
-const livelyForMs = 30_000;
+const namesPerFind = 1_000;
+/** Limits how long the process is blocked while it parses an answer. */
+const instancesPerAnswer = 4_000;
+/** The size assumed for a name that was never read. */
+const unknownSize = 40;
+/** No lease is shorter (§5). */
+const minLeaseSeconds = 2;
 
-export interface FindContext {
-  readonly cacheOff: boolean;
-  /** How many names that changed recently may be read again between two finds of many names. */
-  readonly mostBetween: number;
-  /**
-   * Called with the time span in which the registry received an instance, on the monotonic clock.
-   */
-  readonly noted: (instance: Instance, since: Span) => void;
-  /**
-   * Called after an answer was applied. `opened` contains the services in which an application has
-   * registered the first instance.
-   */
-  answered(opened: ReadonlySet<string>): Promise<void>;
+export interface NameFinderOptions {
+  readonly api: Pick<ServiceCenterApi, 'batchFind'>;
+  readonly clock: Clock;
+  readonly informer: Pick<InformerContext, 'synced' | 'hasUnreadPut'>;
+  readonly defaults: Pick<ServerDefaults, 'leaseSeconds' | 'reported'>;
+  readonly catalog: ServiceCatalog;
+  readonly output: PageOutput<undefined>;
+  hotGroups(): readonly Group[];
+  changedAfterMs(group: Group): number | undefined;
 }
 
-export interface Found {
-  readonly trouble: RegistryError | undefined;
-  /** Whether the list has to be read, because names or services differ. */
-  readonly unexplained: boolean;
-  /**
-   * The shortest time that one unchanged name took, in milliseconds. `undefined` if there were
-   * none.
-   */
-  readonly nameMs: number | undefined;
-  /** The names that were read completely, and when they were requested. */
-  readonly read: ReadonlyMap<NameEntry, number>;
-}
+/** The finds of one read in one tenant. */
+export class NameFinder {
+  /** The names that this read has found and can explain. */
+  readonly done = new Set<Name>();
+  /** Whether an answer differs from the catalog, so that the services have to be listed. */
+  needsList = false;
+  /** The shortest time that an unchanged name took. `undefined` if there was none. */
+  nameCostMs: number | undefined;
+  readonly #options: NameFinderOptions;
+  readonly #cache: CacheView;
+  /** Services in which an application has registered the first instance. */
+  #opened: string[] = [];
 
-export interface NameFinder {
-  /** Finds `entries`. `takeNews` then returns what is new. */
-  find(context: FindContext, entries: readonly NameEntry[]): Promise<Found>;
-  takeNews(): readonly Instance[];
-  readonly hasNews: boolean;
-  /** Notes when these names were read, except for those that have to be read again. */
-  noteRead(read: ReadonlyMap<NameEntry, number>): void;
-  /** Returns whether the registry no longer knows this name, while its instances are still held. */
-  isUnknown(entry: NameEntry): boolean;
-  /** Returns the names that changed last, `most` at most. */
-  lively(nowMs: number, most: number): readonly NameEntry[];
-  /**
-   * Returns whether a name has to wait, because it changes all the time and its content has cost
-   * enough for now.
-   */
-  rests(entry: NameEntry, nowMs: number): boolean;
-}
+  constructor(options: NameFinderOptions) {
+    this.#options = options;
+    this.#cache = options.catalog.cache;
+  }
 
-/** Returns the finder. `missing` is called with all instances that a reading of a name lacks. */
-export function createNameFinder(
-  view: TenantView,
-  api: Pick<ServiceCenterApi, 'batchFind'>,
-  now: () => number,
-  missing: (entry: NameEntry, refs: readonly InstanceRef[]) => void,
-): NameFinder {
-  const budget = createContentBudget();
-  const news = new Map<string, Instance>();
-  const unknownNames = new WeakSet<NameEntry>();
-  /** Names that are read early, and when they changed. The latest one is at the end. */
-  const recent = new Map<NameEntry, number>();
-
-  const isLively = (atMs: number | undefined, nowMs: number): boolean =>
-    atMs !== undefined && atMs > nowMs - livelyForMs;
-  const rests = (entry: NameEntry, nowMs: number): boolean =>
-    entry.rev !== '0' &&
-    isLively(entry.changedAtMs, nowMs) &&
-    budget.rests(entry.lastReadMs, nowMs);
+  async find(names: readonly Name[], noCache: boolean): Promise<RegistryError | undefined> {
+    const { api, clock, catalog, output } = this.#options;
+    for (const batch of this.#batchesOf(names)) {
+      const requestedMs = clock.monotonicMs();
+      const asked = noCache ? batch.map(({ key }) => ({ key, rev: noRevision })) : batch;
+      const found = await api.batchFind(catalog.tenant, asked, noCache);
+      if (!found.ok) return found.error;
+      if (asked[0]?.rev !== noRevision) {
+        const costMs = (clock.monotonicMs() - requestedMs) / asked.length;
+        this.nameCostMs = Math.min(this.nameCostMs ?? Infinity, costMs);
+      }
+      for (const [index, item] of found.value.entries()) {
+        const name = batch[index];
+        const error = name === undefined ? undefined : this.#apply(name, item, requestedMs);
+        if (error !== undefined) return error;
+      }
+      // An application uploads its contracts before it registers, and consumers read them only once. So a service is
+      // read again before its first instance is reported.
+      if (this.#opened.length > 0) await catalog.read(this.#opened.splice(0), output);
+      output.flush();
+    }
+    return undefined;
+  }
 
   /**
-   * Applies the content of a name with another revision. Returns the ids of services that no list
-   * has contained yet.
+   * Finds names that the etcd has reported. Without a revision, the registry reads its etcd (§7), but it keeps that
+   * answer until its own watch reports the next change, which may be after ours. So names that look unchanged are read
+   * again without any cache, which takes longer.
    */
-  const take = (
-    entry: NameEntry,
-    item: { readonly rev: string; readonly instances: readonly unknown[] },
-    span: Span,
-    context: FindContext,
-    opened: Set<string>,
-  ): RegistryError | { readonly unknownServices: readonly string[] } => {
-    const isKnown = entry.rev !== '0' || entry.instances.size > 0;
-    if (isKnown) budget.spend(item.instances.length, span.fromMs);
-    const applied = decoded(() => view.applyFound(entry, item.instances, item.rev, span.fromMs));
-    if (!applied.ok) {
-      entry.rev = '0';
-      return applied.error;
-    }
-    const { changed, newCopies, missing: left, unknownServices } = applied.value;
-    for (const instance of changed) {
-      news.set(`${instance.serviceId}/${instance.instanceId}`, instance);
-      context.noted(instance, { fromMs: entry.lastReadMs, toMs: span.toMs });
-    }
-    for (const id of applied.value.opened) opened.add(id);
-    missing(entry, left);
-    // Ignore canaries, because they measure how long unexpected changes take.
-    const others = changed.filter((instance) => !isCanary(instance));
-    if (!isKnown || others.length + left.length === 0) return { unknownServices };
-    entry.changedAtMs = now();
-    // Nobody waits for us to read our new copies, and an import would crowd out the names of applications.
-    if (changed.length + left.length > newCopies) {
-      recent.delete(entry);
-      recent.set(entry, now());
-    }
-    return { unknownServices };
-  };
+  async findHinted(names: readonly Name[], noCache: boolean): Promise<RegistryError | undefined> {
+    const before = names.map(({ rev }) => rev);
+    for (const name of names) name.rev = noRevision;
+    const error = await this.find(names, noCache);
+    const unchanged = names.filter(({ rev }, index) => rev === before[index]);
+    return error ?? this.find(unchanged, true);
+  }
 
-  const lively = (nowMs: number, most: number): readonly NameEntry[] => {
-    for (const [entry, atMs] of recent) {
-      if (isLively(atMs, nowMs)) break;
-      recent.delete(entry);
+  #apply(name: Name, item: FoundItem, requestedMs: number): RegistryError | undefined {
+    const { catalog, informer, output } = this.#options;
+    const { group } = name;
+    if (item.kind === 'error') return badAnswer(item.detail);
+    if (item.kind === 'unknown-name') {
+      this.needsList ||= !name.isUnknown;
+      name.isUnknown = true;
+      name.rev = noRevision;
+      output.emit({ tenant: catalog.tenant, group, requestedMs, complete: true });
+      return undefined;
     }
-    // Stops early, because this runs before every glance, and thousands of names may be recent.
-    const found: NameEntry[] = [];
-    for (const entry of [...recent.keys()].reverse()) {
-      if (found.length >= most) break;
-      if (!rests(entry, nowMs) && view.names.get(nameText(entry.key)) === entry) found.push(entry);
+    name.isUnknown = false;
+    if (item.kind === 'updated' && item.rev !== name.rev) {
+      name.rev = noRevision;
+      const instances = decoded(() => item.instances.map(decodeInstance));
+      if (!instances.ok) return instances.error;
+      if (this.#emit(name, instances.value, item.instances, requestedMs)) name.rev = item.rev;
+      else this.needsList = true;
+    } else if (informer.hasUnreadPut(group, requestedMs)) {
+      // The revision may be the same because our copy was registered and removed again since the last find.
+      name.rev = noRevision;
     }
-    return found;
-  };
+    if (name.rev !== noRevision) this.done.add(name);
+    return undefined;
+  }
 
-  /** Adds finds of the names that changed recently, so that they do not wait for all others. */
-  function* withLively(
-    entries: readonly NameEntry[],
-    most: number,
-  ): Iterable<readonly NameEntry[]> {
+  /** Emits the instances of a name. Returns false if some belong to services that no list has contained yet. */
+  #emit(
+    name: Name,
+    instances: readonly Instance[],
+    raw: readonly unknown[],
+    requestedMs: number,
+  ): boolean {
+    const { catalog, defaults, informer, output } = this.#options;
+    const entries: Entry[] = [];
+    const unknownServices = new Set<string>();
+    for (const [index, instance] of instances.entries()) {
+      const own = catalog.nameOf(instance.serviceId);
+      if (own === undefined) unknownServices.add(instance.serviceId);
+      // If a name is the alias of another service, the find returns the instances of that service (§4).
+      if (own !== name) continue;
+      entries.push({
+        instance: defaults.reported(instance),
+        leaseMs: Math.max(minLeaseSeconds, defaults.leaseSeconds(instance)) * 1_000,
+        registration: registeredIn(raw[index]),
+      });
+    }
+    if (informer.synced) this.#opened.push(...this.#openedBy(entries));
+    const { group } = name;
+    const leftOut = [...unknownServices];
+    output.emit({
+      tenant: catalog.tenant,
+      group,
+      requestedMs,
+      entries,
+      // The cache has copies that we wrote to a service before any list showed it. They are not missing.
+      complete: leftOut.every((serviceId) => this.#cache.instancesOf(serviceId) === undefined),
+      changedAfterMs: this.#options.changedAfterMs(group),
+    });
+    return leftOut.every((serviceId) => catalog.unreadable.has(serviceId));
+  }
+
+  /** Returns the services that have a native instance now, and none of the cached ones. */
+  #openedBy(entries: readonly Entry[]): readonly string[] {
+    const known = new Set<string>();
+    const native = new Set<string>();
+    for (const { instance } of entries) {
+      const { serviceId } = instance;
+      if (known.has(serviceId)) continue;
+      if (this.#cache.find(instance) !== undefined) known.add(serviceId);
+      else if (readInstanceStamp(instance.properties) === undefined) native.add(serviceId);
+    }
+    return [...native].filter((serviceId) => !known.has(serviceId));
+  }
+
+  /** Splits the names into finds. Hot names go between those of a large poll, so that they do not wait for its end. */
+  *#batchesOf(names: readonly Name[]): Generator<readonly Name[]> {
+    const { catalog } = this.#options;
+    const withRevision = names.filter(({ rev }) => rev !== noRevision);
     let isFirst = true;
-    for (const chunk of chunksOf(entries)) {
-      const soon = isFirst || chunk[0]?.rev === '0' ? [] : lively(now(), most);
-      if (soon.length > 0) yield soon;
-      yield chunk;
+    for (const batch of inBatches(withRevision, namesPerFind)) {
+      const groups = isFirst ? [] : this.#options.hotGroups();
+      const hot = groups.flatMap((group) => catalog.names.get(group) ?? []);
+      if (hot.length > 0) yield hot;
+      yield batch;
       isFirst = false;
     }
+    let batch: Name[] = [];
+    let size = 0;
+    for (const name of names) {
+      if (name.rev !== noRevision) continue;
+      batch.push(name);
+      size += Math.max(unknownSize, this.#cache.sizeOf(name.group));
+      if (size < instancesPerAnswer) continue;
+      yield batch;
+      batch = [];
+      size = 0;
+    }
+    if (batch.length > 0) yield batch;
   }
-
-  return {
-    async find(context, entries) {
-      const read = new Map<NameEntry, number>();
-      let unexplained = false;
-      let nameMs: number | undefined;
-      const failed = (trouble: RegistryError): Found => ({ trouble, unexplained, nameMs, read });
-      for (const chunk of withLively(entries, context.mostBetween)) {
-        const askedMs = now();
-        const asked = context.cacheOff ? chunk.map(({ key }) => ({ key, rev: '0' })) : chunk;
-        const found = await api.batchFind(view.tenant, asked, context.cacheOff);
-        const answeredMs = now();
-        if (!found.ok) return failed(found.error);
-        if (asked[0]?.rev !== '0') {
-          nameMs = Math.min(nameMs ?? Infinity, (answeredMs - askedMs) / asked.length);
-        }
-        const opened = new Set<string>();
-        for (const [index, item] of found.value.entries()) {
-          const entry = chunk[index];
-          if (entry === undefined) continue;
-          const isFirstUnknown = !unknownNames.has(entry);
-          if (item.kind !== 'unknown-name') unknownNames.delete(entry);
-          if (item.kind === 'trouble') return failed(badAnswer(item.detail));
-          if (item.kind === 'unknown-name') {
-            missing(entry, view.allOf(entry));
-            entry.rev = '0';
-            unexplained ||= isFirstUnknown;
-            unknownNames.add(entry);
-          } else if (item.kind === 'updated' && item.rev !== entry.rev) {
-            const span = { fromMs: askedMs, toMs: answeredMs };
-            const taken = take(entry, item, span, context, opened);
-            if ('kind' in taken) return failed(taken);
-            if (taken.unknownServices.length > 0) unexplained = true;
-            else read.set(entry, askedMs);
-          } else if (item.kind === 'same' && view.lacksOurs(entry, askedMs)) entry.rev = '0';
-          else read.set(entry, askedMs);
-        }
-        await context.answered(opened);
-      }
-      return { trouble: undefined, unexplained, nameMs, read };
-    },
-
-    takeNews() {
-      const instances = [...news.values()];
-      news.clear();
-      return instances;
-    },
-    get hasNews() {
-      return news.size > 0;
-    },
-    noteRead(read) {
-      for (const [entry, askedMs] of read) if (entry.rev !== '0') entry.lastReadMs = askedMs;
-    },
-    isUnknown: (entry) => unknownNames.has(entry),
-    rests,
-    lively,
-  };
-}
-
-/**
- * Splits the names: 1,000 with a revision per find, and fewer of those that are read completely, so
- * that each answer stays small.
- */
-function* chunksOf(entries: readonly NameEntry[]): Generator<readonly NameEntry[]> {
-  yield* inBatches(
-    entries.filter(({ rev }) => rev !== '0'),
-    chunkOfKnown,
-  );
-  let chunk: NameEntry[] = [];
-  let weight = 0;
-  for (const entry of entries) {
-    if (entry.rev !== '0') continue;
-    // The size of a name that was never read is unknown. So there are about 100 of them per answer.
-    weight += Math.max(instancesAnAnswer / 100, entry.instances.size);
-    chunk.push(entry);
-    if (weight < instancesAnAnswer) continue;
-    yield chunk;
-    chunk = [];
-    weight = 0;
-  }
-  if (chunk.length > 0) yield chunk;
 }

@@ -1,260 +1,210 @@
+// The rules for removals, as they apply to the answers of a ServiceCenter.
+
 import { describe, expect, it } from 'vitest';
-import type { Instance } from '../../../model/service.ts';
-import type { InstanceRef } from '../../driver.ts';
-import type { ServiceCenterApi } from './api.ts';
-import { createRemovals, type Removals } from './removals.ts';
-import { createTenantView, type NameEntry, type TenantView } from './tenant-view.ts';
-import {
-  answered,
-  interrupted,
-  unseen,
-  type Circumstances,
-  type Continuity,
-} from '../../informer/trust.ts';
-import { decodeService } from './wire.ts';
+import { stampInstance } from '../../../model/stamp.ts';
+import { FakeRegistry, ids } from './fake-registry.fixture.ts';
 
 const tenant = { domain: 'default', project: 'default' };
-const details = { tags: {}, schemas: [] };
+const healthCheck = { mode: 'push', interval: 5, times: 3 };
+const stamp = { originCluster: 'b', originService: 's', originInstance: 'i', epoch: 1 };
+const { signal } = new AbortController();
+const times = (count: number, proof: string): string[] => new Array<string>(count).fill(proof);
 
-/** A registry with one service. A second reading finds the instances in `there`. */
-class Scene {
-  readonly view: TenantView;
-  readonly entry: NameEntry;
-  readonly removals: Removals;
-  readonly there: Set<string>;
-  answers = true;
-  serviceThere = true;
-  continuity: Continuity = unseen;
-  nowMs = 0;
-
-  constructor(count: number) {
-    this.view = createTenantView(tenant);
-    const listed = { serviceId: 's', serviceName: 'name', appId: 'app', version: '1.0.0' };
-    this.view.putService(decodeService(listed, tenant), details, 0);
-    const entry = this.view.entryOf('s');
-    if (entry === undefined) throw new Error('the service is not in the view');
-    this.entry = entry;
-    const ids = Array.from({ length: count }, (_, index) => `i${index}`);
-    this.there = new Set(ids);
-    this.view.applyFound(this.entry, ids.map(shape), 'r1', 0);
-    this.removals = createRemovals(this.view, this.#api());
-    this.pass(10_000);
-  }
-
-  /** Lets time pass, while the registry answers every 200 ms. */
-  pass(forMs: number): void {
-    const endMs = this.nowMs + forMs;
-    while (this.nowMs < endMs) {
-      this.nowMs += 200;
-      this.continuity = answered(this.continuity, this.nowMs);
-      if (this.entry.rev !== '0') this.entry.lastReadMs = this.nowMs;
-    }
-  }
-
-  /** Applies a find. By default, it contains exactly the existing instances. */
-  find(named: Iterable<string> = this.there): void {
-    const found = this.view.applyFound(this.entry, [...named].map(shape), 'r2', this.nowMs);
-    this.removals.missingInstances(this.entry, found.missing);
-  }
-
-  decide(more: Partial<Circumstances> = {}): ReturnType<Removals['decide']> {
-    return this.removals.decide({
-      nowMs: this.nowMs,
-      continuity: this.continuity,
-      empty: false,
-      lastEmptyMs: undefined,
-      totalsAgree: true,
-      nodesDiffer: false,
-      ...more,
-    });
-  }
-
-  /** Returns the calls for second readings, which bypass the cache. */
-  #api(): ServiceCenterApi {
-    const failure = { code: 'timeout', interrupts: false, sent: true, detail: 'late' } as const;
-    const trouble = { ok: false, error: { kind: 'failed', failure } } as const;
-    const instances = async () =>
-      this.answers
-        ? {
-            ok: true as const,
-            value: [...this.there].map((id) => ({ instanceId: id }) as Instance),
-          }
-        : trouble;
-    const service = async () =>
-      this.answers
-        ? { ok: true as const, value: this.serviceThere ? ({} as never) : undefined }
-        : trouble;
-    return { instances, service } as unknown as ServiceCenterApi;
-  }
+/** A registry with one service, whose instances have a lease of 20 s. */
+async function started(count: number, copies = 0): Promise<FakeRegistry> {
+  const registry = new FakeRegistry();
+  registry.register('s', ids('i', count), { healthCheck });
+  const properties = stampInstance({}, stamp, undefined);
+  registry.register('s', ids('copy', copies), { healthCheck, properties });
+  await registry.start();
+  return registry;
 }
 
-function shape(instanceId: string): unknown {
-  return { serviceId: 's', instanceId, healthCheck: { mode: 'push', interval: 5, times: 3 } };
+/** Restarts the registry, which loses these instances and its newest registration. */
+async function restartWithout(registry: FakeRegistry, lost: readonly string[]): Promise<void> {
+  registry.register('other', ['newest'], { healthCheck });
+  await registry.pass(2_000);
+  registry.interrupt();
+  registry.deregister('other', ['newest']);
+  registry.deregister('s', lost);
+  await registry.pass(1_000);
 }
 
-const ref = (instanceId: string): InstanceRef => ({ ...tenant, serviceId: 's', instanceId });
+async function removeCopies(registry: FakeRegistry, count: number): Promise<void> {
+  for (const instanceId of ids('copy', count)) {
+    const ref = { ...tenant, serviceId: 's', instanceId };
+    expect(await registry.driver.removeInstance(ref, 'b', signal)).toMatchObject({ ok: true });
+  }
+}
 
 describe('removals', () => {
   it('reports the removal of one instance at once, as a tombstone', async () => {
-    const scene = new Scene(10);
-    scene.there.delete('i3');
-    scene.find();
-    const { removed } = await scene.decide();
-    expect(removed.removedInstances).toEqual([{ ...ref('i3'), proof: 'tombstone' }]);
-    expect(scene.view.size).toBe(9);
-    expect(scene.removals.held()).toBeUndefined();
+    const registry = await started(10);
+    registry.deregister('s', ['i3']);
+    await registry.pass(200);
+    expect(registry.changes.flatMap(({ removedInstances }) => removedInstances)).toEqual([
+      { ...tenant, serviceId: 's', instanceId: 'i3', proof: 'tombstone' },
+    ]);
+    expect(registry.states).toEqual(['starting', 'answering']);
   });
 
-  it('removes nothing that a second reading still contains, and reads the name again', async () => {
-    const scene = new Scene(10);
-    scene.find(['i1']);
-    const { removed } = await scene.decide();
-    expect(removed.removedInstances).toEqual([]);
-    expect(scene.view.size).toBe(10);
-    expect(scene.entry.rev).toBe('0');
+  it('removes nothing that the confirmation read still contains, and reads the name again', async () => {
+    const registry = await started(10);
+    registry.findsLack = new Set(ids('i', 9));
+    await registry.pass(500);
+    registry.calls.length = 0;
+    await registry.pass(60_000);
+    expect(registry.removed('s')).toEqual([]);
+    const finds = registry.calls.filter(({ path }) => path.includes('type=query'));
+    expect(finds.length).toBeGreaterThan(0);
+    expect(finds.every(({ body }) => String(body).includes('"rev":"0"'))).toBe(true);
   });
 
-  it('removes nothing while the second reading is not answered', async () => {
-    const scene = new Scene(10);
-    scene.there.delete('i3');
-    scene.answers = false;
-    scene.find();
-    const { removed, troubles } = await scene.decide();
-    expect(removed.removedInstances).toEqual([]);
-    expect(troubles).toHaveLength(1);
-    scene.answers = true;
-    scene.find();
-    expect((await scene.decide()).removed.removedInstances).toHaveLength(1);
+  it('removes nothing while the confirmation read is not answered', async () => {
+    const registry = await started(10);
+    registry.refuses = (path) => (path.includes('/s/instances') ? 429 : undefined);
+    registry.deregister('s', ['i3']);
+    await registry.pass(1_000);
+    expect(registry.removed('s')).toEqual([]);
+    expect(registry.condition).toMatchObject({ reason: 'server-error' });
+    registry.refuses = () => undefined;
+    await registry.pass(2_000);
+    expect(registry.removed('s')).toHaveLength(1);
   });
 
   it('holds what a restart may have lost, until it returns', async () => {
-    const scene = new Scene(10);
-    scene.continuity = interrupted(scene.continuity);
-    scene.continuity = answered(scene.continuity, scene.nowMs + 500);
-    scene.nowMs += 500;
-    scene.there.delete('i3');
-    scene.find();
-    expect((await scene.decide()).removed.removedInstances).toEqual([]);
-    expect(scene.removals.held()).toMatchObject({ reason: 'waiting-for-owners', instances: 1 });
-    scene.there.add('i3');
-    scene.find();
-    scene.pass(60_000);
-    expect((await scene.decide()).removed.removedInstances).toEqual([]);
-    expect(scene.removals.held()).toBeUndefined();
-    expect(scene.view.size).toBe(10);
+    const registry = await started(10);
+    await restartWithout(registry, ['i3']);
+    expect(registry.removed('s')).toEqual([]);
+    expect(registry.condition).toMatchObject({ reason: 'waiting-for-owners' });
+    registry.register('s', ['i3'], { healthCheck });
+    await registry.pass(60_000);
+    expect(registry.removed('s')).toEqual([]);
+    expect(registry.condition).toEqual({ state: 'answering' });
   });
 
   it('reads once more before it reports an absence after waiting', async () => {
-    const scene = new Scene(10);
-    scene.continuity = answered(interrupted(scene.continuity), scene.nowMs + 500);
-    scene.nowMs += 500;
-    scene.there.delete('i3');
-    scene.there.delete('i4');
-    scene.find();
-    await scene.decide();
-    scene.pass(25_000);
-    // One has returned, but no find has shown that yet.
-    scene.there.add('i4');
-    const { removed } = await scene.decide();
-    expect(removed.removedInstances).toEqual([{ ...ref('i3'), proof: 'absence' }]);
-    expect(scene.view.entryOf('s')?.instances.has('s/i4')).toBe(true);
+    const registry = await started(10);
+    await restartWithout(registry, ['i3', 'i4']);
+    // One has returned, but no find shows that.
+    registry.findsLack = new Set(['i4']);
+    registry.register('s', ['i4'], { healthCheck });
+    await registry.pass(25_000);
+    const removed = registry.changes.flatMap(({ removedInstances }) => removedInstances);
+    expect(removed.filter(({ serviceId }) => serviceId === 's')).toEqual([
+      { ...tenant, serviceId: 's', instanceId: 'i3', proof: 'absence' },
+    ]);
   });
 
-  it('holds the loss of most instances, even if they disappear one after the other', async () => {
-    const scene = new Scene(20);
-    const removed: unknown[] = [];
-    for (let index = 0; index < 20; index += 1) {
-      scene.there.delete(`i${index}`);
-      scene.find();
-      removed.push(...(await scene.decide()).removed.removedInstances);
-      scene.pass(200);
+  it('holds the loss of most instances until the totals agree, even if they leave one after the other', async () => {
+    const registry = await started(20);
+    for (const id of ids('i', 20)) {
+      registry.deregister('s', [id]);
+      await registry.pass(200);
     }
-    expect(removed).toHaveLength(10);
-    expect(scene.removals.held()).toMatchObject({ reason: 'suspicious-loss', instances: 10 });
-    expect(scene.removals.suspicious).toBe(true);
-    scene.pass(30_000);
-    expect((await scene.decide({ totalsAgree: false })).removed.removedInstances).toEqual([]);
-    const late = (await scene.decide()).removed.removedInstances;
-    expect(late.map(({ proof }) => proof)).toEqual(new Array(10).fill('absence'));
+    expect(registry.removed('s')).toEqual(times(10, 'tombstone'));
+    expect(registry.condition).toMatchObject({
+      reason: 'suspicious-loss',
+      missing: { instances: 10 },
+    });
+    registry.extraInTotals = 10;
+    await registry.pass(30_000);
+    expect(registry.removed('s')).toHaveLength(10);
+    registry.extraInTotals = 0;
+    await registry.pass(500);
+    expect(registry.removed('s').slice(10)).toEqual(times(10, 'absence'));
   });
 
   it('does not count our own removals as losses', async () => {
-    const scene = new Scene(10);
-    for (const id of ['i0', 'i1', 'i2', 'i3', 'i4', 'i5']) {
-      scene.there.delete(id);
-      scene.removals.takenOut(`s/${id}`, scene.nowMs);
-    }
-    for (const id of ['i6', 'i7']) scene.there.delete(id);
-    scene.find();
-    const { removed } = await scene.decide();
-    expect(removed.removedInstances).toHaveLength(8);
-    expect(new Set(removed.removedInstances.map(({ proof }) => proof))).toEqual(
-      new Set(['tombstone']),
-    );
-    expect(scene.removals.held()).toBeUndefined();
+    const registry = await started(4, 6);
+    await removeCopies(registry, 6);
+    registry.deregister('s', ['i0', 'i1']);
+    await registry.pass(500);
+    expect(registry.removed('s')).toEqual(times(8, 'tombstone'));
+    expect(registry.states).toEqual(['starting', 'answering']);
   });
 
   it('counts instances that returned after our removal, and disappeared much later', async () => {
-    const scene = new Scene(10);
-    for (const id of scene.there) scene.removals.takenOut(`s/${id}`, scene.nowMs);
-    scene.pass(60_000);
-    scene.there.clear();
-    scene.find();
-    expect((await scene.decide()).removed.removedInstances).toEqual([]);
-    expect(scene.removals.held()).toMatchObject({ reason: 'suspicious-loss', instances: 10 });
+    const registry = await started(0, 10);
+    const instances = registry.services.get('s')!.instances;
+    const before = [...instances];
+    await removeCopies(registry, 10);
+    for (const [id, instance] of before) instances.set(id, instance);
+    await registry.pass(60_000);
+    instances.clear();
+    await registry.pass(500);
+    expect(registry.removed('s')).toEqual([]);
+    expect(registry.condition).toMatchObject({
+      reason: 'suspicious-loss',
+      missing: { instances: 10 },
+    });
   });
 
   it('treats a loss as a restart of applications if as many instances are new', async () => {
-    const scene = new Scene(20);
-    const left = [...scene.there];
-    for (const id of left) scene.there.delete(id);
-    scene.find();
-    expect((await scene.decide()).removed.removedInstances).toEqual([]);
-    scene.pass(1_000);
-    for (let index = 0; index < 19; index += 1) scene.there.add(`new${index}`);
-    scene.find();
-    expect((await scene.decide()).removed.removedInstances).toEqual([]);
-    scene.there.add('new19');
-    scene.find();
-    const { removed } = await scene.decide();
-    expect(removed.removedInstances.map(({ instanceId }) => instanceId)).toEqual(left);
-    expect(new Set(removed.removedInstances.map(({ proof }) => proof))).toEqual(
-      new Set(['tombstone']),
-    );
+    const registry = await started(20);
+    registry.deregister('s', ids('i', 20));
+    await registry.pass(1_000);
+    registry.register('s', ids('new', 19), { healthCheck });
+    await registry.pass(1_000);
+    expect(registry.removed('s')).toEqual([]);
+    registry.register('s', ['last'], { healthCheck });
+    await registry.pass(500);
+    expect(registry.removed('s')).toEqual(times(20, 'tombstone'));
   });
 
   it('reports removals at once if the lease could not have ended yet, because they were deregistered', async () => {
-    const scene = new Scene(2);
-    const young = Array.from({ length: 20 }, (_, index) => `young${index}`);
-    for (const id of young) scene.there.add(id);
-    scene.find();
-    scene.pass(10_000);
-    for (const id of young) scene.there.delete(id);
-    scene.find();
-    const { removed } = await scene.decide();
-    expect(removed.removedInstances).toEqual(
-      young.map((id) => ({ ...ref(id), proof: 'tombstone' })),
-    );
-    expect(scene.removals.held()).toBeUndefined();
+    const registry = await started(2);
+    registry.register('s', ids('young', 20), { healthCheck });
+    await registry.pass(10_000);
+    registry.deregister('s', ids('young', 20));
+    await registry.pass(200);
+    expect(registry.removed('s')).toEqual(times(20, 'tombstone'));
+    expect(registry.states).toEqual(['starting', 'answering']);
   });
 
   it('removes a service only after its last instance', async () => {
-    const scene = new Scene(2);
-    scene.serviceThere = false;
-    scene.there.delete('i0');
-    scene.removals.missingServices([{ ...tenant, serviceId: 's' }]);
-    scene.find();
-    expect((await scene.decide()).removed).toEqual({
-      removedInstances: [{ ...ref('i0'), proof: 'tombstone' }],
-      removedServices: [],
-    });
-    scene.there.delete('i1');
-    scene.find();
-    expect((await scene.decide()).removed).toEqual({
-      removedInstances: [{ ...ref('i1'), proof: 'tombstone' }],
-      removedServices: [{ ...tenant, serviceId: 's', proof: 'tombstone' }],
-    });
-    expect(scene.view.services.size).toBe(0);
-    expect(scene.view.names.size).toBe(0);
+    const registry = await started(2);
+    const removedServices = () => registry.changes.flatMap((change) => change.removedServices);
+    registry.addService('other');
+    registry.hiddenServices.add('s');
+    registry.deregister('s', ['i0']);
+    await registry.pass(1_000);
+    expect([registry.removed('s'), removedServices()]).toEqual([['tombstone'], []]);
+    registry.services.delete('s');
+    await registry.pass(1_000);
+    expect(registry.removed('s')).toEqual(times(2, 'tombstone'));
+    expect(removedServices()).toEqual([{ ...tenant, serviceId: 's', proof: 'tombstone' }]);
+  });
+
+  it('finds a name until its last version is removed, and again when it returns', async () => {
+    const registry = new FakeRegistry();
+    registry.addService('other');
+    for (const version of ['1', '2'])
+      registry.addService(version, { serviceName: 'orders', version });
+    await registry.start();
+    const isFound = async (): Promise<boolean> => {
+      await registry.pass(1_000);
+      return String(registry.calls.findLast(({ body }) => body)?.body).includes('orders');
+    };
+    registry.services.delete('1');
+    expect(await isFound()).toBe(true);
+    registry.services.delete('2');
+    expect(await isFound()).toBe(false);
+    registry.addService('2', { serviceName: 'orders', version: '2' });
+    registry.register('2', ['i']);
+    expect([await isFound(), registry.reported('2')]).toEqual([true, ['i']]);
+  });
+
+  it('keeps the newest registrations as markers', async () => {
+    const registry = new FakeRegistry();
+    registry.register('s', ['i'], { timestamp: '100' });
+    await registry.start();
+    expect(registry.driver.witnesses?.()).toEqual(['100 s/i']);
+    registry.register('s', ['i'], { timestamp: '200' });
+    await registry.pass(500);
+    expect(registry.driver.witnesses?.()).toEqual(['200 s/i']);
+    registry.deregister('s', ['i']);
+    await registry.pass(500);
+    expect(registry.driver.witnesses?.()).toEqual([]);
   });
 });

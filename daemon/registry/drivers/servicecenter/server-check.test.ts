@@ -1,15 +1,36 @@
 import { expect, it } from 'vitest';
+import { silentLogger } from '../../../support/logger.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
 import type { ServiceCenterApi } from './api.ts';
-import { createServerCheck } from './server-check.ts';
-import type { TenantReader } from './tenant-reader.ts';
+import { ServerCheck, type ServerCheckOptions } from './server-check.ts';
 import { decodeService } from './wire.ts';
 
 const tenant = { domain: 'default', project: 'default' };
-const addresses = ['http://a', 'http://b'];
+
+function checkOf(api: Partial<ServiceCenterApi>, addresses: string[], catalog: object = {}) {
+  const clock = new VirtualClock();
+  const check = new ServerCheck({
+    api: { ...api, address: 'http://a' },
+    settings: { addresses, auditMs: 45_000 },
+    catalogs: [
+      { tenant, cache: { size: 0 }, names: new Map(), compareDump: () => undefined, ...catalog },
+    ],
+    clock,
+    logger: silentLogger,
+  } as unknown as ServerCheckOptions);
+  /** Runs the checks after each of `count` polls. */
+  const poll = async (count: number, everyMs: number): Promise<void> => {
+    for (let done = 0; done < count; done += 1) {
+      await clock.advanceAsync(everyMs);
+      check.run({ awaited: true, isDue: () => true, run: (_step, work) => work() }, true);
+      await check.idle();
+    }
+  };
+  return { check, poll };
+}
 
 /** Compares two addresses twice. `listed` returns the services of each answer, which are counted. */
 async function difference(listed: (answer: number, address?: string) => readonly string[]) {
-  let nowMs = 0;
   let answers = 0;
   const api: Pick<ServiceCenterApi, 'dump' | 'listServices' | 'statistics'> = {
     dump: async () => ({
@@ -24,20 +45,10 @@ async function difference(listed: (answer: number, address?: string) => readonly
     }),
     statistics: async () => ({ ok: true, value: { services: 0, instances: 0 } }),
   };
-  const readers = [{ view: { tenant, size: 0 } }] as unknown as readonly TenantReader[];
-  const audit = createServerCheck(
-    api as ServiceCenterApi,
-    { addresses, auditMs: 45_000 },
-    readers,
-    () => nowMs,
-    () => 'http://a',
-  );
-  for (let step = 0; step < 10; step += 1) {
-    nowMs += 500;
-    await audit.look(true);
-  }
+  const { check, poll } = checkOf(api, ['http://a', 'http://b']);
+  await poll(10, 500);
   expect(answers).toBe(4);
-  return audit.nodesDiffer;
+  return check.serversDiffer;
 }
 
 it('takes two addresses for one registry while services are created between two answers', async () => {
@@ -63,20 +74,14 @@ it('names tenants that have services and are not read', async () => {
       service('shop/test', 'orders'),
     ],
   };
-  const view = { tenant: { domain: 'shop', project: 'test' }, size: 0, services: new Map() };
-  const audit = createServerCheck(
-    { dump: async () => ({ ok: true, value: dump }) } as unknown as ServiceCenterApi,
-    { addresses: ['http://a'], auditMs: 45_000 },
-    [{ view, takeDump: () => undefined }] as unknown as readonly TenantReader[],
-    () => 0,
-    () => 'http://a',
-  );
-  await audit.look(true);
-  expect(audit.findings['other-tenants']).toBe('default/prod');
+  const { check, poll } = checkOf({ dump: async () => ({ ok: true, value: dump }) }, ['http://a'], {
+    tenant: { domain: 'shop', project: 'test' },
+  });
+  await poll(1, 0);
+  expect(check.findings['other-tenants']).toBe('default/prod');
 });
 
 it('uses a dump as soon as it can: rights may change, and so may the server', async () => {
-  let nowMs = 0;
   let asked = 0;
   let taken = 0;
   let answer: Awaited<ReturnType<ServiceCenterApi['dump']>> = {
@@ -87,29 +92,17 @@ it('uses a dump as soon as it can: rights may change, and so may the server', as
     asked += 1;
     return answer;
   };
-  const reader = { view: { tenant, size: 0, services: new Map() }, takeDump: () => (taken += 1) };
-  const audit = createServerCheck(
-    { dump } as unknown as ServiceCenterApi,
-    { addresses: ['http://a'], auditMs: 45_000 },
-    [reader] as unknown as readonly TenantReader[],
-    () => nowMs,
-    () => 'http://a',
-  );
-  const minutes = async (count: number): Promise<void> => {
-    for (let second = 0; second < count * 60; second += 1) {
-      nowMs += 1_000;
-      await audit.look(true);
-    }
-  };
+  const { check, poll } = checkOf({ dump }, ['http://a'], { compareDump: () => (taken += 1) });
+  const minutes = (count: number): Promise<void> => poll(count * 60, 1_000);
   await minutes(9);
-  expect([asked, audit.usesDump]).toEqual([1, false]);
+  expect([asked, check.usesDump]).toEqual([1, false]);
   // A MongoDB's dump has neither tags nor the ids of instances.
   const services = [{ key: '/cse-sr/ms/files/default/default/65a1', rev: 0, value: {} }];
   answer = { ok: true, value: { services } };
   await minutes(10);
-  expect([asked, taken, audit.usesDump]).toEqual([2, 0, false]);
+  expect([asked, taken, check.usesDump]).toEqual([2, 0, false]);
   answer = { ok: true, value: { services, serviceIndexes: [] } };
   await minutes(10);
   expect(taken).toBeGreaterThan(1);
-  expect(audit.usesDump).toBe(true);
+  expect(check.usesDump).toBe(true);
 });

@@ -1,191 +1,193 @@
-// Slow checks in addition to the feed. They read the dump, because finds do not show tags and
-// summaries, and compare its keys with the view. They also check whether the registry's other
-// addresses give the same answers (§11, §12).
+// Slow checks in the background. The dump shows tags and summaries, which finds do not, and its keys are compared with
+// the cache. The registry's other addresses must give the same answers as the one in use (servicecenter.md §11, §12).
 
-import type { ServiceCenterApi } from './api.ts';
-import { isOfMongo, tenantsIn } from './details.ts';
-import type { ServiceCenterSettings } from './options.ts';
-import type { TenantReader } from './tenant-reader.ts';
+import type { Clock } from '../../../support/clock.ts';
+import type { Logger } from '../../../support/logger.ts';
+import type { Read, Step } from '../../assemble.ts';
 import { AnswerError } from '../../http/json.ts';
+import type { ServiceCenterApi } from './api.ts';
+import { isOfMongo, readDump, tenantsIn } from './details.ts';
+import type { ServiceCenterSettings, Tenant } from './options.ts';
+import type { ServiceCatalog } from './service-catalog.ts';
 
 /** With more instances, a dump costs more than it is worth (§11: 10,000 take 6.6 MB). */
-const dumpLimit = 10_000;
-/** Dumps may take a hundredth of the time. */
-const dumpFactor = 100;
-const shortestDumpMs = 2_000;
+const maxDumpedInstances = 10_000;
+const dumpShare = 0.01;
+const minDumpIntervalMs = 2_000;
 /** A dump that was refused or useless is requested again after this time, because rights and servers change. */
-const againMs = 600_000;
-/**
- * If addresses differ, they are compared again after this time, before the difference is reported.
- */
-const secondLookMs = 1_500;
-/** How many tenants to name. */
-const mostTenants = 10;
+const dumpRetryMs = 600_000;
+/** If addresses differ, they are compared again after this time, before the difference is reported. */
+const confirmAfterMs = 1_500;
+const maxNamedTenants = 10;
 
-export interface ServerCheck {
-  /**
-   * Does the checks that are due. Failed ones are repeated later, because the rounds report the
-   * condition of the registry.
-   */
-  look(cache: boolean): Promise<void>;
-  /** How the addresses differ. `undefined` if they do not, or if only one is configured. */
-  readonly nodesDiffer: string | undefined;
-  readonly usesDump: boolean;
-  /**
-   * True if the dump was empty twice although the registry has services. Then its cache is
-   * disabled, and its answers may be outdated (§12). 2.x does not report this anywhere else.
-   */
-  readonly cacheSeemsOff: boolean;
-  readonly findings: Readonly<Record<string, string>>;
+export interface ServerCheckOptions {
+  readonly api: Pick<ServiceCenterApi, 'address' | 'dump' | 'listServices' | 'statistics'>;
+  readonly settings: Pick<ServiceCenterSettings, 'auditMs' | 'addresses'>;
+  readonly catalogs: readonly Pick<ServiceCatalog, 'tenant' | 'names' | 'cache' | 'compareDump'>[];
+  readonly clock: Clock;
+  readonly logger: Logger;
 }
 
-/** Returns the audit of all tenants. */
-export function createServerCheck(
-  api: ServiceCenterApi,
-  settings: Pick<ServiceCenterSettings, 'auditMs' | 'addresses'>,
-  readers: readonly TenantReader[],
-  now: () => number,
-  address: () => string,
-): ServerCheck {
-  /** Why the dump cannot be used. Empty if it can. */
-  let unusable = '';
-  let dumpMs = 0;
-  let dumpedAtMs = -Infinity;
-  let comparedAtMs = now() - settings.auditMs + shortestDumpMs;
+interface Difference {
+  /** The ids of the services that differ, or a word for the totals. */
+  readonly subjects: readonly string[];
+  readonly detail: string;
+}
+
+export class ServerCheck {
+  /** How the addresses differ. `undefined` if they do not, or if only one is configured. */
+  serversDiffer: string | undefined;
+  readonly #options: ServerCheckOptions;
+  readonly #dumpStep: Step;
+  #running: Promise<void> | undefined;
+  #ranAtMs = -Infinity;
+  #instances = 0;
+  /** Why the dump cannot be used, and until when it is not requested. */
+  #dumpUnusable: { readonly reason: string; readonly untilMs: number } | undefined;
+  #emptyDumps = 0;
+  /** Tenants that have services, but are not in the settings. */
+  #otherTenants: readonly string[] = [];
+  #compareAtMs: number;
   /** What differed in the last comparison. */
-  let suspected: ReadonlySet<string> = new Set();
-  let nodesDiffer: string | undefined;
-  let size = 0;
-  let emptyDumps = 0;
-  /** Tenants with services that are not in the settings. */
-  let otherTenants: readonly string[] = [];
+  #suspected: ReadonlySet<string> = new Set();
 
-  const dumpWanted = (cache: boolean): boolean => {
-    size = readers.reduce((sum, { view }) => sum + view.size, 0);
-    return cache && size <= dumpLimit;
-  };
+  constructor(options: ServerCheckOptions) {
+    const { auditMs } = options.settings;
+    this.#options = options;
+    this.#dumpStep = {
+      share: dumpShare,
+      minIntervalMs: Math.min(auditMs, minDumpIntervalMs),
+      maxPauseMs: auditMs,
+    };
+    this.#compareAtMs = this.#now() + minDumpIntervalMs;
+  }
 
-  const readDump = async (): Promise<void> => {
-    const startMs = now();
-    const dump = await api.dump();
-    dumpedAtMs = now();
-    dumpMs = dumpedAtMs - startMs;
-    if (!dump.ok) {
-      // We have no administrator rights, or this release has no dump. The sweep works without it.
-      if (dump.error.kind === 'refused' && dump.error.status < 500) {
-        unusable = `refused: HTTP ${dump.error.status} ${dump.error.code}`.trim();
-      }
-      return;
+  get usesDump(): boolean {
+    return this.#dumpUnusable === undefined && this.#instances <= maxDumpedInstances;
+  }
+
+  /**
+   * True if the dump was empty twice although the registry has services. Then its cache is disabled, and its answers may
+   * be outdated (§12). 2.x does not report this anywhere else.
+   */
+  get cacheSeemsOff(): boolean {
+    return this.#emptyDumps >= 2;
+  }
+
+  get findings(): Readonly<Record<string, string>> {
+    const others = this.#otherTenants.slice(0, maxNamedTenants).join(', ');
+    return {
+      'change-feed': 'batch find with revisions',
+      ...(this.cacheSeemsOff
+        ? { cache: 'off, as its empty dump says: every read goes past it' }
+        : {}),
+      dump:
+        this.#instances > maxDumpedInstances
+          ? `not read above ${maxDumpedInstances} instances`
+          : (this.#dumpUnusable?.reason ?? 'read'),
+      ...(others === '' ? {} : { 'other-tenants': others }),
+    };
+  }
+
+  /** Starts the checks that are due. Failed ones are only repeated later, because the polls report the condition. */
+  run(read: Pick<Read, 'awaited' | 'isDue' | 'run'>, hasCache: boolean): void {
+    const { settings, logger } = this.#options;
+    if (!read.awaited && this.#now() - this.#ranAtMs < settings.auditMs) return;
+    this.#ranAtMs = this.#now();
+    this.#running ??= this.#check(read, hasCache)
+      .catch((error: unknown) => logger.error({ err: error }, 'the server check failed'))
+      .finally(() => (this.#running = undefined));
+  }
+
+  async idle(): Promise<void> {
+    await this.#running;
+  }
+
+  #now(): number {
+    return this.#options.clock.monotonicMs();
+  }
+
+  async #check(read: Pick<Read, 'isDue' | 'run'>, hasCache: boolean): Promise<void> {
+    const { api, catalogs, settings } = this.#options;
+    this.#instances = catalogs.reduce((sum, { cache }) => sum + cache.size, 0);
+    const isDumpWanted =
+      hasCache &&
+      this.#instances <= maxDumpedInstances &&
+      this.#now() >= (this.#dumpUnusable?.untilMs ?? -Infinity);
+    if (isDumpWanted && read.isDue(this.#dumpStep)) {
+      const dump = await read.run(this.#dumpStep, () => api.dump());
+      if (dump.ok) this.#applyDump(dump.value);
+      else if (dump.error.kind === 'refused' && dump.error.status < 500) {
+        // We have no administrator rights, or this release has no dump. The sweep works without it.
+        this.#suspendDump(`refused: HTTP ${dump.error.status} ${dump.error.code}`.trim());
+      } else if (this.#dumpUnusable !== undefined) this.#suspendDump(this.#dumpUnusable.reason);
     }
-    const holdsSomething = readers.some(({ view }) => view.services.size > 0);
-    const isEmpty = Object.keys(dump.value).length === 0;
-    emptyDumps = isEmpty && holdsSomething ? emptyDumps + 1 : 0;
-    if (isEmpty && holdsSomething) return;
+    if (settings.addresses.length > 1 && this.#now() >= this.#compareAtMs) {
+      await this.#compareServers();
+    }
+  }
+
+  #suspendDump(reason: string): void {
+    this.#dumpUnusable = { reason, untilMs: this.#now() + dumpRetryMs };
+  }
+
+  #applyDump(dump: Readonly<Record<string, unknown>>): void {
+    const { catalogs } = this.#options;
+    const isEmpty = Object.keys(dump).length === 0 && catalogs.some(({ names }) => names.size > 0);
+    this.#emptyDumps = isEmpty ? this.#emptyDumps + 1 : 0;
+    if (isEmpty) return;
     try {
-      unusable = isOfMongo(dump.value) ? 'without tags, as with every MongoDB' : '';
-      if (unusable === '') for (const reader of readers) reader.takeDump(dump.value);
-      const read = new Set(
-        readers.map(({ view: { tenant } }) => `${tenant.domain}/${tenant.project}`),
-      );
-      otherTenants = [...tenantsIn(dump.value)].filter((tenant) => !read.has(tenant));
+      this.#dumpUnusable = undefined;
+      if (isOfMongo(dump)) this.#suspendDump('without tags, as with every MongoDB');
+      else for (const catalog of catalogs) catalog.compareDump(readDump(dump, catalog.tenant));
+      const own = new Set(catalogs.map(({ tenant }) => `${tenant.domain}/${tenant.project}`));
+      this.#otherTenants = [...tenantsIn(dump)].filter((tenant) => !own.has(tenant));
     } catch (error) {
       if (!(error instanceof AnswerError)) throw error;
-      unusable = `refused: ${error.message}`;
+      this.#suspendDump(`refused: ${error.message}`);
     }
-  };
+  }
 
-  const compareNodes = async (): Promise<void> => {
-    const { parts = [], detail } = (await firstDifference()) ?? {};
-    // A service that differs once may be a change between both lists, but not the same one twice.
-    nodesDiffer = parts.some((part) => suspected.has(part)) ? detail : undefined;
-    const isFirst = suspected.size === 0 && parts.length > 0;
-    suspected = new Set(isFirst || nodesDiffer !== undefined ? parts : []);
-    comparedAtMs = isFirst ? now() - settings.auditMs + secondLookMs : now();
-  };
+  async #compareServers(): Promise<void> {
+    const { subjects = [], detail } = (await this.#firstDifference()) ?? {};
+    // A service that differs once may have changed between the two lists, but not the same one twice.
+    const isConfirmed = subjects.some((subject) => this.#suspected.has(subject));
+    const isFirst = this.#suspected.size === 0 && subjects.length > 0;
+    this.serversDiffer = isConfirmed ? detail : undefined;
+    this.#suspected = new Set(isFirst || isConfirmed ? subjects : []);
+    this.#compareAtMs = this.#now() + (isFirst ? confirmAfterMs : this.#options.settings.auditMs);
+  }
 
-  const firstDifference = async (): Promise<
-    { readonly parts: readonly string[]; readonly detail: string } | undefined
-  > => {
+  async #firstDifference(): Promise<Difference | undefined> {
+    const { api, settings, catalogs } = this.#options;
     for (const other of settings.addresses) {
-      if (other === address()) continue;
-      for (const { view } of readers) {
-        const here = await api.listServices(view.tenant, address());
-        const there = await api.listServices(view.tenant, other);
-        if (!here.ok || !there.ok) continue;
-        const parts = apartIn(here.value, there.value);
-        if (parts.length > 0) {
-          const detail = `${other} and ${address()} differ in ${parts.length} services`;
-          return { parts, detail };
-        }
-        const counts = await instanceCounts(view.tenant, other);
-        if (counts === undefined) continue;
-        const off = Math.abs(counts.here - counts.there);
-        if (off > Math.max(5, counts.here / 10)) {
-          const detail = `${other} has ${counts.there} instances, ${address()} has ${counts.here}`;
-          return { parts: [`instances ${other}`], detail };
-        }
+      if (other === api.address) continue;
+      for (const { tenant } of catalogs) {
+        const difference = await this.#differenceTo(other, tenant);
+        if (difference !== undefined) return difference;
       }
     }
     return undefined;
-  };
+  }
 
-  const instanceCounts = async (
-    tenant: TenantReader['view']['tenant'],
-    other: string,
-  ): Promise<{ here: number; there: number } | undefined> => {
-    const here = await api.statistics(tenant, address());
-    const there = await api.statistics(tenant, other);
-    if (!here.ok || !there.ok) return undefined;
-    return { here: here.value.instances, there: there.value.instances };
-  };
-
-  return {
-    async look(cache) {
-      const usualMs = Math.min(settings.auditMs, Math.max(shortestDumpMs, dumpMs * dumpFactor));
-      const waitMs = unusable === '' ? usualMs : againMs;
-      if (dumpWanted(cache) && now() - dumpedAtMs >= waitMs) {
-        await readDump();
-      }
-      if (settings.addresses.length > 1 && now() - comparedAtMs >= settings.auditMs) {
-        await compareNodes();
-      }
-    },
-    get nodesDiffer() {
-      return nodesDiffer;
-    },
-    get cacheSeemsOff() {
-      return emptyDumps >= 2;
-    },
-    get usesDump() {
-      return unusable === '' && size <= dumpLimit;
-    },
-    get findings() {
-      return {
-        'change-feed': 'batch find with revisions',
-        ...(emptyDumps >= 2
-          ? { cache: 'off, as its empty dump says: every read goes past it' }
-          : {}),
-        dump: size > dumpLimit ? `not read above ${dumpLimit} instances` : unusable || 'read',
-        ...(otherTenants.length === 0
-          ? {}
-          : { 'other-tenants': otherTenants.slice(0, mostTenants).join(', ') }),
-      };
-    },
-  };
-}
-
-/** Returns the ids of services that only one of the lists contains. */
-function apartIn(
-  here: readonly { readonly serviceId: string }[],
-  there: readonly { readonly serviceId: string }[],
-): readonly string[] {
-  const [ours, theirs] = [here, there].map((list) => list.map(({ serviceId }) => serviceId));
-  const without = (
-    ids: readonly string[] = [],
-    others: readonly string[] = [],
-  ): readonly string[] => {
-    const known = new Set(others);
-    return ids.filter((id) => !known.has(id));
-  };
-  return [...without(ours, theirs), ...without(theirs, ours)];
+  async #differenceTo(other: string, tenant: Tenant): Promise<Difference | undefined> {
+    const { api } = this.#options;
+    const { address } = api;
+    const lists = [await api.listServices(tenant, address), await api.listServices(tenant, other)];
+    const [here, there] = lists.map(
+      (list) => list.ok && new Set(list.value.map((each) => each.serviceId)),
+    );
+    if (!here || !there) return undefined;
+    const subjects = [...here, ...there].filter((id) => here.has(id) !== there.has(id));
+    if (subjects.length > 0) {
+      return { subjects, detail: `${other} and ${address} differ in ${subjects.length} services` };
+    }
+    const ours = await api.statistics(tenant, address);
+    const theirs = await api.statistics(tenant, other);
+    if (!ours.ok || !theirs.ok) return undefined;
+    const [own, foreign] = [ours.value.instances, theirs.value.instances];
+    if (Math.abs(own - foreign) <= Math.max(5, own / 10)) return undefined;
+    const detail = `${other} has ${foreign} instances, ${address} has ${own}`;
+    return { subjects: [`instances ${other}`], detail };
+  }
 }

@@ -20,26 +20,26 @@ const copy = { ...native, properties: stampInstance(native.properties, stamp, un
 
 it('renews copies within the lease that the registry gives to all, and does not change natives', () => {
   const capabilities = { ttlSeconds: 15 } as Capabilities;
-  const habits = createServerDefaults(
+  const defaults = createServerDefaults(
     () => capabilities,
     () => 0,
   );
-  expect(leaseSecondsOf(habits.normalise(copy))).toBe(15);
-  expect(habits.told(copy)).toEqual(habits.normalise(copy));
-  expect(habits.told(native)).toBe(native);
+  expect(leaseSecondsOf(defaults.normalise(copy))).toBe(15);
+  expect(defaults.reported(copy)).toEqual(defaults.normalise(copy));
+  expect(defaults.reported(native)).toBe(native);
 });
 
 it('detects such a lease if the registry does not report it', () => {
   let nowMs = 0;
-  const habits = createServerDefaults(
+  const defaults = createServerDefaults(
     () => undefined,
     () => nowMs,
   );
   const leaseAfter = (lostAfterMs: number): number => {
-    habits.renewed('i');
+    defaults.renewed('i');
     nowMs += lostAfterMs;
-    habits.lost('i');
-    return leaseSecondsOf(habits.normalise(copy));
+    defaults.lost('i');
+    return leaseSecondsOf(defaults.normalise(copy));
   };
   // A person may have caused a single loss.
   expect(leaseAfter(60_000)).toBe(200);
@@ -49,26 +49,26 @@ it('detects such a lease if the registry does not report it', () => {
 
 it('does not mistake regular deletions by somebody for a lease', () => {
   let nowMs = 0;
-  const habits = createServerDefaults(
+  const defaults = createServerDefaults(
     () => undefined,
     () => nowMs,
   );
-  habits.renewed('that stays');
+  defaults.renewed('that stays');
   nowMs += 60_000;
   for (const lostAfterMs of [100, 100, 15_100, 15_000]) {
-    habits.renewed('i');
+    defaults.renewed('i');
     nowMs += lostAfterMs;
-    habits.lost('i');
+    defaults.lost('i');
   }
-  expect(leaseSecondsOf(habits.normalise(copy))).toBe(200);
+  expect(leaseSecondsOf(defaults.normalise(copy))).toBe(200);
 });
 
 it('ignores what the registry adds to every instance', () => {
-  const habits = createServerDefaults(
+  const defaults = createServerDefaults(
     () => undefined,
     () => 0,
   );
-  habits.adds(['engineID']);
+  defaults.adds(['engineID']);
   const given = { ...copy, properties: { ...copy.properties, engineID: 'e1' } };
-  expect(habits.told(given)).toEqual(habits.normalise(copy));
+  expect(defaults.reported(given)).toEqual(defaults.normalise(copy));
 });

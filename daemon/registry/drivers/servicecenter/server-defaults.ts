@@ -9,37 +9,33 @@ import { normaliseInstance } from './content.ts';
 import { fitInstance } from './codec.ts';
 
 /** How many copies are observed. This is enough, because all have the same lease. */
-const watched = 200;
+const maxObserved = 200;
 /** No lease is shorter (§5), so a copy that disappears sooner was removed. */
 const shortestLeaseMs = 2_000;
 /** If the times of two losses differ by less than this, they are not a coincidence. */
 const sameMs = 2_500;
 
-/** The functions for leases that the feed uses. */
-export interface LeaseHabits {
+export interface ServerDefaults {
   /** Returns the lease that an instance really has. */
-  readonly leaseSeconds: (instance: Instance) => number;
-  /** Call this when a copy is missing that we did not remove. */
-  readonly lost: (instanceId: string) => void;
-}
-
-export interface ServerDefaults extends LeaseHabits {
+  leaseSeconds(instance: Instance): number;
   /**
    * Returns a copy as the registry returns it, but without additions that all instances get. The
    * copy may come from the registry.
    */
   normalise(instance: Instance): Instance;
   /**
-   * Returns an instance as the feed reports it. Only copies are normalised, so that they can be
+   * Returns an instance as the source reports it. Only copies are normalised, so that they can be
    * compared.
    */
-  told(instance: Instance): Instance;
-  /** Call this with the properties that the registry returned although they were never written. */
+  reported(instance: Instance): Instance;
+  /** The registry returned these properties although they were never written. */
   adds(keys: readonly string[]): void;
-  /** Call this after a copy was written or renewed. */
+  /** A copy was written or renewed. */
   renewed(copyId: string): void;
-  /** Call this after we removed a copy. */
+  /** We have removed a copy. */
   removed(copyId: string): void;
+  /** An instance is missing that we did not remove. Two copies lost after the same time reveal the lease. */
+  lost(instanceId: string): void;
 }
 
 export function createServerDefaults(
@@ -73,7 +69,7 @@ export function createServerDefaults(
   return {
     normalise,
     leaseSeconds: (instance) => ttl() ?? leaseSecondsOf(instance),
-    told: (instance) =>
+    reported: (instance) =>
       readInstanceStamp(instance.properties) === undefined ? instance : normalise(instance),
     adds: (keys) => void (added = keys),
     renewed(copyId) {
@@ -81,14 +77,14 @@ export function createServerDefaults(
       if (copy !== undefined) {
         copy.renewedMs = nowMs();
         copy.isLost = false;
-      } else if (copies.size < watched) {
+      } else if (copies.size < maxObserved) {
         copies.set(copyId, { renewedMs: nowMs(), isLost: false, lostAfterMs: undefined });
       }
     },
     removed: (copyId) => void copies.delete(copyId),
     lost(copyId) {
       const copy = copies.get(copyId);
-      if (copy === undefined) return;
+      if (copy === undefined || copy.isLost) return;
       const afterMs = nowMs() - copy.renewedMs;
       copy.isLost = true;
       if (afterMs < shortestLeaseMs || isOutlived(afterMs)) return;

@@ -1,195 +1,280 @@
-// Reads the services of one tenant, with the tags and schema texts that no list contains
-// (servicecenter.md §8, §11). These are read if a service is new or has changed, if a dump or our
-// own write shows that they may have changed, and by a slow sweep.
+// The source's cursor for one tenant: the services of the last list, and the revision of each name. No list contains
+// tags and schema texts (servicecenter.md §8, §11), so the catalog reads them if a service is new or has changed, if a
+// dump or our own write shows that they may have changed, and in a slow sweep.
 
-import { isCanaryService } from '../../../model/canary.ts';
-import type { Service } from '../../../model/service.ts';
+import { isDeepStrictEqual } from 'node:util';
+import type { CacheView, Group, InformerContext, PageOutput } from '../../assemble.ts';
 import { eachLimited, untilTrouble } from '../../each-limited.ts';
 import type { RegistryError } from '../../result.ts';
-import type { ServiceRef } from '../../driver.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
-import { differingDetails, readDetails, type Details, type DumpedTenant } from './details.ts';
-import { isRegistryItself, type KnownService, type TenantView } from './tenant-view.ts';
-import { mayBeOfOneService } from './unreadable.ts';
+import { equalMaps } from './content.ts';
+import { restoreService } from './codec.ts';
+import { readDetails, type Details, type DumpedTenant } from './details.ts';
+import type { NameKey } from './find-bodies.ts';
+import type { Tenant } from './options.ts';
+import { mayBeOfOneService, UnreadableServices } from './unreadable.ts';
 import type { ListedService } from './wire.ts';
 
-/**
- * Details that are read in parallel. With a higher value, the start is faster, but the registry has
- * more load.
- */
-const parallel = 6;
+/** How many services are read at the same time. */
+export const parallelReads = 6;
 
-export interface ServiceReader {
-  /** Call this with the ids of the services that the last run exported. */
-  remember(exported: ReadonlySet<string>): void;
-  /** Lists the services, and reads the details of those that are new or have changed. */
-  list(): Promise<RegistryError | undefined>;
-  /** Reads details again if they may have changed, and those of the next `sweep` services. */
-  refresh(sweep: number): Promise<RegistryError | undefined>;
-  /** Reads these services, bypassing the cache. If that fails, `refresh` reads them later. */
-  read(serviceIds: Iterable<string>): Promise<RegistryError | undefined>;
-  /** Call this when the tags or schemas of a service may have changed. */
-  changed(serviceId: string): void;
-  /** Compares the services with a dump. `refresh` then reads those that differ. */
-  compare(dumped: DumpedTenant): void;
-  /** Returns what was read but not reported yet. */
-  takeNews(): readonly Service[];
-  readonly hasNews: boolean;
-  /** Whether the last list was empty. */
-  readonly empty: boolean;
-  /** When the registry was last seen empty. `undefined` if never. */
-  readonly lastEmptyMs: number | undefined;
-  /** Whether all lists so far were empty. */
-  readonly emptyFromStart: boolean;
+/** With this revision, the server returns all instances of a name, and reads its store instead of its cache (§7). */
+export const noRevision = '0';
+
+/** All versions of one service name. The server finds instances by name, so a name is a group. */
+export interface Name {
+  readonly group: Group;
+  readonly key: NameKey;
+  /** How many services have this name. */
+  versions: number;
+  /** The revision of the last find. */
+  rev: string;
+  /** Whether the last find said that the registry does not know this name. */
+  isUnknown: boolean;
 }
 
-/** Returns the reader. `missing` is called with all services that a list lacks. */
-export function createServiceReader(
-  view: TenantView,
-  api: ServiceCenterApi,
-  now: () => number,
-  missing: (refs: readonly ServiceRef[]) => void,
-): ServiceReader {
-  const { tenant } = view;
-  const dirty = new Set<string>();
-  const news = new Map<string, Service>();
-  let summaries: DumpedTenant['summaries'] | undefined;
-  let sweepAt = 0;
-  let empty = false;
-  let lastEmptyMs: number | undefined;
-  let neverNamed = true;
-  /** When the last list was requested. */
-  let listedMs = -Infinity;
-  /** Whether the last list was applied and contains everything in the view. */
-  let isListed = false;
-  /** Whether a list was ever applied completely. */
-  let isWhole = false;
-  let exported: ReadonlySet<string> = new Set();
+interface KnownService {
+  readonly listed: ListedService;
+  readonly name: Name;
+}
 
-  const put = (listed: ListedService, details: Details, askedMs: number): void => {
-    const service = view.putService(listed, details, askedMs);
-    if (service !== undefined) news.set(service.serviceId, service);
-  };
+export function groupOf({ domain, project }: Tenant, { environment, app, name }: NameKey): Group {
+  return `${domain}/${project}/${environment}|${app}|${name}`;
+}
 
-  /** Goes on without the details of one service, unless the trouble concerns the whole registry. */
-  const skip = (
-    listed: ListedService,
-    trouble: RegistryError,
-    askedMs: number,
-  ): RegistryError | undefined => {
-    if (!mayBeOfOneService(trouble)) return trouble;
-    // What the first view lacks counts as gone, so that waits for all attempts.
-    if (!view.unreadable.failed(listed, trouble, now()) && !isWhole) return trouble;
-    // A new service stays out, because a rule may withhold it by its tags. One that other sites have keeps its instances.
-    if (exported.has(listed.serviceId) && !view.services.has(listed.serviceId)) {
-      put(listed, { tags: {}, schemas: [] }, askedMs);
+export class ServiceCatalog {
+  readonly tenant: Tenant;
+  /** Services that were never readable are not in the catalog, and their instances are ignored. */
+  readonly unreadable = new UnreadableServices();
+  /** The ids of the services that the last run exported. */
+  exported: ReadonlySet<string> = new Set();
+  readonly #api: ServiceCenterApi;
+  readonly #informer: Pick<InformerContext, 'cacheOf'>;
+  readonly #now: () => number;
+  readonly #services = new Map<string, KnownService>();
+  readonly #names = new Map<Group, Name>();
+  /** The ids in the last list. */
+  #listedIds: ReadonlySet<string> = new Set();
+  /** Known services that the last list lacks. They stay until the informer has removed them. */
+  readonly #unlisted = new Set<string>();
+  /** Whether the catalog equals the last list, so that an identical answer need not be parsed. */
+  #equalsList = false;
+  #synced = false;
+  /** Services whose tags or schemas may have changed. */
+  readonly #dirty = new Set<string>();
+  #sweep: Iterator<string, undefined> = this.#services.keys();
+  #summaries: DumpedTenant['summaries'] | undefined;
+
+  constructor(
+    tenant: Tenant,
+    api: ServiceCenterApi,
+    informer: Pick<InformerContext, 'cacheOf'>,
+    now: () => number,
+  ) {
+    this.tenant = tenant;
+    this.#api = api;
+    this.#informer = informer;
+    this.#now = now;
+  }
+
+  get cache(): CacheView {
+    return this.#informer.cacheOf(this.tenant);
+  }
+
+  get names(): ReadonlyMap<Group, Name> {
+    return this.#names;
+  }
+
+  nameOf(serviceId: string): Name | undefined {
+    return this.#services.get(serviceId)?.name;
+  }
+
+  isUnlisted(serviceId: string): boolean {
+    return this.#unlisted.has(serviceId);
+  }
+
+  /** Makes the next find return all instances of this service's name. */
+  resetRevision(serviceId: string): void {
+    const name = this.nameOf(serviceId);
+    if (name !== undefined) name.rev = noRevision;
+  }
+
+  /** Makes the next `refresh` read the tags and schemas of a known service. */
+  markDirty(serviceId: string): void {
+    if (this.#services.has(serviceId)) this.#dirty.add(serviceId);
+  }
+
+  /** Forgets the services whose removal the informer has proven. */
+  prune(): void {
+    for (const serviceId of this.#unlisted) {
+      const name = this.nameOf(serviceId);
+      if (name === undefined || this.cache.service(serviceId) !== undefined) continue;
+      this.#unlisted.delete(serviceId);
+      this.#services.delete(serviceId);
+      this.#release(name);
     }
-    return undefined;
-  };
+  }
 
-  const load = (
-    services: readonly ListedService[],
-    askedMs: number,
-    /** The entries of the view from which `services` were made, if they are not from a new list. */
-    before?: ReadonlyMap<ListedService, KnownService>,
-  ): Promise<RegistryError | undefined> =>
-    untilTrouble(services, parallel, async (listed) => {
-      const details = await readDetails(api, tenant, listed);
-      if (!details.ok && !isRefusal(details.error, codes.serviceGone)) {
-        return skip(listed, details.error, askedMs);
+  /** Lists the services, and reads the details of those that are new or have changed. */
+  async list(output: PageOutput<undefined>): Promise<RegistryError | undefined> {
+    const { tenant } = this;
+    const requestedMs = this.#now();
+    const list = await this.#api.listAgain(tenant, this.#equalsList);
+    if (!list.ok) return list.error;
+    const changed = list.value === undefined ? [] : this.#compare(list.value);
+    const page = { tenant, requestedMs, serviceIds: this.#listedIds };
+    output.emit(page);
+    if (list.value === undefined) return undefined;
+    const error = await this.#load(changed, requestedMs, output);
+    // Only now can the informer tell which of the ids belong to canaries.
+    if (changed.length > 0) output.emit(page);
+    this.#equalsList = error === undefined;
+    this.#synced ||= error === undefined;
+    return error;
+  }
+
+  /** Reads the details of dirty services and of the next `sweep` ones, and retries unreadable ones. */
+  async refresh(sweep: number, output: PageOutput<undefined>): Promise<RegistryError | undefined> {
+    for (let left = Math.min(sweep, this.#services.size); left > 0;) {
+      const { value: serviceId } = this.#sweep.next();
+      if (serviceId === undefined) this.#sweep = this.#services.keys();
+      else {
+        this.#dirty.add(serviceId);
+        left -= 1;
       }
-      view.unreadable.succeeded(listed.serviceId);
-      // The service was removed after the list was read. The next list shows that.
-      if (!details.ok) return undefined;
-      // Another list was applied meanwhile, and may contain other schemas than we have read.
-      if (before !== undefined && view.services.get(listed.serviceId) !== before.get(listed)) {
-        dirty.add(listed.serviceId);
+    }
+    // An unlisted service is gone, or may no longer be read.
+    const dirty = [...this.#dirty].flatMap((serviceId) =>
+      this.#unlisted.has(serviceId) ? [] : (this.#services.get(serviceId)?.listed ?? []),
+    );
+    this.#dirty.clear();
+    const due = this.unreadable.due(this.#now());
+    const isCurrent = (listed: ListedService): boolean =>
+      this.#services.get(listed.serviceId)?.listed === listed;
+    const error = await this.#load(dirty, this.#now(), output, isCurrent);
+    return error ?? this.#load(due, this.#now(), output);
+  }
+
+  /** Reads these services past the cache. If that fails, `refresh` reads the known ones later. */
+  async read(
+    serviceIds: readonly string[],
+    output: PageOutput<undefined>,
+  ): Promise<RegistryError | undefined> {
+    const requestedMs = this.#now();
+    const found: ListedService[] = [];
+    await eachLimited(serviceIds, parallelReads, async (serviceId) => {
+      const read = await this.#api.service(this.tenant, serviceId, true);
+      if (read.ok && read.value !== undefined) found.push(read.value);
+    });
+    const error = await this.#load(found.filter(isSynced), requestedMs, output);
+    if (error !== undefined || found.length < serviceIds.length) {
+      for (const serviceId of serviceIds) this.markDirty(serviceId);
+    }
+    return error;
+  }
+
+  /** Marks whatever differs from a dump, so that the next poll reads it again. */
+  compareDump(dumped: DumpedTenant): void {
+    const { cache } = this;
+    const before = this.#summaries ?? dumped.summaries;
+    this.#summaries = dumped.summaries;
+    for (const serviceId of this.#services.keys()) {
+      const tags = cache.service(serviceId)?.tags ?? {};
+      const isSame =
+        before.get(serviceId) === dumped.summaries.get(serviceId) &&
+        equalMaps(tags, dumped.tags.get(serviceId) ?? {});
+      if (!isSame) this.#dirty.add(serviceId);
+    }
+    for (const { key, serviceId } of cache.entries()) {
+      if (!dumped.instances.has(key)) this.resetRevision(serviceId);
+    }
+    for (const key of dumped.instances) {
+      if (cache.get(key) === undefined) this.resetRevision(key.slice(0, key.indexOf('/')));
+    }
+  }
+
+  /** Takes a list, and returns the services that are new or differ. */
+  #compare(list: readonly ListedService[]): readonly ListedService[] {
+    this.#listedIds = new Set(list.map(({ serviceId }) => serviceId));
+    this.unreadable.keepOnly(this.#listedIds);
+    this.#unlisted.clear();
+    for (const serviceId of this.#services.keys()) {
+      if (!this.#listedIds.has(serviceId)) this.#unlisted.add(serviceId);
+    }
+    return list.filter(
+      (listed) =>
+        isSynced(listed) &&
+        !isDeepStrictEqual(listed, this.#services.get(listed.serviceId)?.listed),
+    );
+  }
+
+  #load(
+    services: readonly ListedService[],
+    requestedMs: number,
+    output: PageOutput<undefined>,
+    isCurrent: (listed: ListedService) => boolean = () => true,
+  ): Promise<RegistryError | undefined> {
+    return untilTrouble(services, parallelReads, async (listed) => {
+      const { serviceId } = listed;
+      const details = await readDetails(this.#api, this.tenant, listed);
+      if (details.ok || isRefusal(details.error, codes.serviceGone)) {
+        this.unreadable.succeeded(serviceId);
+        // The service was removed after the list was read. The next list shows that.
+        if (!details.ok) return undefined;
+        // Another list was applied meanwhile, and may name other schemas than we have read.
+        if (isCurrent(listed)) this.#put(listed, details.value, requestedMs, output);
+        else this.#dirty.add(serviceId);
         return undefined;
       }
-      put(listed, details.value, askedMs);
+      const { error } = details;
+      if (!mayBeOfOneService(error)) return error;
+      // Whatever the first report lacks counts as gone, so that report waits for all attempts.
+      if (!this.unreadable.failed(listed, error, this.#now()) && !this.#synced) return error;
+      // A new service stays out, because a rule may withhold it by its tags. An exported one keeps its instances.
+      if (this.exported.has(serviceId) && !this.#services.has(serviceId)) {
+        this.#put(listed, { tags: {}, schemas: [] }, requestedMs, output);
+      }
       return undefined;
     });
+  }
 
-  return {
-    remember: (ids) => void (exported = ids),
+  #put(
+    listed: ListedService,
+    { tags, schemas }: Details,
+    requestedMs: number,
+    output: PageOutput<undefined>,
+  ): void {
+    const { tenant } = this;
+    const { schemaIds: _schemaIds, ...fields } = listed;
+    const { serviceId, environment, app } = listed;
+    const group = groupOf(tenant, listed);
+    const name = this.#names.get(group) ?? {
+      group,
+      key: { environment, app, name: listed.name },
+      versions: 0,
+      rev: noRevision,
+      isUnknown: false,
+    };
+    const before = this.nameOf(serviceId);
+    if (before !== name) {
+      this.#names.set(group, name);
+      name.versions += 1;
+      // The instances of this version were left out of earlier pages.
+      name.rev = noRevision;
+      if (before !== undefined) this.#release(before);
+    }
+    this.#services.set(serviceId, { listed, name });
+    if (!this.#listedIds.has(serviceId)) this.#equalsList = false;
+    output.emit({ tenant, requestedMs, services: [restoreService({ ...fields, tags, schemas })] });
+  }
 
-    async list() {
-      const askedMs = now();
-      const list = await api.listAgain(tenant, isListed);
-      if (!list.ok) return list.error;
-      if (list.value === undefined) view.listedAgain(askedMs);
-      else empty = list.value.every(isCanaryService);
-      if (empty) lastEmptyMs = now();
-      else neverNamed = false;
-      if (list.value === undefined) return undefined;
-      const compared = view.compareList(list.value, askedMs);
-      listedMs = askedMs;
-      missing(compared.missing);
-      const trouble = await load(compared.differing, askedMs);
-      // A repeated list can only be skipped if it was applied completely.
-      isListed = trouble === undefined && compared.missing.length === 0;
-      isWhole ||= trouble === undefined;
-      return trouble;
-    },
+  #release(name: Name): void {
+    name.versions -= 1;
+    if (name.versions === 0) this.#names.delete(name.group);
+  }
+}
 
-    async refresh(sweep) {
-      const ids = [...view.services.keys()];
-      for (let step = 0; step < Math.min(sweep, ids.length); step += 1) {
-        sweepAt = (sweepAt + 1) % ids.length;
-        const id = ids[sweepAt];
-        if (id !== undefined) dirty.add(id);
-      }
-      const services = new Map<ListedService, KnownService>();
-      for (const id of dirty) {
-        const known = view.services.get(id);
-        // What the list lacks is gone, or may no longer be read.
-        if (known === undefined || known.lastPresentMs < listedMs) continue;
-        const { tags: _tags, schemas: _schemas, ...rest } = known.service;
-        services.set({ ...rest, schemaIds: known.schemaIds }, known);
-      }
-      dirty.clear();
-      const due = view.unreadable.due(now());
-      return (await load([...services.keys()], now(), services)) ?? load(due, listedMs);
-    },
-
-    async read(serviceIds) {
-      const ids = [...serviceIds];
-      const askedMs = now();
-      const services: ListedService[] = [];
-      await eachLimited(ids, parallel, async (serviceId) => {
-        const read = await api.service(tenant, serviceId, true);
-        if (read.ok && read.value !== undefined) services.push(read.value);
-      });
-      const own = services.filter((service) => !isRegistryItself(service));
-      const trouble = await load(own, askedMs);
-      if (trouble !== undefined || services.length < ids.length)
-        for (const id of ids) dirty.add(id);
-      return trouble;
-    },
-
-    changed(serviceId) {
-      if (view.services.has(serviceId)) dirty.add(serviceId);
-    },
-    compare(dumped) {
-      for (const id of differingDetails(view, dumped, summaries)) dirty.add(id);
-      summaries = dumped.summaries;
-    },
-    takeNews() {
-      const services = [...news.values()];
-      news.clear();
-      return services;
-    },
-    get hasNews() {
-      return news.size > 0;
-    },
-    get empty() {
-      return empty;
-    },
-    get lastEmptyMs() {
-      return lastEmptyMs;
-    },
-    get emptyFromStart() {
-      return empty && neverNamed;
-    },
-  };
+/** Every service is synced except for the registry's own (§13). */
+function isSynced({ app, name }: ListedService): boolean {
+  return name !== 'SERVICECENTER' || app !== 'default';
 }

@@ -13,7 +13,7 @@ it('writes a schema without a summary, which the server refuses in a whole set',
       const { schemas = [] } = JSON.parse(body) as { schemas?: { summary: string }[] };
       return schemas.some(({ summary }) => summary === '')
         ? { kind: 'refused', status: 400, code: '400001', message: 'Invalid request.' }
-        : { kind: 'ok', status: 200, body: undefined, summary: '' };
+        : { kind: 'ok', status: 200, headers: {}, body: undefined };
     },
   };
   const tenant = { domain: 'default', project: 'default' };
@@ -38,7 +38,7 @@ it.each([
         asked.push(method);
         return method === 'PUT'
           ? { kind: 'refused', status: 403, code: '', message: 'schema modify is disabled' }
-          : { kind: 'ok', status: 200, body: undefined, summary: '' };
+          : { kind: 'ok', status: 200, headers: {}, body: undefined };
       },
     };
     const tenant = { domain: 'default', project: 'default' };

@@ -18,18 +18,18 @@ const largestSetBytes = 1_000_000;
 /** Replaces the tags if they differ. `{}` removes all tags. */
 export async function writeTags(
   api: ServiceCenterApi,
-  there: ListedService,
+  existing: ListedService,
   tags: StringMap,
   signal: AbortSignal,
 ): Promise<WriteResult<void>> {
-  const what = `write tags of service ${there.name}`;
-  const now = await api.tags(there, there.serviceId, signal);
+  const what = `write tags of service ${existing.name}`;
+  const now = await api.tags(existing, existing.serviceId, signal);
   if (!now.ok) return failedBy(now.error, what);
   if (equalMaps(now.value, tags)) return done;
   const answer = await api.raw(
-    there,
+    existing,
     'POST',
-    `${pathOf(there)}/tags`,
+    `${pathOf(existing)}/tags`,
     JSON.stringify({ tags }),
     signal,
   );
@@ -44,13 +44,13 @@ const written = { ok: true, value: 'written' } as const;
  */
 export async function writeSchemas(
   api: ServiceCenterApi,
-  there: ListedService,
+  existing: ListedService,
   wanted: readonly Schema[],
   isFixed: boolean,
   signal: AbortSignal,
 ): Promise<WriteResult<'written' | 'remake'>> {
-  const what = `write schemas of service ${there.name}`;
-  const read = await api.schemas(there, there.serviceId, there.schemaIds, signal);
+  const what = `write schemas of service ${existing.name}`;
+  const read = await api.schemas(existing, existing.serviceId, existing.schemaIds, signal);
   if (!read.ok) return failedBy(read.error, what);
   const present = new Map(read.value.map((schema) => [schema.id, schema]));
   const differing = wanted.filter((schema) => !equalSchemas(present.get(schema.id), schema));
@@ -64,18 +64,18 @@ export async function writeSchemas(
     // A text can be written only once, so an existing one is removed first.
     for (const { id, text } of differing) {
       if (text === undefined || present.get(id)?.text === undefined) continue;
-      const removed = await removeSchema(api, there, id, signal);
+      const removed = await removeSchema(api, existing, id, signal);
       if (!removed.ok) return removed;
     }
   }
-  const put = await putSchemas(api, there, wanted, differing, surplus, signal);
+  const put = await putSchemas(api, existing, wanted, differing, surplus, signal);
   return put.ok ? written : put;
 }
 
 /** Writes all schemas at once, if possible. With `SCHEMA_DISABLE`, a server refuses single ones. */
 async function putSchemas(
   api: ServiceCenterApi,
-  there: ListedService,
+  existing: ListedService,
   wanted: readonly Schema[],
   differing: readonly Schema[],
   surplus: readonly Schema[],
@@ -88,18 +88,18 @@ async function putSchemas(
   const whole = wanted.length > 0 && wanted.every(isComplete);
   if (whole && Buffer.byteLength(body) <= largestSetBytes) {
     // This replaces the whole set, including its ids. If these are fixed, it adds what is missing.
-    const answer = await api.raw(there, 'POST', `${pathOf(there)}/schemas`, body, signal);
-    return answer.kind === 'ok' ? done : failedBy(answer, `write schemas of ${there.name}`);
+    const answer = await api.raw(existing, 'POST', `${pathOf(existing)}/schemas`, body, signal);
+    return answer.kind === 'ok' ? done : failedBy(answer, `write schemas of ${existing.name}`);
   }
   for (const schema of differing) {
     if (schema.text === undefined) continue;
-    const put = await putSchema(api, there, schema, signal);
+    const put = await putSchema(api, existing, schema, signal);
     if (!put.ok) return put;
   }
   // The id stays in the service's list (§4), but consumers read only the text.
   for (const { id, text } of surplus) {
     if (text === undefined) continue;
-    const removed = await removeSchema(api, there, id, signal);
+    const removed = await removeSchema(api, existing, id, signal);
     if (!removed.ok) return removed;
   }
   return done;
@@ -107,26 +107,26 @@ async function putSchemas(
 
 async function putSchema(
   api: ServiceCenterApi,
-  there: ListedService,
+  existing: ListedService,
   { id, summary, text }: Schema,
   signal: AbortSignal,
 ): Promise<WriteResult<void>> {
-  const path = `${pathOf(there)}/schemas/${encodeURIComponent(id)}`;
+  const path = `${pathOf(existing)}/schemas/${encodeURIComponent(id)}`;
   const body = JSON.stringify({ schema: text, summary });
-  const answer = await api.raw(there, 'PUT', path, body, signal);
-  return answer.kind === 'ok' ? done : failedBy(answer, `write schema ${id} of ${there.name}`);
+  const answer = await api.raw(existing, 'PUT', path, body, signal);
+  return answer.kind === 'ok' ? done : failedBy(answer, `write schema ${id} of ${existing.name}`);
 }
 
 async function removeSchema(
   api: ServiceCenterApi,
-  there: ListedService,
+  existing: ListedService,
   id: string,
   signal: AbortSignal,
 ): Promise<WriteResult<void>> {
-  const path = `${pathOf(there)}/schemas/${encodeURIComponent(id)}`;
-  const answer = await api.raw(there, 'DELETE', path, undefined, signal);
+  const path = `${pathOf(existing)}/schemas/${encodeURIComponent(id)}`;
+  const answer = await api.raw(existing, 'DELETE', path, undefined, signal);
   if (answer.kind === 'ok' || isRefusal(answer, codes.schemaMissing)) return done;
-  return failedBy(answer, `remove schema ${id} of ${there.name}`);
+  return failedBy(answer, `remove schema ${id} of ${existing.name}`);
 }
 
 function equalSchemas(left: Schema | undefined, right: Schema): boolean {

@@ -1,5 +1,4 @@
-// Finds, creates, changes and removes our services. Native ones are only read (servicecenter.md
-// §4).
+// The requests that find, create, change and delete services (servicecenter.md §4).
 
 import { serviceKeyText, type Service, type ServiceKey } from '../../../model/service.ts';
 import {
@@ -9,39 +8,31 @@ import {
   withoutStamp,
 } from '../../../model/stamp.ts';
 import type { Logger } from '../../../support/logger.ts';
+import type { StoredServices } from '../../assemble.ts';
 import type { EnsuredService, ServiceRef, WriteResult } from '../../driver.ts';
-import type { ServiceWriter } from '../../writer/services.ts';
 import { objectOf } from '../../http/json.ts';
+import { conflict, done } from '../../http/write-failure.ts';
 import type { Result } from '../../result.ts';
 import { codes, isRefusal, outcome, type ServiceCenterApi } from './api.ts';
 import type { Capabilities } from './capabilities.ts';
+import { fitKey, fitService } from './codec.ts';
 import { equalMaps } from './content.ts';
-import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import type { MadeServices } from './made-services.ts';
-import type { Tenant } from './options.ts';
 import { writeSchemas, writeTags } from './service-details.ts';
-import { putServiceProperties } from './service-properties.ts';
 import { defaultServiceId } from './service-id.ts';
+import { putServiceProperties } from './service-properties.ts';
 import { encodeLargeInstance, encodeService, type ListedService } from './wire.ts';
-import { conflict, done, failedAs, notOurs } from '../../http/write-failure.ts';
 import { failedBy } from './write-failure.ts';
 
-export interface ServiceWriterParts {
+export interface ServiceSinkOptions {
   readonly api: ServiceCenterApi;
   readonly logger: Logger;
-  readonly made: Pick<MadeServices, 'made'>;
-  server(): Capabilities | undefined;
-  /** Called after the tags and schemas of a service were written. */
-  written(ref: ServiceRef): void;
-  /** Called after we removed a service. */
-  takenOut(ref: ServiceRef): void;
+  readonly capabilities: () => Capabilities | undefined;
+  /** The tags and schemas of a service were written. */
+  readonly detailsWritten: (ref: ServiceRef) => void;
 }
 
-export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
-  const { api, logger } = parts;
-  const lock = createKeyedLock();
-  const lockOf = ({ domain, project, serviceId }: ServiceRef): string =>
-    `${domain} ${project} ${serviceId}`;
+export function createServiceSink(options: ServiceSinkOptions): StoredServices<ListedService> {
+  const { api, logger } = options;
 
   /** Returns the service with exactly this key, bypassing the cache. */
   const find = async (
@@ -50,8 +41,8 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
   ): Promise<Result<ListedService | undefined>> => {
     // Try the default id first. This is only one call, and cannot find another service by its
     // alias.
-    const usual = await api.service(key, defaultServiceId(key), true, signal);
-    if (!usual.ok || (usual.value !== undefined && sameKey(usual.value, key))) return usual;
+    const byId = await api.service(key, defaultServiceId(key), true, signal);
+    if (!byId.ok || (byId.value !== undefined && sameKey(byId.value, key))) return byId;
     const query = new URLSearchParams({
       type: 'microservice',
       env: key.environment,
@@ -81,12 +72,11 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
 
   const create = async (
     service: Service,
-    originCluster: string,
     alias: string,
     signal: AbortSignal,
   ): Promise<WriteResult<EnsuredService>> => {
     const what = `create service ${service.name}`;
-    const body = encodeService(service, alias, stampService(service.properties, originCluster));
+    const body = encodeService(service, alias, service.properties);
     const answer = await api.raw(service, 'POST', '/registry/microservices', body, signal);
     const id = outcome(answer, (value) => String(objectOf(value, 'created').serviceId));
     if (!id.ok) return failedBy(id.error, what);
@@ -98,15 +88,14 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
       if (alias === '') return conflict(`${what}: the registry answered another service's id`);
       const taken = `alias '${alias}' of ${service.name} belongs to ${made.value?.name ?? 'another'}`;
       logger.warn({ service: service.name, alias }, `${taken}; the copy goes without it`);
-      return create(service, originCluster, '', signal);
+      return create(service, '', signal);
     }
-    const ours = readServiceStamp(made.value.properties) === originCluster;
+    const ours = readServiceStamp(made.value.properties) === readServiceStamp(service.properties);
     if (!ours) {
       // An application created it first.
       const madeByUs = readServiceStamp(made.value.properties) !== undefined;
       return { ok: true, value: { serviceId: id.value, created: false, ours: madeByUs } };
     }
-    parts.made.made(service, id.value);
     // A new service has no details yet. If none are wanted, no call is needed.
     const hasDetails = Object.keys(service.tags).length + service.schemas.length > 0;
     const details = hasDetails ? await putDetails(made.value, service, signal) : done;
@@ -115,19 +104,19 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
   };
 
   const putDetails = async (
-    there: ListedService,
+    existing: ListedService,
     wanted: Service,
     signal: AbortSignal,
   ): Promise<WriteResult<void>> => {
-    const tags = await writeTags(api, there, wanted.tags, signal);
+    const tags = await writeTags(api, existing, wanted.tags, signal);
     // 2.x accepts new ids in any environment.
     const isFixed =
-      parts.server()?.findWithoutVersion !== 'accepted' &&
-      ['', 'production'].includes(there.environment);
-    const schemas = await writeSchemas(api, there, wanted.schemas, isFixed, signal);
+      options.capabilities()?.findWithoutVersion !== 'accepted' &&
+      ['', 'production'].includes(existing.environment);
+    const schemas = await writeSchemas(api, existing, wanted.schemas, isFixed, signal);
     if (!schemas.ok) return schemas;
-    if (schemas.value === 'remake') return remake(there, wanted, signal);
-    parts.written(there);
+    if (schemas.value === 'remake') return remake(existing, wanted, signal);
+    options.detailsWritten(existing);
     return tags.ok ? done : tags;
   };
 
@@ -137,109 +126,62 @@ export function createServiceWriter(parts: ServiceWriterParts): ServiceWriter {
    * its name.
    */
   const remake = async (
-    there: ListedService,
+    existing: ListedService,
     wanted: Service,
     signal: AbortSignal,
   ): Promise<WriteResult<void>> => {
-    const what = `replace the schemas of service ${there.name}`;
-    const list = await api.instances(there, there.serviceId, signal);
+    const what = `replace the schemas of service ${existing.name}`;
+    const list = await api.instances(existing, existing.serviceId, signal);
     if (!list.ok) return failedBy(list.error, what);
     const copies = list.value ?? [];
     if (copies.some(({ properties }) => readInstanceStamp(properties) === undefined)) {
       return conflict(`${what}: an application has registered in it`);
     }
-    const path = `/registry/microservices/${encodeURIComponent(there.serviceId)}?force=1`;
-    const gone = await api.raw(there, 'DELETE', path, undefined, signal);
+    const path = `/registry/microservices/${encodeURIComponent(existing.serviceId)}?force=1`;
+    const gone = await api.raw(existing, 'DELETE', path, undefined, signal);
     if (gone.kind !== 'ok' && !isRefusal(gone, codes.serviceGone)) return failedBy(gone, what);
-    const origin = readServiceStamp(there.properties) ?? '';
-    const made = await create(wanted, origin, wanted.alias, signal);
+    const origin = readServiceStamp(wanted.properties) ?? '';
+    const made = await create(wanted, wanted.alias, signal);
     if (!made.ok) return made;
     for (const copy of copies) {
       const { serviceId } = made.value;
       const body = encodeLargeInstance(wanted, { ...copy, serviceId }, stampService({}, origin));
-      const answer = await api.raw(there, 'POST', '/registry/microservices', body, signal);
+      const answer = await api.raw(existing, 'POST', '/registry/microservices', body, signal);
       if (answer.kind !== 'ok') return failedBy(answer, what);
     }
     return done;
   };
 
-  /** Reads a service before it is written. Returns `undefined` if it does not exist. */
-  const readOurs = async (
-    tenant: Tenant,
-    serviceId: string,
-    signal: AbortSignal,
-  ): Promise<WriteResult<ListedService | undefined>> => {
-    const read = await api.service(tenant, serviceId, true, signal);
-    if (!read.ok) return failedBy(read.error, `read service ${serviceId}`);
-    if (read.value === undefined) return { ok: true, value: undefined };
-    if (read.value.serviceId !== serviceId) {
-      return notOurs(`asked for service ${serviceId}, ${read.value.serviceId} came`);
-    }
-    return read;
-  };
-
   return {
-    ensureService: (service, originCluster, signal) =>
-      lock.run(serviceKeyText(service), async () => {
-        const found = await find(service, signal);
-        if (!found.ok) return failedBy(found.error, `look for service ${service.name}`);
-        if (found.value === undefined) {
-          return create(service, originCluster, service.alias, signal);
-        }
-        const { serviceId, properties } = found.value;
-        const ours = readServiceStamp(properties) !== undefined;
-        return { ok: true, value: { serviceId, created: false, ours } };
-      }),
+    kind: 'stored',
+    find: (key, signal) => find(fitKey(key), signal),
+    get: (ref, signal) => api.service(ref, ref.serviceId, true, signal),
 
-    updateService: (service, originCluster, signal) =>
-      lock.run(serviceKeyText(service), async () => {
-        const found = await find(service, signal);
-        if (!found.ok) return failedBy(found.error, `look for service ${service.name}`);
-        const there = found.value;
-        if (there === undefined) {
-          return failedAs(
-            'service-gone',
-            `service ${service.name} ${service.version} does not exist`,
-          );
-        }
-        const stamp = readServiceStamp(there.properties);
-        if (stamp === undefined) return notOurs(`service ${service.name} is an application's`);
-        const wanted = stampService(service.properties, originCluster);
-        if (!equalMaps(there.properties, wanted)) {
-          const put = await putServiceProperties(api, there, wanted, signal);
-          // The registry accepts more when it creates a service.
-          if (!put.ok) {
-            return put.failure.code === 'too-large' ? remake(there, service, signal) : put;
-          }
-        }
-        return putDetails(there, service, signal);
-      }),
+    create(service, signal) {
+      const fitted = fitService(service);
+      return create(fitted, fitted.alias, signal);
+    },
 
-    releaseService: (ref, signal) =>
-      lock.run(lockOf(ref), async () => {
-        const read = await readOurs(ref, ref.serviceId, signal);
-        if (!read.ok) return read;
-        if (read.value === undefined) {
-          return failedAs('service-gone', `service ${ref.serviceId} does not exist`);
-        }
-        if (readServiceStamp(read.value.properties) === undefined) return done;
-        return putServiceProperties(api, read.value, withoutStamp(read.value.properties), signal);
-      }),
+    async update(existing, service, signal) {
+      const wanted = fitService(service);
+      if (!equalMaps(existing.properties, wanted.properties)) {
+        const put = await putServiceProperties(api, existing, wanted.properties, signal);
+        // The registry accepts more when it creates a service.
+        if (!put.ok)
+          return put.failure.code === 'too-large' ? remake(existing, wanted, signal) : put;
+      }
+      return putDetails(existing, wanted, signal);
+    },
 
-    removeService: (ref, signal) =>
-      lock.run(lockOf(ref), async () => {
-        const read = await readOurs(ref, ref.serviceId, signal);
-        if (!read.ok) return read;
-        if (read.value === undefined) return done;
-        if (readServiceStamp(read.value.properties) === undefined) {
-          return notOurs(`service ${read.value.name} is an application's`);
-        }
-        const path = `/registry/microservices/${encodeURIComponent(ref.serviceId)}`;
-        const answer = await api.raw(ref, 'DELETE', path, undefined, signal);
-        if (answer.kind === 'ok') parts.takenOut(ref);
-        if (answer.kind === 'ok' || isRefusal(answer, codes.serviceGone)) return done;
-        return failedBy(answer, `remove service ${read.value.name}`);
-      }),
+    release: (existing, signal) =>
+      putServiceProperties(api, existing, withoutStamp(existing.properties), signal),
+
+    async delete(existing, signal) {
+      const path = `/registry/microservices/${encodeURIComponent(existing.serviceId)}`;
+      const answer = await api.raw(existing, 'DELETE', path, undefined, signal);
+      if (answer.kind === 'ok' || isRefusal(answer, codes.serviceGone)) return done;
+      return failedBy(answer, `remove service ${existing.name}`);
+    },
   };
 }
 

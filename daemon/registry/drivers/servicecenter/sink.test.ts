@@ -7,9 +7,9 @@ import {
 } from '../../../driver-kit/conformance/native-application.ts';
 import type { Instance } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
-import { codes, createApi } from './api.ts';
-import type { Call, Client } from './client.ts';
-import { createInstanceWriter, type InstanceWriterParts } from './sink.ts';
+import { codes } from './api.ts';
+import { driverWith, ok, refused } from './driver.fixture.ts';
+import { FakeRegistry } from './fake-registry.fixture.ts';
 import { decodeInstance } from './wire.ts';
 
 const stamp = { originCluster: 'south', originService: 's', originInstance: 'i', epoch: 1 };
@@ -19,37 +19,25 @@ const copy: Instance = {
 };
 
 /** Changes the host of the copy, while the registry ignores so many registrations of it. */
-async function replace(ignored: number, tries = 1, ofRemoval: object = { kind: 'ok' }) {
+async function replace(ignored: number, tries = 1, ofRemoval = ok()) {
   const stored = new Map([['copy', copy]]);
   let [left, fewest] = [ignored, 1];
-  const api = {
-    instance: async (_tenant: unknown, _service: string, id: string) => ({
-      ok: true,
-      value: stored.get(id),
-    }),
-    async raw(_tenant: unknown, method: string, path: string, body = '') {
-      if (method === 'DELETE') stored.delete(path.slice(path.lastIndexOf('/') + 1));
-      else {
-        const instance = decodeInstance({ ...JSON.parse(body).instance, serviceId: 's' });
-        if (instance.instanceId === 'copy' && left > 0) left -= 1;
-        else stored.set(instance.instanceId, instance);
-      }
-      fewest = Math.min(fewest, stored.size);
-      return method === 'DELETE' ? ofRemoval : { kind: 'ok' };
-    },
-  };
-  const nothing = (): undefined => undefined;
-  const writer = createInstanceWriter({
-    api,
-    habits: { renewed: nothing, normalise: (instance: Instance) => instance },
-    nowMs: () => 0,
-    server: nothing,
-    isUnknown: () => false,
-    registered: nothing,
-    takenOut: nothing,
-  } as unknown as InstanceWriterParts);
+  const { driver } = driverWith(({ method, path, body }) => {
+    const id = /\/instances\/([^/?]+)/.exec(path)?.[1] ?? '';
+    if (method === 'GET') {
+      return stored.has(id) ? ok({ instance: stored.get(id) }) : refused(400, codes.instanceGone);
+    }
+    if (method === 'DELETE') stored.delete(id);
+    else {
+      const instance = decodeInstance({ ...JSON.parse(String(body)).instance, serviceId: 's' });
+      if (instance.instanceId === 'copy' && left > 0) left -= 1;
+      else stored.set(instance.instanceId, instance);
+    }
+    fewest = Math.min(fewest, stored.size);
+    return method === 'DELETE' ? ofRemoval : ok();
+  });
   const moved = { ...copy, hostName: 'moved' };
-  const put = () => writer.putInstance(sampleService(), moved, new AbortController().signal);
+  const put = () => driver.putInstance(sampleService(), moved, new AbortController().signal);
   let result = await put();
   for (let count = 1; count < tries; count += 1) result = await put();
   return { result, fewest, hosts: [...stored].map(([id, { hostName }]) => `${id} ${hostName}`) };
@@ -64,7 +52,7 @@ it('registers the copy again, and consumers find it all the time', async () => {
 });
 
 it('also does that if the old copy expired just before its removal', async () => {
-  const gone = { kind: 'refused', status: 400, code: codes.instanceGone, message: '' };
+  const gone = refused(400, codes.instanceGone);
   expect(await replace(1, 1, gone)).toMatchObject({ result: { ok: true }, hosts: ['copy moved'] });
 });
 
@@ -83,18 +71,35 @@ it('also makes sure of a later registration, while the old lease may be cached',
   });
 });
 
-it('leaves the connections for reads to the feed while it removes a copy', async () => {
+it('leaves the connections for reads to the source while it removes a copy', async () => {
   const calls: string[] = [];
-  const call = async ({ method, use }: Call) => {
+  const { driver } = driverWith(({ method, use }) => {
     calls.push(`${method} ${use}`);
-    return { kind: 'ok', status: 200, body: { instance: copy }, summary: '' };
-  };
-  const writer = createInstanceWriter({
-    api: createApi({ call } as Client),
-    nowMs: () => 0,
-    takenOut: () => undefined,
-  } as unknown as InstanceWriterParts);
+    return ok({ instance: copy });
+  });
   const ref = { domain: 'default', project: 'default', serviceId: 's', instanceId: 'copy' };
-  await writer.removeInstance(ref, 'south', new AbortController().signal);
+  await driver.removeInstance(ref, 'south', new AbortController().signal);
   expect(calls).toEqual(['GET write', 'DELETE write']);
 });
+
+it.each([
+  ['that the cache has', false],
+  ['that no list has shown yet', true],
+])(
+  'reads a copy before its second put, but not before its first, in a service %s',
+  async (_, isNew) => {
+    const registry = new FakeRegistry();
+    registry.addService(isNew ? 'other' : 's');
+    await registry.start();
+    if (isNew) registry.addService('s');
+    const service = sampleService({ environment: '', app: 'shop', name: 's', version: '1' });
+    const methodsOfPut = async (): Promise<string[]> => {
+      registry.calls.length = 0;
+      await registry.driver.putInstance(service, copy, new AbortController().signal);
+      return registry.calls.map(({ method }) => method);
+    };
+    expect([await methodsOfPut(), await methodsOfPut()]).toEqual([['POST'], ['GET']]);
+    await registry.pass(1_000);
+    expect([registry.reported('s'), registry.removed('s')]).toEqual([['copy'], []]);
+  },
+);

@@ -1,24 +1,25 @@
-// The calls that write copies of instances (servicecenter.md §5, §6). registry/writer/instances.ts decides
-// whether a copy may be written.
+// The requests that write copies of instances (servicecenter.md §5, §6).
 
 import type { Instance, ServiceKey } from '../../../model/service.ts';
 import { readInstanceStamp, stampService } from '../../../model/stamp.ts';
+import { inBatches } from '../../../support/batches.ts';
+import type { Clock } from '../../../support/clock.ts';
+import { expiringMap } from '../../../support/expiring-map.ts';
+import type { InformerContext, Sink } from '../../assemble.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
+import { untilTrouble } from '../../each-limited.ts';
+import type { Answer } from '../../http/answer.ts';
+import { listIn, objectOf } from '../../http/json.ts';
+import { done, failedAs, tooLarge } from '../../http/write-failure.ts';
 import { codes, isRefusal, outcome, type ServiceCenterApi } from './api.ts';
 import type { Capabilities } from './capabilities.ts';
-import { compareInstances, type InstanceDifference } from './content.ts';
-import { listIn, objectOf } from '../../http/json.ts';
-import { inBatches } from '../../../support/batches.ts';
-import { createCopyWriter, type CopyWriter } from '../../writer/instances.ts';
-import { untilTrouble } from '../../each-limited.ts';
+import { isUnscoped } from './client.ts';
 import { fitKey } from './codec.ts';
-import type { ServerDefaults } from './server-defaults.ts';
-import { isUnscoped, type Answer } from './client.ts';
-import { createKeyedLock } from '../../../support/keyed-lock.ts';
+import { compareInstances, type InstanceDifference } from './content.ts';
 import type { Tenant } from './options.ts';
-import { RecentIds } from './recent-ids.ts';
+import type { ServerDefaults } from './server-defaults.ts';
+import { createServiceSink, type ServiceSinkOptions } from './service-sink.ts';
 import { encodeInstance, encodeLargeInstance } from './wire.ts';
-import { done, failedAs, tooLarge } from '../../http/write-failure.ts';
 import { failedBy } from './write-failure.ts';
 
 /**
@@ -27,37 +28,30 @@ import { failedBy } from './write-failure.ts';
  */
 const limits = { instance: 5 * 1024, properties: 3 * 1024, large: 1_500_000 };
 /** Instances in one heartbeat. 1,000 take 11 ms of the server, and 20,000 are refused (§6). */
-export const renewBatch = 1_000;
-/** The feed shows a copy within this time after its registration. */
-const feedLagMs = 10_000;
+export const renewBatchSize = 1_000;
+/** The server's cache may keep the lease of a removed instance for this long. */
+const cachedLeaseMs = 10_000;
+/** More than can be removed in that time. */
+const maxCachedLeases = 200_000;
 /** Lists that are read in parallel to find the missing instances of a failed batch. */
 const listsParallel = 6;
 /** Attempts to register a copy that was just removed. After them, the write fails and is repeated later. */
 const registrations = 3;
 
-export interface InstanceWriterParts {
-  readonly api: ServiceCenterApi;
-  readonly habits: ServerDefaults;
-  nowMs(): number;
-  server(): Capabilities | undefined;
-  /**
-   * Returns whether the feed's view is complete and lacks the instance, so that there is nothing to
-   * compare with.
-   */
-  isUnknown(tenant: Tenant, serviceId: string, instanceId: string): boolean;
-  /** Called after a copy was registered. */
-  registered(tenant: Tenant, copy: Instance): void;
-  /** Called after we removed an instance. */
-  takenOut(tenant: Tenant, serviceId: string, instanceId: string): void;
+export interface SinkOptions extends ServiceSinkOptions {
+  readonly defaults: ServerDefaults;
+  readonly clock: Clock;
+  readonly informer: Pick<InformerContext, 'wrote' | 'deleted'>;
+  readonly lacks: (ref: InstanceRef) => boolean;
 }
 
-export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
-  const { api } = parts;
+export function createSink(options: SinkOptions): Sink<Instance> {
+  const { api, defaults, informer } = options;
   const pathOf = (serviceId: string, instanceId?: string): string =>
     `/registry/microservices/${encodeURIComponent(serviceId)}/instances` +
     (instanceId === undefined ? '' : `/${encodeURIComponent(instanceId)}`);
 
-  /** Reads as part of a write. The few connections for reads would limit its pace, and make the feed wait. */
+  /** Reads as part of a write. The few connections for reads would limit its pace, and make the source wait. */
   const lookUp = (
     tenant: Tenant,
     { serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>,
@@ -65,10 +59,10 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
   ): ReturnType<ServiceCenterApi['instance']> =>
     api.instance(tenant, serviceId, instanceId, signal, 'write');
 
-  /** The feed may lack these copies, although they exist. */
-  const justRegistered = new RecentIds(feedLagMs);
-  /** The cache of the registry may still have the leases of these copies. */
-  const justRemoved = new RecentIds(feedLagMs);
+  const justRemoved = expiringMap<string, true>(options.clock, {
+    ttlMs: cachedLeaseMs,
+    max: maxCachedLeases,
+  });
 
   /** The server that the added properties were learnt from. */
   let learning: { readonly server: Capabilities; readonly done: Promise<void> } | undefined;
@@ -78,7 +72,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
    * just written and renewed differs only by these.
    */
   const learnOnce = (tenant: Tenant, copy: Instance, signal: AbortSignal): Promise<void> => {
-    const server = parts.server();
+    const server = options.capabilities();
     const before = learning?.done ?? Promise.resolve();
     if (server?.findWithoutVersion !== 'accepted' || learning?.server === server) return before;
     const body = JSON.stringify({ properties: copy.properties });
@@ -93,7 +87,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
         return;
       }
       const { properties } = found.value;
-      parts.habits.adds(
+      defaults.adds(
         Object.keys(properties).filter((name) => properties[name] !== copy.properties[name]),
       );
     };
@@ -116,9 +110,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     }
     const answer = await api.raw(key, 'POST', path, body, signal);
     if (answer.kind !== 'ok') return failedBy(answer, `register ${copy.instanceId}`);
-    parts.habits.renewed(copy.instanceId);
-    parts.registered(key, copy);
-    justRegistered.add(copy.instanceId, parts.nowMs());
+    defaults.renewed(copy.instanceId);
     await learnOnce(key, copy, signal);
     return done;
   };
@@ -143,16 +135,12 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     return failedAs('server-error', `register ${copy.instanceId}: accepted, but not stored`);
   };
 
-  const unregister = async (
-    tenant: Tenant,
-    ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>,
-    signal: AbortSignal,
-  ): Promise<WriteResult<void>> => {
+  const unregister = async (ref: InstanceRef, signal: AbortSignal): Promise<WriteResult<void>> => {
     const path = pathOf(ref.serviceId, ref.instanceId);
-    const answer = await api.raw(tenant, 'DELETE', path, undefined, signal);
+    const answer = await api.raw(ref, 'DELETE', path, undefined, signal);
     // Whatever the answer: the lease may have ended just before, or the answer may be lost.
-    justRemoved.add(ref.instanceId, parts.nowMs());
-    if (answer.kind === 'ok') parts.takenOut(tenant, ref.serviceId, ref.instanceId);
+    justRemoved.set(ref.instanceId, true);
+    if (answer.kind === 'ok') defaults.removed(ref.instanceId);
     if (answer.kind === 'ok' || isGone(answer)) return done;
     return failedBy(answer, `remove ${ref.instanceId}`);
   };
@@ -199,9 +187,19 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
     const standIn = { ...copy, instanceId: `next-${copy.instanceId}`.slice(0, 64) };
     const covered = await register(key, standIn, signal);
     if (!covered.ok) return covered;
-    const removed = await unregister(key, copy, signal);
+    // The writer only knows of the put as a whole, but a read may see each of its steps.
+    informer.wrote(key, standIn);
+    const remove = async ({ serviceId, instanceId }: Instance): Promise<WriteResult<void>> => {
+      const ref = { domain: key.domain, project: key.project, serviceId, instanceId };
+      const removed = await unregister(ref, signal);
+      if (removed.ok) informer.deleted(ref);
+      return removed;
+    };
+    const removed = await remove(copy);
     const registered = removed.ok ? await register(key, copy, signal) : removed;
-    return registered.ok ? unregister(key, standIn, signal) : registered;
+    if (!registered.ok) return registered;
+    informer.wrote(key, copy);
+    return remove(standIn);
   };
 
   /**
@@ -210,19 +208,19 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
    */
   const findMissing = async (
     tenant: Tenant,
-    suspects: readonly InstanceRef[],
+    doubtful: readonly InstanceRef[],
     signal: AbortSignal,
   ): Promise<WriteResult<readonly InstanceRef[]>> => {
     const missing: InstanceRef[] = [];
-    const byService = Map.groupBy(suspects, ({ serviceId }) => serviceId);
-    const trouble = await untilTrouble([...byService], listsParallel, async ([serviceId, refs]) => {
+    const byService = Map.groupBy(doubtful, ({ serviceId }) => serviceId);
+    const error = await untilTrouble([...byService], listsParallel, async ([serviceId, refs]) => {
       const list = await api.instances(tenant, serviceId, signal);
       if (!list.ok) return list.error;
       const there = new Set(list.value?.map(({ instanceId }) => instanceId));
       missing.push(...refs.filter(({ instanceId }) => !there.has(instanceId)));
       return undefined;
     });
-    if (trouble !== undefined) return failedBy(trouble, 'look for missing instances');
+    if (error !== undefined) return failedBy(error, 'look for missing instances');
     return { ok: true, value: missing };
   };
 
@@ -246,36 +244,27 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
       const renewed = await renewChunk(tenant, others, signal);
       return renewed.ok ? { ok: true, value: [...gone, ...renewed.value] } : renewed;
     }
-    const suspects = outcome(answer, (renewed) => erroredOf(renewed, refs));
-    if (!suspects.ok) return failedBy(suspects.error, `renew ${refs.length} leases`);
-    for (const { instanceId } of refs) parts.habits.renewed(instanceId);
-    if (suspects.value.length === 0) return { ok: true, value: [] };
-    return findMissing(tenant, suspects.value, signal);
+    const doubtful = outcome(answer, (renewed) => erroredOf(renewed, refs));
+    if (!doubtful.ok) return failedBy(doubtful.error, `renew ${refs.length} leases`);
+    for (const { instanceId } of refs) defaults.renewed(instanceId);
+    if (doubtful.value.length === 0) return { ok: true, value: [] };
+    return findMissing(tenant, doubtful.value, signal);
   };
 
-  return createCopyWriter<{ readonly key: undefined }, Instance>({
-    lock: createKeyedLock(),
+  return {
+    services: createServiceSink(options),
     failedBy,
-    // The service ids of this registry do not contain the identity.
-    identityOf: () => ({ key: undefined }),
-    lockOf: (_, { domain, project, serviceId, instanceId }) =>
-      [domain, project, serviceId, instanceId].join(' '),
-    stampIn: ({ properties }) => readInstanceStamp(properties),
-    words: {
-      foreign: ({ originCluster }) => `is a copy from ${originCluster}`,
-      newer: (theirs, ours) => `was written in epoch ${theirs}, this writer is of ${ours}`,
-    },
+    decode: (instance) => instance,
 
-    async find(ref, _, { to }, signal) {
-      const { serviceId, instanceId } = ref;
-      const isNew =
-        to === 'put' &&
-        !justRegistered.has(instanceId) &&
-        parts.isUnknown(ref, serviceId, instanceId);
-      return isNew ? { ok: true, value: undefined } : lookUp(ref, ref, signal);
+    async get(ref, signal) {
+      const found = await lookUp(ref, ref, signal);
+      return found.ok ? { ok: true, value: found.value === undefined ? [] : [found.value] } : found;
     },
+    // A registration never changes an existing instance (§5), and the next poll shows any difference.
+    peek: (ref, intent) => (intent === 'put' && options.lacks(ref) ? [] : undefined),
+    read: (ref, signal) => api.instance(ref, ref.serviceId, ref.instanceId, signal),
 
-    writeOf(copy, _, key) {
+    async put({ key, copy, existing }, signal) {
       const encoded = encodeInstance(copy);
       const bytes = Buffer.byteLength(encoded);
       if (bytes > limits.large) {
@@ -283,32 +272,29 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
           `instance ${copy.instanceId} takes ${bytes} bytes, the registry ${limits.large}`,
         );
       }
-      return async (there, signal) => {
-        if (there === undefined) return register(key, copy, signal, encoded);
-        const { habits } = parts;
-        const compare = (): InstanceDifference => {
-          const [found, wanted] = [habits.normalise(there), habits.normalise(copy)];
-          const mayBeRaised = parts.server()?.floorIsSure === false;
-          return compareInstances(found, mayBeRaised ? raisedLike(found, wanted) : wanted);
-        };
-        let difference = compare();
-        if (difference.properties) {
-          await learnOnce(key, copy, signal);
-          difference = compare();
-        }
-        if (difference.rest) return replace(key, copy, signal);
-        const isChanged = difference.status || difference.properties;
-        return isChanged ? change(key, copy, difference, signal) : done;
+      if (existing === undefined) return register(key, copy, signal, encoded);
+      const compare = (): InstanceDifference => {
+        const [found, wanted] = [defaults.normalise(existing), defaults.normalise(copy)];
+        const mayBeRaised = options.capabilities()?.floorIsSure === false;
+        return compareInstances(found, mayBeRaised ? raisedLike(found, wanted) : wanted);
       };
+      let difference = compare();
+      if (difference.properties) {
+        await learnOnce(key, copy, signal);
+        difference = compare();
+      }
+      if (difference.rest) return replace(key, copy, signal);
+      const isChanged = difference.status || difference.properties;
+      return isChanged ? change(key, copy, difference, signal) : 'unchanged';
     },
 
-    remove: (_, ref, signal) => unregister(ref, ref, signal),
+    delete: (_instance, ref, signal) => unregister(ref, signal),
 
     async renew(refs, signal) {
       const missing: InstanceRef[] = [];
       const byTenant = Map.groupBy(refs, ({ domain, project }) => `${domain}\n${project}`);
       for (const ofTenant of byTenant.values()) {
-        for (const chunk of inBatches(ofTenant, renewBatch)) {
+        for (const chunk of inBatches(ofTenant, renewBatchSize)) {
           const [first] = chunk;
           if (first === undefined) continue;
           const result = await renewChunk(first, chunk, signal);
@@ -318,9 +304,7 @@ export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
       }
       return { ok: true, value: missing };
     },
-
-    read: (ref, _, signal) => api.instance(ref, ref.serviceId, ref.instanceId, signal),
-  });
+  };
 }
 
 /**

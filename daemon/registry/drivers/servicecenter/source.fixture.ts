@@ -1,18 +1,16 @@
-// A reader with a model of its registry and the etcd behind it, on a virtual clock.
+// A driver with a model of its registry and the etcd behind it, on a virtual clock.
 
 import { createHash } from 'node:crypto';
 import { expect } from 'vitest';
 import type { EtcdWatchListener } from '../../../support/etcd/kv.ts';
-import { silentLogger } from '../../../support/logger.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
-import type { Instance } from '../../../model/service.ts';
+import { sleep } from '../../../support/clock.ts';
+import { sampleInstance } from '../../../driver-kit/conformance/native-application.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import type { RegistryChange, Span } from '../../driver.ts';
-import type { ServiceCenterApi } from './api.ts';
+import type { Answer } from '../../http/answer.ts';
+import type { Call } from './client.ts';
+import { driverWith, ok, refused } from './driver.fixture.ts';
 import type { WatchedEtcd } from './etcd-watch.ts';
-import { serviceCenterSettings } from './options.ts';
-import { createReader } from './source.ts';
-import { decodeService } from './wire.ts';
 
 const tenant = { domain: 'default', project: 'default' };
 /**
@@ -27,7 +25,12 @@ interface Content {
   readonly status: string;
 }
 
-interface Told {
+interface Asked {
+  readonly service: { readonly serviceName: string };
+  readonly rev: string;
+}
+
+interface Report {
   readonly atMs: number;
   readonly change: RegistryChange;
   /** When the registry received each instance. */
@@ -42,11 +45,12 @@ const stamp = { originCluster: 'beijing', originService: 's', originInstance: 'i
 
 /**
  * A registry with one instance of each service. Its answers take time. The instances are copies,
- * because changes by applications make all rounds faster.
+ * because changes by applications make all polls faster.
  */
 export class Scene {
-  readonly clock = new VirtualClock();
-  readonly told: Told[] = [];
+  readonly clock;
+  readonly interrupt;
+  readonly reports: Report[] = [];
   /** How many names each find requested. */
   readonly finds: number[] = [];
   readonly instances = new Map<string, Content>();
@@ -57,7 +61,10 @@ export class Scene {
   stallMs = 0;
   /** Number of instances in all answers. */
   answered = 0;
-  readonly #reader;
+  lists = 0;
+  readonly #driver;
+  /** The driver sends the same body again while nothing changes. */
+  readonly #parsed = new WeakMap<Buffer, readonly Asked[]>();
   #watch: EtcdWatchListener | undefined;
   /** Names whose change the etcd has reported, but the registry's cache does not have yet. */
   readonly #stale = new Map<string, Content>();
@@ -69,20 +76,18 @@ export class Scene {
     for (let index = 0; index < serviceCount; index += 1) {
       this.instances.set(`s${index}`, { rev: 1, ids: [`i${index}`], status: 'UP' });
     }
-    this.#reader = createReader(
-      this.#api(),
-      serviceCenterSettings({ addresses: ['http://127.0.0.1:1'], pollMinMs: 20, etcd }),
-      {
-        clock: this.clock,
-        random: { next: () => 0.5 },
-        logger: silentLogger,
-        connect: () => this.#etcd(),
-      },
-      () => 'http://127.0.0.1:1',
+    const options = { pollMinMs: 20, etcd };
+    const running = driverWith(
+      (call) => this.#answer(call),
+      options,
+      () => this.#etcd(),
     );
-    this.#reader.start({
+    this.clock = running.clock;
+    this.interrupt = running.interrupt;
+    this.#driver = running.driver;
+    this.#driver.start({
       changed: (change) =>
-        this.told.push({
+        this.reports.push({
           atMs: this.clock.monotonicMs(),
           change,
           spans: change.instances.map((each) => change.since?.(each)),
@@ -106,22 +111,19 @@ export class Scene {
   }
 
   /** Registers a copy of ours that is removed before anybody reads it. */
-  comeAndGo(serviceId: string): number {
-    const healthCheck = { mode: 'push', port: 0, interval: 30, times: 3, url: '' } as const;
-    const instance = {
-      serviceId,
-      instanceId: 'copy',
-      healthCheck,
-      properties: {},
-    } as unknown as Instance;
-    this.#reader.registered(tenant, instance);
+  async comeAndGo(serviceId: string): Promise<number> {
+    const key = { ...tenant, environment: '', app: 'app', name: serviceId, version: '1.0.0' };
+    const properties = stampInstance({}, stamp, undefined);
+    const copy = sampleInstance({ serviceId, instanceId: 'copy', properties });
+    const { signal } = new AbortController();
+    expect(await this.#driver.putInstance(key, copy, signal)).toMatchObject({ ok: true });
     return this.clock.monotonicMs();
   }
 
   /** Returns the time from `sinceMs` until a change was reported that `wanted` accepts. */
   async delay(sinceMs: number, wanted: (change: RegistryChange) => boolean): Promise<number> {
-    const found = (): Told | undefined =>
-      this.told.find(({ atMs, change }) => atMs >= sinceMs && wanted(change));
+    const found = (): Report | undefined =>
+      this.reports.find(({ atMs, change }) => atMs >= sinceMs && wanted(change));
     expect(await this.clock.runUntil(() => found() !== undefined, 20_000)).toBe(true);
     return (found()?.atMs ?? NaN) - sinceMs;
   }
@@ -132,27 +134,22 @@ export class Scene {
   }
 
   awaited(isAwaited: boolean): void {
-    this.#reader.awaited(isAwaited);
-  }
-
-  /** All connections were cut while nothing was asked. */
-  interrupted(): void {
-    this.#reader.interrupted();
+    this.#driver.awaited?.(isAwaited);
   }
 
   get foundVersion(): string | undefined {
-    return this.#reader.capabilities?.version;
+    return this.#driver.facts().version;
   }
 
   async stop(): Promise<void> {
-    const stopped = this.#reader.stop();
-    // A round in progress still waits for its answers.
+    const stopped = this.#driver.stop();
+    // A poll in progress still waits for its answers.
     await this.clock.advanceAsync(1_000);
     await stopped;
   }
 
   get intervalMs(): number {
-    return this.#reader.loop.intervalMs ?? NaN;
+    return this.#driver.facts().intervalMs ?? NaN;
   }
 
   #of(service: string): Content {
@@ -176,74 +173,65 @@ export class Scene {
     };
   }
 
-  #api(): ServiceCenterApi {
-    const takes = (ms: number): Promise<void> =>
-      new Promise((resolve) => this.clock.after(ms, resolve));
-    const instanceOf = (
-      serviceId: string,
-      instanceId: string,
-      status: string,
-      rev: number,
-    ): unknown => ({
+  #answer({ method, path, body }: Call): Answer | Promise<Answer> {
+    const listed = (serviceId: string): object => ({
+      serviceId,
+      serviceName: serviceId,
+      appId: 'app',
+      version: '1.0.0',
+    });
+    if (Buffer.isBuffer(body)) return this.#find(body, path.includes('noCache'));
+    if (path.endsWith('/version'))
+      return ok({ version: this.version, config: { enableCache: true } });
+    if (path.endsWith('/microservices?noCache=1')) {
+      this.lists += 1;
+      return ok({ services: [...this.instances.keys()].map(listed) });
+    }
+    if (path.endsWith('=statistics')) {
+      this.totalsAsked += 1;
+      const count = [...this.instances.values()].reduce((sum, { ids }) => sum + ids.length, 0);
+      return ok({ statistics: { instances: { count } } });
+    }
+    const [, serviceId] = /\/microservices\/([^/?]+)/.exec(path) ?? [];
+    if (serviceId === undefined) return refused(403, '403001');
+    if (method === 'POST') return ok();
+    if (path.includes('/instances/')) return refused(400, '400017');
+    const instances = this.#of(serviceId).ids.map((instanceId) => ({ serviceId, instanceId }));
+    return ok({ service: listed(serviceId), instances });
+  }
+
+  async #find(body: Buffer, noCache: boolean): Promise<Answer> {
+    const names =
+      this.#parsed.get(body) ?? (JSON.parse(String(body)) as { services: Asked[] }).services;
+    this.#parsed.set(body, names);
+    this.finds.push(names.length);
+    const { stallMs } = this;
+    this.stallMs = 0;
+    await sleep(this.clock, names.length * nameTakesMs + stallMs);
+    const notModified: number[] = [];
+    const updated: object[] = [];
+    for (const [index, { service, rev }] of names.entries()) {
+      const serviceId = service.serviceName;
+      const content = (noCache ? undefined : this.#stale.get(serviceId)) ?? this.#of(serviceId);
+      if (rev === revisionOf(content.rev)) notModified.push(index);
+      else {
+        const instances = content.ids.map((id) => this.#instanceOf(serviceId, id, content));
+        this.answered += instances.length;
+        updated.push({ index, rev: revisionOf(content.rev), instances });
+      }
+    }
+    return ok({ services: { notModified, updated } });
+  }
+
+  #instanceOf(serviceId: string, instanceId: string, { status, rev }: Content): object {
+    const own = { rev: String(rev) };
+    return {
       serviceId,
       instanceId,
       status,
       endpoints: [`rest://127.0.0.1:${serviceId.slice(1)}`],
       healthCheck: { mode: 'push', interval: 30, times: 3 },
-      properties:
-        this.#by === 'copies'
-          ? stampInstance({ rev: String(rev) }, stamp, undefined)
-          : { rev: String(rev) },
-    });
-    const listed = (serviceId: string): ReturnType<typeof decodeService> =>
-      decodeService({ serviceId, serviceName: serviceId, appId: 'app', version: '1.0.0' }, tenant);
-    const never = (): never => {
-      throw new Error('not to be called here');
-    };
-    return {
-      version: async () => ({
-        ok: true,
-        value: { version: this.version, config: { enableCache: true } },
-      }),
-      listServices: never,
-      listAgain: async () => ({ ok: true, value: [...this.instances.keys()].map(listed) }),
-      service: async (_tenant, serviceId) => ({ ok: true, value: listed(serviceId) }),
-      batchFind: async (_tenant, names, noCache) => {
-        this.finds.push(names.length);
-        const { stallMs } = this;
-        this.stallMs = 0;
-        await takes(names.length * nameTakesMs + stallMs);
-        this.#reader.answered();
-        return {
-          ok: true,
-          value: names.map(({ key: { name }, rev }) => {
-            const cached = noCache ? undefined : this.#stale.get(name);
-            const { rev: now, ids, status } = cached ?? this.#of(name);
-            if (rev === revisionOf(now)) return { kind: 'same' };
-            const instances = ids.map((id) => instanceOf(name, id, status, now));
-            this.answered += instances.length;
-            return { kind: 'updated', rev: revisionOf(now), instances };
-          }),
-        };
-      },
-      instances: async (_tenant, serviceId) => ({
-        ok: true,
-        value: this.#of(serviceId).ids.map((instanceId) => ({ instanceId })) as never,
-      }),
-      instance: never,
-      tags: async () => ({ ok: true, value: {} }),
-      schemas: async () => ({ ok: true, value: [] }),
-      statistics: async () => {
-        this.totalsAsked += 1;
-        const all = [...this.instances.values()];
-        const instances = all.reduce((sum, { ids }) => sum + ids.length, 0);
-        return { ok: true, value: { services: all.length, instances } };
-      },
-      dump: async () => ({
-        ok: false,
-        error: { kind: 'refused', status: 403, code: '403001', message: 'no rights' },
-      }),
-      raw: async () => ({ kind: 'ok', status: 200, body: undefined, summary: '' }),
+      properties: this.#by === 'copies' ? stampInstance(own, stamp, undefined) : own,
     };
   }
 }

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { RegistryChange } from '../../driver.ts';
 import { Scene } from './source.fixture.ts';
 
-describe('reader of a large registry', () => {
+describe('the source of a large registry', () => {
   const isOf = (service: string) => (change: RegistryChange) =>
     change.instances.some(({ serviceId }) => serviceId === service);
 
-  it('notices repeated changes at once, and all others within a round', async () => {
+  it('notices repeated changes at once, and all others within a poll', async () => {
     const scene = new Scene(1_200);
     await scene.settle();
     expect(scene.intervalMs).toBeGreaterThan(200);
@@ -17,7 +17,7 @@ describe('reader of a large registry', () => {
       await scene.clock.advanceAsync(90 + again * 13);
       const status = again % 2 === 0 ? 'UP' : 'DOWN';
       const delayMs = await scene.delay(scene.change('s7', { status }), isOf('s7'));
-      // Either a glance, every 20 ms, or the find of a full round in progress.
+      // Either a read of hot names, every 20 ms, or the find of a poll in progress.
       expect(delayMs).toBeLessThan(65);
     }
     await scene.stop();
@@ -26,17 +26,17 @@ describe('reader of a large registry', () => {
   it.each([
     ['copies', false],
     ['applications', true],
-  ] as const)('glances at a name after new instances of %s: %s', async (by, glances) => {
+  ] as const)('reads a name early after new instances of %s: %s', async (by, isHot) => {
     const scene = new Scene(1_200, by);
     scene.change('s7', { ids: [] });
     await scene.settle();
     await scene.delay(scene.change('s7', { ids: ['new'] }), isOf('s7'));
     await scene.clock.advanceAsync(1_000);
-    expect(scene.finds.includes(1)).toBe(glances);
+    expect(scene.finds.includes(1)).toBe(isHot);
     await scene.stop();
   });
 
-  it('reads names that changed recently before each round', async () => {
+  it('reads names that changed recently before each poll', async () => {
     const scene = new Scene(500, 'applications');
     await scene.settle();
     scene.change('s7', { status: 'DOWN' });
@@ -51,12 +51,12 @@ describe('reader of a large registry', () => {
     const scene = new Scene(1_200, 'applications');
     await scene.settle();
     await scene.delay(scene.change('s7', { status: 'DOWN' }), isOf('s7'));
-    // The round in progress still sets the interval.
+    // The poll in progress still sets the interval.
     await scene.clock.advanceAsync(100);
     for (let other = 100; other < 1_200; other += 130) {
       const service = `s${other}`;
       const delayMs = await scene.delay(scene.change(service, { status: 'DOWN' }), isOf(service));
-      // A round takes 42 ms, and the pause takes half of that.
+      // A poll takes 42 ms, and the pause takes half of that.
       expect(delayMs).toBeLessThan(120);
       await scene.clock.advanceAsync(other);
     }
@@ -81,16 +81,18 @@ describe('reader of a large registry', () => {
       await scene.settle();
       await churn(scene, 10_000);
       scene.answered = 0;
-      scene.told.length = 0;
+      scene.reports.length = 0;
       await churn(scene, 20_000);
-      // Without a budget, each of about a hundred rounds would read 10,000 instances.
+      // Without a budget, each of about a hundred polls would read 10,000 instances.
       expect(scene.answered).toBeLessThan(80_000);
       const lastMs = scene.clock.monotonicMs();
       for (const name of large) {
-        const toldMs = scene.told
+        const reportedMs = scene.reports
           .filter(({ change }) => change.instances.some(({ serviceId }) => serviceId === name))
           .map(({ atMs }) => atMs);
-        const gaps = [...toldMs, lastMs].map((atMs, index) => atMs - (toldMs[index - 1] ?? atMs));
+        const gaps = [...reportedMs, lastMs].map(
+          (atMs, index) => atMs - (reportedMs[index - 1] ?? atMs),
+        );
         expect(Math.max(...gaps)).toBeLessThan(6_000);
       }
       const isQuiet = (change: RegistryChange): boolean =>
@@ -106,18 +108,18 @@ describe('reader of a large registry', () => {
       await churn(scene, 10_000);
       for (const name of scene.instances.keys()) scene.change(name, { ids: [] });
       await scene.clock.advanceAsync(20_000);
-      expect(scene.told.flatMap(({ change }) => change.removedInstances)).toEqual([]);
+      expect(scene.reports.flatMap(({ change }) => change.removedInstances)).toEqual([]);
       await scene.stop();
     });
   });
 
-  it('notices the loss of a copy that somebody removed before any reading contained it', async () => {
+  it('notices the loss of a copy that somebody removed before any read contained it', async () => {
     const scene = new Scene();
     await scene.settle();
     const isGone = ({ removedInstances }: RegistryChange): boolean =>
       removedInstances.some(({ instanceId }) => instanceId === 'copy');
     for (let time = 0; time < 3; time++) {
-      const delayMs = await scene.delay(scene.comeAndGo('s7'), isGone);
+      const delayMs = await scene.delay(await scene.comeAndGo('s7'), isGone);
       expect(delayMs).toBeLessThan(scene.intervalMs * 1.5);
     }
     await scene.stop();
@@ -140,18 +142,31 @@ describe('reader of a large registry', () => {
     await scene.stop();
   });
 
+  it('lists the services of a small registry with only some of its polls', async () => {
+    const scene = new Scene(10);
+    await scene.settle();
+    scene.change('s7', { status: 'DOWN' });
+    await scene.clock.advanceAsync(1_000);
+    scene.lists = 0;
+    await scene.clock.advanceAsync(10_000);
+    expect(scene.intervalMs).toBeLessThan(50);
+    expect(scene.lists).toBeGreaterThan(40);
+    expect(scene.lists).toBeLessThanOrEqual(50);
+    await scene.stop();
+  });
+
   it('notices that the server was updated, even if it was never seen away', async () => {
     const scene = new Scene(5);
     await scene.settle();
     expect(scene.foundVersion).toBe('1');
     scene.version = '2';
-    scene.interrupted();
+    scene.interrupt();
     await scene.settle();
     expect(scene.foundVersion).toBe('2');
     await scene.stop();
   });
 
-  it('reads only in full rounds again when nothing changes', async () => {
+  it('reads only in polls again when nothing changes', async () => {
     const scene = new Scene(1_200);
     await scene.settle();
     scene.change('s7', { status: 'DOWN' });
@@ -174,18 +189,18 @@ describe('reader of a large registry', () => {
     for (let again = 0; again < 5; again += 1) {
       await scene.clock.advanceAsync(80 + again * 17);
       const delayMs = await scene.delay(scene.change('s7', { ids: [] }), isGone);
-      // A full round in progress reports it at its end.
+      // A poll in progress reports it at its end.
       expect(delayMs).toBeLessThan(75);
       await scene.clock.advanceAsync(80);
       scene.change('s7', { ids: ['i7'] });
     }
-    // The totals are not needed for removals that a full round decides anyway.
+    // The totals are not needed for removals that a poll decides anyway.
     expect(scene.totalsAsked).toBeGreaterThan(0);
     await scene.stop();
   });
 
   it.each([
-    ['a glance', 'copies'],
+    ['a read of hot names', 'copies'],
     ['a burst of changes', 'applications'],
   ] as const)('reports no removal after %s if the registry has lost everything', async (_, by) => {
     const scene = new Scene(500, by);
@@ -194,7 +209,7 @@ describe('reader of a large registry', () => {
     await scene.clock.advanceAsync(1_000);
     for (const name of scene.instances.keys()) scene.change(name, { ids: [] });
     await scene.clock.advanceAsync(30_000);
-    expect(scene.told.flatMap(({ change }) => change.removedInstances)).toEqual([]);
+    expect(scene.reports.flatMap(({ change }) => change.removedInstances)).toEqual([]);
     await scene.stop();
   });
 });

@@ -1,11 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { FakeRegistry } from './fake-registry.fixture.ts';
+import { FakeRegistry, ids } from './fake-registry.fixture.ts';
 
-const states = ({ conditions }: FakeRegistry): readonly string[] =>
-  conditions.map((each) => (each.state === 'answering' ? each.state : each.reason));
-const named = ({ reader }: FakeRegistry): string | undefined =>
-  reader.findings['unreadable-services'];
-const ids = (count: number): string[] => Array.from({ length: count }, (_, index) => `i${index}`);
+const named = ({ driver }: FakeRegistry): string | undefined =>
+  driver.facts().findings['unreadable-services'];
 
 describe.each(['team/x', '.', '..'])('a service with the id %s', (id) => {
   it.each(['odd', 'orders'])(
@@ -21,7 +18,7 @@ describe.each(['team/x', '.', '..'])('a service with the id %s', (id) => {
       await registry.pass(2_000);
       expect(registry.reported('orders')).toEqual(['a', 'b', 'c']);
       expect(registry.removed('orders')).toEqual(['tombstone']);
-      expect(states(registry)).toEqual(['starting', 'answering']);
+      expect(registry.states).toEqual(['starting', 'answering']);
       expect(named(registry)).toBe(`${serviceName} 2 (the id '${id}' cannot be used in a URL)`);
       registry.services.delete(id);
       await registry.pass(10_000);
@@ -32,10 +29,12 @@ describe.each(['team/x', '.', '..'])('a service with the id %s', (id) => {
 
 it('does not wait for ever after a large loss because the totals include an unreadable service', async () => {
   const registry = new FakeRegistry();
-  registry.register('orders', ids(10), { healthCheck: { mode: 'push', interval: 2, times: 2 } });
-  registry.register('team/x', ids(10));
+  registry.register('orders', ids('i', 10), {
+    healthCheck: { mode: 'push', interval: 2, times: 2 },
+  });
+  registry.register('team/x', ids('i', 10));
   await registry.start();
-  registry.deregister('orders', ids(8));
+  registry.deregister('orders', ids('i', 8));
   await registry.pass(20_000);
   expect(registry.removed('orders')).toHaveLength(8);
 });
@@ -57,7 +56,7 @@ describe('a service for which the registry answers with errors', () => {
     registry.deregister('stock', ['s']);
     await registry.pass(5_000);
     expect([named(registry), registry.removed('stock')]).toEqual(['stock 1 (HTTP 500)', []]);
-    expect(states(registry)).toEqual(['starting', 'answering']);
+    expect(registry.states).toEqual(['starting', 'answering']);
     registry.refuses = () => undefined;
     await registry.pass(15_000);
     expect([named(registry), registry.removed('stock')]).toEqual([undefined, ['tombstone']]);
@@ -67,7 +66,7 @@ describe('a service for which the registry answers with errors', () => {
     [['stock/s'], ['s', 't']],
     [[], []],
   ])(
-    'is in the first view only if other sites have it already (%j)',
+    'is in the first report only if other sites have it already (%j)',
     async (exported, reported) => {
       const registry = withStock();
       registry.refuses = failing;

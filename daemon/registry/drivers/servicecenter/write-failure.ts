@@ -14,11 +14,11 @@ const meanings: Readonly<Record<string, 'quota' | 'service-gone' | 'conflict'>> 
 };
 
 /** Returns the failure of a call. Its detail says what was tried. */
-export function failedBy(trouble: RegistryError, what: string): Failed {
-  const general = failedByAnswer(trouble, what);
-  if (trouble.kind === 'failed' || ['too-large', 'rights'].includes(general.failure.code)) {
+export function failedBy(error: RegistryError, what: string): Failed {
+  const general = failedByAnswer(error, what);
+  if (error.kind === 'failed' || ['too-large', 'rights'].includes(general.failure.code)) {
     return general;
   }
-  const own = meanings[trouble.code];
+  const own = meanings[error.code];
   return own === undefined ? general : failedAs(own, general.failure.detail);
 }
