@@ -1,8 +1,8 @@
 // A map with a service id and an instance id as its key. It builds no string per entry: there may be 150,000.
 
-import type { InstanceRef } from '../registry/driver.ts';
+import type { Instance } from './service.ts';
 
-type Pair = Pick<InstanceRef, 'serviceId' | 'instanceId'>;
+type Pair = Pick<Instance, 'serviceId' | 'instanceId'>;
 
 export class ByInstance<T> {
   readonly #services = new Map<string, Map<string, T>>();

@@ -4,16 +4,16 @@
 import type { Person } from '../model/person.ts';
 import { because } from '../model/reason.ts';
 import { sleep, type Clock } from '../support/clock.ts';
-import type { Canary } from './measure/canary.ts';
-import type { DecisionLog } from './history/decision-log.ts';
-import type { Commands } from './types.ts';
-import type { Exporter } from './export/exporter.ts';
-import type { HeldRemovals } from './removal/held-removals.ts';
-import type { SyncState } from './plan/state.ts';
 import type { LeaseKeeper } from './apply/lease-keeper.ts';
-import type { Plans } from './plan/dirty-set.ts';
 import type { WriteQueue } from './apply/write-queue.ts';
 import { isStopped } from './apply/writer.ts';
+import type { Exporter } from './export/exporter.ts';
+import type { DecisionLog } from './history/decision-log.ts';
+import type { Canary } from './measure/canary.ts';
+import type { DirtySet } from './plan/dirty-set.ts';
+import type { SyncState } from './plan/state.ts';
+import type { HeldRemovals } from './removal/held-removals.ts';
+import type { Commands } from './types.ts';
 
 /** How much longer leases last than an announced absence, in case the syncer returns late. */
 const extensionMarginMs = 600_000;
@@ -22,7 +22,7 @@ const extensionTimeoutMs = 10_000;
 
 interface CommandDependencies {
   readonly state: SyncState;
-  readonly plans: Plans;
+  readonly dirty: DirtySet;
   readonly held: HeldRemovals;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
@@ -44,7 +44,7 @@ export interface EngineCommands extends Commands {
 }
 
 export function createCommands(deps: CommandDependencies): EngineCommands {
-  const { state, plans, held, queue, leases, clock, changed } = deps;
+  const { state, dirty, held, queue, leases, clock, changed } = deps;
   const { peers } = state;
 
   const stopPaused = (): void => queue.cancelWhere((job) => isStopped(job, peers));
@@ -62,8 +62,8 @@ export function createCommands(deps: CommandDependencies): EngineCommands {
   };
 
   const heldChanged = (clusters: ReadonlySet<string>): void => {
-    plans.touchDoubtful();
-    for (const cluster of clusters) plans.touchPeer(cluster);
+    dirty.markMissing();
+    for (const cluster of clusters) dirty.markPeer(cluster);
     changed();
   };
 
@@ -73,7 +73,7 @@ export function createCommands(deps: CommandDependencies): EngineCommands {
     setRules(rules, limits) {
       state.setRules(rules, limits);
       deps.exporter.setRules(state.rules, clock.nowMs());
-      plans.touchAll();
+      dirty.markAll();
       changed();
     },
 
@@ -84,12 +84,12 @@ export function createCommands(deps: CommandDependencies): EngineCommands {
     },
     resume(cluster, by) {
       peers.pauses.resume(cluster);
-      plans.touchAll();
+      dirty.markAll();
       note('resumed', cluster, by);
     },
     endPauses() {
       const ended = peers.pauses.endDue();
-      if (ended.length > 0) plans.touchAll();
+      if (ended.length > 0) dirty.markAll();
       for (const cluster of ended) note('resumed', cluster, undefined, because('pause-over'));
     },
 
@@ -107,19 +107,19 @@ export function createCommands(deps: CommandDependencies): EngineCommands {
     close(cluster, by) {
       peers.close(cluster);
       deps.canary.tick();
-      plans.touchAll();
+      dirty.markAll();
       note(cluster === undefined ? 'withdrawn' : 'retired', cluster, by);
     },
     reopen(cluster, by) {
       peers.reopen(cluster);
-      plans.touchAll();
+      dirty.markAll();
       note('reopened', cluster, by);
     },
 
     async outlast(durationMs) {
       if (!state.leads) return 0;
       state.setMinLease(Math.ceil((durationMs + extensionMarginMs) / 1000));
-      plans.touchAll();
+      dirty.markAll();
       leases.renewSoon();
       let short = Number.POSITIVE_INFINITY;
       let progressMs = clock.monotonicMs();
@@ -136,7 +136,7 @@ export function createCommands(deps: CommandDependencies): EngineCommands {
     ordered(key, value) {
       peers.order(key, value);
       stopPaused();
-      plans.touchAll();
+      dirty.markAll();
       changed();
     },
   };

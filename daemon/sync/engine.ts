@@ -7,48 +7,49 @@
 
 import type { Objective } from '../model/objective.ts';
 import type { ImportSink } from '../model/records.ts';
+import { sampleOf } from '../model/registry-sample.ts';
 import type { GuardLimits, Rule, Rules } from '../model/rules.ts';
 import type { RegistryCondition, RegistryDriver } from '../registry/driver.ts';
-import { sampleOf } from '../model/registry-sample.ts';
 import { openHeldList } from '../store/held-list.ts';
 import { localOverrides, type OverrideStore } from '../store/overrides.ts';
 import type { HeldList, Store } from '../store/ports.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
-import { AbsenceWatch } from './plan/absence-watch.ts';
-import { Canary } from './measure/canary.ts';
-import { roomFor } from './peers/capacity.ts';
-import { TamperDetector } from './apply/tamper-detector.ts';
-import { DecisionLog } from './history/decision-log.ts';
-import type { SyncEngine } from './types.ts';
-import { Events } from './events.ts';
-import { FollowerLog } from './export/follower-log.ts';
-import { Exporter } from './export/exporter.ts';
-import { HeldRemovals } from './removal/held-removals.ts';
-import { SyncState } from './plan/state.ts';
-import { Leading } from './leadership.ts';
 import { LeaseKeeper } from './apply/lease-keeper.ts';
+import { TamperDetector } from './apply/tamper-detector.ts';
+import { WriteQueue } from './apply/write-queue.ts';
+import { WriteVerifier } from './apply/write-verifier.ts';
+import { Writer } from './apply/writer.ts';
+import { createCommands } from './commands.ts';
+import { Events } from './events.ts';
+import { Exporter } from './export/exporter.ts';
+import { FollowerLog } from './export/follower-log.ts';
+import { withheldRules } from './export/inferred-rules.ts';
+import { OfferingLog } from './export/offers.ts';
+import { DecisionLog } from './history/decision-log.ts';
+import { Leading } from './leadership.ts';
+import { recallRegistry, registryMemory } from './local/registry-memory.ts';
+import { WriterEpoch, type SyncRole } from './local/writer-epoch.ts';
+import { Canary } from './measure/canary.ts';
 import { DetectionLag } from './measure/detection-lag.ts';
 import { Objectives } from './measure/objectives.ts';
-import { OfferingLog } from './export/offers.ts';
-import { createCommands } from './commands.ts';
-import { RecoveryWait } from './recovery-wait.ts';
-import { PeerRegistry } from './peers/peer-registry.ts';
-import { probeTargetOf, type ProbeTarget } from './rules/address-scope.ts';
-import { Plans } from './plan/dirty-set.ts';
-import { createQueries, importReport, type QueryDependencies } from './views/queries.ts';
 import { Reachability } from './measure/reachability.ts';
 import { ReadBack } from './measure/read-back.ts';
-import { Reconciler } from './reconciler.ts';
-import type { Connect } from './removal/refused-endpoints.ts';
-import { recallRegistry, registryMemory } from './local/registry-memory.ts';
-import { WriteVerifier } from './apply/write-verifier.ts';
+import { roomFor } from './peers/capacity.ts';
+import { PeerRegistry } from './peers/peer-registry.ts';
+import { AbsenceWatch } from './plan/absence-watch.ts';
+import { DirtySet } from './plan/dirty-set.ts';
 import { isOrphanedCopy } from './plan/orphaned-copies.ts';
-import { withheldRules } from './export/inferred-rules.ts';
-import { WriteQueue } from './apply/write-queue.ts';
-import { WriterEpoch, type SyncRole } from './local/writer-epoch.ts';
-import { Writer } from './apply/writer.ts';
+import { Plans } from './plan/plans.ts';
+import { SyncState } from './plan/state.ts';
+import { Reconciler } from './reconciler.ts';
+import { RecoveryWait } from './recovery-wait.ts';
+import { HeldRemovals } from './removal/held-removals.ts';
+import type { Connect } from './removal/refused-endpoints.ts';
+import { probeTargetOf, type ProbeTarget } from './rules/address-scope.ts';
+import type { SyncEngine } from './types.ts';
+import { createQueries, importReport, type QueryDependencies } from './views/queries.ts';
 
 export interface SyncEngineOptions {
   /** This cluster's name. */
@@ -136,7 +137,8 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     limits: options.limits,
     whyUnreachable: (copy) => reachability.provenOf(copy),
   });
-  const plans = new Plans(state, clock, (copy) => reachability.findingOf(copy) !== undefined);
+  const plans = new Plans(state.view, clock, (copy) => reachability.findingOf(copy) !== undefined);
+  const dirty = new DirtySet(state, plans, clock);
   const decisions = new DecisionLog(store, clock);
   const held = new HeldRemovals(clock, decisions.add, state.view);
   const epoch = new WriterEpoch(store, role);
@@ -183,7 +185,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     servicesOf: (name) => state.view.keysWithCopiesOf(name),
     planOf: (keyText) => plans.of(keyText)?.plan,
     isOurs: () => state.leads,
-    changed: (keyText) => plans.touch(keyText),
+    changed: (keyText) => dirty.mark(keyText),
   });
 
   // Planning and writing
@@ -203,6 +205,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     store,
     state,
     plans,
+    dirty,
     held,
     epoch,
     decisions,
@@ -214,6 +217,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   const reconciler: Reconciler = new Reconciler({
     state,
     plans,
+    dirty,
     held,
     queue,
     writer,
@@ -223,7 +227,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     changed,
     probeTargetOf: endpointPlace,
   });
-  const absenceWatch = new AbsenceWatch(state, plans, clock);
+  const absenceWatch = new AbsenceWatch(state, dirty, clock);
   const leading = new Leading({
     store,
     clock,
@@ -231,7 +235,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     logger,
     role,
     state,
-    plans,
+    dirty,
     log,
     exporter,
     mirror,
@@ -242,7 +246,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
 
   const events: Events = new Events({
     state,
-    plans,
+    dirty,
     driver,
     clock,
     logger,
@@ -262,7 +266,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   });
   const { ordered, heldChanged, endPauses, ...orders } = createCommands({
     state,
-    plans,
+    dirty,
     held,
     queue,
     leases,

@@ -12,31 +12,31 @@ import type {
 } from '../registry/driver.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
-import type { Canary } from './measure/canary.ts';
+import type { LeaseKeeper } from './apply/lease-keeper.ts';
 import type { TamperDetector } from './apply/tamper-detector.ts';
-import type { DecisionLog } from './history/decision-log.ts';
+import type { WriteQueue } from './apply/write-queue.ts';
+import type { WriteVerifier } from './apply/write-verifier.ts';
 import type { ExportLog } from './export/export-log.ts';
 import type { Exporter } from './export/exporter.ts';
-import { mayHaveLost } from './plan/guard.ts';
-import type { SyncState } from './plan/state.ts';
+import type { DecisionLog } from './history/decision-log.ts';
 import type { Leading } from './leadership.ts';
-import type { LeaseKeeper } from './apply/lease-keeper.ts';
+import { mayHaveLost } from './local/condition.ts';
+import { refOf } from './local/local-view.ts';
+import type { WriterEpoch } from './local/writer-epoch.ts';
+import type { Canary } from './measure/canary.ts';
 import type { DetectionLag } from './measure/detection-lag.ts';
 import type { PeerService } from './peers/peer-records.ts';
 import type { PeerState } from './peers/peer-state.ts';
-import type { Plans } from './plan/dirty-set.ts';
+import type { DirtySet } from './plan/dirty-set.ts';
+import type { SyncState } from './plan/state.ts';
 import type { Reconciler } from './reconciler.ts';
-import { refOf } from './apply/service-writer.ts';
-import type { WriteVerifier } from './apply/write-verifier.ts';
-import type { WriteQueue } from './apply/write-queue.ts';
-import type { WriterEpoch } from './local/writer-epoch.ts';
 
 /** How many links we report to other sites at most. More cannot be drawn (renderer/topology). */
 const maxReportedLinks = 10;
 
 interface EventDependencies {
   readonly state: SyncState;
-  readonly plans: Plans;
+  readonly dirty: DirtySet;
   readonly driver: RegistryDriver;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -64,7 +64,7 @@ export class Events implements RegistryObserver {
 
   /** The content of the registry has changed. */
   changed(incoming: RegistryChange): void {
-    const { state, plans, leases, verifier, tamperDetector, exporter, canary } = this.#deps;
+    const { state, dirty, leases, verifier, tamperDetector, exporter, canary } = this.#deps;
     const change = state.view.complete(canary.sift(incoming));
     const removed = change.removedInstances;
     for (const ref of removed) leases.forget(ref);
@@ -74,17 +74,17 @@ export class Events implements RegistryObserver {
     exporter.changed(this.#dated(change));
     if (!state.viewed) this.#firstView();
     for (const keyText of touched) {
-      plans.touch(keyText);
+      dirty.mark(keyText);
       if (!state.rules.hasFallbacks) continue;
       // Copies of another version may be its reserve.
-      for (const version of state.desired.versionsOf(keyText)) plans.touch(version);
+      for (const version of state.desired.versionsOf(keyText)) dirty.mark(version);
     }
     this.#deps.changed();
   }
 
   /** The registry answers again, stopped answering, or its trouble has another reason now. */
   condition(condition: RegistryCondition): void {
-    const { state, plans, clock, logger, decisions, exporter, leases, queue } = this.#deps;
+    const { state, dirty, clock, logger, decisions, exporter, leases, queue } = this.#deps;
     const before = state.condition;
     state.setCondition(condition);
     if (before.state !== condition.state) {
@@ -96,19 +96,19 @@ export class Events implements RegistryObserver {
     if (mayHaveLost(before, condition)) leases.renewSoon();
     if (before.state === 'unknown' && condition.state === 'answering') {
       queue.retryNow();
-      plans.touchAll();
+      dirty.markAll();
     }
     this.#deps.changed();
   }
 
   /** The registry has lost copies that the view still shows. */
   copiesLost(refs: readonly InstanceRef[]): void {
-    const { state, plans, tamperDetector, driver } = this.#deps;
+    const { state, dirty, tamperDetector, driver } = this.#deps;
     for (const ref of refs) {
       const copy = state.view.copy(ref);
       if (copy !== undefined) tamperDetector.lost(copy);
       const keyText = state.lose(ref);
-      if (keyText !== undefined) plans.touch(keyText);
+      if (keyText !== undefined) dirty.mark(keyText);
     }
     driver.wake();
   }
@@ -130,16 +130,16 @@ export class Events implements RegistryObserver {
 
   /** A peer's export of this service has changed. */
   peerServiceChanged(peer: PeerState, service: PeerService): void {
-    const { state, plans } = this.#deps;
-    for (const keyText of state.desired.refresh(peer, service)) plans.touch(keyText);
+    const { state, dirty } = this.#deps;
+    for (const keyText of state.desired.refresh(peer, service)) dirty.mark(keyText);
     if (service.record !== undefined) return;
     // Under earlier rules, copies may have gone to other services.
-    for (const keyText of state.view.keysWithCopiesOf(peer.cluster)) plans.touch(keyText);
+    for (const keyText of state.view.keysWithCopiesOf(peer.cluster)) dirty.mark(keyText);
   }
 
   /** A peer's link, its health, or the completeness of its export has changed. */
   peerChanged(peer: PeerState): void {
-    const { state, plans, decisions, log } = this.#deps;
+    const { state, dirty, decisions, log } = this.#deps;
     decisions.peer(peer);
     const { all } = state.peers;
     const reported = all.size > maxReportedLinks ? [] : [...all.values()];
@@ -147,7 +147,7 @@ export class Events implements RegistryObserver {
       return { cluster, state, sinceMs };
     });
     log.updateHealth({ links });
-    plans.touchPeer(peer.cluster);
+    dirty.markPeer(peer.cluster);
     this.#deps.changed();
   }
 

@@ -5,15 +5,15 @@ import type { Mapping, Store } from '../store/ports.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
-import type { ExportLog } from './export/export-log.ts';
-import { viewedWithinMs, type FollowerLog } from './export/follower-log.ts';
-import type { Exporter } from './export/exporter.ts';
-import type { SyncState } from './plan/state.ts';
 import type { LeaseKeeper } from './apply/lease-keeper.ts';
 import { rebuildMappings } from './apply/mappings.ts';
-import type { Plans } from './plan/dirty-set.ts';
 import type { WriteQueue } from './apply/write-queue.ts';
+import type { ExportLog } from './export/export-log.ts';
+import type { Exporter } from './export/exporter.ts';
+import { viewedWithinMs, type FollowerLog } from './export/follower-log.ts';
 import type { SyncRole } from './local/writer-epoch.ts';
+import type { DirtySet } from './plan/dirty-set.ts';
+import type { SyncState } from './plan/state.ts';
 
 interface LeadingParts {
   readonly store: Store;
@@ -22,7 +22,7 @@ interface LeadingParts {
   readonly logger: Logger;
   readonly role: SyncRole | undefined;
   readonly state: SyncState;
-  readonly plans: Plans;
+  readonly dirty: DirtySet;
   readonly log: ExportLog;
   readonly exporter: Exporter;
   readonly mirror: FollowerLog;
@@ -57,7 +57,7 @@ export class Leading {
 
   /** Adapts all parts to the present role. */
   apply(): void {
-    const { role, queue, leases, store, state, plans } = this.#deps;
+    const { role, queue, leases, store, state, dirty } = this.#deps;
     const leads = state.viewed && (role?.role ?? 'leader') === 'leader';
     if (leads !== state.leads) {
       state.leads = leads;
@@ -71,14 +71,14 @@ export class Leading {
         rebuildMappings(store, this.#mappings, state.view);
         this.#mappings = undefined;
       }
-      plans.touchAll();
+      dirty.markAll();
     }
     this.#deps.changed();
   }
 
   /** Takes over the export log and the mapping, or leaves them to the new leader. */
   #changeLog(leads: boolean): void {
-    const { random, clock, log, exporter, mirror, state, plans } = this.#deps;
+    const { random, clock, log, exporter, mirror, state, dirty } = this.#deps;
     state.isBehind = true;
     this.#aligning?.cancel();
     this.#confirming?.cancel();
@@ -94,7 +94,7 @@ export class Leading {
     this.#confirming = clock.after(viewedWithinMs, () => {
       exporter.confirm(newest, clock.nowMs());
       state.isBehind = false;
-      plans.touchDoubtful();
+      dirty.markMissing();
     });
     // Outdated, because another leader has written since this process started.
     this.#mappings = undefined;

@@ -4,23 +4,25 @@
 import { because, type Reason } from '../model/reason.ts';
 import type { WriteFailure } from '../registry/driver.ts';
 import type { Clock } from '../support/clock.ts';
-import { AbsenceGuard } from './removal/absence-guard.ts';
-import type { DecisionLog } from './history/decision-log.ts';
-import { isFromSnapshot } from './plan/desired.ts';
-import { removalCauseOf } from './plan/evidence.ts';
-import type { HeldRemovals } from './removal/held-removals.ts';
-import type { SyncState } from './plan/state.ts';
-import type { LostCopy } from './local/lost-copies.ts';
-import type { ProbeTarget } from './rules/address-scope.ts';
-import { planOf, type ServicePlan, type Unwanted } from './plan/plan.ts';
-import type { Plans } from './plan/dirty-set.ts';
-import { RefusedEndpoints, type Connect } from './removal/refused-endpoints.ts';
-import { copyJobKey, failureReason, isStopped, type Writer } from './apply/writer.ts';
 import type { WriteJob, WriteQueue } from './apply/write-queue.ts';
+import { copyJobKey, failureReason, isStopped, type Writer } from './apply/writer.ts';
+import type { DecisionLog } from './history/decision-log.ts';
+import type { LostCopy } from './local/lost-copies.ts';
+import { isFromSnapshot } from './plan/desired.ts';
+import type { DirtySet } from './plan/dirty-set.ts';
+import { removalCauseOf } from './plan/evidence.ts';
+import { planOf, type ServicePlan, type Unwanted } from './plan/plan.ts';
+import type { Plans } from './plan/plans.ts';
+import type { SyncState } from './plan/state.ts';
+import { AbsenceGuard } from './removal/absence-guard.ts';
+import type { HeldRemovals } from './removal/held-removals.ts';
+import { RefusedEndpoints, type Connect } from './removal/refused-endpoints.ts';
+import type { ProbeTarget } from './rules/address-scope.ts';
 
 export interface ReconcilerOptions {
   readonly state: SyncState;
   readonly plans: Plans;
+  readonly dirty: DirtySet;
   readonly held: HeldRemovals;
   readonly queue: WriteQueue;
   readonly writer: Writer;
@@ -38,8 +40,8 @@ export class Reconciler {
 
   constructor(options: ReconcilerOptions) {
     this.#options = options;
-    const { state, plans, held, queue, writer, clock, knock, probeTargetOf } = options;
-    const recheck = (): void => plans.touchDoubtful();
+    const { state, dirty, held, queue, writer, clock, knock, probeTargetOf } = options;
+    const recheck = (): void => dirty.markMissing();
     this.#absences = new AbsenceGuard({
       state,
       held,
@@ -55,10 +57,10 @@ export class Reconciler {
 
   /** Starts planning, once the registry has been read. */
   start(): void {
-    this.#options.plans.start(() => this.#planDirty());
+    this.#options.dirty.start(() => this.#planDirty());
   }
   stop(): void {
-    this.#options.plans.stop();
+    this.#options.dirty.stop();
     this.#absences.stop();
   }
 
@@ -66,17 +68,17 @@ export class Reconciler {
   failed(job: WriteJob, failure: WriteFailure): void {
     if (failure.retry) return;
     const reason = failureReason(failure);
-    this.#options.plans.refuse(job, reason);
+    this.#options.plans.noteRejection(job, reason);
     const { cluster, service, instance } = job;
     const action = failure.code === 'not-ours' ? 'refused' : 'failed';
     this.#options.decisions.add({ action, cluster, service, instance, reason });
   }
 
   #planDirty(): void {
-    const { plans, changed } = this.#options;
-    for (const keyText of plans.takeTouched()) this.#decide(keyText);
+    const { plans, dirty, changed } = this.#options;
+    for (const keyText of dirty.take()) this.#decide(keyText);
     // The guard must see all missing copies together, never just a part of them.
-    if (!plans.hasTouched) this.#absences.judge(plans.missingCopies());
+    if (dirty.isEmpty) this.#absences.judge(plans.missingCopies());
     changed();
   }
 
@@ -162,7 +164,7 @@ export class Reconciler {
   #enqueue(job: WriteJob): void {
     const { queue, state, plans } = this.#options;
     if (isStopped(job, state.peers)) queue.cancel(job.key);
-    else if (!plans.isRefused(job)) queue.put(job);
+    else if (!plans.isRejected(job)) queue.put(job);
   }
 
   /** Cancels writes that the previous plan of the service wanted, and this one does not. */

@@ -1,8 +1,8 @@
 // The interface of this folder to the rest of the daemon: the export for replication, a sink per peer, and everything
 // that a person may ask or order. `engine.ts` implements it, and `control/` shows it.
 
-import type { Steps } from '../support/steps.ts';
 import type { DifferenceFigures, LagFigures } from '../model/import-report.ts';
+import type { Incident } from '../model/incident.ts';
 import type { ObjectiveStatus } from '../model/objective.ts';
 import type { Person } from '../model/person.ts';
 import type { Reason } from '../model/reason.ts';
@@ -16,11 +16,31 @@ import type {
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
 import type { RegistryCondition, RegistryFacts } from '../registry/driver.ts';
-import type { Excess } from './peers/capacity.ts';
-import type { ClosingService } from './views/retire.ts';
-import type { TamperFigures } from './apply/tamper-detector.ts';
-import type { Incident } from './history/incidents.ts';
 import type { AuditEntry, HeldRemoval } from '../store/ports.ts';
+import type { Steps } from '../support/steps.ts';
+
+/** An export that was refused. Both numbers count services and instances. */
+export interface Excess {
+  readonly records: number;
+  readonly room: number;
+}
+
+/** A service that holds copies from a closing site, or was made for them. */
+export interface ClosingService extends ServiceKey {
+  readonly copies: number;
+  /** The service is removed, too, because a syncer made it and nobody else needs it. */
+  readonly isRemoved: boolean;
+}
+
+export interface TamperFigures {
+  readonly copies: number;
+  /** How often the most contested copy was written again. */
+  readonly times: number;
+  /** The service of that copy. */
+  readonly service: string;
+  /** When its first loss was noticed, milliseconds since 1970. */
+  readonly sinceMs: number;
+}
 
 export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly cluster: string;

@@ -1,10 +1,11 @@
 // Renews the leases of copies, each after a third of its time. Renewals are sent in batches and spread evenly.
 
+import { ByInstance } from '../../model/instance-map.ts';
+import { instanceKey } from '../../registry/codec/instance-fields.ts';
 import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { deadline } from '../../support/deadline.ts';
 import { randomInt, type Random } from '../../support/random.ts';
-import { ByInstance } from '../../model/instance-map.ts';
 
 /** The part of a lease after which it is renewed. A higher value saves writes, but leaves less time for retries. */
 const renewalShare = 1 / 3;
@@ -252,10 +253,10 @@ export class LeaseKeeper {
   }
 
   #done(batch: readonly Lease[], missing: readonly InstanceRef[], sentMs: number): void {
-    const gone = new Set(missing.map(leaseId));
+    const gone = new Set(missing.map(instanceKey));
     for (const lease of batch) {
       if (this.#leases.get(lease.ref) !== lease) continue;
-      const isGone = gone.has(leaseId(lease.ref));
+      const isGone = gone.has(instanceKey(lease.ref));
       const inTime =
         lease.renewedMs === undefined || sentMs - lease.renewedMs <= lease.leaseMs * lateShare;
       // If a copy is gone although its renewal was in time, somebody removed it: that is no late renewal.
@@ -280,8 +281,4 @@ export class LeaseKeeper {
 
 function endOf(lease: Lease): number {
   return lease.renewedMs === undefined ? 0 : lease.renewedMs + lease.leaseMs;
-}
-
-function leaseId(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): string {
-  return `${ref.serviceId}/${ref.instanceId}`;
 }

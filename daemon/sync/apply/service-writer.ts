@@ -3,19 +3,19 @@
 import { because, type Reason } from '../../model/reason.ts';
 import type { Service } from '../../model/service.ts';
 import { stampService } from '../../model/stamp.ts';
-import type { RegistryDriver, ServiceRef, WriteResult } from '../../registry/driver.ts';
+import type { RegistryDriver, WriteResult } from '../../registry/driver.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
+import { refOf, type LocalService } from '../local/local-view.ts';
 import type { Contribution } from '../plan/desired.ts';
+import type { DirtySet } from '../plan/dirty-set.ts';
 import type { SyncState } from '../plan/state.ts';
-import type { LocalService } from '../local/local-view.ts';
-import type { Plans } from '../plan/dirty-set.ts';
 import { priorities } from './write-lanes.ts';
 import type { WriteJob } from './write-queue.ts';
 
 export interface ServiceWriterOptions {
   readonly driver: RegistryDriver;
   readonly state: SyncState;
-  readonly plans: Plans;
+  readonly dirty: DirtySet;
   readonly decisions: DecisionLog;
 }
 
@@ -103,7 +103,7 @@ export class ServiceWriter {
         if (!result.ok) return result;
         this.#options.state.view.removeService(now.service.serviceId);
         this.#record('service-removed', cluster, now.service, because('service-empty'));
-        this.#options.plans.touchLater(keyText);
+        this.#options.dirty.markWritten(keyText);
         return result;
       },
     };
@@ -143,7 +143,7 @@ export class ServiceWriter {
     { keyText, peer, service }: Contribution,
     signal: AbortSignal,
   ): Promise<WriteResult<unknown> | undefined> {
-    const { state, driver, plans } = this.#options;
+    const { state, driver, dirty } = this.#options;
     const local = state.view.byKey(keyText);
     if (local?.madeBy === undefined || local.natives.size > 0) return undefined;
     const result = await driver.updateService(service, peer.cluster, signal);
@@ -151,7 +151,7 @@ export class ServiceWriter {
     const { serviceId } = local.service;
     state.view.putService({ ...stamped(service, peer.cluster), serviceId });
     this.#record('service-updated', peer.cluster, service, because('differs'));
-    plans.touchLater(keyText);
+    dirty.markWritten(keyText);
     return result;
   }
 
@@ -181,9 +181,4 @@ export class ServiceWriter {
 
 function stamped(service: Service, cluster: string): Service {
   return { ...service, properties: stampService(service.properties, cluster) };
-}
-
-/** Returns the ids of a service in the local registry. */
-export function refOf(service: Service): ServiceRef {
-  return { domain: service.domain, project: service.project, serviceId: service.serviceId };
 }

@@ -1,9 +1,11 @@
 // Copies that somebody else removes or changes again and again while we keep writing them. Neither side can end such a
 // fight, and each sees only its own half, so the status reports it.
 
+import { instanceKey } from '../../registry/codec/instance-fields.ts';
 import type { InstanceRef } from '../../registry/driver.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { LocalCopy } from '../local/local-view.ts';
+import type { TamperFigures } from '../types.ts';
 
 /** How many losses make a fight, each within `memoryMs` of the last. A higher value reports it later. */
 const tamperThreshold = 3;
@@ -11,16 +13,6 @@ const tamperThreshold = 3;
 const memoryMs = 600_000;
 /** How many copies are watched. If a registry has lost everything, that is no fight. */
 const maxWatched = 10_000;
-
-export interface TamperFigures {
-  readonly copies: number;
-  /** How often the most contested copy was written again. */
-  readonly times: number;
-  /** The service of that copy. */
-  readonly service: string;
-  /** When its first loss was noticed, milliseconds since 1970. */
-  readonly sinceMs: number;
-}
 
 interface Watched {
   readonly ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>;
@@ -44,7 +36,7 @@ export class TamperDetector {
 
   /** Call it when a copy has vanished from the registry or changed there; takes the copy as it was. */
   lost({ instance, hash }: LocalCopy): void {
-    const key = keyOf(instance);
+    const key = instanceKey(instance);
     const nowMs = this.#clock.nowMs();
     const before = this.#watched.get(key);
     this.#watched.delete(key);
@@ -59,7 +51,7 @@ export class TamperDetector {
 
   /** Call it after writing a copy. If we restored the previous content, somebody else had changed it. */
   written(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>, hash: number): void {
-    const watched = this.#watched.get(keyOf(ref));
+    const watched = this.#watched.get(instanceKey(ref));
     if (watched === undefined) return;
     if (watched.lostHash === hash) watched.times += 1;
     watched.lostHash = undefined;
@@ -67,7 +59,7 @@ export class TamperDetector {
 
   /** Call it after removing a copy ourselves. */
   removed(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): void {
-    this.#watched.delete(keyOf(ref));
+    this.#watched.delete(instanceKey(ref));
   }
 
   /** Returns the contested copies in figures; `undefined` if there are none. */
@@ -91,8 +83,4 @@ export class TamperDetector {
       this.#watched.delete(key);
     }
   }
-}
-
-function keyOf({ serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>): string {
-  return `${serviceId}/${instanceId}`;
 }

@@ -3,6 +3,7 @@
 // so for some time, the copy is read by itself.
 
 import type { Instance, Service } from '../../model/service.ts';
+import { instanceKey } from '../../registry/codec/instance-fields.ts';
 import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 
@@ -56,7 +57,7 @@ export class WriteVerifier {
   written(ref: InstanceRef): void {
     const { clock, isAlone } = this.#options;
     // If the copy was written before, the next reading may still show that.
-    const isTimed = isAlone() && !this.#awaited.has(keyOf(ref));
+    const isTimed = isAlone() && !this.#awaited.has(instanceKey(ref));
     this.#await({ ref, atMs: clock.monotonicMs(), isTimed });
   }
 
@@ -68,9 +69,9 @@ export class WriteVerifier {
   /** A reading has shown the copy, or that it is gone. */
   seen(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): void {
     if (this.#awaited.size === 0) return;
-    const awaited = this.#awaited.get(keyOf(ref));
+    const awaited = this.#awaited.get(instanceKey(ref));
     if (awaited === undefined) return;
-    this.#awaited.delete(keyOf(ref));
+    this.#awaited.delete(instanceKey(ref));
     const { clock, detected } = this.#options;
     if (awaited.isTimed === true) detected(clock.monotonicMs() - awaited.atMs);
   }
@@ -81,9 +82,9 @@ export class WriteVerifier {
   }
 
   #await(one: Awaited): void {
-    this.#awaited.delete(keyOf(one.ref));
+    this.#awaited.delete(instanceKey(one.ref));
     if (this.#awaited.size >= maxWatched || this.#abort.signal.aborted) return;
-    this.#awaited.set(keyOf(one.ref), one);
+    this.#awaited.set(instanceKey(one.ref), one);
     this.#timer ??= this.#options.clock.after(checkIntervalMs, () => void this.#check());
   }
 
@@ -96,8 +97,8 @@ export class WriteVerifier {
       for (const { ref, atMs, leftFrom } of answering() ? due : []) {
         if (atMs > beforeMs) break;
         const answer = await driver.readInstance(ref, signal);
-        if (!answer.ok || this.#awaited.get(keyOf(ref))?.atMs !== atMs) continue;
-        this.#awaited.delete(keyOf(ref));
+        if (!answer.ok || this.#awaited.get(instanceKey(ref))?.atMs !== atMs) continue;
+        this.#awaited.delete(instanceKey(ref));
         if (answer.value !== undefined) found(answer.value, leftFrom);
         else if (leftFrom === undefined) missing([ref]);
       }
@@ -109,8 +110,4 @@ export class WriteVerifier {
     if (this.#awaited.size === 0 || signal.aborted) return;
     this.#timer = clock.after(checkIntervalMs, () => void this.#check());
   }
-}
-
-function keyOf({ serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>): string {
-  return `${serviceId}/${instanceId}`;
 }

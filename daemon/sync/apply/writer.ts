@@ -8,28 +8,30 @@ import { stampKeys } from '../../model/stamp.ts';
 import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
 import type { MappingStore } from '../../store/ports.ts';
 import type { Clock } from '../../support/clock.ts';
-import type { TamperDetector } from './tamper-detector.ts';
-import { copyHash, copyIdOf } from '../rules/copy.ts';
+import { refOf, type LocalCopy, type LocalService } from '../local/local-view.ts';
+import type { LostCopy } from '../local/lost-copies.ts';
+import type { WriterEpoch } from '../local/writer-epoch.ts';
+import type { ReadBack } from '../measure/read-back.ts';
+import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { isFromSnapshot, type Contribution, type DesiredInstance } from '../plan/desired.ts';
 import type { RemovalCause } from '../plan/guard.ts';
-import type { HeldRemovals } from '../removal/held-removals.ts';
-import type { LeaseKeeper } from './lease-keeper.ts';
-import type { LocalCopy, LocalService } from '../local/local-view.ts';
-import type { LostCopy } from '../local/lost-copies.ts';
-import type { PeerRegistry } from '../peers/peer-registry.ts';
-import type { ReadBack } from '../measure/read-back.ts';
-import { refOf, ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
-import type { WriteVerifier } from './write-verifier.ts';
 import { awaitsReplacement } from '../plan/make-before-break.ts';
+import type { Plans } from '../plan/plans.ts';
+import type { HeldRemovals } from '../removal/held-removals.ts';
+import { copyHash, copyIdOf } from '../rules/copy.ts';
+import type { LeaseKeeper } from './lease-keeper.ts';
+import { ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
+import type { TamperDetector } from './tamper-detector.ts';
 import { priorities } from './write-lanes.ts';
 import type { WriteJob } from './write-queue.ts';
-import type { WriterEpoch } from '../local/writer-epoch.ts';
+import type { WriteVerifier } from './write-verifier.ts';
 
 export interface WriterOptions extends ServiceWriterOptions {
   readonly clock: Pick<Clock, 'monotonicMs' | 'nowMs'>;
   readonly store: MappingStore;
   readonly epoch: WriterEpoch;
   readonly held: HeldRemovals;
+  readonly plans: Plans;
   // These follow what happens to written copies.
   readonly leases: LeaseKeeper;
   readonly readBack: ReadBack;
@@ -121,7 +123,7 @@ export class Writer {
       contentKey: restoring,
       work: 'put',
       run: async (signal) => {
-        const { driver, state, epoch, leases, verifier, decisions, plans } = this.#options;
+        const { driver, state, epoch, leases, verifier, decisions, dirty } = this.#options;
         if (!state.lost.of(keyText).includes(lost)) return undefined;
         const maker = { keyText, service, peer: { cluster: madeBy ?? cluster } };
         const ensured = await this.services.ensure(maker, signal);
@@ -140,7 +142,7 @@ export class Writer {
         verifier.written(ref);
         const names = { cluster, service: service.name, instance: instanceId };
         decisions.add({ action: 'created', ...names, reason });
-        plans.touchLater(keyText);
+        dirty.markWritten(keyText);
         return result;
       },
     };
@@ -151,7 +153,7 @@ export class Writer {
     isNew: boolean,
     signal: AbortSignal,
   ): Promise<WriteResult<unknown> | undefined> {
-    const { driver, state, plans, epoch } = this.#options;
+    const { driver, state, plans, dirty, epoch } = this.#options;
     const { contribution } = planned;
     const { peer, source, keyText } = contribution;
     // Write the present data of the peer, which may be newer than the plan.
@@ -206,18 +208,18 @@ export class Writer {
       this.#options.readBack.written(peer, current, ref, hash, { dueMs, pausedUntilMs });
     }
     current.wasWritten = true;
-    plans.touchLater(keyText);
+    dirty.markWritten(keyText);
     return result;
   }
 
   #noteFailure({ code }: WriteFailure, serviceId: string, keyText: string): void {
     if (code !== 'service-gone') return;
-    const { state, plans } = this.#options;
+    const { state, dirty } = this.#options;
     for (const instanceId of state.view.byId(serviceId)?.copies.keys() ?? []) {
       state.lose({ serviceId, instanceId });
     }
     state.view.removeService(serviceId);
-    plans.touchLater(keyText);
+    dirty.markWritten(keyText);
   }
 
   async #remove(
@@ -225,7 +227,7 @@ export class Writer {
     cause: RemovalCause,
     signal: AbortSignal,
   ): Promise<WriteResult<unknown> | undefined> {
-    const { driver, state, plans, held } = this.#options;
+    const { driver, state, dirty, held } = this.#options;
     const { view, peers } = state;
     const { stamp, instance } = copy;
     const local = view.byId(instance.serviceId);
@@ -239,10 +241,10 @@ export class Writer {
     const proofOfOrigin = cause.kind === 'tombstone' || cause.kind === 'absence';
     if (named && proofOfOrigin) return undefined;
     // A rule, a person or the site's return may have taken the decision back. The next plan orders it again if not.
-    if (!proofOfOrigin && plans.isTouched(local.keyText)) return undefined;
+    if (!proofOfOrigin && dirty.has(local.keyText)) return undefined;
     const isOverdue = cause.kind === 'tombstone' && this.#isLongDead(local.keyText, copy);
     if (!isOverdue && this.#waitsForReplacement(local.keyText, instance.instanceId)) {
-      plans.touchLater(local.keyText);
+      dirty.markWritten(local.keyText);
       return undefined;
     }
     const ref = { ...refOf(local.service), instanceId: instance.instanceId };
@@ -272,7 +274,7 @@ export class Writer {
     this.#options.verifier.removed(ref, local.service);
     this.#options.tamperDetector.removed(ref);
     held.release(instance.instanceId);
-    plans.touchLater(local.keyText);
+    dirty.markWritten(local.keyText);
     return result;
   }
 

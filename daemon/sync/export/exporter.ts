@@ -1,15 +1,16 @@
 // Brings native instances from the local registry into the export log, after the export rules. Copies carry a stamp and
 // are never exported again, so nothing can echo.
 
+import { encodeHealthReason } from '../../model/health-reason.ts';
 import { encodeInstance, encodeService } from '../../model/record-codec.ts';
 import { instanceRecordKey, serviceRecordKey, splitRecordKey } from '../../model/records.ts';
 import type { Instance } from '../../model/service.ts';
 import { withoutStamp } from '../../model/stamp.ts';
 import type { RegistryChange, RegistryCondition, Span } from '../../registry/driver.ts';
-import { everybody, type ExportLog } from './export-log.ts';
 import type { LocalService, LocalView } from '../local/local-view.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
 import { choiceFor, type CompiledRules, type RuleVerdict } from '../rules/rules.ts';
+import { everybody, type ExportLog } from './export-log.ts';
 
 export class Exporter {
   readonly #log: ExportLog;
@@ -116,7 +117,7 @@ export class Exporter {
     const changed = this.#log.setHealth(
       condition.state === 'answering'
         ? { state: 'healthy', reason: '' }
-        : { state: 'unknown', reason: `${condition.reason}: ${condition.detail}` },
+        : { state: 'unknown', reason: encodeHealthReason(condition.reason, condition.detail) },
     );
     const wrote = this.#concludeAbsence(nowMs);
     if (changed || wrote) this.#log.notify();

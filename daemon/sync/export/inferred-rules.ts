@@ -4,15 +4,16 @@
 import { serviceRecordKey } from '../../model/records.ts';
 import type { Rule, ServiceMatch } from '../../model/rules.ts';
 import type { ServiceKey } from '../../model/service.ts';
+import type { LocalView } from '../local/local-view.ts';
+import type { CompiledRules } from '../rules/rules.ts';
 import type { ExportLog } from './export-log.ts';
-import type { SyncState } from '../plan/state.ts';
 
 /**
  * Returns rules that withhold the services that our rules would offer to more sites than the former leader did. Call it
  * before this replica writes to the log.
  */
 export function withheldRules(
-  { view, rules }: Pick<SyncState, 'view' | 'rules'>,
+  { view, rules }: { readonly view: LocalView; readonly rules: CompiledRules },
   log: ExportLog,
 ): readonly Rule[] {
   // Without its export, nothing is known about what it left out.

@@ -1,12 +1,13 @@
 // Records every decision, and every event at the sites and at this syncer. Incidents are made from both, and are kept
 // longer than the record itself.
 
+import type { Incident } from '../../model/incident.ts';
 import { because, causeOf } from '../../model/reason.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import type { AuditEntry, Store } from '../../store/ports.ts';
 import type { Clock } from '../../support/clock.ts';
-import { Incidents, type Incident } from './incidents.ts';
 import type { PeerState } from '../peers/peer-state.ts';
+import { Incidents } from './incidents.ts';
 
 const prefix = 'incident/';
 /** State key: when this syncer was last alive, followed by ` stopped` after a regular stop. */

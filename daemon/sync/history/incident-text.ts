@@ -2,7 +2,8 @@
 
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textArgument, textOf } from '../../../proto/health.ts';
-import { waitingOf, type Incident, type Tally } from './incidents.ts';
+import type { Incident, Tally } from '../../model/incident.ts';
+import { waitingOf } from './incidents.ts';
 
 /** Returns the parts of one sentence for `renderSentence`, the main fact first. */
 export function incidentText(incident: Incident): readonly Text[] {

@@ -1,53 +1,11 @@
 // Groups decisions that belong together into one incident, for example a silence with the removals that it caused, or
 // an import with its thousands of writes. Pure: decisions go in, in their order, and incidents come out.
 
+import type { Counter, Incident, IncidentKind } from '../../model/incident.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { AuditEntry } from '../../store/ports.ts';
 
-export type IncidentKind =
-  /** Nothing was heard from a site. */
-  | 'silent'
-  /** A site was stopped on purpose. */
-  | 'away'
-  /** A person paused writing. */
-  | 'paused'
-  /** A person closed a site, or withdrew all copies. */
-  | 'closed'
-  /** The local registry gave no answer, or none that could be relied on. */
-  | 'registry'
-  /** Removals waited for a person. */
-  | 'held'
-  /** This syncer was not running. */
-  | 'restart'
-  /** The registry refused writes. */
-  | 'failed'
-  /** Copies came, changed and went, and nothing was wrong. */
-  | 'changes';
-
-export type Counter =
-  'added' | 'changed' | 'removed' | 'back' | 'held' | 'approved' | 'kept' | 'settled' | 'failed';
-
-export interface Tally {
-  readonly count: number;
-  readonly firstMs: number;
-  readonly lastMs: number;
-}
-
-export interface Incident {
-  /** Ascending. */
-  readonly id: number;
-  readonly kind: IncidentKind;
-  /** The site that it is about; empty if it is about all of them, or this one. */
-  readonly cluster: string;
-  readonly fromMs: number;
-  /** Missing while it lasts. */
-  readonly toMs?: number;
-  /** How often it began: more than once if it started again soon after its end. */
-  readonly times: number;
-  /** The reason of the decision that began it, or of the last failed write. */
-  readonly reason: Reason;
-  readonly deeds: Readonly<Partial<Record<Counter, Tally>>>;
-}
+export type { Incident, IncidentKind };
 
 /** If something starts again within this time, it is the same incident. */
 const sameMs = 60_000;

@@ -1,9 +1,14 @@
 // The content of the local registry, native instances and copies, as last read by the driver or written by us, with the
 // indexes that planning needs.
 
-import { serviceKeyText, withoutVersion, type Instance, type Service } from '../../model/service.ts';
+import {
+  serviceKeyText,
+  withoutVersion,
+  type Instance,
+  type Service,
+} from '../../model/service.ts';
 import { readInstanceStamp, readServiceStamp, type InstanceStamp } from '../../model/stamp.ts';
-import type { RegistryChange } from '../../registry/driver.ts';
+import type { RegistryChange, ServiceRef } from '../../registry/driver.ts';
 import { copyHash, hasSameContent } from '../rules/copy.ts';
 
 /** An instance in the local registry that a syncer wrote. */
@@ -286,4 +291,9 @@ export class LocalView {
     else perKey.delete(keyText);
     if (perKey.size === 0) this.#copies.delete(cluster);
   }
+}
+
+/** Returns the ids of a service in the local registry. */
+export function refOf(service: Service): ServiceRef {
+  return { domain: service.domain, project: service.project, serviceId: service.serviceId };
 }

@@ -6,16 +6,17 @@ import { canaryKey, isCanary, isCanaryService } from '../../model/canary.ts';
 import type { CanaryChange } from '../../model/records.ts';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 import { readInstanceStamp, stampInstance, stampKeys } from '../../model/stamp.ts';
+import { instanceKey } from '../../registry/codec/instance-fields.ts';
 import type { InstanceRef, RegistryChange, RegistryDriver } from '../../registry/driver.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { copyHash, copyInstanceId, leaseCheck } from '../rules/copy.ts';
 import type { ExportLog } from '../export/export-log.ts';
-import type { SyncState } from '../plan/state.ts';
-import type { PeerState } from '../peers/peer-state.ts';
-import type { ReadBack } from './read-back.ts';
-import { refOf } from '../apply/service-writer.ts';
+import { refOf } from '../local/local-view.ts';
 import type { WriterEpoch } from '../local/writer-epoch.ts';
+import type { PeerState } from '../peers/peer-state.ts';
+import type { SyncState } from '../plan/state.ts';
+import { copyHash, copyInstanceId, leaseCheck } from '../rules/copy.ts';
+import type { ReadBack } from './read-back.ts';
 
 const canaryName = canaryKey.name;
 /** As long as the lease of ordinary copies, so that a killed syncer leaves the canary no longer than those. */
@@ -99,7 +100,9 @@ export class Canary {
       ...change,
       services,
       instances,
-      removedInstances: change.removedInstances.filter((ref) => !this.#present.delete(keyOf(ref))),
+      removedInstances: change.removedInstances.filter(
+        (ref) => !this.#present.delete(instanceKey(ref)),
+      ),
       removedServices: change.removedServices.filter(({ serviceId }) => !this.#forget(serviceId)),
     };
   }
@@ -225,7 +228,7 @@ export class Canary {
     const { serviceId, instanceId } = instance;
     const service = this.#services.get(serviceId);
     const ref = { ...this.#tenantOf(service), serviceId, instanceId };
-    this.#present.set(keyOf(instance), { ref, origin, writer });
+    this.#present.set(instanceKey(instance), { ref, origin, writer });
     const awaited = this.#awaited;
     const isAwaited = awaited?.text === instance.properties[stampKeys.canary];
     if (origin !== state.cluster || awaited === undefined || !isAwaited) return true;
@@ -354,8 +357,4 @@ export function canaryOf(of: {
     dataCenterInfo: undefined,
     version: canaryService.version,
   };
-}
-
-function keyOf({ serviceId, instanceId }: Pick<InstanceRef, 'serviceId' | 'instanceId'>): string {
-  return `${serviceId}/${instanceId}`;
 }

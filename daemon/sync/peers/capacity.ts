@@ -8,12 +8,6 @@ const bytesEach = 3_000;
 /** Small sites share this part beyond the capacity, so that a large one cannot shut them out. */
 const reserve = 0.1;
 
-/** An export that was refused. Both numbers count services and instances. */
-export interface Excess {
-  readonly records: number;
-  readonly room: number;
-}
-
 /** Returns how many records fit into a heap of this size. A relay keeps each of them twice. */
 export function capacityOf(heapBytes: number, isRelay: boolean): number {
   return Math.max(0, Math.floor((heapBytes - ownBytes) / bytesEach / (isRelay ? 2 : 1)));

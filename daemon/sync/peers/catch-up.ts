@@ -2,8 +2,9 @@
 // heartbeat on this stream counted. Until then, anything we know of it may be outdated, except what its registry has
 // shown since: an instance that was seen leaving has left, even while that registry waits for others that it lost.
 
+import { decodeHealthReason } from '../../model/health-reason.ts';
 import type { ExportHealth, Position, RemovalRecord } from '../../model/records.ts';
-import { isServing } from '../plan/guard.ts';
+import { isResponding } from '../local/condition.ts';
 
 export class CatchUp {
   /** The position of its log at the first healthy heartbeat; `undefined` before that. */
@@ -55,4 +56,9 @@ export class CatchUp {
 /** Whether a copy of a log up to `at` includes everything up to `goal`. */
 export function hasReached(at: Position | undefined, goal: Position): boolean {
   return at?.epoch === goal.epoch && at.revision >= goal.revision;
+}
+
+/** Whether the peer's registry responds, even if its content is in question. */
+function isServing({ state, reason }: ExportHealth): boolean {
+  return state === 'healthy' || isResponding(decodeHealthReason(reason).code ?? '');
 }

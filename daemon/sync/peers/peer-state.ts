@@ -13,7 +13,7 @@ import type {
   RemovalRecord,
 } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
-import type { Excess } from './capacity.ts';
+import type { Excess } from '../types.ts';
 import { CatchUp, hasReached } from './catch-up.ts';
 import { PeerRecords, type PeerRemoval, type PeerService } from './peer-records.ts';
 import { SilenceClock } from './silence-clock.ts';

@@ -2,22 +2,22 @@
 
 import type { Clock, Timer } from '../../support/clock.ts';
 import { absencePhase, startGraceMs } from '../rules/absence.ts';
+import type { DirtySet } from './dirty-set.ts';
 import type { SyncState } from './state.ts';
-import type { Plans } from './dirty-set.ts';
 
 /** The end of a countdown is noticed at most this late. */
 const intervalMs = 1000;
 
 export class AbsenceWatch {
   readonly #state: SyncState;
-  readonly #plans: Plans;
+  readonly #dirty: DirtySet;
   readonly #clock: Clock;
   readonly #phases = new Map<string, string>();
   #timer: Timer | undefined;
 
-  constructor(state: SyncState, plans: Plans, clock: Clock) {
+  constructor(state: SyncState, dirty: DirtySet, clock: Clock) {
     this.#state = state;
-    this.#plans = plans;
+    this.#dirty = dirty;
     this.#clock = clock;
   }
 
@@ -45,7 +45,7 @@ export class AbsenceWatch {
       ].join(' ');
       if (this.#phases.get(cluster) === phases) continue;
       this.#phases.set(cluster, phases);
-      this.#plans.touchPeer(cluster);
+      this.#dirty.markPeer(cluster);
     }
   }
 }

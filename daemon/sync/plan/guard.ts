@@ -1,9 +1,11 @@
 // Decides whether a copy may be removed: the rules of README.md, "Where a removal is decided", as pure functions.
 
 import { because, type Reason } from '../../model/reason.ts';
-import type { ExportHealth } from '../../model/records.ts';
 import type { AbsencePolicy, GuardLimits } from '../../model/rules.ts';
-import type { RegistryCondition, UnknownReason } from '../../registry/driver.ts';
+import type { RegistryCondition } from '../../registry/driver.ts';
+import { isAway } from '../local/condition.ts';
+
+export { isAway };
 
 /** Why a copy is unwanted, and how certain that is. */
 export type RemovalCause =
@@ -25,32 +27,6 @@ export type RemovalCause =
 export function mayRemove(condition: RegistryCondition, cause?: RemovalCause): boolean {
   if (condition.state === 'answering') return true;
   return !isAway(condition) && (cause?.kind === 'tombstone' || cause?.kind === 'decision');
-}
-
-/** Whether the registry may have lost our copies: it answers again, or suddenly looks emptier. */
-export function mayHaveLost(before: RegistryCondition, after: RegistryCondition): boolean {
-  if (isAway(after)) return false;
-  if (isAway(before)) return true;
-  const doubts = (condition: RegistryCondition): boolean =>
-    condition.state === 'unknown' && condition.reason === 'suspicious-loss';
-  return doubts(after) && !doubts(before);
-}
-
-/** Why a registry that answers may doubt its own content. */
-const doubts: ReadonlySet<string> = new Set<UnknownReason>([
-  'waiting-for-owners',
-  'suspicious-loss',
-  'differing-nodes',
-]);
-
-/** Whether the registry gives no usable answer at all. */
-export function isAway(condition: RegistryCondition): boolean {
-  return condition.state === 'unknown' && !doubts.has(condition.reason);
-}
-
-/** Whether the registry of another site answers, even if it doubts its content. `reason` begins with the code. */
-export function isServing({ state, reason }: ExportHealth): boolean {
-  return state === 'healthy' || doubts.has(reason.split(':', 1)[0] ?? '');
 }
 
 /** What is known about an unwanted copy. */

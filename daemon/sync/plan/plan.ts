@@ -1,18 +1,24 @@
 // The plan for one service: the difference between what should be there and what is there. It has no side effects.
 
+import type { LocalCopy, LocalService } from '../local/local-view.ts';
 import { absencePhase } from '../rules/absence.ts';
-import { contentOwner } from './conflicts.ts';
 import { serviceContentHash } from '../rules/copy.ts';
+import { contentOwner } from './conflicts.ts';
 import type { Contribution, DesiredInstance, DesiredService } from './desired.ts';
 import { removalCauseOf } from './evidence.ts';
 import type { RemovalCause } from './guard.ts';
 import type { SyncState } from './state.ts';
-import type { LocalCopy, LocalService } from '../local/local-view.ts';
 
 /** A copy that exists and is unwanted, and why. */
 export interface Unwanted {
   readonly copy: LocalCopy;
   readonly cause: RemovalCause;
+}
+
+/** A copy that is missing at its origin, with its service. */
+export interface MissingCopy {
+  readonly keyText: string;
+  readonly unwanted: Unwanted;
 }
 
 export interface ServicePlan {

@@ -4,12 +4,12 @@
 
 import { because } from '../../model/reason.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
-import { judgeAbsences } from '../plan/guard.ts';
-import type { HeldRemovals } from './held-removals.ts';
-import type { SyncState } from '../plan/state.ts';
 import type { LocalService } from '../local/local-view.ts';
+import { judgeAbsences } from '../plan/guard.ts';
+import type { MissingCopy, ServicePlan } from '../plan/plan.ts';
+import type { SyncState } from '../plan/state.ts';
+import type { HeldRemovals } from './held-removals.ts';
 import { MassLosses } from './mass-losses.ts';
-import type { ServicePlan, Unwanted } from '../plan/plan.ts';
 import type { RefusedEndpoints } from './refused-endpoints.ts';
 
 /**
@@ -17,12 +17,6 @@ import type { RefusedEndpoints } from './refused-endpoints.ts';
  * value asks later, a lower one asks needlessly.
  */
 const settleMs = 2_000;
-
-/** A copy that is missing at its origin, with its service. */
-export interface MissingCopy {
-  readonly keyText: string;
-  readonly unwanted: Unwanted;
-}
 
 /** The instances of one service from one cluster (`MassLosses.named`). */
 interface Counts {

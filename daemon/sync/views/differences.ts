@@ -1,11 +1,11 @@
 // Lists where consumers here see something different from consumers at the origin, instance by instance, and why.
 
 import { because } from '../../model/reason.ts';
-import type { Difference, DifferenceKind, InstanceRow } from '../types.ts';
-import type { LeftOut } from '../plan/desired.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
+import type { LeftOut } from '../plan/desired.ts';
 import type { Unwanted } from '../plan/plan.ts';
-import type { PlanSummary } from '../plan/dirty-set.ts';
+import type { PlanSummary } from '../plan/plans.ts';
+import type { Difference, DifferenceKind, InstanceRow } from '../types.ts';
 import { leftOutRow, unreachableSinceMs, unwantedRow, WantedRow, type RowSources } from './rows.ts';
 
 /** Yields the differences for one cluster, or for all, service by service. */

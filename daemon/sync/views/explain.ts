@@ -6,16 +6,16 @@ import { instanceRecordKey, serviceRecordKey } from '../../model/records.ts';
 import { serviceTitle, type Service } from '../../model/service.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import type { AuditEntry, AuditLog } from '../../store/ports.ts';
-import { copyInstanceId } from '../rules/copy.ts';
-import { copyOf, formerName, type Contribution } from '../plan/desired.ts';
-import type { ExplainStep, Explanation, InstanceRow } from '../types.ts';
+import { copyJobKey } from '../apply/writer.ts';
 import type { ExportLog } from '../export/export-log.ts';
 import type { LocalService } from '../local/local-view.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
-import { instanceRows, type RowSources } from './rows.ts';
+import { copyOf, formerName, type Contribution } from '../plan/desired.ts';
+import { copyInstanceId } from '../rules/copy.ts';
 import { choiceFor, type RuleVerdict } from '../rules/rules.ts';
-import { copyJobKey } from '../apply/writer.ts';
+import type { ExplainStep, Explanation, InstanceRow } from '../types.ts';
+import { instanceRows, type RowSources } from './rows.ts';
 
 export interface ExplainSources extends RowSources {
   readonly driver: Pick<RegistryDriver, 'losses'>;
@@ -159,7 +159,7 @@ function localServiceSteps(sources: ExplainSources, local: LocalService): Explai
   if (verdict.included && record !== undefined) {
     steps.push(step('exported', exportText(sources.log, record.revision), record.originTimeMs));
   }
-  const refusal = sources.plans.refusal(keyText);
+  const refusal = sources.plans.rejection(keyText);
   if (refusal !== undefined) steps.push(step('failed', refusal));
   for (const { reason } of sources.plans.of(keyText)?.plan.desired.leftOut ?? []) {
     if (steps.length >= maxRows) break;
@@ -206,7 +206,7 @@ function refusalSteps(
   // If the service is here, its own steps include this.
   const jobs = state.view.byKey(keyText) === undefined ? [keyText, ...copies] : copies;
   return jobs.flatMap((job) => {
-    const reason = plans.refusal(job);
+    const reason = plans.rejection(job);
     return reason === undefined ? [] : [step('failed', reason)];
   });
 }

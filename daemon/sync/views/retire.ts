@@ -1,16 +1,9 @@
 // What is removed when a site is closed for good, or when all copies are withdrawn before an uninstall. A person has
 // decided it, so no proof is needed. Nothing that an application registered is ever included.
 
-import type { ServiceKey } from '../../model/service.ts';
-import type { SyncState } from '../plan/state.ts';
 import type { LocalService } from '../local/local-view.ts';
-
-/** A service that holds copies from a closing site, or was made for them. */
-export interface ClosingService extends ServiceKey {
-  readonly copies: number;
-  /** The service is removed, too, because a syncer made it and nobody else needs it. */
-  readonly isRemoved: boolean;
-}
+import type { SyncState } from '../plan/state.ts';
+import type { ClosingService } from '../types.ts';
 
 /** Returns the services with copies from `cluster`, or from all other clusters if it is `undefined`. */
 export function closingServices(

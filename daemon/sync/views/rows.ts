@@ -1,25 +1,24 @@
 // Lists all services and instances, native ones and copies, as rows with their state and its reason.
 
-import { RecordError } from '../../model/record-codec.ts';
 import { because, type Reason } from '../../model/reason.ts';
+import { RecordError } from '../../model/record-codec.ts';
 import type { Instance, ServiceKey } from '../../model/service.ts';
 import type { Clock } from '../../support/clock.ts';
-import { absencePhase } from '../rules/absence.ts';
-import type { DesiredInstance, LeftOut, ProbedCopy } from '../plan/desired.ts';
-import type { InstanceFilter, InstanceRow, KnownService, ServiceRow } from '../types.ts';
-import type { HeldRemovals } from '../removal/held-removals.ts';
-import type { SyncState } from '../plan/state.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
-import type { LocalCopy, LocalService, LocalView } from '../local/local-view.ts';
-import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
-import { hostLocalReason } from '../rules/address-scope.ts';
-import type { ServicePlan, Unwanted } from '../plan/plan.ts';
-import { keyOf } from './plan-view.ts';
-import type { Plans } from '../plan/dirty-set.ts';
-import type { Unreachable } from '../measure/reachability.ts';
-import type { RowSearch } from './row-search.ts';
-import { refOf } from '../apply/service-writer.ts';
 import { copyJobKey } from '../apply/writer.ts';
+import { refOf, type LocalCopy, type LocalService, type LocalView } from '../local/local-view.ts';
+import type { Unreachable } from '../measure/reachability.ts';
+import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
+import type { DesiredInstance, LeftOut, ProbedCopy } from '../plan/desired.ts';
+import type { ServicePlan, Unwanted } from '../plan/plan.ts';
+import type { Plans } from '../plan/plans.ts';
+import type { SyncState } from '../plan/state.ts';
+import type { HeldRemovals } from '../removal/held-removals.ts';
+import { absencePhase } from '../rules/absence.ts';
+import { hostLocalReason } from '../rules/address-scope.ts';
+import type { InstanceFilter, InstanceRow, KnownService, ServiceRow } from '../types.ts';
+import { keyOf } from './plan-view.ts';
+import type { RowSearch } from './row-search.ts';
 
 export interface RowSources {
   readonly state: SyncState;
@@ -206,7 +205,7 @@ export class WantedRow implements InstanceRow {
   /** Returns why the registry refused it, if it did. */
   #refusal(): Reason | undefined {
     const { contribution, copyId } = this.#wanted;
-    return this.#sources.plans.refusal(copyJobKey(contribution.keyText, copyId));
+    return this.#sources.plans.rejection(copyJobKey(contribution.keyText, copyId));
   }
 }
 

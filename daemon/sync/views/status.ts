@@ -1,23 +1,23 @@
 // The status of synchronisation, in counted and measured figures.
 
-import type { RegistryFacts } from '../../registry/driver.ts';
 import type { DifferenceFigures } from '../../model/import-report.ts';
+import type { RegistryFacts } from '../../registry/driver.ts';
 import type { Store } from '../../store/ports.ts';
-import { absencePhase } from '../rules/absence.ts';
-import { backlogOf } from './backlog.ts';
-import type { TamperDetector } from '../apply/tamper-detector.ts';
-import type { DecisionLog } from '../history/decision-log.ts';
-import type { PeerStatus, SyncStatus } from '../types.ts';
-import type { ExportLog } from '../export/export-log.ts';
-import type { HeldRemovals } from '../removal/held-removals.ts';
-import type { SyncState } from '../plan/state.ts';
-import type { LeaseKeeper } from '../apply/lease-keeper.ts';
-import type { Objectives } from '../measure/objectives.ts';
-import type { PeerState } from '../peers/peer-state.ts';
-import type { Plans } from '../plan/dirty-set.ts';
-import type { ReadBack } from '../measure/read-back.ts';
-import type { WriteQueue } from '../apply/write-queue.ts';
 import type { Clock } from '../../support/clock.ts';
+import type { LeaseKeeper } from '../apply/lease-keeper.ts';
+import type { TamperDetector } from '../apply/tamper-detector.ts';
+import type { WriteQueue } from '../apply/write-queue.ts';
+import type { ExportLog } from '../export/export-log.ts';
+import type { DecisionLog } from '../history/decision-log.ts';
+import type { Objectives } from '../measure/objectives.ts';
+import type { ReadBack } from '../measure/read-back.ts';
+import type { PeerState } from '../peers/peer-state.ts';
+import type { Plans } from '../plan/plans.ts';
+import type { SyncState } from '../plan/state.ts';
+import type { HeldRemovals } from '../removal/held-removals.ts';
+import { absencePhase } from '../rules/absence.ts';
+import type { PeerStatus, SyncStatus } from '../types.ts';
+import { backlogOf } from './backlog.ts';
 
 export interface StatusSources {
   readonly role: 'leader' | 'follower';

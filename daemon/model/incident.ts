@@ -1,0 +1,48 @@
+// An incident: decisions and events that belong together, such as a silent site and the removals that followed.
+
+import type { Reason } from './reason.ts';
+
+export type IncidentKind =
+  /** Nothing was heard from a site. */
+  | 'silent'
+  /** A site was stopped on purpose. */
+  | 'away'
+  /** A person paused writing. */
+  | 'paused'
+  /** A person closed a site, or withdrew all copies. */
+  | 'closed'
+  /** The local registry gave no answer, or none that could be relied on. */
+  | 'registry'
+  /** Removals waited for a person. */
+  | 'held'
+  /** This syncer was not running. */
+  | 'restart'
+  /** The registry refused writes. */
+  | 'failed'
+  /** Copies came, changed and went, and nothing was wrong. */
+  | 'changes';
+
+export type Counter =
+  'added' | 'changed' | 'removed' | 'back' | 'held' | 'approved' | 'kept' | 'settled' | 'failed';
+
+export interface Tally {
+  readonly count: number;
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+export interface Incident {
+  /** Ascending. */
+  readonly id: number;
+  readonly kind: IncidentKind;
+  /** The site that it is about; empty if it is about all of them, or this one. */
+  readonly cluster: string;
+  readonly fromMs: number;
+  /** Missing while it lasts. */
+  readonly toMs?: number;
+  /** How often it began: more than once if it started again soon after its end. */
+  readonly times: number;
+  /** The reason of the decision that began it, or of the last failed write. */
+  readonly reason: Reason;
+  readonly deeds: Readonly<Partial<Record<Counter, Tally>>>;
+}

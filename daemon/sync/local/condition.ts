@@ -1,0 +1,29 @@
+// What the condition of a registry means for the engine. Pure.
+
+import type { RegistryCondition, UnknownReason } from '../../registry/driver.ts';
+
+const contentReasons: ReadonlySet<string> = new Set<UnknownReason>([
+  'waiting-for-owners',
+  'suspicious-loss',
+  'differing-nodes',
+]);
+
+/** Whether a registry in this unknown state responds, and only its content is in question. */
+export function isResponding(reason: string): boolean {
+  return contentReasons.has(reason);
+}
+
+/** Whether the registry gives no usable answer at all. */
+export function isAway(condition: RegistryCondition): boolean {
+  return condition.state === 'unknown' && !isResponding(condition.reason);
+}
+
+/** Whether the registry may have lost our copies: it answers again, or suddenly looks emptier. */
+export function mayHaveLost(before: RegistryCondition, after: RegistryCondition): boolean {
+  if (isAway(after)) return false;
+  return isAway(before) || (isSuspicious(after) && !isSuspicious(before));
+}
+
+function isSuspicious(condition: RegistryCondition): boolean {
+  return condition.state === 'unknown' && condition.reason === 'suspicious-loss';
+}

@@ -1,0 +1,105 @@
+// The last plan of each service, and the writes that the registry has rejected.
+
+import type { Reason } from '../../model/reason.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { LocalView } from '../local/local-view.ts';
+import {
+  countPlans,
+  differingSince,
+  type DatedPlan,
+  type IsUnreachable,
+  type PlanCounts,
+} from './plan-counts.ts';
+import type { MissingCopy, ServicePlan, Unwanted } from './plan.ts';
+
+/** Delay before a rejected write is retried: its cause may have gone. */
+const rejectedForMs = 600_000;
+
+export interface PlanSummary extends DatedPlan {
+  /** Unwanted copies that wait for proof, for the guard, or for a person. */
+  readonly absent: readonly Unwanted[];
+}
+
+/** What identifies a write: its target and its content. */
+interface WriteId {
+  readonly key: string;
+  readonly contentKey: string;
+}
+
+interface Rejection {
+  readonly contentKey: string;
+  readonly reason: Reason;
+  readonly atMs: number;
+}
+
+export class Plans {
+  readonly #view: Pick<LocalView, 'byKey'>;
+  readonly #clock: Clock;
+  readonly #isUnreachable: IsUnreachable;
+  readonly #last = new Map<string, PlanSummary>();
+  #counts: ReadonlyMap<string, PlanCounts> | undefined;
+  readonly #withMissingCopies = new Set<string>();
+  readonly #rejections = new Map<string, Rejection>();
+
+  constructor(view: Pick<LocalView, 'byKey'>, clock: Clock, isUnreachable: IsUnreachable) {
+    this.#view = view;
+    this.#clock = clock;
+    this.#isUnreachable = isUnreachable;
+  }
+
+  of(keyText: string): PlanSummary | undefined {
+    return this.#last.get(keyText);
+  }
+  all(): Iterable<PlanSummary> {
+    return this.#last.values();
+  }
+  keys(): Iterable<string> {
+    return this.#last.keys();
+  }
+  /** Sums over all plans, by cluster. */
+  get counts(): ReadonlyMap<string, PlanCounts> {
+    return (this.#counts ??= countPlans(this.#last.values(), this.#isUnreachable));
+  }
+
+  /** Returns the services with copies that are missing at their origin without a tombstone. */
+  keysWithMissingCopies(): Iterable<string> {
+    return this.#withMissingCopies;
+  }
+  *missingCopies(): Iterable<MissingCopy> {
+    for (const keyText of this.#withMissingCopies) {
+      for (const unwanted of this.#last.get(keyText)?.absent ?? []) yield { keyText, unwanted };
+    }
+  }
+
+  /** Replaces the plan of a service. */
+  put(plan: ServicePlan, absent: readonly Unwanted[]): void {
+    const { keyText, desired } = plan;
+    const exists = this.#view.byKey(keyText) !== undefined;
+    if (!exists && desired.instances.length + desired.leftOut.length === 0) {
+      this.#last.delete(keyText);
+    } else {
+      const since = differingSince(plan, this.#last.get(keyText), this.#clock.monotonicMs());
+      this.#last.set(keyText, { plan, absent, since });
+    }
+    this.#counts = undefined;
+    if (absent.length > 0) this.#withMissingCopies.add(keyText);
+    else this.#withMissingCopies.delete(keyText);
+  }
+
+  noteRejection({ key, contentKey }: WriteId, reason: Reason): void {
+    this.#rejections.set(key, { contentKey, reason, atMs: this.#clock.monotonicMs() });
+  }
+  /** Returns why the registry rejected the last write of a copy or service, if it did. */
+  rejection(jobKey: string): Reason | undefined {
+    return this.#rejections.get(jobKey)?.reason;
+  }
+  /** Whether the same write was rejected recently. */
+  isRejected({ key, contentKey }: WriteId): boolean {
+    const rejection = this.#rejections.get(key);
+    if (rejection === undefined) return false;
+    const isOld = this.#clock.monotonicMs() - rejection.atMs > rejectedForMs;
+    if (rejection.contentKey === contentKey && !isOld) return true;
+    this.#rejections.delete(key);
+    return false;
+  }
+}
