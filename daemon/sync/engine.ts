@@ -17,8 +17,10 @@ import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import { LeaseKeeper } from './apply/lease-keeper.ts';
+import { mapWrite } from './apply/mappings.ts';
 import { TamperDetector } from './apply/tamper-detector.ts';
 import { WriteQueue } from './apply/write-queue.ts';
+import { auditWrite, measureDelay, recordFailure } from './apply/write-records.ts';
 import { WriteVerifier } from './apply/write-verifier.ts';
 import { Writer } from './apply/writer.ts';
 import { createCommands } from './commands.ts';
@@ -195,25 +197,27 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     writesPerCall: driver.writesPerCall,
     progressed: changed,
     failed(job, failure) {
-      reconciler.failed(job, failure);
+      recordFailure({ plans, decisions }, job, failure);
       logger.debug({ key: job.key, ...failure }, 'a write failed');
     },
   });
   const writer = new Writer({
     clock,
     driver,
-    store,
     state,
     plans,
     dirty,
     held,
     epoch,
     decisions,
-    leases,
     readBack,
-    verifier,
-    tamperDetector,
   });
+  writer.onWrite((event) => leases.onWrite(event));
+  writer.onWrite((event) => verifier.onWrite(event));
+  writer.onWrite((event) => tamperDetector.onWrite(event));
+  writer.onWrite((event) => mapWrite(store, event));
+  writer.onWrite((event) => auditWrite(decisions, event));
+  writer.onWrite((event) => measureDelay({ state, plans, readBack }, event));
   const reconciler: Reconciler = new Reconciler({
     state,
     plans,
@@ -221,7 +225,6 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     held,
     queue,
     writer,
-    decisions,
     clock,
     knock,
     changed,

@@ -2,11 +2,9 @@
 // first.
 
 import { because, type Reason } from '../model/reason.ts';
-import type { WriteFailure } from '../registry/driver.ts';
 import type { Clock } from '../support/clock.ts';
 import type { WriteJob, WriteQueue } from './apply/write-queue.ts';
-import { copyJobKey, failureReason, isStopped, type Writer } from './apply/writer.ts';
-import type { DecisionLog } from './history/decision-log.ts';
+import { copyJobKey, isStopped, type Writer } from './apply/writer.ts';
 import type { LostCopy } from './local/lost-copies.ts';
 import { isFromSnapshot } from './plan/desired.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
@@ -26,7 +24,7 @@ export interface ReconcilerOptions {
   readonly held: HeldRemovals;
   readonly queue: WriteQueue;
   readonly writer: Writer;
-  readonly decisions: DecisionLog;
+
   readonly clock: Clock;
   readonly knock: Connect | undefined;
   /** Returns the address of an endpoint, or `undefined` if it may not be tried. */
@@ -62,16 +60,6 @@ export class Reconciler {
   stop(): void {
     this.#options.dirty.stop();
     this.#absences.stop();
-  }
-
-  /** Records a failed write, unless it will be retried. */
-  failed(job: WriteJob, failure: WriteFailure): void {
-    if (failure.retry) return;
-    const reason = failureReason(failure);
-    this.#options.plans.noteRejection(job, reason);
-    const { cluster, service, instance } = job;
-    const action = failure.code === 'not-ours' ? 'refused' : 'failed';
-    this.#options.decisions.add({ action, cluster, service, instance, reason });
   }
 
   #planDirty(): void {

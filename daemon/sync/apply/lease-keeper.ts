@@ -1,11 +1,13 @@
 // Renews the leases of copies, each after a third of its time. Renewals are sent in batches and spread evenly.
 
 import { ByInstance } from '../../model/instance-map.ts';
+import { leaseSecondsOf } from '../../model/service.ts';
 import { instanceKey } from '../../registry/codec/instance-fields.ts';
 import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { deadline } from '../../support/deadline.ts';
 import { randomInt, type Random } from '../../support/random.ts';
+import type { WriteEvent } from './write-event.ts';
 
 /** The part of a lease after which it is renewed. A higher value saves writes, but leaves less time for retries. */
 const renewalShare = 1 / 3;
@@ -125,6 +127,16 @@ export class LeaseKeeper {
       if (shorter && !written) this.#scheduleFirst(lease);
     }
     if (written) this.#renewed(lease, this.#now());
+  }
+
+  onWrite(event: WriteEvent): void {
+    if (event.type === 'removed') this.forget(event.ref);
+    else
+      this.keep(
+        event.ref,
+        leaseSecondsOf(event.type === 'put' ? event.copy : event.copy.instance),
+        true,
+      );
   }
 
   forget(ref: InstanceRef): void {

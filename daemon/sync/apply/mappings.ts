@@ -1,9 +1,40 @@
-// Brings the stored mapping of origin ids to local ids in line with the stamps. The registry is the source of truth,
-// so a lost store can be rebuilt from it.
+// Keeps the stored mapping from origin ids to local ids. No decision reads it: it is an export format, for the original
+// syncer and for migrations. The stamps in the registry are the source of truth, so a lost mapping can be rebuilt.
 
 import { leaseSecondsOf } from '../../model/service.ts';
 import type { Mapping, MappingStore } from '../../store/ports.ts';
 import type { LocalView } from '../local/local-view.ts';
+import type { WriteEvent } from './write-event.ts';
+
+export function mapWrite(store: MappingStore, event: WriteEvent): void {
+  if (event.type === 'put') {
+    const {
+      ref,
+      copy,
+      hash,
+      source,
+      planned: { contribution },
+    } = event;
+    store.putMapping({
+      cluster: contribution.peer.cluster,
+      domain: ref.domain,
+      project: ref.project,
+      originServiceId: contribution.source.serviceId,
+      originInstanceId: source.instanceId,
+      serviceId: ref.serviceId,
+      instanceId: ref.instanceId,
+      hash,
+      leaseSeconds: leaseSecondsOf(copy),
+    });
+  } else if (event.type === 'removed' && !event.wasDuplicate) {
+    const { originCluster, originService, originInstance } = event.copy.stamp;
+    store.deleteMapping({
+      cluster: originCluster,
+      originServiceId: originService,
+      originInstanceId: originInstance,
+    });
+  }
+}
 
 /** Adds the mappings that the store lacks, and deletes those of copies that are gone. */
 export function rebuildMappings(

@@ -6,6 +6,7 @@ import type { InstanceRef } from '../../registry/driver.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { LocalCopy } from '../local/local-view.ts';
 import type { TamperFigures } from '../types.ts';
+import type { WriteEvent } from './write-event.ts';
 
 /** How many losses make a fight, each within `memoryMs` of the last. A higher value reports it later. */
 const tamperThreshold = 3;
@@ -49,17 +50,14 @@ export class TamperDetector {
     this.#watched.set(key, { ...(isOver ? begun : before), lostHash: hash, lastMs: nowMs });
   }
 
-  /** Call it after writing a copy. If we restored the previous content, somebody else had changed it. */
-  written(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>, hash: number): void {
-    const watched = this.#watched.get(instanceKey(ref));
-    if (watched === undefined) return;
-    if (watched.lostHash === hash) watched.times += 1;
+  /** Counts a write that brings back the previous content. A restore does not count: the registry had lost its data. */
+  onWrite(event: WriteEvent): void {
+    const key = instanceKey(event.ref);
+    const watched = this.#watched.get(key);
+    if (event.type === 'removed') this.#watched.delete(key);
+    if (event.type !== 'put' || watched === undefined) return;
+    if (watched.lostHash === event.hash) watched.times += 1;
     watched.lostHash = undefined;
-  }
-
-  /** Call it after removing a copy ourselves. */
-  removed(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): void {
-    this.#watched.delete(instanceKey(ref));
   }
 
   /** Returns the contested copies in figures; `undefined` if there are none. */

@@ -6,6 +6,7 @@ import type { Instance, Service } from '../../model/service.ts';
 import { instanceKey } from '../../registry/codec/instance-fields.ts';
 import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
+import type { WriteEvent } from './write-event.ts';
 
 /** Readings of a busy registry may be seconds apart. A higher value finds lost writes later. */
 const verifyAfterMs = 15_000;
@@ -53,17 +54,13 @@ export class WriteVerifier {
     this.#options = options;
   }
 
-  /** The registry accepted this copy. */
-  written(ref: InstanceRef): void {
+  onWrite(event: WriteEvent): void {
     const { clock, isAlone } = this.#options;
-    // If the copy was written before, the next reading may still show that.
-    const isTimed = isAlone() && !this.#awaited.has(instanceKey(ref));
-    this.#await({ ref, atMs: clock.monotonicMs(), isTimed });
-  }
-
-  /** The registry accepted the removal of this copy. */
-  removed(ref: InstanceRef, leftFrom: Service): void {
-    this.#await({ ref, atMs: this.#options.clock.monotonicMs(), leftFrom });
+    const { ref } = event;
+    const atMs = clock.monotonicMs();
+    if (event.type === 'removed') this.#await({ ref, atMs, leftFrom: event.service });
+    // If the copy was written before, the next reading may still show the earlier write.
+    else this.#await({ ref, atMs, isTimed: isAlone() && !this.#awaited.has(instanceKey(ref)) });
   }
 
   /** A reading has shown the copy, or that it is gone. */

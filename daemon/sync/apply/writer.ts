@@ -1,12 +1,11 @@
 // Carries out plans: each step becomes a job for the write queue, which works out the content when it runs. Accepted
 // writes are entered into the view at once, without waiting for the driver to read them back.
 
-import { addressed, because, type Reason } from '../../model/reason.ts';
+import { Emitter } from '../../../proto/emitter.ts';
+import type { Reason } from '../../model/reason.ts';
 import { instanceRecordKey } from '../../model/records.ts';
-import { leaseSecondsOf } from '../../model/service.ts';
 import { stampKeys } from '../../model/stamp.ts';
 import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
-import type { MappingStore } from '../../store/ports.ts';
 import type { Clock } from '../../support/clock.ts';
 import { refOf, type LocalCopy, type LocalService } from '../local/local-view.ts';
 import type { LostCopy } from '../local/lost-copies.ts';
@@ -19,24 +18,18 @@ import { awaitsReplacement } from '../plan/make-before-break.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import { copyHash, copyIdOf } from '../rules/copy.ts';
-import type { LeaseKeeper } from './lease-keeper.ts';
 import { ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
-import type { TamperDetector } from './tamper-detector.ts';
+import type { WriteEvent } from './write-event.ts';
 import { priorities } from './write-lanes.ts';
 import type { WriteJob } from './write-queue.ts';
-import type { WriteVerifier } from './write-verifier.ts';
 
 export interface WriterOptions extends ServiceWriterOptions {
   readonly clock: Pick<Clock, 'monotonicMs' | 'nowMs'>;
-  readonly store: MappingStore;
+
   readonly epoch: WriterEpoch;
   readonly held: HeldRemovals;
   readonly plans: Plans;
-  // These follow what happens to written copies.
-  readonly leases: LeaseKeeper;
-  readonly readBack: ReadBack;
-  readonly verifier: WriteVerifier;
-  readonly tamperDetector: TamperDetector;
+  readonly readBack: Pick<ReadBack, 'isThere'>;
 }
 
 /**
@@ -63,6 +56,9 @@ export function isStopped(
 
 export class Writer {
   readonly services: ServiceWriter;
+  readonly #events = new Emitter<[WriteEvent]>();
+  /** Subscribes to accepted writes of copies. */
+  readonly onWrite = this.#events.on;
   readonly #options: WriterOptions;
   /** By service key: since when an unwanted copy has been waiting for its replacements. */
   readonly #replacementWaits = new Map<string, number>();
@@ -123,7 +119,7 @@ export class Writer {
       contentKey: restoring,
       work: 'put',
       run: async (signal) => {
-        const { driver, state, epoch, leases, verifier, decisions, dirty } = this.#options;
+        const { driver, state, epoch, dirty } = this.#options;
         if (!state.lost.of(keyText).includes(lost)) return undefined;
         const maker = { keyText, service, peer: { cluster: madeBy ?? cluster } };
         const ensured = await this.services.ensure(maker, signal);
@@ -138,10 +134,7 @@ export class Writer {
         state.lost.delete(lost);
         state.view.putInstance(instance);
         const ref = { ...refOf({ ...service, serviceId: ensured.value }), instanceId };
-        leases.keep(ref, leaseSecondsOf(instance), true);
-        verifier.written(ref);
-        const names = { cluster, service: service.name, instance: instanceId };
-        decisions.add({ action: 'created', ...names, reason });
+        this.#events.emit({ type: 'restored', ref, copy, service, reason });
         dirty.markWritten(keyText);
         return result;
       },
@@ -153,7 +146,7 @@ export class Writer {
     isNew: boolean,
     signal: AbortSignal,
   ): Promise<WriteResult<unknown> | undefined> {
-    const { driver, state, plans, dirty, epoch } = this.#options;
+    const { driver, state, dirty, epoch, readBack } = this.#options;
     const { contribution } = planned;
     const { peer, source, keyText } = contribution;
     // Write the present data of the peer, which may be newer than the plan.
@@ -172,42 +165,15 @@ export class Writer {
     const isInherited = current.receivedAtMs > 0 && current.receivedAtMs < state.ledSinceMs;
     const isRepeat =
       current.wasWritten ||
-      (isInherited && (await this.#options.readBack.isThere(peer.cluster, ref, hash, signal)));
+      (isInherited && (await readBack.isThere(peer.cluster, ref, hash, signal)));
     const result = await driver.putInstance(contribution.service, copy, signal);
     if (!result.ok) {
       this.#noteFailure(result.failure, serviceId, keyText);
       return result;
     }
     state.view.putInstance(copy, hash);
-    const leaseSeconds = leaseSecondsOf(copy);
-    this.#options.leases.keep(ref, leaseSeconds, true);
-    this.#options.verifier.written(ref);
-    this.#options.tamperDetector.written(ref, hash);
-    this.#options.store.putMapping({
-      cluster: peer.cluster,
-      domain: ref.domain,
-      project: ref.project,
-      originServiceId: source.serviceId,
-      originInstanceId: current.instanceId,
-      serviceId,
-      instanceId: copy.instanceId,
-      hash,
-      leaseSeconds,
-    });
-    this.#options.decisions.add({
-      action: isNew ? 'created' : 'updated',
-      cluster: peer.cluster,
-      service: contribution.service.name,
-      instance: copy.instanceId,
-      reason: addressed(because('written', { revision: current.revision }), copy.endpoints),
-    });
-    const dueMs = plans.of(keyText)?.since.get(planned.copyId);
-    // The time that a change waited for the end of a pause is no delay.
-    const pausedUntilMs = state.peers.pauses.endedMs(peer.cluster);
-    if (!isRepeat) {
-      this.#options.readBack.written(peer, current, ref, hash, { dueMs, pausedUntilMs });
-    }
     current.wasWritten = true;
+    this.#events.emit({ type: 'put', ref, copy, hash, planned, source: current, isNew, isRepeat });
     dirty.markWritten(keyText);
     return result;
   }
@@ -250,29 +216,12 @@ export class Writer {
     const ref = { ...refOf(local.service), instanceId: instance.instanceId };
     const result = await driver.removeInstance(ref, stamp.originCluster, signal);
     if (!result.ok) return result;
-    const isSpare = hasOther(local, copy);
+    const wasDuplicate = hasDuplicate(local, copy);
     view.removeInstance(instance.serviceId, instance.instanceId);
-    this.#options.leases.forget(ref);
-    if (!isSpare) {
-      this.#options.store.deleteMapping({
-        cluster: stamp.originCluster,
-        originServiceId: stamp.originService,
-        originInstanceId: stamp.originInstance,
-      });
-    }
-    const removal = {
-      action: 'removed',
-      cluster: stamp.originCluster,
-      service: local.service.name,
-      instance: instance.instanceId,
-      reason: addressed(cause.reason, instance.endpoints),
-    };
-    this.#options.decisions.add(removal, !isSpare);
+    this.#events.emit({ type: 'removed', ref, copy, service: local.service, cause, wasDuplicate });
     peer?.removalDone(
       instanceRecordKey({ serviceId: stamp.originService, instanceId: stamp.originInstance }),
     );
-    this.#options.verifier.removed(ref, local.service);
-    this.#options.tamperDetector.removed(ref);
     held.release(instance.instanceId);
     dirty.markWritten(local.keyText);
     return result;
@@ -307,12 +256,7 @@ export class Writer {
  * Whether the service has another copy of the same instance. A driver writes one for a moment where a copy cannot be
  * changed, and it may have been read meanwhile.
  */
-function hasOther({ copies }: LocalService, { stamp, instance }: LocalCopy): boolean {
+function hasDuplicate({ copies }: LocalService, { stamp, instance }: LocalCopy): boolean {
   const copyId = copyIdOf(stamp);
   return copyId !== instance.instanceId && copies.has(copyId);
-}
-
-/** Returns why a write failed, in the registry's own words. */
-export function failureReason({ code, detail }: WriteFailure): Reason {
-  return because(`failed-${code}`, { detail });
 }

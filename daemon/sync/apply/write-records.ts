@@ -1,0 +1,67 @@
+// Records what became of writes: in the decision log, and in the delay figures.
+
+import { addressed, because } from '../../model/reason.ts';
+import type { WriteFailure } from '../../registry/driver.ts';
+import type { DecisionLog } from '../history/decision-log.ts';
+import type { ReadBack } from '../measure/read-back.ts';
+import type { Plans } from '../plan/plans.ts';
+import type { SyncState } from '../plan/state.ts';
+import type { WriteEvent } from './write-event.ts';
+import type { WriteJob } from './write-queue.ts';
+
+export function auditWrite(decisions: DecisionLog, event: WriteEvent): void {
+  const instance = event.ref.instanceId;
+  if (event.type === 'put') {
+    const { peer, service } = event.planned.contribution;
+    decisions.add({
+      action: event.isNew ? 'created' : 'updated',
+      cluster: peer.cluster,
+      service: service.name,
+      instance,
+      reason: addressed(
+        because('written', { revision: event.source.revision }),
+        event.copy.endpoints,
+      ),
+    });
+    return;
+  }
+  const names = { cluster: event.copy.stamp.originCluster, service: event.service.name, instance };
+  if (event.type === 'restored') {
+    decisions.add({ action: 'created', ...names, reason: event.reason });
+    return;
+  }
+  const reason = addressed(event.cause.reason, event.copy.instance.endpoints);
+  decisions.add({ action: 'removed', ...names, reason }, !event.wasDuplicate);
+}
+
+/** Samples the delay of a change. Only the first write of a record says anything about it. */
+export function measureDelay(
+  {
+    state,
+    plans,
+    readBack,
+  }: { readonly state: SyncState; readonly plans: Plans; readonly readBack: ReadBack },
+  event: WriteEvent,
+): void {
+  if (event.type !== 'put' || event.isRepeat) return;
+  const { peer, keyText } = event.planned.contribution;
+  readBack.written(peer, event.source, event.ref, event.hash, {
+    dueMs: plans.of(keyText)?.since.get(event.planned.copyId),
+    // The time that a change waited for the end of a pause is no delay.
+    pausedUntilMs: state.peers.pauses.endedMs(peer.cluster),
+  });
+}
+
+/** Records a failed write, in the registry's own words, unless the queue will retry it. */
+export function recordFailure(
+  { plans, decisions }: { readonly plans: Plans; readonly decisions: DecisionLog },
+  job: WriteJob,
+  { code, retry, detail }: WriteFailure,
+): void {
+  if (retry) return;
+  const reason = because(`failed-${code}`, { detail });
+  plans.noteRejection(job, reason);
+  const { cluster, service, instance } = job;
+  const action = code === 'not-ours' ? 'refused' : 'failed';
+  decisions.add({ action, cluster, service, instance, reason });
+}
