@@ -198,8 +198,8 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       capacity: capacityOf(heapLimitBytes(), isRelay),
       objectives: config.objectives,
       canaryMs: config.canary.everySeconds * 1_000,
-      knock,
-      mayTry: (peer, host) => mayTry(host, config.reach.try, syncersOf(peer)),
+      connect: knock,
+      mayProbe: (peer, host) => mayTry(host, config.reach.try, syncersOf(peer)),
       ...(replica === undefined
         ? {}
         : { role: replica.role, held: replica.held, orders: replica.orders }),

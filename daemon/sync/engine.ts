@@ -40,6 +40,7 @@ import { Reachability } from './measure/reachability.ts';
 import { ReadBack } from './measure/read-back.ts';
 import { roomFor } from './peers/capacity.ts';
 import { PeerRegistry } from './peers/peer-registry.ts';
+import { Prober, type ProbeOptions } from './peers/prober.ts';
 import { AbsenceWatch } from './plan/absence-watch.ts';
 import { DirtySet } from './plan/dirty-set.ts';
 import { isOrphanedCopy } from './plan/orphaned-copies.ts';
@@ -48,12 +49,10 @@ import { SyncState } from './plan/state.ts';
 import { Reconciler } from './reconciler.ts';
 import { RecoveryWait } from './recovery-wait.ts';
 import { HeldRemovals } from './removal/held-removals.ts';
-import type { Connect } from './removal/refused-endpoints.ts';
-import { probeTargetOf, type ProbeTarget } from './rules/address-scope.ts';
 import type { SyncEngine } from './types.ts';
 import { createQueries, importReport, type QueryDependencies } from './views/queries.ts';
 
-export interface SyncEngineOptions {
+export interface SyncEngineOptions extends ProbeOptions {
   /** This cluster's name. */
   readonly cluster: string;
   readonly driver: RegistryDriver;
@@ -75,10 +74,6 @@ export interface SyncEngineOptions {
   readonly held?: HeldList;
   /** Orders from people at any replica. Default: this syncer's own, in its store. */
   readonly orders?: OverrideStore;
-  /** Checks whether anything listens at the endpoint of a copy. If missing, nothing is checked. */
-  readonly knock?: Connect;
-  /** Whether we may connect to a host that a cluster exports. Default: wherever rules/address-scope.ts allows it. */
-  readonly mayTry?: (cluster: string, host: string) => boolean;
 }
 
 /** The engine of one of several replicas. */
@@ -104,17 +99,7 @@ const markersRevisionKey = 'export/witnessed';
 
 /** Creates the engine; nothing happens before `start`. */
 export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
-  const {
-    cluster,
-    driver,
-    store,
-    clock,
-    random,
-    logger,
-    knock,
-    role,
-    capacity = Infinity,
-  } = options;
+  const { cluster, driver, store, clock, random, logger, role, capacity = Infinity } = options;
   const listeners = new Set<() => void>();
   const changed = (): void => {
     for (const listener of [...listeners]) listener();
@@ -174,19 +159,14 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   const readBack = new ReadBack(driver, clock, quietMs);
   const canary = new Canary({ state, driver, clock, logger, log, readBack, epoch, quietMs });
   const objectives = new Objectives(options.objectives ?? {}, store, clock);
-  const endpointPlace = (peer: string, endpoint: string): ProbeTarget | undefined => {
-    const place = probeTargetOf(endpoint);
-    const mayTry = place !== undefined && options.mayTry?.(peer, place.host) !== false;
-    return mayTry ? place : undefined;
-  };
+  const prober = new Prober(clock, options);
   const reachability: Reachability = new Reachability({
     clock,
-    knock,
-    probeTargetOf: endpointPlace,
+    prober,
     clusters: () => state.view.clusters(),
     servicesOf: (name) => state.view.keysWithCopiesOf(name),
     planOf: (keyText) => plans.of(keyText)?.plan,
-    isOurs: () => state.leads,
+    isLeader: () => state.leads,
     changed: (keyText) => dirty.mark(keyText),
   });
 
@@ -226,9 +206,8 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     queue,
     writer,
     clock,
-    knock,
+    prober,
     changed,
-    probeTargetOf: endpointPlace,
   });
   const absenceWatch = new AbsenceWatch(state, dirty, clock);
   const leading = new Leading({
@@ -381,7 +360,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       leases.stop();
       readBack.stop();
       verifier.stop();
-      reachability.stop();
+      prober.stop();
       noteRegistry();
       await driver.stop();
       peers.saveLastHeard();

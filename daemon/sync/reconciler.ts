@@ -6,6 +6,7 @@ import type { Clock } from '../support/clock.ts';
 import type { WriteJob, WriteQueue } from './apply/write-queue.ts';
 import { copyJobKey, isStopped, type Writer } from './apply/writer.ts';
 import type { LostCopy } from './local/lost-copies.ts';
+import type { Prober } from './peers/prober.ts';
 import { isFromSnapshot } from './plan/desired.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
 import { removalCauseOf } from './plan/evidence.ts';
@@ -14,8 +15,7 @@ import type { Plans } from './plan/plans.ts';
 import type { SyncState } from './plan/state.ts';
 import { AbsenceGuard } from './removal/absence-guard.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
-import { RefusedEndpoints, type Connect } from './removal/refused-endpoints.ts';
-import type { ProbeTarget } from './rules/address-scope.ts';
+import { RefusedEndpoints } from './removal/refused-endpoints.ts';
 
 export interface ReconcilerOptions {
   readonly state: SyncState;
@@ -26,9 +26,7 @@ export interface ReconcilerOptions {
   readonly writer: Writer;
 
   readonly clock: Clock;
-  readonly knock: Connect | undefined;
-  /** Returns the address of an endpoint, or `undefined` if it may not be tried. */
-  readonly probeTargetOf: (cluster: string, endpoint: string) => ProbeTarget | undefined;
+  readonly prober: Prober;
   readonly changed: () => void;
 }
 
@@ -38,14 +36,14 @@ export class Reconciler {
 
   constructor(options: ReconcilerOptions) {
     this.#options = options;
-    const { state, dirty, held, queue, writer, clock, knock, probeTargetOf } = options;
+    const { state, dirty, held, queue, writer, clock, prober } = options;
     const recheck = (): void => dirty.markMissing();
     this.#absences = new AbsenceGuard({
       state,
       held,
       clock,
       recheck,
-      refused: new RefusedEndpoints(state.view, clock, knock, recheck, probeTargetOf),
+      refused: new RefusedEndpoints({ view: state.view, prober, clock, recheck }),
       isQueued: ({ keyText, unwanted }) =>
         queue.isPending(copyJobKey(keyText, unwanted.copy.instance.instanceId)),
       remove: ({ keyText, unwanted: { copy, cause } }) =>

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../daemon/model/reason.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
-import type { Connect } from '../../daemon/sync/removal/refused-endpoints.ts';
 import type { ReplicaEngine } from '../../daemon/sync/engine.ts';
+import type { Connect } from '../../daemon/sync/peers/prober.ts';
 import { instanceRecord, setUp } from './one-engine.ts';
 
 const kinds = (engine: ReplicaEngine): readonly string[] =>
@@ -80,8 +80,8 @@ describe('equality with what consumers get', () => {
 
 describe('copies that nobody can reach', () => {
   it('are counted until they leave, from the first try that failed', async () => {
-    const knock: Connect = async ({ host }) => (host === '10.0.0.1' ? 'refused' : 'open');
-    const { clock, start, snapshot } = setUp(undefined, undefined, undefined, knock);
+    const connect: Connect = async ({ host }) => (host === '10.0.0.1' ? 'refused' : 'open');
+    const { clock, start, snapshot } = setUp(undefined, undefined, undefined, connect);
     const engine = await start();
     snapshot(engine, 2);
     const beganMs = clock.nowMs();

@@ -4,14 +4,14 @@ import { encodeInstance, encodeService } from '../../daemon/model/record-codec.t
 import type { ExportRecord } from '../../daemon/model/records.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
-import { hash52 } from '../../daemon/support/hash.ts';
 import type { Clock } from '../../daemon/support/clock.ts';
+import { hash52 } from '../../daemon/support/hash.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import type { Connect } from '../../daemon/sync/removal/refused-endpoints.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import type { SyncRole } from '../../daemon/sync/local/writer-epoch.ts';
+import type { Connect } from '../../daemon/sync/peers/prober.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelDriver } from './model-driver.ts';
 import { ModelRegistry } from './model-registry.ts';
@@ -62,7 +62,7 @@ export function setUp(
   disk = new MemoryDisk(),
   clock = new VirtualClock(),
   rules = defaultRules,
-  knock?: Connect,
+  connect?: Connect,
   /** The clock of the engine, if the registry has another one. */
   own: Clock = clock,
 ) {
@@ -79,7 +79,7 @@ export function setUp(
       random: seededRandom(1),
       logger: silentLogger,
       ...(role === undefined ? {} : { role }),
-      ...(knock === undefined ? {} : { knock }),
+      connect,
     });
     await engine.start();
     await clock.advanceAsync(35_000);

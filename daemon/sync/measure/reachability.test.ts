@@ -1,25 +1,29 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VirtualClock } from '../../support/virtual-clock.ts';
+import { Prober, type ProbeResult } from '../peers/prober.ts';
 import type { ProbedCopy } from '../plan/desired.ts';
-import { probeTargetOf } from '../rules/address-scope.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import { Reachability } from './reachability.ts';
-import type { Answer } from '../removal/refused-endpoints.ts';
 
 /** Sites with one service each, whose copies are at these endpoints; their ids are the endpoints. */
-function setUp(sites: Record<string, readonly string[]>, answers: Record<string, Answer>) {
+function setUp(sites: Record<string, readonly string[]>, answers: Record<string, ProbeResult>) {
   const clock = new VirtualClock();
   const asked: { readonly at: string; readonly ms: number }[] = [];
   const changed: string[] = [];
-  const looked: string[] = [];
+
   /** The registrations of the copies. */
   const sources: Record<string, object> = {};
-  const reachability = new Reachability({
-    clock,
-    async knock({ host, port }) {
+  const prober = new Prober(clock, {
+    async connect({ host, port }) {
       asked.push({ at: `${host}:${port}`, ms: clock.monotonicMs() });
       return answers[`${host}:${port}`] ?? 'open';
     },
+  });
+  const targetsOf = vi.spyOn(prober, 'targetsOf');
+  onTestFinished(() => prober.stop());
+  const reachability = new Reachability({
+    clock,
+    prober,
     clusters: () => Object.keys(sites),
     servicesOf: (cluster) => [cluster],
     planOf: (cluster) => {
@@ -29,15 +33,11 @@ function setUp(sites: Record<string, readonly string[]>, answers: Record<string,
       });
       return { unchanged, desired: { leftOut: [] } } as unknown as ServicePlan;
     },
-    probeTargetOf(_, endpoint) {
-      looked.push(endpoint);
-      return probeTargetOf(endpoint);
-    },
-    isOurs: () => true,
+    isLeader: () => true,
     changed: (keyText) => void changed.push(keyText),
   });
   reachability.start();
-  return { clock, reachability, asked, looked, changed, answers, sites, sources };
+  return { clock, reachability, asked, targetsOf, changed, answers, sites, sources };
 }
 
 const hourMs = 3_600_000;
@@ -65,18 +65,16 @@ describe('trying whether copies can be called', () => {
       true,
     );
     expect(reachability.answeredOf('a')).toBe(2);
-    reachability.stop();
   });
 
   it('looks at a few copies at a time, and still finds the one that may be tried', async () => {
     const copies = Array.from({ length: 100 }, (_, index) => `127.0.0.${index}:80`);
     copies[57] = '10.0.0.1:80';
-    const { clock, asked, looked, reachability } = setUp({ a: copies }, {});
+    const { clock, asked, targetsOf } = setUp({ a: copies }, {});
     await clock.advanceAsync(30_000);
-    expect(looked.length).toBeLessThanOrEqual(5);
+    expect(targetsOf.mock.calls.length).toBeLessThanOrEqual(5);
     await clock.advanceAsync(hourMs / 2);
     expect(asked.map(({ at }) => at)).toEqual(['10.0.0.1:80']);
-    reachability.stop();
   });
 
   it('reports a copy as unreachable after two tries, waits longer after each, and notices when it answers again', async () => {
@@ -96,7 +94,6 @@ describe('trying whether copies can be called', () => {
     await clock.advanceAsync(7 * hourMs);
     expect(reasonOf(reachability, '10.0.0.2:80')).toBeUndefined();
     expect(changed).toHaveLength(changes + 1);
-    reachability.stop();
   });
 
   it('proves nothing while no copy of the site answers: the route may be broken', async () => {
@@ -112,7 +109,6 @@ describe('trying whether copies can be called', () => {
     sites.a = [];
     await clock.advanceAsync(7 * hourMs);
     expect(reasonOf(reachability, '10.0.0.1:80')).toBeUndefined();
-    reachability.stop();
   });
 
   it('blames no copy for a route that breaks after all had answered, nor when it works again', async () => {
@@ -133,7 +129,6 @@ describe('trying whether copies can be called', () => {
       expect(blamed()).toEqual([]);
     }
     expect(all.filter((at) => reasonOf(reachability, at) !== undefined)).toEqual([]);
-    reachability.stop();
   });
 
   it('names the time of the first failure, and forgets a failure at another address', async () => {
@@ -155,6 +150,5 @@ describe('trying whether copies can be called', () => {
       true,
       'reason.reach-refused',
     ]);
-    reachability.stop();
   });
 });

@@ -1,44 +1,38 @@
-// Finds out whether consumers can call the copies: now and then, the syncer opens a connection to one and closes it at
-// once. It only tries copies that a peer exports and that exist here, at addresses that sync/rules/address-scope.ts allows, one at a time
-// and so rarely that no firewall takes it for a scan.
+// Finds out whether consumers can call the copies, by probing one now and then. It probes only copies that a peer
+// exports and that exist here, one at a time, and so rarely that no firewall takes it for a port scan.
 
 import { because, type Reason } from '../../model/reason.ts';
-import type { Clock, Timer } from '../../support/clock.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { ProbeLane, Prober } from '../peers/prober.ts';
 import type { ProbedCopy } from '../plan/desired.ts';
-import type { ProbeTarget } from '../rules/address-scope.ts';
 import type { ServicePlan } from '../plan/plan.ts';
-import type { Connect } from '../removal/refused-endpoints.ts';
+import type { ProbeTarget } from '../rules/address-scope.ts';
 
-/** Pause between two tries. A higher value finds out later, a lower one looks like a scan. */
-const paceMs = 2_000;
-/** The pause after a failed try, or when there is nothing to try. Failed tries are what firewalls count. */
-const slowPaceMs = 30_000;
-/** When a copy that answered is tried again. */
-const againMs = 3_600_000;
-/** When a copy that failed is tried again; the delay doubles each time. */
+const pauseMs = 2_000;
+/** The pause after a failed probe, or when there is nothing to probe. Failed connections are what firewalls count. */
+const longPauseMs = 30_000;
+/** When a copy that answered is probed again. */
+const answerTtlMs = 3_600_000;
+/** When a copy that failed is probed again; the delay doubles each time. */
 const firstRetryMs = 60_000;
-const longestRetryMs = 6 * 3_600_000;
-/** The same if no other copy of its site answers: then the network may be at fault, and could be repaired soon. */
-const longestDoubtMs = 600_000;
-/** After this many failures in a row a copy counts as out of reach. A single one may be a restart. */
-const triesThatCount = 2;
-/** How many endpoints of a copy are tried. */
-const endpointsTried = 2;
-/**
- * How many services are searched for the next copy to try, and how many copies of each. Higher values find one sooner
- * where few may be tried, and keep everything else waiting for longer.
- */
-const lookedThrough = { services: 200, copies: 5 };
+const maxRetryMs = 6 * 3_600_000;
+/** The limit while no other copy of its site answers: then the network may be at fault, and could be repaired soon. */
+const maxUnprovenRetryMs = 600_000;
+/** After this many failures in a row a copy counts as unreachable. A single one may be a restart. */
+const failureThreshold = 2;
+const maxEndpoints = 2;
+/** How many services, and copies of each, are searched for the next candidate, without yielding to the event loop. */
+const searchLimit = { services: 200, copies: 5 };
 
 interface Failure {
   readonly cluster: string;
   readonly keyText: string;
-  /** The copy as it was: with other endpoints, or if its instance has registered again, it has to be tried again. */
+  /** The copy as it was: with other endpoints, or if its instance has registered again, it has to be probed again. */
   readonly copy: ProbedCopy;
   readonly answer: 'refused' | 'silent';
   readonly endpoint: string;
   readonly tries: number;
-  /** Its first and its last failure in a row, and when it is tried again; monotonic. */
+  /** Its first and its last failure in a row, and when it is probed again; monotonic. */
   readonly sinceMs: number;
   readonly lastMs: number;
   readonly nextMs: number;
@@ -54,16 +48,14 @@ export interface Unreachable {
 
 interface ReachabilityOptions {
   readonly clock: Clock;
-  /** Without it nothing is tried. */
-  readonly knock: Connect | undefined;
+  readonly prober: Prober;
   /** The clusters from which there are copies, and the services with copies of one. */
   readonly clusters: () => Iterable<string>;
   readonly servicesOf: (cluster: string) => Iterable<string>;
   readonly planOf: (keyText: string) => ServicePlan | undefined;
-  /** Returns the address of an endpoint, or `undefined` if it may not be tried. */
-  readonly probeTargetOf: (cluster: string, endpoint: string) => ProbeTarget | undefined;
-  /** Whether this syncer tries at all: among replicas, one is enough. */
-  readonly isOurs: () => boolean;
+
+  /** Only the leader probes. */
+  readonly isLeader: () => boolean;
   /** Called when a copy in this service has become reachable or unreachable. */
   readonly changed: (keyText: string) => void;
 }
@@ -78,7 +70,7 @@ interface Candidate {
   readonly cluster: string;
   readonly keyText: string;
   readonly copy: ProbedCopy;
-  readonly places: readonly ProbeTarget[];
+  readonly targets: readonly ProbeTarget[];
 }
 
 export class Reachability {
@@ -89,31 +81,27 @@ export class Reachability {
   readonly #heard = new Map<string, number>();
   readonly #failures = new Map<string, Failure>();
   readonly #walks = new Map<string, Iterator<string>>();
-  /** Grows with each walk over a site, so that each walk tries another copy of a service. */
+  /** Grows with each walk over a site, so that each walk probes another copy of a service. */
   #walked = 0;
   /** A cluster with a copy that has just failed. Whether another one answers shows what is at fault. */
-  #doubted: string | undefined;
+  #needsControl: string | undefined;
   /** Whether the last turn was that of copies that had failed before. */
-  #wasAgain = false;
-  #timer: Timer | undefined;
-  #isStopped = false;
+  #wasRetry = false;
+  readonly #lane: ProbeLane;
 
   constructor(options: ReachabilityOptions) {
     this.#options = options;
+    this.#lane = options.prober.lane(() => void this.#probeNext());
   }
 
   start(): void {
-    if (this.#options.knock !== undefined) this.#tryLater(slowPaceMs);
-  }
-  stop(): void {
-    this.#isStopped = true;
-    this.#timer?.cancel();
+    this.#lane.wakeAfter(longPauseMs);
   }
 
   /** Returns why a copy is unreachable; `undefined` if it is reachable, or that is not known. */
   findingOf(copy: ProbedCopy): Unreachable | undefined {
     const failure = this.#failureOf(copy);
-    if (failure === undefined || failure.tries < triesThatCount) return undefined;
+    if (failure === undefined || failure.tries < failureThreshold) return undefined;
     const { answer, endpoint, sinceMs } = failure;
     const { clock } = this.#options;
     return {
@@ -135,32 +123,26 @@ export class Reachability {
     return count;
   }
 
-  #tryLater(afterMs: number): void {
-    if (!this.#isStopped) this.#timer = this.#options.clock.after(afterMs, () => void this.#try());
-  }
-
-  async #try(): Promise<void> {
-    const { isOurs, knock } = this.#options;
-    const witness = isOurs() ? this.#witness() : undefined;
-    const candidate = witness ?? (isOurs() ? this.#inTurn() : undefined);
-    if (candidate === undefined) {
-      this.#tryLater(slowPaceMs);
+  async #probeNext(): Promise<void> {
+    const { isLeader } = this.#options;
+    const control = isLeader() ? this.#control() : undefined;
+    const candidate = control ?? (isLeader() ? this.#inTurn() : undefined);
+    const last =
+      candidate &&
+      (await this.#lane.run((round) => round.untilOpen(candidate.targets.slice(0, maxEndpoints))));
+    this.#lane.wakeAfter(last?.result === 'open' ? pauseMs : longPauseMs);
+    if (candidate === undefined || last === undefined) return;
+    const { result, target } = last;
+    if (result === 'open') {
+      this.#noteAnswer(candidate);
       return;
     }
-    let failed: Pick<Failure, 'answer' | 'endpoint'> | undefined;
-    for (const place of candidate.places.slice(0, endpointsTried)) {
-      const answer = (await knock?.(place)) ?? 'silent';
-      failed = answer === 'open' ? undefined : { answer, endpoint: `${place.host}:${place.port}` };
-      if (answer === 'open') break;
-    }
-    if (this.#isStopped) return;
-    if (failed === undefined) this.#noteAnswer(candidate);
-    else {
-      const { isProven } = this.#noteFailure(candidate, failed);
-      // One witness for each failure, or else a broken route would have all copies tried in a row.
-      if (!isProven && witness === undefined) this.#doubted = candidate.cluster;
-    }
-    this.#tryLater(failed === undefined ? paceMs : slowPaceMs);
+    const { isProven } = this.#noteFailure(candidate, {
+      answer: result,
+      endpoint: `${target.host}:${target.port}`,
+    });
+    // One control probe for each failure, or else a broken route would have all copies probed in a row.
+    if (!isProven && control === undefined) this.#needsControl = candidate.cluster;
   }
 
   #noteAnswer({ cluster, keyText, copy: { copyId } }: Candidate): void {
@@ -170,7 +152,7 @@ export class Reachability {
     this.#answered.delete(copyId);
     this.#answered.set(copyId, { cluster, keyText, atMs });
     this.#heard.set(cluster, atMs);
-    if (tries >= triesThatCount) this.#options.changed(keyText);
+    if (tries >= failureThreshold) this.#options.changed(keyText);
   }
 
   #noteFailure(
@@ -186,7 +168,7 @@ export class Reachability {
     const isProven = before !== undefined && (before.isProven || heardMs > before.lastMs);
     const nextMs =
       lastMs +
-      Math.min(isProven ? longestRetryMs : longestDoubtMs, firstRetryMs * 2 ** (tries - 1));
+      Math.min(isProven ? maxRetryMs : maxUnprovenRetryMs, firstRetryMs * 2 ** (tries - 1));
     const sinceMs = before?.sinceMs ?? lastMs;
     this.#answered.delete(copyId);
     // Puts it last in line.
@@ -203,7 +185,7 @@ export class Reachability {
       isProven,
     });
     const isNewProof = isProven && !before.isProven;
-    if (tries === triesThatCount || isNewProof) this.#options.changed(keyText);
+    if (tries === failureThreshold || isNewProof) this.#options.changed(keyText);
     return { isProven };
   }
 
@@ -214,13 +196,13 @@ export class Reachability {
     return textOf(failure.copy.endpoints) === textOf(endpoints) ? failure : undefined;
   }
 
-  /** After a failure, returns another copy of the same site that has answered before. */
-  #witness(): Candidate | undefined {
-    const doubted = this.#doubted;
-    this.#doubted = undefined;
-    if (doubted === undefined) return undefined;
+  /** After a failure, returns the control probe: another copy of the same site that has answered before. */
+  #control(): Candidate | undefined {
+    const suspect = this.#needsControl;
+    this.#needsControl = undefined;
+    if (suspect === undefined) return undefined;
     for (const [copyId, { cluster, keyText }] of this.#answered) {
-      if (cluster !== doubted) continue;
+      if (cluster !== suspect) continue;
       const found = this.#candidate(cluster, keyText, copyId);
       if (found !== undefined) return found;
       this.#answered.delete(copyId);
@@ -228,14 +210,14 @@ export class Reachability {
     return undefined;
   }
 
-  /** Returns a failed copy and one that was not tried recently in turn, so that neither kind has to wait for the other. */
+  /** Returns a failed copy and one that was not probed recently in turn, so that neither kind has to wait for the other. */
   #inTurn(): Candidate | undefined {
-    this.#wasAgain = !this.#wasAgain;
-    return this.#wasAgain ? (this.#dueAgain() ?? this.#next()) : (this.#next() ?? this.#dueAgain());
+    this.#wasRetry = !this.#wasRetry;
+    return this.#wasRetry ? (this.#dueRetry() ?? this.#next()) : (this.#next() ?? this.#dueRetry());
   }
 
-  /** Returns a failed copy whose next try is due, and forgets those that their peer no longer exports. */
-  #dueAgain(): Candidate | undefined {
+  /** Returns a failed copy whose retry is due, and forgets those that their peer no longer exports. */
+  #dueRetry(): Candidate | undefined {
     const nowMs = this.#options.clock.monotonicMs();
     for (const [copyId, { cluster, keyText, nextMs }] of this.#failures) {
       if (nextMs > nowMs) continue;
@@ -246,9 +228,9 @@ export class Reachability {
     return undefined;
   }
 
-  /** Returns the next copy that was not tried recently. The sites take turns. */
+  /** Returns the next copy that was not probed recently. The sites take turns. */
   #next(): Candidate | undefined {
-    const beforeMs = this.#options.clock.monotonicMs() - againMs;
+    const beforeMs = this.#options.clock.monotonicMs() - answerTtlMs;
     for (const [copyId, { atMs }] of this.#answered) {
       if (atMs > beforeMs) break;
       this.#answered.delete(copyId);
@@ -258,11 +240,11 @@ export class Reachability {
       if (!clusters.includes(cluster)) this.#walks.delete(cluster);
     }
     for (const cluster of clusters) {
-      const known = this.#walks.get(cluster);
-      const walk = known ?? this.#options.servicesOf(cluster)[Symbol.iterator]();
+      const begun = this.#walks.get(cluster);
+      const walk = begun ?? this.#options.servicesOf(cluster)[Symbol.iterator]();
       // Puts this site last in line.
       this.#walks.delete(cluster);
-      if (known === undefined) this.#walked += 1;
+      if (begun === undefined) this.#walked += 1;
       const found = this.#nextIn(cluster, walk);
       if (found !== undefined) return found;
     }
@@ -270,14 +252,14 @@ export class Reachability {
   }
 
   #nextIn(cluster: string, walk: Iterator<string>): Candidate | undefined {
-    for (let looked = 0; looked < lookedThrough.services; looked++) {
+    for (let searched = 0; searched < searchLimit.services; searched++) {
       const step = walk.next();
       if (step.done === true) return undefined;
       const open = this.#copies(cluster, step.value).filter(
         (copy) => !this.#answered.has(copy.copyId) && this.#failureOf(copy) === undefined,
       );
-      for (let index = 0; index < Math.min(open.length, lookedThrough.copies); index++) {
-        const copy = open[(this.#walked * lookedThrough.copies + index) % open.length];
+      for (let index = 0; index < Math.min(open.length, searchLimit.copies); index++) {
+        const copy = open[(this.#walked * searchLimit.copies + index) % open.length];
         const candidate = copy && this.#candidateOf(cluster, step.value, copy);
         if (candidate === undefined) continue;
         this.#walks.set(cluster, walk);
@@ -304,12 +286,10 @@ export class Reachability {
     return copy && this.#candidateOf(cluster, keyText, copy);
   }
 
-  /** Returns a copy with its addresses, if we may try any of them. */
+  /** Returns a copy with its addresses, if we may probe any of them. */
   #candidateOf(cluster: string, keyText: string, copy: ProbedCopy): Candidate | undefined {
-    const places = copy.endpoints.flatMap(
-      (endpoint) => this.#options.probeTargetOf(cluster, endpoint) ?? [],
-    );
-    return places.length === 0 ? undefined : { cluster, keyText, copy, places };
+    const targets = this.#options.prober.targetsOf(cluster, copy.endpoints);
+    return targets.length === 0 ? undefined : { cluster, keyText, copy, targets };
   }
 }
 

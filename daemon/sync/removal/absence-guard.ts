@@ -51,7 +51,6 @@ export class AbsenceGuard {
 
   stop(): void {
     this.#timer?.cancel();
-    this.#options.refused.stop();
   }
 
   /** Call it after planning a service: it notes how many instances of it each cluster exports. */
@@ -146,7 +145,7 @@ export class AbsenceGuard {
       this.#massSince.delete(cluster);
       return;
     }
-    refused.ask(
+    void refused.probe(
       cluster,
       left.map(({ unwanted }) => unwanted.copy),
     );

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { LocalCopy, LocalService } from '../local/local-view.ts';
-import { RefusedEndpoints, type Answer } from './refused-endpoints.ts';
+import { Prober, type ProbeResult } from '../peers/prober.ts';
+import { RefusedEndpoints } from './refused-endpoints.ts';
 
 function copyAt(instanceId: string, ...endpoints: readonly string[]): LocalCopy {
   const stamp = { originCluster: 'b', originService: 's', originInstance: instanceId, epoch: 1 };
@@ -12,22 +13,24 @@ function copyAt(instanceId: string, ...endpoints: readonly string[]): LocalCopy 
 async function ask(
   missing: readonly LocalCopy[],
   living: readonly LocalCopy[],
-  answers: Readonly<Record<string, Answer>>,
+  answers: Readonly<Record<string, ProbeResult>>,
 ) {
   const copies = new Map([...missing, ...living].map((copy) => [copy.instance.instanceId, copy]));
   const asked: string[] = [];
-  const refused = new RefusedEndpoints(
-    { keysWithCopiesOf: () => ['key'], byKey: () => ({ copies }) as unknown as LocalService },
-    new VirtualClock(),
-    async ({ host, port }) => {
+  const clock = new VirtualClock();
+  const prober = new Prober(clock, {
+    async connect({ host, port }) {
       asked.push(`${host}:${port}`);
       return answers[`${host}:${port}`] ?? 'silent';
     },
-    () => undefined,
-  );
-  refused.ask('b', missing);
-  await new Promise((resolve) => setImmediate(resolve));
-  refused.stop();
+  });
+  const refused = new RefusedEndpoints({
+    view: { keysWithCopiesOf: () => ['key'], byKey: () => ({ copies }) as unknown as LocalService },
+    prober,
+    clock,
+    recheck: () => undefined,
+  });
+  await refused.probe('b', missing);
   const dead = missing.filter((copy) => refused.refusalOf(copy) !== undefined);
   return { asked, dead: dead.map(({ instance }) => instance.instanceId) };
 }

@@ -54,7 +54,7 @@ const ownNetworks = [
 export interface ProbeTarget {
   readonly host: string;
   readonly port: number;
-  readonly text: string;
+  readonly endpoint: string;
 }
 
 /** Returns the host of an endpoint, without brackets around an IPv6 address; empty if it has none. */
@@ -71,7 +71,7 @@ export function probeTargetOf(endpoint: string): ProbeTarget | undefined {
   const host = hostOf(endpoint);
   const port = Number(readAddress(endpoint).port);
   if (isIP(host) === 0 || host.includes('%') || port < 1 || port > 65_535) return undefined;
-  return isForbidden(host) ? undefined : { host, port, text: endpoint };
+  return isForbidden(host) ? undefined : { host, port, endpoint };
 }
 
 /** Whether this host means a different machine, or none, everywhere. */
