@@ -157,7 +157,17 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   const tamperDetector = new TamperDetector(clock, (id) => state.view.byId(id)?.service.name);
   const { canaryMs: quietMs = 0 } = options;
   const readBack = new ReadBack(driver, clock, quietMs);
-  const canary = new Canary({ state, driver, clock, logger, log, readBack, epoch, quietMs });
+  const canary = new Canary({
+    state,
+    driver,
+    clock,
+    logger,
+    log,
+    readBack,
+    leases,
+    epoch,
+    quietMs,
+  });
   const objectives = new Objectives(options.objectives ?? {}, store, clock);
   const prober = new Prober(clock, options);
   const reachability: Reachability = new Reachability({

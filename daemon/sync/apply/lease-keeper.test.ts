@@ -11,7 +11,12 @@ const ref = (index: number): InstanceRef => ({
   instanceId: `copy-${index}`,
 });
 
-function setUp(count: number, leaseSeconds: number, longestLeaseSeconds = Infinity) {
+function setUp(
+  count: number,
+  leaseSeconds: number,
+  longestLeaseSeconds = Infinity,
+  renewEveryMs?: () => number,
+) {
   const clock = new VirtualClock();
   const keptMs = Math.min(leaseSeconds, longestLeaseSeconds) * 1000;
   const endsMs = new Map<string, number>();
@@ -33,7 +38,7 @@ function setUp(count: number, leaseSeconds: number, longestLeaseSeconds = Infini
     return { ok: true, value: { missing: lost } };
   };
   const keeper = new LeaseKeeper({
-    driver: { renew, renewBatchSize: 100, longestLeaseSeconds },
+    driver: { renew, renewBatchSize: 100, longestLeaseSeconds, renewEveryMs },
     clock,
     random: seededRandom(1),
     isOrphaned: ({ instanceId }) => left.has(instanceId),
@@ -59,6 +64,13 @@ function setUp(count: number, leaseSeconds: number, longestLeaseSeconds = Infini
 const expired = (endsMs: ReadonlyMap<string, number>, nowMs: number): number =>
   [...endsMs.values()].filter((endMs) => endMs <= nowMs).length;
 
+/** Returns the number of renewals since the last call. */
+function takeRenewals(perSecond: Map<number, number>): number {
+  const sum = [...perSecond.values()].reduce((total, count) => total + count, 0);
+  perSecond.clear();
+  return sum;
+}
+
 describe('LeaseKeeper', () => {
   it('lets no lease expire, and spreads renewals over a third of the lease', async () => {
     const { clock, keeper, endsMs, perSecond } = setUp(3000, 60);
@@ -81,6 +93,38 @@ describe('LeaseKeeper', () => {
     }
     expect(keeper.endsAtMonotonicMs(ref(0))).toBeLessThanOrEqual(clock.monotonicMs() + 180_000);
     keeper.stop();
+  });
+
+  it('renews as often as the registry expects, also when that changes', async () => {
+    let everyMs = 25_000;
+    const { clock, keeper, perSecond } = setUp(100, 86_400, Infinity, () => everyMs);
+    await clock.advanceAsync(25_000);
+    expect(takeRenewals(perSecond)).toBeGreaterThanOrEqual(100);
+    await clock.advanceAsync(250_000);
+    expect(takeRenewals(perSecond)).toBe(1_000);
+    everyMs = 5_000;
+    await clock.advanceAsync(25_000);
+    perSecond.clear();
+    await clock.advanceAsync(50_000);
+    expect(takeRenewals(perSecond)).toBe(1_000);
+    keeper.setRunning(false);
+    await clock.advanceAsync(50_000);
+    expect(takeRenewals(perSecond)).toBe(0);
+  });
+
+  it.each([
+    ['renews a canary if the registry expects renewals', () => 25_000, 10],
+    ['does not renew a canary otherwise', undefined, 0],
+  ])('%s, and counts it nowhere', async (_name, renewEveryMs, renewals) => {
+    const { clock, keeper, perSecond } = setUp(0, 60, Infinity, renewEveryMs);
+    keeper.keepCanary(ref(0));
+    await clock.advanceAsync(250_000);
+    expect(takeRenewals(perSecond)).toBe(renewals);
+    expect(keeper.figures()).toMatchObject({ kept: 0, renewed: undefined });
+    expect(keeper.endingWithin(1)).toBe(0);
+    keeper.forget(ref(0));
+    await clock.advanceAsync(250_000);
+    expect([takeRenewals(perSecond), keeper.figures().kept]).toEqual([0, 0]);
   });
 
   it('survives a registry that does not answer for half a lease', async () => {

@@ -1,4 +1,5 @@
-// Renews the leases of copies, each after a third of its time. Renewals are sent in batches and spread evenly.
+// Renews the leases of copies, each after a third of its time, or as often as the registry expects renewals
+// (`renewEveryMs`). Renewals are sent in batches and spread evenly.
 
 import { ByInstance } from '../../model/instance-map.ts';
 import { leaseSecondsOf } from '../../model/service.ts';
@@ -43,6 +44,7 @@ const asleepMs = 5_000;
 
 interface Lease {
   readonly ref: InstanceRef;
+  /** `Infinity` for a canary, whose lease never ends here. */
   leaseMs: number;
   /** When this process last renewed it; `undefined` if never. */
   renewedMs: number | undefined;
@@ -50,7 +52,10 @@ interface Lease {
 }
 
 export interface LeaseKeeperOptions {
-  readonly driver: Pick<RegistryDriver, 'renew' | 'renewBatchSize' | 'longestLeaseSeconds'>;
+  readonly driver: Pick<
+    RegistryDriver,
+    'renew' | 'renewBatchSize' | 'longestLeaseSeconds' | 'renewEveryMs'
+  >;
   readonly clock: Clock;
   readonly random: Random;
   /** Whether a copy is not ours to renew now (sync/plan/orphaned-copies.ts). */
@@ -78,6 +83,7 @@ export class LeaseKeeper {
   /** How far the wall clock is ahead of the monotonic one. */
   #aheadMs = Infinity;
   #batches = 0;
+  #canaries = 0;
   #waiting: Lease[] = [];
   readonly #inTime = { renewed: 0, total: 0 };
   #last: { readonly renewed: number; readonly total: number } | undefined;
@@ -129,6 +135,19 @@ export class LeaseKeeper {
     if (written) this.#renewed(lease, this.#now());
   }
 
+  /**
+   * Keeps a canary renewed if the registry expects renewals: Eureka stops evicting anything when too few of its
+   * instances renew. No figure counts a canary.
+   */
+  keepCanary(ref: InstanceRef): void {
+    if (this.#options.driver.renewEveryMs === undefined || this.#leases.get(ref) !== undefined)
+      return;
+    const lease = { ref, leaseMs: Infinity, renewedMs: undefined, slot: -1 };
+    this.#leases.set(ref, lease);
+    this.#canaries++;
+    this.#scheduleFirst(lease);
+  }
+
   onWrite(event: WriteEvent): void {
     if (event.type === 'removed') this.forget(event.ref);
     else
@@ -144,6 +163,7 @@ export class LeaseKeeper {
     if (lease === undefined) return;
     this.#unschedule(lease);
     this.#leases.delete(ref);
+    if (isCanary(lease)) this.#canaries--;
   }
 
   /** Returns when the lease ends without a renewal, in monotonic milliseconds; `undefined` if that is unknown. */
@@ -156,15 +176,17 @@ export class LeaseKeeper {
   endingWithin(durationMs: number): number {
     const untilMs = this.#now() + durationMs;
     let count = 0;
-    for (const lease of this.#leases.values()) if (endOf(lease) < untilMs) count++;
+    for (const lease of this.#leases.values())
+      if (!isCanary(lease) && endOf(lease) < untilMs) count++;
     return count;
   }
 
   figures(): LeaseFigures {
+    const kept = this.#leases.size - this.#canaries;
     // Without any lease, none is late.
-    const last = this.#leases.size === 0 ? undefined : this.#last;
+    const last = kept === 0 ? undefined : this.#last;
     return {
-      kept: this.#leases.size,
+      kept,
       inTimeShare: last === undefined ? undefined : last.renewed / last.total,
       renewed: last?.total,
       lastRoundMs: this.#lastRoundMs,
@@ -180,15 +202,19 @@ export class LeaseKeeper {
     return this.#options.clock.monotonicMs();
   }
 
+  get #maxIntervalMs(): number {
+    return this.#options.driver.renewEveryMs?.() ?? Infinity;
+  }
+
   #scheduleFirst(lease: Lease): void {
-    const spreadMs = Math.min(startSpreadMs, lease.leaseMs / 6);
+    const spreadMs = Math.min(startSpreadMs, lease.leaseMs / 6, this.#maxIntervalMs);
     this.#schedule(lease, this.#now() + randomInt(this.#options.random, spreadMs));
   }
 
   #renewed(lease: Lease, atMs: number): void {
     lease.renewedMs = atMs;
     const dueMs = lease.leaseMs * renewalShare * (0.9 + 0.2 * this.#options.random.next());
-    this.#schedule(lease, atMs + dueMs);
+    this.#schedule(lease, atMs + Math.min(dueMs, this.#maxIntervalMs));
   }
 
   #schedule(lease: Lease, dueMs: number): void {
@@ -272,13 +298,12 @@ export class LeaseKeeper {
       const inTime =
         lease.renewedMs === undefined || sentMs - lease.renewedMs <= lease.leaseMs * lateShare;
       // If a copy is gone although its renewal was in time, somebody removed it: that is no late renewal.
-      if (!inTime || !isGone) this.#inTime.total++;
-      if (isGone) {
-        this.#leases.delete(lease.ref);
-      } else {
+      if (!isCanary(lease) && (!inTime || !isGone)) {
+        this.#inTime.total++;
         if (inTime) this.#inTime.renewed++;
-        this.#renewed(lease, sentMs);
       }
+      if (isGone) this.forget(lease.ref);
+      else this.#renewed(lease, sentMs);
     }
     if (missing.length > 0) this.#options.missing(missing);
   }
@@ -291,6 +316,10 @@ export class LeaseKeeper {
   }
 }
 
+function isCanary({ leaseMs }: Lease): boolean {
+  return leaseMs === Infinity;
+}
+
 function endOf(lease: Lease): number {
-  return lease.renewedMs === undefined ? 0 : lease.renewedMs + lease.leaseMs;
+  return lease.renewedMs === undefined || isCanary(lease) ? 0 : lease.renewedMs + lease.leaseMs;
 }

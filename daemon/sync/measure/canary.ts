@@ -37,6 +37,7 @@ interface CanaryDependencies {
   readonly quietMs: number;
   readonly log: ExportLog;
   readonly readBack: ReadBack;
+  readonly leases: { keepCanary(ref: InstanceRef): void; forget(ref: InstanceRef): void };
   readonly epoch: Pick<WriterEpoch, 'value'>;
 }
 
@@ -100,9 +101,7 @@ export class Canary {
       ...change,
       services,
       instances,
-      removedInstances: change.removedInstances.filter(
-        (ref) => !this.#present.delete(instanceKey(ref)),
-      ),
+      removedInstances: change.removedInstances.filter((ref) => !this.#forgetCanary(ref)),
       removedServices: change.removedServices.filter(({ serviceId }) => !this.#forget(serviceId)),
     };
   }
@@ -151,10 +150,17 @@ export class Canary {
   /** Forgets a service that left the registry; returns whether it was a canary's. */
   #forget(serviceId: string): boolean {
     if (serviceId === this.#serviceId) this.#serviceId = undefined;
-    for (const [key, { ref }] of this.#present) {
-      if (ref.serviceId === serviceId) this.#present.delete(key);
+    for (const { ref } of this.#present.values()) {
+      if (ref.serviceId === serviceId) this.#forgetCanary(ref);
     }
     return this.#services.delete(serviceId);
+  }
+
+  /** Returns whether `ref` was a canary. */
+  #forgetCanary(ref: InstanceRef): boolean {
+    const wasPresent = this.#present.delete(instanceKey(ref));
+    if (wasPresent) this.#deps.leases.forget(ref);
+    return wasPresent;
   }
 
   #end(): void {
@@ -229,6 +235,7 @@ export class Canary {
     const service = this.#services.get(serviceId);
     const ref = { ...this.#tenantOf(service), serviceId, instanceId };
     this.#present.set(instanceKey(instance), { ref, origin, writer });
+    if (writer === state.cluster) this.#deps.leases.keepCanary(ref);
     const awaited = this.#awaited;
     const isAwaited = awaited?.text === instance.properties[stampKeys.canary];
     if (origin !== state.cluster || awaited === undefined || !isAwaited) return true;
@@ -282,13 +289,13 @@ export class Canary {
     const { cluster } = state;
     const own = { origin: cluster };
     const { signal } = this.#abort;
-    const over = [...this.#present].filter(
-      ([, canary]) => canary.writer === cluster && isOver(canary),
+    const over = [...this.#present.values()].filter(
+      (canary) => canary.writer === cluster && isOver(canary),
     );
     try {
-      for (const [key, { ref, origin }] of over) {
+      for (const { ref, origin } of over) {
         const removed = await driver.removeInstance(ref, origin, signal);
-        if (removed.ok) this.#present.delete(key);
+        if (removed.ok) this.#forgetCanary(ref);
       }
       if (this.#present.size > 0 || this.#services.size === 0 || !isOver(own)) return;
       for (const service of this.#services.values()) {
