@@ -12,7 +12,7 @@ export interface Found {
   readonly instances: readonly Instance[] | undefined;
 }
 
-const keepMs = 120_000;
+const cacheMs = 120_000;
 /** Maximum number of kept answers. Then the oldest is dropped. Limits memory. */
 const maxResults = 100_000;
 
@@ -25,7 +25,7 @@ interface CachedResult {
 
 export class Frozen {
   readonly #clock: Clock;
-  readonly #answers = new Map<string, CachedResult>();
+  readonly #results = new Map<string, CachedResult>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -34,19 +34,19 @@ export class Frozen {
   /** Returns the kept answer for `key`. If there is none, reads and keeps one. */
   answer(key: string, rev: string, read: () => Found): Found {
     const nowMs = this.#clock.monotonicMs();
-    let kept = this.#answers.get(key);
-    if (kept === undefined || kept.untilMs <= nowMs) {
-      kept = { found: read(), untilMs: nowMs + keepMs, refreshed: false };
-      putNewest(this.#answers, key, kept, maxResults);
+    let cached = this.#results.get(key);
+    if (cached === undefined || cached.untilMs <= nowMs) {
+      cached = { found: read(), untilMs: nowMs + cacheMs, refreshed: false };
+      putNewest(this.#results, key, cached, maxResults);
     }
-    if (rev !== '' && rev !== kept.found.rev && !kept.refreshed) {
-      kept.refreshed = true;
-      kept.found = read();
+    if (rev !== '' && rev !== cached.found.rev && !cached.refreshed) {
+      cached.refreshed = true;
+      cached.found = read();
     }
-    return rev === kept.found.rev ? { rev, instances: undefined } : kept.found;
+    return rev === cached.found.rev ? { rev, instances: undefined } : cached.found;
   }
 
   clear(): void {
-    this.#answers.clear();
+    this.#results.clear();
   }
 }

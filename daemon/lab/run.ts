@@ -76,13 +76,13 @@ export async function runLab(options: RunLabOptions, ports: RunLabPorts): Promis
     await close();
     throw error;
   }
-  const everyMs = (options.reportSeconds ?? 10) * 1000;
+  const intervalMs = (options.reportSeconds ?? 10) * 1000;
   const report = (): void => {
     if (stop.signal.aborted) return;
     for (const [index, load] of loads.entries()) onLine(`sc-${String(index)}: ${describe(load)}`);
-    clock.after(everyMs, report);
+    clock.after(intervalMs, report);
   };
-  if (everyMs > 0 && loads.length > 0) clock.after(everyMs, report);
+  if (intervalMs > 0 && loads.length > 0) clock.after(intervalMs, report);
   return { registries, loads, close };
 }
 

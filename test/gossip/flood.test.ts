@@ -125,7 +125,7 @@ describe('a flood', () => {
       expect(mostBytes - beforeBytes).toBeLessThan(300 * mebibyte);
       // Where the system's own buffer overflows first, a busy thread may see less than the rate.
       const named = target.events.some(
-        (event) => event.type === 'trouble' && event.trouble.code === 'flood',
+        (event) => event.type === 'problem' && event.problem.code === 'flood',
       );
       expect(named).toBe(accounted.datagramsOverRate > 0);
 

@@ -135,7 +135,7 @@ export type PoolEvent =
    * A duplicate node name, a wrong key or a crash of our own engine, for example. Counted and
    * rate-limited.
    */
-  | { readonly type: 'trouble'; readonly trouble: PoolProblem }
+  | { readonly type: 'problem'; readonly problem: PoolProblem }
   /** A member at another address has our name, or had it before it crashed. `members()` does not list it. */
   | { readonly type: 'namesake'; readonly other: PoolMember }
   /** Another member with our name won the vote, so this one has shut down. */

@@ -21,7 +21,7 @@ export interface Announcer {
 export function createAnnouncer(
   pool: Pick<GossipPool, 'sendEvent'>,
   source: Pick<ExportSource, 'cluster' | 'onChange' | 'revision'>,
-  parts: { readonly clock: Clock; readonly logger: Logger; readonly isLeader: () => boolean },
+  options: { readonly clock: Clock; readonly logger: Logger; readonly isLeader: () => boolean },
 ): Announcer {
   const payload = new TextEncoder().encode(source.cluster);
   let announcedRevision = -1;
@@ -31,16 +31,16 @@ export function createAnnouncer(
 
   const schedule = (delayMs: number): void => {
     timer?.cancel();
-    timer = parts.clock.after(delayMs, announce);
+    timer = options.clock.after(delayMs, announce);
   };
 
   const announce = (): void => {
-    lastMs = parts.clock.monotonicMs();
+    lastMs = options.clock.monotonicMs();
     announcedRevision = source.revision;
     schedule(intervalMs);
-    if (!parts.isLeader()) return;
+    if (!options.isLeader()) return;
     pool.sendEvent(discoveredEvent, payload, true).catch((error: unknown) => {
-      parts.logger.debug({ error: String(error) }, 'the discovered event could not be sent');
+      options.logger.debug({ error: String(error) }, 'the discovered event could not be sent');
     });
   };
 
@@ -48,7 +48,7 @@ export function createAnnouncer(
     start() {
       stop = source.onChange(() => {
         if (source.revision === announcedRevision) return;
-        schedule(Math.max(0, lastMs + minGapMs - parts.clock.monotonicMs()));
+        schedule(Math.max(0, lastMs + minGapMs - options.clock.monotonicMs()));
       });
       schedule(0);
     },

@@ -1,4 +1,4 @@
-// Decides whether this syncer may speak for its site, or is a duplicate: a clone, an old machine that was switched on
+// Decides whether this syncer may represent its site, or is a duplicate: a clone, an old machine that was switched on
 // again, or another site with the same name. The duplicate itself remembers the verdict and publishes it, so that it
 // also holds at sites that restart, or that never saw both machines.
 
@@ -34,7 +34,7 @@ export interface ClaimOptions {
 
 /** Of two syncers with one site name, the lower rank gives way; of equal ranks, the one that started later. */
 const rank = {
-  /** Runs at another place than before. */
+  /** Runs at another location than before. */
   moved: 0,
   /** Of a version that publishes no claim. */
   unpublished: 1,
@@ -107,7 +107,7 @@ export class Claim {
     });
   }
 
-  /** Returns the syncer that speaks for our site, if one is running. */
+  /** Returns the syncer that represents our site, if one is running. */
   runningHolder(): string | undefined {
     const holder = this.#higherRanked()[0]?.member;
     return holder && describeMember(holder);
@@ -171,7 +171,7 @@ export class Claim {
     const { store, clock, logger } = this.#options;
     if (this.#isEstablished || this.#isDuplicate) return;
     const hadCompany = this.#hadPeers;
-    // Members arrive one by one, so the first look at a pool may lack the rival.
+    // Members arrive one by one, so the first check of a pool may lack the rival.
     this.#hadPeers = pool.members().some((one) => one.name !== pool.node && isAlive(one));
     // A clone of a machine with its registry differs only later, when the leases there have expired.
     const isBesideHolder =
@@ -226,7 +226,7 @@ export class Claim {
     }
     const take = (answered: boolean): void => {
       if (answered) seen.answeredMs = clock.monotonicMs();
-      // No event tells that a namesake has failed.
+      // No event reports that a namesake has failed.
       else this.#namesakes.delete(describeMember(member));
     };
     const address = { host: member.address, port: member.port };

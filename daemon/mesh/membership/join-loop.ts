@@ -28,7 +28,7 @@ export interface JoinLoop {
   stop(): void;
 }
 
-/** Longest pause between two tries. A higher value spares an absent peer, and finds its return later. */
+/** Maximum back-off between two attempts, and so the delay until a returning peer is found. */
 const maxWaitMs = 30_000;
 /** How often a member that has joined checks that it is not alone. */
 const checkIntervalMs = 15_000;
@@ -44,7 +44,7 @@ const english = createTranslator('en');
 export function createJoinLoop(
   pool: Pick<GossipPool, 'node' | 'members' | 'join'>,
   addresses: readonly string[],
-  parts: {
+  options: {
     readonly clock: Clock;
     readonly random: Random;
     readonly logger: Logger;
@@ -52,8 +52,8 @@ export function createJoinLoop(
     readonly askGossipAddress: AskGossipAddress;
   },
 ): JoinLoop {
-  const joiner = createRpcJoin(pool, parts.askGossipAddress, parts.logger);
-  const waits = backoff({ initialMs: 500, maxMs: maxWaitMs, factor: 2 }, parts.random);
+  const joiner = createRpcJoin(pool, options.askGossipAddress, options.logger);
+  const waits = backoff({ initialMs: 500, maxMs: maxWaitMs, factor: 2 }, options.random);
   let state: JoinState = {
     addresses,
     state: addresses.length === 0 ? 'alone' : 'joining',
@@ -62,21 +62,21 @@ export function createJoinLoop(
   };
   let timer: Timer | undefined;
   let stopped = false;
-  let contactedMs = parts.clock.monotonicMs();
+  let contactedMs = options.clock.monotonicMs();
 
   const hasCompany = (): boolean =>
     pool.members().some(({ name, status }) => name !== pool.node && status === 'alive');
 
   const next = (delayMs: number): void => {
-    if (!stopped) timer = parts.clock.after(delayMs, () => void look());
+    if (!stopped) timer = options.clock.after(delayMs, () => void check());
   };
 
-  const look = async (): Promise<void> => {
+  const check = async (): Promise<void> => {
     if (hasCompany()) {
       if (state.state !== 'joined') publish({ ...state, state: 'joined', failures: [] });
       waits.reset();
       await callBack();
-      next(checkIntervalMs * (0.8 + 0.4 * parts.random.next()));
+      next(checkIntervalMs * (0.8 + 0.4 * options.random.next()));
       return;
     }
     await tryOnce();
@@ -88,7 +88,7 @@ export function createJoinLoop(
    * only asks members that failed. While it is really gone, the connection is simply refused.
    */
   const callBack = async (): Promise<void> => {
-    const nowMs = parts.clock.monotonicMs();
+    const nowMs = options.clock.monotonicMs();
     const isDue = nowMs - contactedMs >= unknownMs;
     if (isDue) contactedMs = nowMs;
     const known = new Map(
@@ -136,12 +136,12 @@ export function createJoinLoop(
     const { address, reason, detail } = failure;
     const error = { code: `join.${reason}`, parameters: { address, detail } } as const;
     const { text, remedy } = describeError(error, english);
-    parts.logger[level]({ ...failure }, `cannot join ${address}: ${text} ${remedy}`);
+    options.logger[level]({ ...failure }, `cannot join ${address}: ${text} ${remedy}`);
   };
 
   const publish = (changed: JoinState): void => {
     state = changed;
-    parts.changed();
+    options.changed();
   };
 
   return {
@@ -149,7 +149,7 @@ export function createJoinLoop(
       return state;
     },
     start() {
-      if (addresses.length > 0) void look();
+      if (addresses.length > 0) void check();
     },
     stop() {
       stopped = true;

@@ -74,14 +74,14 @@ export function createMembership(options: MembershipOptions): Membership {
   const listeners = new Set<() => void>();
   /** The clusters that replication connects to, with the names of their syncers. */
   const connected = new Map<string, readonly string[]>();
-  const troubles = new Map<string, RecentProblem>();
+  const problems = new Map<string, RecentProblem>();
   const named = new Set<string>();
   const likeness = new RegistryComparer(clock);
   const self = { cluster: own.cluster, registry: own.registry, node: pool.node };
   /** Our published sample. */
   let holds = '';
   let published = JSON.stringify(writeTags(own));
-  /** The address of each member at the last look. */
+  /** The address of each member at the last refresh. */
   let lastAddresses = new Map<string, string>();
   let sampleTimer: Timer | undefined;
   let view: PoolView = { peers: [], conflicts: [], replicas: [] };
@@ -90,10 +90,10 @@ export function createMembership(options: MembershipOptions): Membership {
   const changed = (): void => {
     for (const listener of listeners) listener();
   };
-  const joinKeeper = createJoinLoop(pool, options.joinAddresses, { ...options, changed });
+  const joinLoop = createJoinLoop(pool, options.joinAddresses, { ...options, changed });
   const announcer = createAnnouncer(pool, options.source, options);
 
-  const look = (): void => {
+  const refresh = (): void => {
     const members = pool.members();
     lastAddresses = new Map(members.map(({ name, address }) => [name, address]));
     likeness.see(members);
@@ -150,7 +150,7 @@ export function createMembership(options: MembershipOptions): Membership {
 
   /** Publishes our tags if they have changed. A failure is tried again with the next call. */
   const publish = (): void => {
-    // A clone recognises itself by our sample, so the first one does not wait for `sample`.
+    // A clone recognises itself by our sample, so the first sample does not wait for `sample`.
     if (hashesIn(holds).length === 0) holds = options.registrySample();
     const tags = writeTags({ ...own, claim: claim.tag, ...(holds === '' ? {} : { holds }) });
     if (JSON.stringify(tags) === published) return;
@@ -165,10 +165,10 @@ export function createMembership(options: MembershipOptions): Membership {
   const sample = (): void => {
     sampleTimer = clock.after(sampleIntervalMs, sample);
     const now = options.registrySample();
-    // While our registry is unknown, an outdated sample would look like that of another one.
+    // While our registry is unknown, an outdated sample would look like that of another registry.
     if (hasDrifted(holds, now)) holds = now;
     publish();
-    if (likeness.isDue) look();
+    if (likeness.isDue) refresh();
   };
 
   const take = (event: PoolEvent): void => {
@@ -176,8 +176,8 @@ export function createMembership(options: MembershipOptions): Membership {
       case 'user-event':
       case 'namesake':
         return;
-      case 'trouble':
-        remember(event.trouble);
+      case 'problem':
+        remember(event.problem);
         break;
       case 'evicted':
         remember({ code: 'name-conflict', source: pool.node, detail: event.detail, count: 1 });
@@ -190,25 +190,25 @@ export function createMembership(options: MembershipOptions): Membership {
           { member: event.member.name, address: event.member.address, status: event.member.status },
           `${event.type.replace('-', ' ')}: ${event.member.name}`,
         );
-        look();
+        refresh();
         return;
       case 'member-updated': {
         const { name, address } = event.member;
         const from = lastAddresses.get(name) ?? address;
         if (from === address) logger.debug({ member: name }, `member updated: ${name}`);
         else logger.info({ member: name, address, from }, `member moved to ${address}: ${name}`);
-        look();
+        refresh();
         return;
       }
     }
     changed();
   };
 
-  const remember = (trouble: PoolProblem): void => {
-    const key = `${trouble.code} ${trouble.source}`;
-    const count = trouble.count + (troubles.get(key)?.count ?? 0);
-    putNewest(troubles, key, { ...trouble, count, lastMs: clock.nowMs() }, maxProblems);
-    logger.warn({ ...trouble }, `gossip: ${trouble.detail}`);
+  const remember = (problem: PoolProblem): void => {
+    const key = `${problem.code} ${problem.source}`;
+    const count = problem.count + (problems.get(key)?.count ?? 0);
+    putNewest(problems, key, { ...problem, count, lastMs: clock.nowMs() }, maxProblems);
+    logger.warn({ ...problem }, `gossip: ${problem.detail}`);
   };
 
   return {
@@ -216,23 +216,23 @@ export function createMembership(options: MembershipOptions): Membership {
       return view;
     },
     get join() {
-      return joinKeeper.state;
+      return joinLoop.state;
     },
     problems() {
       const since = clock.nowMs() - problemShownMs;
-      return [...troubles.values()].filter(({ lastMs }) => lastMs >= since);
+      return [...problems.values()].filter(({ lastMs }) => lastMs >= since);
     },
     start() {
       stopListening = pool.onEvent(take);
-      look();
-      joinKeeper.start();
+      refresh();
+      joinLoop.start();
       announcer.start();
       sample();
       claim.start(pool, publish);
     },
     stop() {
       stopListening?.();
-      joinKeeper.stop();
+      joinLoop.stop();
       announcer.stop();
       claim.stop();
       sampleTimer?.cancel();

@@ -50,7 +50,7 @@ export class RegistryComparer {
   }
 
   /**
-   * Returns the members that may use the registry of this one: their samples have a hash in common, or were alike
+   * Returns the members that may use the same registry as the given member: their samples have a hash in common, or were alike
    * before. In a large pool, comparing each member with all others would take too long.
    */
   akin(name: string): ReadonlySet<string> {
@@ -63,7 +63,7 @@ export class RegistryComparer {
     return akin;
   }
 
-  /** Whether a sample has settled since `see`, so that another look may find more. */
+  /** Whether a sample has settled since `see`, so that another comparison may find more. */
   get isDue(): boolean {
     const steadySinceMs = this.#clock.monotonicMs() - steadyMs;
     return [...this.#samples.values()].some(

@@ -4,7 +4,7 @@
 import type { GossipPool, JoinFailure, JoinResult } from '../gossip/pool.ts';
 import type { Logger } from '../../support/logger.ts';
 
-/** Returns the gossip address behind an RPC address, or `undefined` if that port does not tell it. */
+/** Returns the gossip address behind an RPC address, or `undefined` if that port does not report it. */
 export type AskGossipAddress = (rpcAddress: string) => Promise<string | undefined>;
 
 export interface RpcJoin extends Pick<GossipPool, 'join'> {

@@ -1,5 +1,5 @@
 // TLS for the server and for our own connections. The files may be replaced at any time, and new
-// connections use the new ones. If they do not match each other, this is reported and the old ones
+// connections use the new files. If they do not match each other, this is reported and the old certificates
 // stay in use.
 
 import { ChannelCredentials, ServerCredentials, type Server } from '@grpc/grpc-js';
@@ -88,7 +88,7 @@ export function watchCertificates(
   files: TlsFiles,
   clock: Clock,
   logger: Logger,
-  everyMs = reloadIntervalMs,
+  intervalMs = reloadIntervalMs,
 ): Certificates {
   let material = load(files);
   let loadedAtMs = clock.nowMs();
@@ -98,8 +98,8 @@ export function watchCertificates(
       ? undefined
       : new ReloadingCredentials(material, files.caFile !== undefined);
   let timer: Timer | undefined;
-  const look = (): void => {
-    timer = clock.after(everyMs, look);
+  const reload = (): void => {
+    timer = clock.after(intervalMs, reload);
     try {
       const next = load(files);
       trouble = '';
@@ -114,7 +114,7 @@ export function watchCertificates(
       trouble = text;
     }
   };
-  timer = clock.after(everyMs, look);
+  timer = clock.after(intervalMs, reload);
   return {
     server: server ?? ServerCredentials.createInsecure(),
     client: (tls, host, cluster) => (tls ? dial(material, host, cluster) : insecure()),

@@ -60,7 +60,7 @@ export class Dialer {
     this.#next = this.#addresses.indexOf(address) + this.#addresses.length - 1;
   }
 
-  /** Call it when the peer has shown that it is running: the next attempt follows at once. */
+  /** Skips the back-off, because the peer has shown that it is running. */
   hurry(): void {
     const nowMs = this.#options.clock.monotonicMs();
     // Otherwise two sites whose streams break right away would wake each other without a pause.

@@ -23,7 +23,7 @@ export interface ExportEdgesOptions {
   readonly clock: Clock;
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
-  /** Returns the error if the caller at an address may not speak for a cluster. */
+  /** Returns the error if the caller at an address may not represent a cluster. */
   impostor?(address: string, cluster: string): StreamEnd | undefined;
   /** False while another syncer may own our cluster name. Default: true. */
   readonly mayExport?: (() => boolean) | undefined;
@@ -181,7 +181,7 @@ export class ExportEdges {
     this.#importers = undefined;
     const before = this.#edges.get(key);
     before?.session?.abort({ code: 'replaced', reason: `a newer stream came from ${address}` });
-    // Counters cover all streams of an edge, so the new session continues those of the old one.
+    // Counters cover all streams of an edge, so the new session continues the counters of the old session.
     if (before !== undefined)
       Object.assign(figures, before.figures, added(before.figures, figures));
     const edge: Edge = {

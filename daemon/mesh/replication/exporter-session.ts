@@ -66,7 +66,7 @@ export class ExporterSession {
   #heardMs: number;
   #helloTimer: Timer | undefined;
   #unsubscribe: (() => void) | undefined;
-  /** The news in the last heartbeat. */
+  /** The state that the last heartbeat reported. */
   #lastReported = '';
 
   constructor(options: ExporterSessionOptions) {
@@ -130,7 +130,7 @@ export class ExporterSession {
     this.#pump();
   }
 
-  /** Called when the transport accepts frames again. */
+  /** Resumes sending, because the transport accepts frames again. */
   drained(): void {
     this.#isFull = false;
     this.#pump();
@@ -143,7 +143,7 @@ export class ExporterSession {
     return !this.#isFull;
   }
 
-  /** Called when the transport is closed. */
+  /** Ends the session, because the transport has closed. */
   lost(reason: string): void {
     this.#end({ code: 'lost', reason });
   }

@@ -87,7 +87,7 @@ export interface ExporterHello {
   readonly cluster: string;
   readonly node: string;
   readonly registry: string;
-  /** For people. Empty if not given. */
+  /** For display. Empty if not given. */
   readonly registryKind: string;
   /** The chosen version. 0 in the announcement of a Push. */
   readonly version: number;
@@ -127,7 +127,7 @@ export interface HeartbeatContent {
   readonly clockOffsetMs: number | undefined;
 }
 
-/** Why a stream ended. `code` is for decisions and metrics, and `reason` for people. */
+/** Why a stream ended. `code` is for decisions and metrics, and `reason` for display. */
 export interface StreamEnd {
   readonly code:
     /** One side said goodbye. */

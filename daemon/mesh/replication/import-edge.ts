@@ -166,7 +166,7 @@ export class ImportEdge {
     return session;
   }
 
-  /** Follows another site through this one. Resolves with the end of that stream. */
+  /** Follows another site through this peer. Resolves with the end of that stream. */
   async follow(open: BindingOptions<ExporterFrame, ImporterFrame>['open']): Promise<StreamEnd> {
     const { cluster } = this.#options.sink;
     if (!this.isConnected) return { code: 'lost', reason: `'${cluster}' is not connected` };
@@ -185,7 +185,7 @@ export class ImportEdge {
     });
   }
 
-  /** Called if a stream could not be opened. */
+  /** Records that a stream could not be opened. */
   failed(end: StreamEnd): void {
     if (this.#session === undefined) this.#set(this.#state, end.reason);
   }
@@ -205,7 +205,7 @@ export class ImportEdge {
     this.#set(left ? 'left' : 'silent', reason);
   }
 
-  /** Ends because this syncer stops. The sink is not told, because the peer may be well. */
+  /** Ends because this syncer stops. The sink is not notified, because the peer may be healthy. */
   stop(reason: string): void {
     const session = this.#session;
     this.#session = undefined;
@@ -221,7 +221,7 @@ export class ImportEdge {
     this.#relayed = undefined;
     this.#options.onEnded?.(end);
     if (end.code === 'left') this.#set('left', end.reason);
-    // The state says it all.
+    // The state needs no further reason.
     else if (end.code === 'silent' && ['connected', 'silent'].includes(this.#state))
       this.#set('silent', '');
     else this.#set(this.#state === 'connected' ? 'connecting' : this.#state, end.reason);

@@ -73,8 +73,8 @@ export class ImporterSession {
   readonly #repairs: BucketRepair;
   #heardMs: number;
   #isAccepted = false;
-  /** The last news that were sent to the exporter, and when, monotonic. */
-  #echo: { readonly news: readonly unknown[]; readonly atMs: number } | undefined;
+  /** The last report that was sent to the exporter, and when, monotonic. */
+  #echo: { readonly reported: readonly unknown[]; readonly atMs: number } | undefined;
   /** Set once there was a heartbeat. */
   #lastBeat: PeerHeartbeat | undefined;
   #watch: Timer | undefined;
@@ -106,7 +106,7 @@ export class ImporterSession {
     if (this.#state === 'greeting') this.#sendHello();
   }
 
-  /** The site that relays this stream was heard, and hears the peer: that counts as a heartbeat without news. */
+  /** The site that relays this stream was heard, and hears the peer: that counts as a heartbeat without changes. */
   renew(): void {
     const { sink, clock } = this.#options;
     if (this.#state !== 'streaming' || this.#lastBeat === undefined) return;
@@ -128,7 +128,7 @@ export class ImporterSession {
     }
   }
 
-  /** Called when the transport is closed. */
+  /** Ends the session, because the transport has closed. */
   lost(reason: string): void {
     this.#end({ code: 'lost', reason });
   }
@@ -326,13 +326,13 @@ export class ImporterSession {
     this.#options.onHealth?.(health.state === 'healthy');
     const report = sink.report();
     const followers = this.#options.followers?.() ?? [];
-    const news = [report, followers];
-    // The echo also tells the exporter that we are alive, so some are sent without any news.
+    const reported = [report, followers];
+    // The echo also tells the exporter that we are alive, so some are sent without any change.
     const atMs = clock.monotonicMs();
     const isDue =
       atMs - (this.#echo?.atMs ?? -Infinity) >= heartbeatScheduleOf(limits, streams()).echoMs;
-    if (!isDue && !provenEqual && isDeepStrictEqual(news, this.#echo?.news)) return;
-    this.#echo = { news, atMs };
+    if (!isDue && !provenEqual && isDeepStrictEqual(reported, this.#echo?.reported)) return;
+    this.#echo = { reported, atMs };
     port.send({
       type: 'echo',
       senderTimeMs: beat.senderTimeMs,

@@ -4,8 +4,7 @@
 export const ownVersions = { min: 1, max: 1 } as const;
 
 /**
- * The most connections of the server. Beyond it, the host with the most of them loses one. A higher
- * value allows a larger pool.
+ * Maximum number of connections of the server. Beyond it, the host with the most connections loses one.
  */
 export const maxConnections = 1_024;
 
@@ -123,8 +122,7 @@ export function onGrid(delayMs: number, gridMs: number, nowMs: number): number {
 }
 
 /**
- * Returns the limits of a stream inside another one, which shows that both sides are alive. Its heartbeats only carry
- * news, comparisons and clocks. More of them cost a relay among hundreds of sites much of its processor.
+ * Returns the limits of a stream inside another one, which shows that both sides are alive. Its heartbeats only carry changes, comparisons and clocks. More of them cost a relay among hundreds of sites much of its processor.
  */
 export function relayedLimits(limits: ReplicationLimits): ReplicationLimits {
   const heartbeatMs = 10 * limits.heartbeatMs;

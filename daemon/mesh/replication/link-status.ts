@@ -1,4 +1,4 @@
-// The state of one directed edge between two clusters, for people and metrics.
+// The state of one directed edge between two clusters, for the status and metrics.
 
 import type { LinkState } from '../../model/records.ts';
 import type { EdgeFigures } from './stream-figures.ts';

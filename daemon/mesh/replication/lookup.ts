@@ -26,7 +26,7 @@ export interface LookupAnswer {
   readonly keptBack: boolean;
 }
 
-/** Answers look-ups from the export log. */
+/** Answers lookups from the export log. */
 export interface LookupSource {
   /** Returns the matching records of this cluster's export. */
   find(query: LookupQuery): readonly ExportRecord[];
@@ -68,7 +68,7 @@ export function lookupPage(source: LookupSource, request: LookupRequest): Lookup
   };
 }
 
-/** Returns the record in the answer to a look-up. Throws `FrameError`. */
+/** Returns the record in the answer to a lookup. Throws `FrameError`. */
 export function lookupRecord(message: RecordMessage): ExportRecord {
   const kind = message.kind === 1 ? 'service' : message.kind === 2 ? 'instance' : undefined;
   if (kind === undefined) throw new FrameError(`record '${message.key}' of kind ${message.kind}`);

@@ -1,4 +1,4 @@
-// Tries the RPC port of another syncer with a look-up, which all versions answer and which changes nothing.
+// Tries the RPC port of another syncer with a lookup, which all versions answer and which changes nothing.
 
 import { Client, Metadata, status, type ChannelCredentials } from '@grpc/grpc-js';
 import type { Clock } from '../../support/clock.ts';
@@ -19,7 +19,7 @@ export interface ClockOffset {
   readonly errorMs: number;
 }
 
-/** The headers with which a syncer answers a look-up. */
+/** The headers with which a syncer answers a lookup. */
 export function probeHeaders(cluster: string, nowMs: number): Metadata {
   const headers = new Metadata();
   headers.set(clusterHeader, Buffer.from(cluster));

@@ -44,7 +44,7 @@ export interface ReplicationOptions {
   readonly node: string;
   /** Identity of the registry that our cluster serves. Empty if not given. */
   readonly registry?: string;
-  /** The kind of that registry, shown to people at the peers. Empty if not given. */
+  /** The kind of that registry, which peers display. Empty if not given. */
   readonly registryKind?: string;
   readonly source: ExportSource;
   /** False while another syncer may own our cluster name. Default: true. */
@@ -56,7 +56,7 @@ export interface ReplicationOptions {
   /** Clusters through which all others are followed. They follow all themselves, so nothing goes in a circle. */
   readonly through?: readonly string[];
   readonly lookup: LookupSource;
-  /** Told to syncers that join through our RPC port. */
+  /** Reported to syncers that join through our RPC port. */
   readonly gossipAddress?: Promise<GossipAddress>;
   readonly listen: { readonly host: string; readonly port: number };
   /**
@@ -129,7 +129,7 @@ export function createReplication(options: ReplicationOptions): Replication {
     (options.tls === undefined
       ? plainCertificates()
       : watchCertificates(options.tls, clock, logger));
-  /** Returns the error if a caller may not speak for the cluster that it names. */
+  /** Returns the error if a caller may not represent the cluster that it names. */
   const impostor = (address: string, claimed: string): StreamEnd | undefined => {
     const speaker = certificates.gate?.siteOf(address);
     if (speaker === undefined || speaker === claimed) return undefined;

@@ -1,4 +1,4 @@
-// The gRPC server on --rpc-addr. Peers pull our export, push theirs, and make look-ups.
+// The gRPC server on --rpc-addr. Peers pull our export, push theirs, and make lookups.
 
 import { logVerbosity, Server, setLogVerbosity, status } from '@grpc/grpc-js';
 import type { ServerCredentials, ServerDuplexStream, UntypedHandleCall } from '@grpc/grpc-js';
@@ -38,7 +38,7 @@ export interface ReplicationServerOptions {
   readonly gate?: Gate | undefined;
   readonly limits: ReplicationLimits;
   readonly lookup: LookupSource;
-  /** Returns the headers of the answer to a look-up (probe.ts). */
+  /** Returns the headers of the answer to a lookup (probe.ts). */
   readonly lookupHeaders?: () => Metadata;
   /** Resolves once gossip has started. Missing if there is no gossip. */
   readonly gossipAddress?: Promise<GossipAddress> | undefined;

@@ -34,7 +34,7 @@ export interface EdgeFigures {
   clockOffsetMs: number | undefined;
   /** Only for exports: the peer's last report on its copies, with times by our clock. */
   report: ImportReport | undefined;
-  /** Only for exports: since when the peer has reported that a person paused the import. */
+  /** Only for exports: since when the peer has reported that an operator paused the import. */
   pausedSinceMs: number | undefined;
   /** Only for exports: the sites that follow us through the peer, with times by our clock. */
   followers: readonly Follower[];

@@ -11,7 +11,7 @@ export function commonVersion(left: VersionRange, right: VersionRange): number |
   return version >= Math.max(left.min, right.min, 1) ? version : undefined;
 }
 
-/** Returns the error for people, from the side of `own`. */
+/** Returns the error message, from the side of `own`. */
 export function versionMismatch(own: VersionRange, peer: VersionRange): string {
   const update = peer.min > own.max ? 'update this syncer' : 'update the peer';
   return `no common replication version: here ${show(own)}, there ${show(peer)}; ${update}`;

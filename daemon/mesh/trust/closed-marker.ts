@@ -1,5 +1,5 @@
 // Remembers outside the data directory that a site is in a closed pool, so that it does not open when it loses that
-// directory. A person opens it by deleting the markers.
+// directory. An operator opens the site by deleting the markers.
 
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -24,7 +24,7 @@ export function markClosed(places: MarkerLocations): boolean {
       if (!existsSync(file)) replaceFile(file, markerText(places));
       return true;
     } catch {
-      // Most of these places are read-only somewhere.
+      // Most of these locations are read-only somewhere.
       return false;
     }
   };

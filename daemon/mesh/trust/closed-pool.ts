@@ -133,7 +133,7 @@ export class ClosedPool {
     return this.#located.promise;
   }
 
-  /** Why something that is in force is not stored, if that is so. */
+  /** Why something that is in effect is not stored, if that is so. */
   get trouble(): string | undefined {
     return this.#file?.trouble;
   }
@@ -190,7 +190,7 @@ export class ClosedPool {
     this.learn({ statements: texts.filter((text) => isOurs(readStatement(text))), keys: [] });
   }
 
-  /** Called when we know everything that another member knows. */
+  /** Records that we know everything that another member knows. */
   caughtUp(): void {
     this.#unconfirmed.clear();
   }
@@ -240,7 +240,7 @@ export class ClosedPool {
       try {
         this.#file?.write(this.#text({ invitations, statements }));
       } catch (error) {
-        // The caller is a stranger, so it learns no path.
+        // The caller is not authenticated, so it learns no path.
         throw new SyncerError('invite.not-stored', {}, error);
       }
       this.#sign(statement);
@@ -261,7 +261,7 @@ export class ClosedPool {
     if (site === this.site) throw new SyncerError('pool.expel-itself', { site });
     const { sites } = this.roster;
     const roots = sites.find(({ name }) => name === site)?.members.flatMap(idOf) ?? [];
-    // A person repeats the command until it is stored.
+    // An operator repeats the command until it is stored.
     const repeated = this.#unreported.get(site);
     if (roots.length === 0 && repeated !== undefined) return repeated;
     if (roots.length === 0)
@@ -288,14 +288,14 @@ export class ClosedPool {
 
   /**
    * Closes the pool: from now on everybody needs a certificate. The gossip key is replaced, because others may have
-   * heard the old one.
+   * seen the old key.
    */
   close(): void {
     this.#keys = rotated(this.#keys);
     this.#sign(signStatement<'close'>(this.#key, { kind: 'close', atMs: this.#clock.nowMs() }));
   }
 
-  /** Remembers where the others are, and how they reach this one. */
+  /** Remembers the addresses of the other members, and how they reach this member. */
   see(neighbours: readonly Neighbour[], own: Neighbour | undefined): void {
     this.#own = own;
     if (own !== undefined) this.#located.resolve(undefined);
@@ -344,12 +344,12 @@ export class ClosedPool {
     this.#file = undefined;
   }
 
-  /** Throws `store.not-durable` if something that is in force is not stored. */
+  /** Throws `store.not-durable` if something that is in effect is not stored. */
   confirm(): void {
     this.#file?.confirm();
   }
 
-  /** Stores which invitations have expired, and what the disk has refused. Call it every few seconds. */
+  /** Stores which invitations have expired, and retries writes that the disk has refused. */
   upkeep(): void {
     if (this.#invitations.expire()) this.#save();
     else this.#file?.retry();

@@ -1,4 +1,4 @@
-// The two ways into a closed pool: founding one, and being admitted to one.
+// The two ways into a closed pool: creating one, and being admitted to one.
 
 import { SyncerError } from '../../../proto/errors.ts';
 import type { JoinResponse } from '../../../proto/gen/syncer/pool/v1/pool.ts';
@@ -22,7 +22,7 @@ export interface InitialState {
   readonly neighbours: readonly Neighbour[];
 }
 
-/** Founds a pool with this syncer as its only member. Throws `store.unwritable`. */
+/** Creates a pool with this syncer as its only member. Throws `store.unwritable`. */
 export function createPool(place: EnrolmentTarget, beginning: InitialState, atMs: number): void {
   const { content, key } = newPool(place, beginning, atMs);
   beginPool(place.dataDir, content, key);

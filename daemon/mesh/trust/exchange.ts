@@ -1,4 +1,4 @@
-// Members exchange what they know of the pool: news at once, and everything from time to time, so that members that
+// Members exchange what they know of the pool: new statements at once, and everything from time to time, so that members that
 // were away or cannot be dialled learn it within seconds.
 
 import { Metadata } from '@grpc/grpc-js';
@@ -25,10 +25,10 @@ export interface Exchange {
   stop(): void;
 }
 
-/** Pause between two exchanges with a random member. A higher value delays news for members that nobody can dial. */
+/** Pause between two exchanges with a random member. Members that nobody can dial learn of changes this late. */
 const intervalMs = 4_000;
 const timeoutMs = 5_000;
-/** How many members we pass news on to, so that the number of those who know it multiplies at each step. */
+/** How many members we forward new statements to, so that the number of informed members multiplies at each step. */
 const fanOut = 3;
 
 /** How many members are asked at a start, and how long one that does not answer delays it. */
@@ -36,8 +36,8 @@ const catchUpPeers = 8;
 export const catchUpTimeoutMs = 5_000;
 
 /**
- * Asks other members what has happened, before this one opens its ports: it may have been away during an expulsion, or
- * be restored from a backup. Ends when two sites have answered, because one may be the expelled one.
+ * Asks other members what has happened, before this member opens its ports: it may have been away during an expulsion, or
+ * be restored from a backup. Ends when two sites have answered, because one of them may be the expelled site.
  */
 export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
   const members = pool.neighbours.filter(({ site }) => pool.roster.rootsOf(site).length > 0);
@@ -64,7 +64,7 @@ export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
   pool.caughtUp();
 }
 
-/** Asks for news. Our admission is for an inviter that has forgotten it (`ClosedPool.recall`). */
+/** Asks for new statements. Our admission is for an inviter that has forgotten it (`ClosedPool.recall`). */
 function inquiry({ roster, root, digest }: ClosedPool): Knowledge {
   const admission = roster.admissionOf(root);
   return { statements: admission === undefined ? [] : [admission.signed], keys: [], digest };
@@ -80,7 +80,7 @@ export function startExchange(
     acquaintances().filter(({ site }) => pool.roster.rootsOf(site).length > 0);
 
   /** `isNews` is true if the member does not know everything that we know. */
-  const ask = async ({ site, address }: ExchangePeer, isNews: boolean): Promise<boolean> => {
+  const ask = async ({ site, address }: ExchangePeer, isPush: boolean): Promise<boolean> => {
     try {
       const call = (question: Knowledge): Promise<Knowledge> =>
         callPool('exchange', question, {
@@ -88,7 +88,7 @@ export function startExchange(
           credentials: credentialsFor(pool, site),
           timeoutMs,
         });
-      const answer = await call(isNews ? pool.knowledge : inquiry(pool));
+      const answer = await call(isPush ? pool.knowledge : inquiry(pool));
       pool.learn(answer);
       pool.caughtUp();
       // It does not know yet what only we know. The credentials are made anew, in case it was just expelled.
@@ -105,7 +105,7 @@ export function startExchange(
       return false;
     }
   };
-  const some = (count: number): readonly ExchangePeer[] => {
+  const randomPeers = (count: number): readonly ExchangePeer[] => {
     const left = [...known()];
     const chosen: ExchangePeer[] = [];
     while (left.length > 0 && chosen.length < count) {
@@ -113,22 +113,22 @@ export function startExchange(
     }
     return chosen;
   };
-  const now = (): void => {
-    timer = clock.after(intervalMs * (0.75 + 0.5 * random.next()), now);
-    for (const one of some(1)) void ask(one, false);
+  const exchangeNow = (): void => {
+    timer = clock.after(intervalMs * (0.75 + 0.5 * random.next()), exchangeNow);
+    for (const one of randomPeers(1)) void ask(one, false);
   };
-  const tellAll = async (): Promise<{ told: number; present: number }> => {
+  const broadcast = async (): Promise<{ told: number; present: number }> => {
     const answers = await Promise.all(known().map((one) => ask(one, true)));
     return { told: answers.filter(Boolean).length, present: answers.length };
   };
   const stopListening = pool.onChange(({ isOurs }) => {
     // Our own statements go to all members, because nobody else knows them yet.
-    if (isOurs) void tellAll();
-    else for (const one of some(fanOut)) void ask(one, true);
+    if (isOurs) void broadcast();
+    else for (const one of randomPeers(fanOut)) void ask(one, true);
   });
-  now();
+  exchangeNow();
   return {
-    broadcast: tellAll,
+    broadcast,
     stop() {
       timer?.cancel();
       stopListening();

@@ -191,7 +191,7 @@ it('closes connections without TLS', async () => {
 
 // Other systems have one address on loopback.
 it(
-  'admits a site while another host occupies all places for strangers',
+  'admits a site while another host occupies all unauthenticated connections',
   { tags: 'linux' },
   async () => {
     const [host, port] = address.split(':');

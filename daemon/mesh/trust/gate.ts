@@ -32,9 +32,9 @@ const tlsHandshake = 22;
  */
 const greetAfterMs = 400;
 const handshakeTimeoutMs = 10_000;
-/** Strangers at a time; if more come, the host with the most has to make room. */
+/** Beyond this many unauthenticated connections, the host with the most of them loses one. */
 const maxUnauthenticated = 64;
-/** How long a stranger may stay. */
+/** How long an unauthenticated connection may stay open. */
 const unauthenticatedTimeoutMs = 15_000;
 /** An invitation and a root certificate fit into it many times. */
 const maxUnauthenticatedBytes = 64 * 1024;
@@ -57,10 +57,12 @@ export interface GateOptions {
 export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: GateOptions): Gate {
   const open = new Map<Socket, Caller | undefined>();
   const callers = new Map<string, Caller>();
-  const door = new Server({ 'grpc.max_receive_message_length': maxUnauthenticatedBytes });
-  const inside = door.createConnectionInjector(ServerCredentials.createInsecure());
+  const invitationServer = new Server({
+    'grpc.max_receive_message_length': maxUnauthenticatedBytes,
+  });
+  const inside = invitationServer.createConnectionInjector(ServerCredentials.createInsecure());
   const closing: (() => void)[] = [];
-  const strangers = new FairPlaces(maxUnauthenticated);
+  const unauthenticated = new FairPlaces(maxUnauthenticated);
   let timer: Timer | undefined;
   let shown = pool.certificate;
 
@@ -91,7 +93,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
     }
   });
 
-  door.addService(PoolServiceService, {
+  invitationServer.addService(PoolServiceService, {
     join: ((call, callback) => {
       const { site } = call.request;
       // The port opens before gossip has started, and without its address the new site would never find us.
@@ -121,7 +123,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
     call.emit('error', endStatus({ code: 'unknown-cluster', reason }));
   };
   const { subscribe, push, lookup } = replicationService;
-  door.addService(
+  invitationServer.addService(
     { subscribe, push, lookup },
     {
       subscribe: refuse as UntypedHandleCall,
@@ -182,9 +184,9 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
           members.injectConnection(socket);
           return;
         }
-        if (!strangers.take(socket)) return;
-        const patience = setTimeout(() => socket.destroy(), unauthenticatedTimeoutMs);
-        socket.once('close', () => clearTimeout(patience));
+        if (!unauthenticated.take(socket)) return;
+        const timeout = setTimeout(() => socket.destroy(), unauthenticatedTimeoutMs);
+        socket.once('close', () => clearTimeout(timeout));
         inside.injectConnection(socket);
       });
       tls.on('tlsClientError', (error: NodeJS.ErrnoException) => {
@@ -224,7 +226,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
       timer?.cancel();
       stopListening();
       for (const end of closing) end();
-      door.forceShutdown();
+      invitationServer.forceShutdown();
       // The last messages may still be on their way, such as how long this site will be away.
       clock.after(closeDelayMs, () => {
         for (const socket of open.keys()) socket.destroy();

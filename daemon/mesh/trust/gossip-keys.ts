@@ -35,7 +35,7 @@ export function keepRing(
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): () => void {
   /** The ring at the end; all others are steps towards it. */
-  let aim: Ring = { keys: first.keys.slice(0, 1), plain: first.plain };
+  let target: Ring = { keys: first.keys.slice(0, 1), plain: first.plain };
   let ring = first;
   let timers: readonly Timer[] = [];
   const set = (next: Ring): void => {
@@ -44,11 +44,11 @@ export function keepRing(
       logger.warn({ error: String(error) }, 'the gossip keys could not be changed');
     });
   };
-  const look = (): void => {
+  const update = (): void => {
     const key = pool.keys[0]?.key ?? '';
-    const plain = pool.roster.isClosed ? 'refused' : aim.plain;
-    if (key === aim.keys[0] && plain === aim.plain) return;
-    aim = { keys: [key], plain };
+    const plain = pool.roster.isClosed ? 'refused' : target.plain;
+    if (key === target.keys[0] && plain === target.plain) return;
+    target = { keys: [key], plain };
     for (const timer of timers) timer.cancel();
     const old = ring.keys.filter((one) => one !== key);
     // Others may not know yet that the pool is closed.
@@ -56,12 +56,12 @@ export function keepRing(
     set({ keys: old.length === 0 ? [key] : [...old, key], plain: meanwhile });
     timers = [
       clock.after(useAfterMs, () => set({ keys: [key, ...old], plain: meanwhile })),
-      clock.after(forgetAfterMs, () => set(aim)),
+      clock.after(forgetAfterMs, () => set(target)),
     ];
   };
-  const stop = pool.onChange(look);
+  const stop = pool.onChange(update);
   // Members can bring a new key while gossip is starting.
-  look();
+  update();
   return () => {
     stop();
     for (const timer of timers) timer.cancel();

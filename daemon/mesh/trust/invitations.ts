@@ -1,4 +1,4 @@
-// Open invitations. Only a hash of each secret is kept, each works once, and wrong tries are counted.
+// Open invitations. Only a hash of each secret is kept, each works once, and failed attempts are counted.
 
 import { hash, randomBytes } from 'node:crypto';
 import { SyncerError } from '../../../proto/errors.ts';
@@ -9,10 +9,10 @@ import { secretBytes } from './code.ts';
 import type { StoredInvitation } from './pool-file.ts';
 import type { RootId } from './site-key.ts';
 
-/** For this long after its end we can still say why an invitation does not work. */
+/** For this long after an invitation has expired, we can still say why it does not work. */
 const rememberedMs = 7 * 86_400_000;
 const maxInvitations = 1_000;
-/** Wrong tries per address and minute; after that its invitations are no longer checked. */
+/** Failed attempts per address and minute; after that its invitations are no longer checked. */
 const maxFailedAttempts = 10;
 const attemptWindowMs = 60_000;
 /** A clock may be corrected by this much without suspending the invitations. */

@@ -13,8 +13,8 @@ export interface Verdict {
 }
 
 /**
- * A statement counts if its speaker was admitted, in a chain back to the founder, and if no valid expulsion of the
- * speaker excludes it. An expelled root cannot void its own expulsion. If expulsions void each other in a circle, all
+ * A statement counts if its signer was admitted, in a chain back to the founder, and if no valid expulsion of the
+ * signer excludes it. An expelled root cannot void its own expulsion. If expulsions void each other in a circle, all
  * of them count: in doubt, a member is out.
  */
 export function evaluateStatements(founder: RootId, heard: readonly Statement[]): Verdict {

@@ -11,7 +11,7 @@ import {
   type Statement,
 } from './statement.ts';
 
-/** Statements accepted from one speaker. An honest one makes some dozens in its life; more are a flood. */
+/** Statements accepted from one signer. An honest signer makes a few dozen in its lifetime; more are a flood. */
 const maxStatementsPerRoot = 1_000;
 
 export interface RosterSite {
@@ -24,7 +24,7 @@ export class Roster {
   readonly #heard = new Map<string, Statement>();
   readonly #roots = new Map<RootId, Root>();
   #verdict: Verdict;
-  /** By root: the site that it speaks for. */
+  /** By root: the site that it represents. */
   #sites: ReadonlyMap<RootId, string> = new Map();
 
   /** `founder` is the root that all others go back to. */
@@ -62,7 +62,7 @@ export class Roster {
     return [...byName].map(([name, members]) => ({ name, members }));
   }
 
-  /** Returns the site that a root speaks for; `undefined` if there is none. */
+  /** Returns the site that a root represents; `undefined` if there is none. */
   siteOf(root: RootId): string | undefined {
     return this.#sites.get(root);
   }
@@ -77,7 +77,7 @@ export class Roster {
     return this.#roots.get(id);
   }
 
-  /** Returns the roots that speak for a site, in binary form. */
+  /** Returns the roots that represent a site, in binary form. */
   rootsOf(site: string): readonly Uint8Array[] {
     return [...this.#sites].flatMap(([id, name]) => {
       const root = name === site ? this.#roots.get(id) : undefined;
@@ -122,7 +122,7 @@ export class Roster {
 
   /**
    * A name belongs to the root that had it first here, and to those that this root has admitted (its replicas).
-   * Another root with a taken name speaks for no site.
+   * Another root with a taken name represents no site.
    */
   #namesOf(): ReadonlyMap<RootId, string> {
     const sites = new Map<RootId, string>();

@@ -16,8 +16,7 @@ export interface TokenList {
 }
 
 /**
- * How often we ask for missed changes. New ones are sent at once, so a higher value only delays a syncer that was
- * away.
+ * How often we ask for missed changes. New changes are sent at once, so this only delays a syncer that was down.
  */
 const intervalMs = 15_000;
 const initialDelayMs = 2_000;
@@ -35,11 +34,11 @@ export function answerTokens(tokens: TokenList, asked: SiteTokens): SiteTokens {
 export async function compareTokens(
   pool: ClosedPool,
   tokens: TokenList,
-  mate: { readonly address: string; readonly timeoutMs: number },
+  replica: { readonly address: string; readonly timeoutMs: number },
   logger: Logger,
 ): Promise<void> {
   try {
-    const to = { ...mate, credentials: credentialsFor(pool, pool.site) };
+    const to = { ...replica, credentials: credentialsFor(pool, pool.site) };
     const digest = digestOf(tokens.list);
     const answer = await callPool('shareTokens', { list: '', digest }, to);
     if (answer.digest === digest) return;
@@ -48,20 +47,21 @@ export async function compareTokens(
     if (digestOf(list) === answer.digest) return;
     await callPool('shareTokens', { list, digest: digestOf(list) }, to);
   } catch (error) {
-    logger.debug({ address: mate.address, error: String(error) }, 'tokens could not be shared');
+    logger.debug({ address: replica.address, error: String(error) }, 'tokens could not be shared');
   }
 }
 
-/** Shares them with the syncers at `mates()`, `host:port` each; returns a function to stop. */
+/** Shares the tokens with the syncers at `replicas()`, `host:port` each. Returns the function that stops sharing. */
 export function shareTokens(
   pool: ClosedPool,
   tokens: TokenList,
-  mates: () => readonly string[],
+  replicas: () => readonly string[],
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): () => void {
   let timer: Timer | undefined;
   const askAll = (): void => {
-    for (const address of mates()) void compareTokens(pool, tokens, { address, timeoutMs }, logger);
+    for (const address of replicas())
+      void compareTokens(pool, tokens, { address, timeoutMs }, logger);
   };
   const keepAsking = (): void => {
     timer = clock.after(intervalMs, keepAsking);

@@ -70,12 +70,12 @@ type Unsigned<Kind extends Payload['kind']> = Omit<Extract<Payload, { kind: Kind
 
 const maxTextLength = 64 * 1024;
 
-/** What a root signs to speak for a site. */
+/** What a root signs to represent a site. */
 export function consentText(site: string): string {
   return `speaks for ${site}`;
 }
 
-/** Returns the statement, said by the owner of `key`. */
+/** Returns the statement, signed with `key`. */
 export function signStatement<Kind extends Payload['kind']>(
   key: SiteKey,
   words: Unsigned<Kind>,

@@ -24,14 +24,14 @@ describe.skipIf(missing !== undefined)(
       );
       expect(evicted).toMatchObject({ detail: expect.stringContaining('twin') });
       for (const side of [holder, newcomer]) {
-        const trouble = await poll(
+        const problem = await poll(
           () =>
             side.events.find(
-              (event) => event.type === 'trouble' && event.trouble.code === 'name-conflict',
+              (event) => event.type === 'problem' && event.problem.code === 'name-conflict',
             ),
           spreadMs,
         );
-        expect(trouble).toMatchObject({ trouble: { source: 'twin' } });
+        expect(problem).toMatchObject({ problem: { source: 'twin' } });
       }
       for (const agent of agents) {
         const twin = (await agent.members()).find(({ name }) => name === 'twin');

@@ -128,15 +128,15 @@ describe.skipIf(missing !== undefined)(
           expect(failures).toMatchObject([{ address, reason: 'key' }]);
         }
       }
-      const troubles = await poll(() => {
-        const found = holder.events.filter((event) => event.type === 'trouble');
+      const problems = await poll(() => {
+        const found = holder.events.filter((event) => event.type === 'problem');
         return found.length > 0 ? found : undefined;
       }, spreadMs);
-      expect(troubles[0]).toMatchObject({ trouble: { code: 'key-mismatch', count: 1 } });
+      expect(problems[0]).toMatchObject({ problem: { code: 'key-mismatch', count: 1 } });
       // The same source is reported at most once a minute.
       for (let count = 0; count < 5; count += 1) await wrong.pool.join([holder.address]);
       const lines = holder.events.filter(
-        (event) => event.type === 'trouble' && event.trouble.code === 'key-mismatch',
+        (event) => event.type === 'problem' && event.problem.code === 'key-mismatch',
       );
       expect(lines.length).toBeLessThanOrEqual(2);
     });

@@ -44,7 +44,7 @@ describe('TransmitLimitedQueue', () => {
     expect(subject.getBroadcasts(2, 100)).toEqual([]);
   });
 
-  it('sends news first, oldest first, and then repeats it as often as everything else', () => {
+  it('sends new messages first, oldest first, and then repeats them as often as everything else', () => {
     const subject = queue(9, 2);
     for (const value of ['a', 'bb', 'c']) subject.queue({ message: message(value) });
     expect(text(subject.takeUnsent(1, 5))).toEqual(['a', 'bb']);
@@ -56,7 +56,7 @@ describe('TransmitLimitedQueue', () => {
     expect(subject.numQueued).toBe(0);
   });
 
-  it('does not keep news waiting that was sent or replaced, or is too long for a packet', () => {
+  it('does not list a message as unsent that was sent or replaced, or is too long for a packet', () => {
     const subject = queue();
     subject.queue({ message: message('x'.repeat(50)) });
     subject.queue({ key: 'k', message: message('old') });

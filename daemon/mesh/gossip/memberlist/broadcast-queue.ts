@@ -69,7 +69,7 @@ export class TransmitLimitedQueue {
 
   /**
    * Returns messages that were never sent, oldest first, with the same limits as `getBroadcasts`.
-   * This is not counted as a transmission, so news is repeated as often as everything else.
+   * This is not counted as a transmission, so a new message is repeated as often as any other.
    */
   takeUnsent(overhead: number, limit: number): Uint8Array[] {
     const messages: Uint8Array[] = [];

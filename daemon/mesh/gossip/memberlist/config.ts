@@ -46,11 +46,11 @@ interface Timing {
    */
   readonly probeTimeoutMs: number;
   /**
-   * How often queued messages are gossiped. A lower value spreads news faster, but in more packets.
+   * How often queued messages are gossiped. A lower value spreads changes faster, but in more packets.
    */
   readonly gossipIntervalMs: number;
   /**
-   * How many random members each gossip goes to. A higher value spreads news faster, but costs more
+   * How many random members each gossip goes to. A higher value spreads changes faster, but costs more
    * traffic.
    */
   readonly gossipNodes: number;
@@ -110,7 +110,7 @@ export interface Limits {
   /** Members, including dead ones. Without this limit, forged states could fill the memory. */
   readonly maxNodes: number;
   /**
-   * Datagrams waiting to be handled, separately for members and strangers. A higher value tolerates
+   * Datagrams waiting to be handled, separately for members and unknown sources. A higher value tolerates
    * longer bursts, but each datagram takes up to 64 KiB.
    */
   readonly handoffQueueDepth: number;
@@ -180,7 +180,7 @@ export interface MemberlistConfig extends Timing {
   readonly label: string;
   /**
    * The largest datagram sent, in bytes. Below the path's MTU it is never fragmented. A higher
-   * value puts more news into a packet, but all of it is lost with one fragment.
+   * value puts more messages into a packet, but all of them are lost with one fragment.
    */
   readonly udpBufferSize: number;
   /**

@@ -27,14 +27,14 @@ export class DatagramHandler {
 
   /** Handles a datagram. Never throws, whatever it contains. */
   handle(bytes: Uint8Array, from: Address): void {
-    const { counters, config, envelope, inputErrors: trouble } = this.#core;
+    const { counters, config, envelope, inputErrors } = this.#core;
     counters.add('datagramsReceived');
     counters.add('datagramBytesReceived', bytes.length);
     try {
       const opened = openDatagram(bytes, envelope(), config.limits.datagramBytes);
       if (opened.broken > 0) {
         counters.add('messagesBroken', opened.broken);
-        trouble.note('garbage', formatAddress(from), 'a compound with broken parts');
+        inputErrors.note('garbage', formatAddress(from), 'a compound with broken parts');
       }
       for (const message of opened.messages) this.#dispatch(message, from);
     } catch (error) {
@@ -133,18 +133,18 @@ export class DatagramHandler {
   }
 
   #refused(error: unknown, from: Address): void {
-    const { counters, inputErrors: trouble } = this.#core;
+    const { counters, inputErrors } = this.#core;
     const source = formatAddress(from);
     if (error instanceof DecryptError) {
       counters.add('datagramsUndecryptable');
-      trouble.note('key-mismatch', source, error.message);
+      inputErrors.note('key-mismatch', source, error.message);
     } else if (error instanceof WireError) {
       counters.add('datagramsGarbage');
-      trouble.note('garbage', source, error.message);
+      inputErrors.note('garbage', source, error.message);
     } else {
       // An error in a delegate must not let a datagram stop the listener.
       counters.add('internalErrors');
-      trouble.note('garbage', source, `internal error: ${String(error)}`);
+      inputErrors.note('garbage', source, `internal error: ${String(error)}`);
     }
   }
 }

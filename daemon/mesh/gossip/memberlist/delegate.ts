@@ -67,7 +67,7 @@ interface PingDelegate {
   notifyPingComplete(node: Node, roundTripMs: number, payload: Uint8Array): void;
 }
 
-/** A problem for people to see. Counted and rate-limited by code and source. */
+/** Invalid input, for the status and the log. Counted and rate-limited by code and source. */
 export interface InputError {
   readonly code: 'key-mismatch' | 'refused-merge' | 'garbage' | 'flood';
   /** `host:port`, or only `host` for a flood, whose ports change. */
@@ -84,5 +84,5 @@ export interface Delegates {
   readonly merge?: MergeDelegate;
   readonly alive?: AliveDelegate;
   readonly ping?: PingDelegate;
-  readonly notifyInputError?: (trouble: InputError) => void;
+  readonly notifyInputError?: (error: InputError) => void;
 }

@@ -13,7 +13,7 @@ function rounds(pace: GossipSchedule, fromMs: number, untilMs: number): number[]
 }
 
 describe('the pace of gossip', () => {
-  it('sends news at once in a quiet pool', () => {
+  it('sends a change at once in a quiet pool', () => {
     const pace = new GossipSchedule(200);
     expect(pace.earliestMs(5)).toBe(5);
     pace.spend(5);

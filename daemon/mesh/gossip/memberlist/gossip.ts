@@ -12,7 +12,7 @@ import { AnswerError, MergeRefused, pushPull, pushPullScaleMs } from './push-pul
 export class Gossiper {
   readonly #core: Core;
   readonly #schedule: GossipSchedule;
-  /** The next regular round with everything, and an early one with news only. */
+  /** The next regular round with everything, and an early round with unsent messages only. */
   #tick: Timer | undefined;
   #early: Timer | undefined;
   #stopped = false;
@@ -23,8 +23,7 @@ export class Gossiper {
   }
 
   /**
-   * Called when something was queued. It is sent as soon as the pace allows, and repeated in the
-   * regular rounds.
+   * Sends newly queued messages as soon as the schedule allows. The regular rounds repeat them.
    */
   wake(): void {
     if (this.#stopped) return;
@@ -54,15 +53,16 @@ export class Gossiper {
 
   /** Exchanges the whole state with one random member. */
   pushPullTick(): void {
-    const { config, nodes, counters, inputErrors: trouble } = this.#core;
+    const { config, nodes, counters, inputErrors } = this.#core;
     const [peer] = nodes.pick(1, ({ node }) => node.state === 'alive' && node.name !== config.name);
     if (peer === undefined) return;
     const { node } = peer;
     pushPull(this.#core, socketAddress(node), false).catch((error: unknown) => {
       counters.add('pushPullsFailed');
-      if (error instanceof MergeRefused) trouble.note('refused-merge', node.name, error.message);
+      if (error instanceof MergeRefused)
+        inputErrors.note('refused-merge', node.name, error.message);
       else if (!(error instanceof StreamError) && !(error instanceof AnswerError)) {
-        trouble.note('garbage', node.name, String(error));
+        inputErrors.note('garbage', node.name, String(error));
       }
     });
   }
@@ -75,8 +75,8 @@ export class Gossiper {
     const { clock, config, packets } = this.#core;
     this.#tick ??= clock.after(config.gossipIntervalMs, () => {
       this.#tick = undefined;
-      const told = this.#targets().filter((target) => packets.sendGossip(target));
-      if (told.length > 0) this.#tickSoon();
+      const reached = this.#targets().filter((target) => packets.sendGossip(target));
+      if (reached.length > 0) this.#tickSoon();
     });
   }
 

@@ -1,4 +1,4 @@
-// Reports invalid input to people: the first of a kind and source at once, those of the next two seconds together, and
+// Reports invalid input: the first error of a kind and source at once, the errors of the next two seconds together, and
 // then one report per minute with the count. The number of sources is limited.
 
 import type { Clock } from '../../../support/clock.ts';
@@ -18,12 +18,12 @@ interface Seen {
 
 export class InputErrorLog {
   readonly #clock: Clock;
-  readonly #report: ((trouble: InputError) => void) | undefined;
+  readonly #report: ((error: InputError) => void) | undefined;
   readonly #seen = new Map<string, Seen>();
   #budget = maxSources;
   #budgetMs = 0;
 
-  constructor(clock: Clock, report: ((trouble: InputError) => void) | undefined) {
+  constructor(clock: Clock, report: ((error: InputError) => void) | undefined) {
     this.#clock = clock;
     this.#report = report;
   }
@@ -40,7 +40,7 @@ export class InputErrorLog {
     if (!this.#withinBudget()) return;
     const seen: Seen = { count: 0 };
     putNewest(this.#seen, key, seen, maxSources);
-    const lookAgain = (delayMs: number): void =>
+    const reportLater = (delayMs: number): void =>
       void this.#clock.after(delayMs, () => {
         if (this.#seen.get(key) !== seen) return;
         const { count } = seen;
@@ -50,9 +50,9 @@ export class InputErrorLog {
         }
         seen.count = 0;
         if (count > 0) report({ code, source, detail, count });
-        lookAgain(intervalMs);
+        reportLater(intervalMs);
       });
-    lookAgain(soonMs);
+    reportLater(soonMs);
     report({ code, source, detail, count: 1 });
   }
 

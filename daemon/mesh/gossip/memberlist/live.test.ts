@@ -31,12 +31,12 @@ interface Live {
   readonly memberlist: Memberlist;
   readonly address: string;
   readonly messages: string[];
-  readonly troubles: InputError[];
+  readonly inputErrors: InputError[];
 }
 
 async function start(name: string, changes: Partial<MemberlistConfig> = {}): Promise<Live> {
   const messages: string[] = [];
-  const troubles: InputError[] = [];
+  const inputErrors: InputError[] = [];
   const memberlist = new Memberlist({
     config: memberlistConfig('local', {
       name,
@@ -57,11 +57,11 @@ async function start(name: string, changes: Partial<MemberlistConfig> = {}): Pro
       localState: () => Buffer.from(`state of ${name}`),
       mergeRemoteState: (bytes) => messages.push(Buffer.from(bytes).toString()),
     },
-    notifyInputError: (trouble) => troubles.push(trouble),
+    notifyInputError: (error) => inputErrors.push(error),
   });
   const address = formatAddress(await memberlist.start());
   closing.push(() => memberlist.shutdown());
-  return { memberlist, address, messages, troubles };
+  return { memberlist, address, messages, inputErrors };
 }
 
 async function listen(server: Server): Promise<string> {
@@ -147,7 +147,7 @@ describe('a join that fails says why', () => {
     ] as const) {
       const { failures } = await from.memberlist.join([to.address]);
       expect(failures).toMatchObject([{ reason: 'key' }]);
-      expect(to.troubles.map(({ code }) => code)).toContain('key-mismatch');
+      expect(to.inputErrors.map(({ code }) => code)).toContain('key-mismatch');
     }
   });
 
@@ -206,10 +206,10 @@ async function hostileStream(port: number, bytes: Uint8Array, ending: number): P
   else if (ending === 1) socket.end(bytes);
   else socket.write(bytes, () => socket.resetAndDestroy());
   // Only once it is connected: on a slow machine, no byte would be sent otherwise.
-  let patience: NodeJS.Timeout | undefined;
-  socket.once('connect', () => (patience = setTimeout(() => socket.destroy(), 500)));
+  let timeout: NodeJS.Timeout | undefined;
+  socket.once('connect', () => (timeout = setTimeout(() => socket.destroy(), 500)));
   await once(socket, 'close');
-  clearTimeout(patience);
+  clearTimeout(timeout);
 }
 
 describe(
@@ -219,7 +219,7 @@ describe(
     it('datagrams: all are read, and the member still answers afterwards', async () => {
       // The rate limit for strangers would drop nearly all of them before they are decoded.
       const { limits } = memberlistConfig('local', { name: 'a', bind: { host: '', port: 0 } });
-      const unlimited = { ...limits, strangerRate: 1_000_000 };
+      const unlimited = { ...limits, unknownSourceRate: 1_000_000 };
       const [a, b] = [await start('a', { limits: unlimited }), await start('b')];
       const { port } = a.memberlist.localNode();
       const socket = createSocket('udp4');
@@ -228,8 +228,8 @@ describe(
         for (const bytes of fc.sample(hostile, { numRuns: datagramsAtOnce, seed: sent })) {
           socket.send(bytes, port, '127.0.0.1');
         }
-        const patience = performance.now() + 1000;
-        while (received() < sent + datagramsAtOnce && performance.now() < patience) {
+        const timeout = performance.now() + 1000;
+        while (received() < sent + datagramsAtOnce && performance.now() < timeout) {
           await new Promise((resolve) => setImmediate(resolve));
         }
       }

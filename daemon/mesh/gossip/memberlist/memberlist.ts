@@ -77,8 +77,7 @@ export interface MemberlistPort {
   /** Sends a user message over a stream. Rejects if the peer does not accept it. */
   sendReliable(to: Address, bytes: Uint8Array): Promise<void>;
   /**
-   * Called when the layer above has queued something to gossip. It is sent as soon as the pace
-   * allows.
+   * Gossips what the layer above has queued, as soon as the schedule allows.
    */
   gossipSoon(): void;
   /** Returns the number of known members, including dead ones. This is the n of every formula. */
@@ -331,7 +330,7 @@ export class Memberlist implements MemberlistPort {
       label,
       compression: config.compression,
     });
-    const patience: StallAwareTimerOptions = {
+    const timerOptions: StallAwareTimerOptions = {
       clock,
       defer: (run) => transport.defer(run),
       stalled: () => {
@@ -345,7 +344,7 @@ export class Memberlist implements MemberlistPort {
       ...shared,
       random,
       delegates,
-      timerOptions: patience,
+      timerOptions,
       nodes: this.#nodes,
       awareness: this.#awareness,
       acks: new AckTable(),
@@ -356,7 +355,7 @@ export class Memberlist implements MemberlistPort {
         nodes: this.#nodes,
         awareness: this.#awareness,
         delegates,
-        timerOptions: patience,
+        timerOptions,
       }),
     };
   }

@@ -1,5 +1,5 @@
 // All known nodes, and the ring in which they are probed (serf.md §4). The ring is shuffled after
-// each round, and new nodes are inserted at a random place.
+// each round, and new nodes are inserted at a random position.
 
 import { randomInt, type Random } from '../../../support/random.ts';
 import { formatAddress, socketAddress, type Node, type NodeStatus } from './node.ts';
@@ -48,7 +48,7 @@ export class NodeTable {
     return this.#byAddress.has(address);
   }
 
-  /** Adds a node at a random place in the ring. */
+  /** Adds a node at a random position in the ring. */
   add(entry: Entry): void {
     this.#byName.set(entry.node.name, entry);
     this.#countAddress(entry.node, 1);

@@ -56,14 +56,14 @@ export class Packets {
    */
   sendUnsent(targets: readonly Node[]): boolean {
     const { broadcasts, delegate } = this.#options;
-    const news = this.#fill(this.#room(), {
+    const unsent = this.#fill(this.#room(), {
       own: (overhead, limit) => broadcasts.takeUnsent(overhead, limit),
       above: (overhead, limit) => delegate?.takeUnsent(overhead, limit) ?? [],
     });
-    for (const packet of encodeCompounds(news)) {
+    for (const packet of encodeCompounds(unsent)) {
       for (const target of targets) this.send(socketAddress(target), packet, target);
     }
-    return news.length > 0;
+    return unsent.length > 0;
   }
 
   /** Sends queued messages. Returns false if there are none. */

@@ -44,7 +44,7 @@ let peer: Transport;
 let received: Uint8Array[];
 let events: string[];
 let conflicts: string[];
-let troubles: InputError[];
+let inputErrors: InputError[];
 let subject: Memberlist;
 
 async function start(changes: Partial<MemberlistConfig> = {}): Promise<void> {
@@ -62,7 +62,7 @@ async function start(changes: Partial<MemberlistConfig> = {}): Promise<void> {
       notifyConflict: (existing: Node, other: Node) =>
         conflicts.push(`${existing.name}: ${hostOf(existing.addr)} and ${hostOf(other.addr)}`),
     },
-    notifyInputError: (trouble) => troubles.push(trouble),
+    notifyInputError: (error) => inputErrors.push(error),
   });
   await subject.start();
 }
@@ -70,7 +70,7 @@ async function start(changes: Partial<MemberlistConfig> = {}): Promise<void> {
 beforeEach(async () => {
   clock = new VirtualClock();
   network = new MemoryNetwork(clock, seededRandom(1));
-  [received, events, conflicts, troubles] = [[], [], [], []];
+  [received, events, conflicts, inputErrors] = [[], [], [], []];
   peer = await network.transport(clock)(
     { ...peerAddress, streamTimeoutMs: 10_000, maxStreams: 9 },
     {
@@ -251,10 +251,10 @@ describe('garbage', () => {
     await say(compressMessage(new Uint8Array(1_000_000)));
     expect(events).toContain('join peer');
     expect(subject.stats()).toMatchObject({ messagesBroken: 2, datagramsGarbage: 3 });
-    expect(troubles).toHaveLength(1);
-    expect(troubles[0]).toMatchObject({ code: 'garbage', source: '10.0.0.2:7946', count: 1 });
+    expect(inputErrors).toHaveLength(1);
+    expect(inputErrors[0]).toMatchObject({ code: 'garbage', source: '10.0.0.2:7946', count: 1 });
     await clock.advanceAsync(2_000);
-    expect(troubles.at(-1)).toMatchObject({ code: 'garbage', count: 3 });
+    expect(inputErrors.at(-1)).toMatchObject({ code: 'garbage', count: 3 });
   });
 
   it('with another key is reported as a key mismatch', async () => {
@@ -264,15 +264,15 @@ describe('garbage', () => {
     await say(aliveOf('peer'));
     expect(events).toEqual(['join subject']);
     expect(subject.stats().datagramsUndecryptable).toBe(2);
-    expect(troubles.map(({ code }) => code)).toEqual(['key-mismatch']);
+    expect(inputErrors.map(({ code }) => code)).toEqual(['key-mismatch']);
   });
 
   it('in a flood is dropped early, which limits the queue and the work', async () => {
     await start();
     await say(aliveOf('peer'));
-    const stranger = { host: '10.9.9.9', port: 1 };
+    const unknownSource = { host: '10.9.9.9', port: 1 };
     for (let count = 0; count < 50_000; count += 1) {
-      network.send(stranger, subjectAddress, Uint8Array.of(99));
+      network.send(unknownSource, subjectAddress, Uint8Array.of(99));
     }
     // A ping from the member itself, in the middle of the flood.
     await say(ping.encode({ seqNo: 77, node: 'subject' }));
@@ -281,7 +281,7 @@ describe('garbage', () => {
     expect(stats.datagramsGarbage).toBeLessThan(3000);
     expect(stats.datagramsWaiting).toBeLessThanOrEqual(1024);
     expect(ackResp.decode(last(messageType.ackResp)!).seqNo).toBe(77);
-    expect(troubles.map(({ code }) => code)).toContain('flood');
+    expect(inputErrors.map(({ code }) => code)).toContain('flood');
   });
 });
 
@@ -336,8 +336,8 @@ describe('push/pull', () => {
     await start();
     await exchange([entry, { ...entry, name: 'new', vsn: Uint8Array.of(1, 5, 5, 6, 9, 9) }]);
     expect(subject.numMembers()).toBe(1);
-    expect(troubles[0]).toMatchObject({ code: 'refused-merge' });
-    expect(troubles[0]?.detail).toMatch(/delegate protocol/);
+    expect(inputErrors[0]).toMatchObject({ code: 'refused-merge' });
+    expect(inputErrors[0]?.detail).toMatch(/delegate protocol/);
   });
 
   it('that ends before its first byte is taken for a health check', async () => {
@@ -345,7 +345,7 @@ describe('push/pull', () => {
     (await dial()).end();
     await clock.advanceAsync(50);
     expect(subject.stats()).toMatchObject({ streamsOpen: 0, streamsEmpty: 1 });
-    expect(troubles).toEqual([]);
+    expect(inputErrors).toEqual([]);
   });
 
   it('that never ends is closed at the deadline', async () => {

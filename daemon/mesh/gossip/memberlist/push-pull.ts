@@ -52,7 +52,7 @@ interface RemoteState {
 }
 
 /**
- * The client side: sends our state, reads the other one and merges it. Rejects with `StreamError`,
+ * The client side: sends our state, reads the remote state and merges it. Rejects with `StreamError`,
  * `AnswerError`, `WireError` or `MergeRefused`.
  */
 export async function pushPull(core: Core, to: Address, join: boolean): Promise<void> {

@@ -1,5 +1,4 @@
-// Incoming datagrams. They are limited per source, wait in two bounded queues (members before
-// strangers), and are handled in slices short enough for timers to run in between.
+// Incoming datagrams. They are limited per source, wait in two bounded queues (members before unknown sources), and are handled in slices short enough for timers to run in between.
 
 import type { Clock } from '../../../support/clock.ts';
 import { putNewest } from '../../../support/newest.ts';
@@ -11,7 +10,7 @@ import type { InputErrorLog } from './input-errors.ts';
 
 /** How many sources have their own rate. The oldest is forgotten first. */
 const maxBuckets = 1024;
-/** All strangers together may send this many times the rate of one. */
+/** All unknown sources together may send this many times the rate of one. */
 const allUnknownSourcesFactor = 4;
 
 interface Bucket {
@@ -57,13 +56,17 @@ export class Reception {
 
   /** Handles a datagram now or later, or drops and counts it. */
   offer(bytes: Uint8Array, from: Address): void {
-    const { limits, counters, inputErrors: trouble, clock } = this.#options;
+    const { limits, counters, inputErrors, clock } = this.#options;
     const nowMs = clock.monotonicMs();
     const address = formatAddress(from);
     const known = this.#options.isMember(address);
     if (!this.#admit(known, known ? address : from.host, nowMs)) {
       counters.add('datagramsOverRate');
-      trouble.note('flood', from.host, 'more datagrams than its rate allows; the rest is dropped');
+      inputErrors.note(
+        'flood',
+        from.host,
+        'more datagrams than its rate allows; the rest is dropped',
+      );
       return;
     }
     if (!this.#draining && this.#slotInSlice(nowMs)) {
@@ -94,9 +97,9 @@ export class Reception {
   #drain(): void {
     const { datagramsPerSlice } = this.#options.limits;
     const members = this.#memberQueue.splice(0, datagramsPerSlice);
-    const strangers = this.#unknownSourceQueue.splice(0, datagramsPerSlice - members.length);
+    const unknownSources = this.#unknownSourceQueue.splice(0, datagramsPerSlice - members.length);
     for (const { bytes, from } of members) this.#options.handle(bytes, from);
-    for (const { bytes, from } of strangers) this.#options.handle(bytes, from);
+    for (const { bytes, from } of unknownSources) this.#options.handle(bytes, from);
     this.#draining = false;
     if (this.waiting > 0) this.#drainSoon();
   }
@@ -113,15 +116,17 @@ export class Reception {
   }
 
   #admit(known: boolean, key: string, nowMs: number): boolean {
-    const { memberRate, unknownSourceRate: strangerRate } = this.#options.limits;
-    const rate = known ? memberRate : strangerRate;
+    const { memberRate, unknownSourceRate } = this.#options.limits;
+    const rate = known ? memberRate : unknownSourceRate;
     let bucket = this.#buckets.get(key);
     if (bucket === undefined) {
       bucket = { tokens: rate, atMs: nowMs };
       putNewest(this.#buckets, key, bucket, maxBuckets);
     }
     if (!takeToken(bucket, rate, nowMs)) return false;
-    return known || takeToken(this.#unknownSources, allUnknownSourcesFactor * strangerRate, nowMs);
+    return (
+      known || takeToken(this.#unknownSources, allUnknownSourcesFactor * unknownSourceRate, nowMs)
+    );
   }
 }
 

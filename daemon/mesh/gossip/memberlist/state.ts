@@ -281,12 +281,12 @@ export class StateRules {
   }
 
   #startSuspicion(entry: Entry, from: string): Suspicion {
-    const { config, nodes, timerOptions: patience, counters } = this.#options;
+    const { config, nodes, timerOptions, counters } = this.#options;
     const { name } = entry.node;
     const { incarnation } = entry;
     const minMs = suspicionTimeoutMs(config.suspicionMult, nodes.size, config.probeIntervalMs);
     return new Suspicion({
-      ...patience,
+      ...timerOptions,
       from,
       expected: expectedConfirmations(config.suspicionMult, nodes.size),
       minMs,

@@ -121,21 +121,21 @@ export class StreamHandler {
   }
 
   #failed(stream: Stream, error: unknown): void {
-    const { counters, inputErrors: trouble } = this.#core;
+    const { counters, inputErrors } = this.#core;
     const source = stream.remote.host;
     if (error instanceof DecryptError) {
       counters.add('streamsUndecryptable');
-      trouble.note('key-mismatch', source, error.message);
+      inputErrors.note('key-mismatch', source, error.message);
     } else if (error instanceof WireError) {
       counters.add('streamsGarbage');
-      trouble.note('garbage', source, error.message);
+      inputErrors.note('garbage', source, error.message);
     } else if (error instanceof MergeRefused) {
-      trouble.note('refused-merge', formatAddress(stream.remote), error.message);
+      inputErrors.note('refused-merge', formatAddress(stream.remote), error.message);
     } else if (error instanceof StreamError) {
       counters.add('streamsBroken');
     } else {
       counters.add('internalErrors');
-      trouble.note('garbage', source, `internal error: ${String(error)}`);
+      inputErrors.note('garbage', source, `internal error: ${String(error)}`);
     }
   }
 

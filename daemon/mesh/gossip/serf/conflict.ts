@@ -54,7 +54,7 @@ interface ConflictPort {
   localNode(): Node;
   memberOf(name: string): Member | undefined;
   isRunning(): boolean;
-  report(trouble: PoolProblem): void;
+  report(problem: PoolProblem): void;
   namesake(other: PoolMember): void;
   /** Called if the majority knows another holder of our name. */
   lost(detail: string): void;
@@ -73,7 +73,7 @@ export class NameConflicts {
     );
   }
 
-  /** Called when memberlist finds a second address for a name. */
+  /** Handles a second address that memberlist has found for a name. */
   notice(existing: Node, other: Node): void {
     const { name } = existing;
     const holder = formatAddress(socketAddress(existing));
@@ -152,7 +152,7 @@ export class NameConflicts {
     return { outcome: kept ? 'kept' : 'lost', votes, forUs, isOver };
   }
 
-  /** Returns what we know of the member with that name, unless it is this one. */
+  /** Returns what we know of the member with that name, unless it is the local member. */
   #answer(name: string, origin: Address | undefined): Uint8Array | undefined {
     if (name === this.#port.self) {
       if (origin !== undefined) this.#claimed(origin);

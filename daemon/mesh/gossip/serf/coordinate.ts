@@ -135,7 +135,7 @@ export class CoordinateClient {
     return other === undefined ? undefined : distanceSeconds(this.#own, other) * 1000;
   }
 
-  /** Removes a member that is gone for good. */
+  /** Removes a member that is permanently gone. */
   forget(node: string): void {
     this.#latencies.delete(node);
     this.#others.delete(node);

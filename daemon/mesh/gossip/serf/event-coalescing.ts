@@ -44,7 +44,7 @@ export class EventCoalescer {
         }
         this.#addUserEvent(event);
         break;
-      case 'trouble':
+      case 'problem':
       case 'namesake':
       case 'evicted': {
         this.#emit(event);

@@ -152,7 +152,7 @@ describe(`a member with arbitrary input (${runs} inputs)`, options, () => {
     expect(new Set(delivered).size).toBe(delivered.length);
   });
 
-  it('cannot be used as a reflector: forged queries get few answers, and strangers no relays', () => {
+  it('cannot be used as a reflector: forged queries get few answers, and non-members no relays', () => {
     const before = network.datagrams;
     for (let id = 0; id < 1000; id += 1) {
       const forged = {

@@ -178,11 +178,11 @@ describe('MemberTable', () => {
           if (kind === 'nodeJoined') table.nodeJoined(node(name));
           else if (kind === 'nodeLeft') table.nodeLeft(node(name, 'dead'));
           else {
-            const news =
+            const isNew =
               kind === 'join'
                 ? table.joinIntent(name, lTime)
                 : table.leaveIntent(name, lTime, false);
-            if (news) passed.push(`${name} ${lTime}`);
+            if (isNew) passed.push(`${name} ${lTime}`);
           }
         }
         expect(new Set(passed).size).toBe(passed.length);

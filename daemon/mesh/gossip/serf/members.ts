@@ -48,7 +48,7 @@ interface MemberTableOptions {
   readonly lamport: LamportClock;
   readonly retention: Retention;
   readonly changed: (change: MemberChange, member: Member) => void;
-  /** Called to send a new join intent, because another member claims that we leave. */
+  /** Sends a new join intent, because another member claims that we leave. */
   readonly refute: () => void;
   readonly isLeaving: () => boolean;
 }
@@ -99,7 +99,7 @@ export class MemberTable {
     return undefined;
   }
 
-  /** Called when memberlist reports a member as alive. */
+  /** Applies memberlist's report that a member is alive. */
   nodeJoined(node: Node): void {
     const known = this.#members.get(node.name);
     const intent = known === undefined ? this.#intents.get(node.name) : undefined;
@@ -115,7 +115,7 @@ export class MemberTable {
     this.#set('joined', member);
   }
 
-  /** Called when memberlist reports a member as dead or left. */
+  /** Applies memberlist's report that a member is dead or has left. */
   nodeLeft(node: Node): void {
     const known = this.#members.get(node.name);
     if (known === undefined) return;
@@ -127,7 +127,7 @@ export class MemberTable {
     }
   }
 
-  /** Called when the meta-data or the address of a member changed. */
+  /** Applies a change of a member's meta-data or address. */
   nodeUpdated(node: Node): void {
     const known = this.#members.get(node.name);
     if (known !== undefined) this.#set('updated', { ...known, ...this.#describe(node) });

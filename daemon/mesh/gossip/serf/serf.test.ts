@@ -71,8 +71,8 @@ async function pool(...names: string[]): Promise<Serf[]> {
 
 const conflicts = (serf: Serf): string[] =>
   (events.get(serf) ?? []).flatMap((event) =>
-    event.type === 'trouble' && event.trouble.code === 'name-conflict'
-      ? [event.trouble.detail]
+    event.type === 'problem' && event.problem.code === 'name-conflict'
+      ? [event.problem.detail]
       : [],
   );
 const evictions = (serf: Serf): PoolEvent[] =>

@@ -160,7 +160,7 @@ export class Serf {
       localNode: () => this.#requireRunning().localNode(),
       memberOf: (name) => this.#members.get(name),
       isRunning: () => this.#phase === 'running',
-      report: (trouble) => this.#emit({ type: 'trouble', trouble }),
+      report: (problem) => this.#emit({ type: 'problem', problem }),
       bind: options.memberlist.bind,
       namesake: (other) => this.#emit({ type: 'namesake', other }),
       lost: (detail) => void this.#evict(detail),
@@ -377,7 +377,7 @@ export class Serf {
           if (!believed) this.#counters.add('coordinates_refused');
         },
       },
-      notifyInputError: (trouble) => this.#emit({ type: 'trouble', trouble }),
+      notifyInputError: (problem) => this.#emit({ type: 'problem', problem }),
     };
   }
 

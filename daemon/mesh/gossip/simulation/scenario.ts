@@ -1,5 +1,5 @@
 // The events of a simulated pool, chosen by the seed: crashes, restarts, departures, pauses,
-// partitions and bad weather. Then everything heals, and the invariants are checked.
+// partitions and lossy, slow networks. Then everything heals, and the invariants are checked.
 
 import { randomInt } from '../../../support/random.ts';
 import { idealConditions } from '../transport/memory-transport.ts';
@@ -34,7 +34,7 @@ export interface ScenarioResult {
 const refutationBoundMs = 120_000;
 
 /**
- * The longest time in which a pool forms in fair weather. Gossip takes a second or two, but may
+ * The longest time in which a pool forms on an ideal network. Gossip takes a second or two, but may
  * miss a member of a small pool, because each member sends four packets to random others.
  * Push/pulls repair this. Each member starts one every 30 s with a random other, and the first ones
  * may meet members that were missed, too.
@@ -100,7 +100,7 @@ const actions: readonly Action[] = [
   ['partition', partition],
   ['cut one way', cutOneWay],
   ['lossy path', lossyPath],
-  ['weather', changeConditions],
+  ['network conditions', changeConditions],
   ['clock jump', jumpClock],
   ['heal', healNetwork],
 ];
@@ -236,8 +236,7 @@ function checkQuiet(world: World, fail: Fail): void {
     const { datagramsWaiting = 0, healthScore = 0, streamsOpen = 0, members = 0 } = member.stats();
     if (datagramsWaiting > 0) fail(`${member.name} still has datagrams waiting`);
     if (streamsOpen > 2) fail(`${member.name} still has ${streamsOpen} streams open`);
-    // A member that probes nobody cannot become healthy again. It may be alone, or take the other
-    // one for dead until the next push/pull, because the refutation was lost and an old accusation
+    // A member that probes nobody cannot become healthy again. It may be alone, or consider the other member dead until the next push/pull, because the refutation was lost and an old accusation
     // causes no new one (as in memberlist; `longestHeldDeadMs` limits this).
     if (healthScore > 1 && members > 1) {
       fail(`${member.name} still holds itself unhealthy: ${healthScore}`);

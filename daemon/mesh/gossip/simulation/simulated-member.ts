@@ -127,7 +127,7 @@ export class SimulatedMember {
     this.#clock.resume();
   }
 
-  /** Returns the members that this one takes for dead, without those that left. */
+  /** Returns the members that this member considers dead, without those that left. */
   heldDead(): ReadonlySet<string> {
     return new Set(this.#failed.keys());
   }

@@ -21,11 +21,11 @@ const retransmitMs = 200;
 
 /** Returns the ends of the client and of the server. */
 export function memoryStreamPair(
-  courier: StreamNetwork,
+  network: StreamNetwork,
   ends: { readonly client: End; readonly server: End },
 ): [MemoryStream, MemoryStream] {
-  const near = new MemoryStream(courier, ends.client, ends.server.address);
-  const far = new MemoryStream(courier, ends.server, ends.client.address);
+  const near = new MemoryStream(network, ends.client, ends.server.address);
+  const far = new MemoryStream(network, ends.server, ends.client.address);
   near.peer = far;
   far.peer = near;
   return [near, far];
@@ -46,8 +46,8 @@ export class MemoryStream implements Stream {
   #failure: StreamError | undefined;
   #wake: (() => void)[] = [];
 
-  constructor(courier: StreamNetwork, own: End, remote: Address) {
-    this.#network = courier;
+  constructor(network: StreamNetwork, own: End, remote: Address) {
+    this.#network = network;
     this.#clock = own.clock;
     this.remote = remote;
     this.#deadline = own.clock.after(Math.max(0, own.deadlineMs - own.clock.monotonicMs()), () =>

@@ -129,8 +129,8 @@ export class MemoryNetwork {
       host.streamsRefused += 1;
       throw new StreamError('ECONNRESET', `${key(to)} has too many streams`);
     }
-    const courier: StreamNetwork = { delayMs: () => this.#delayMs(), open, clock: this.#clock };
-    const [near, far] = memoryStreamPair(courier, {
+    const network: StreamNetwork = { delayMs: () => this.#delayMs(), open, clock: this.#clock };
+    const [near, far] = memoryStreamPair(network, {
       client: { address: client.local, clock: client.clock, deadlineMs },
       server: {
         address: to,

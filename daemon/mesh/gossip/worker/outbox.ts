@@ -49,7 +49,7 @@ export class Outbox {
     if (roundTrips.length > 0) this.#schedule();
   }
 
-  /** Called when the receiver has handled the last batch. */
+  /** Allows the next batch, because the receiver has handled the last one. */
   ready(): void {
     this.#inFlight = false;
     if (this.#waiting.length > 0 || this.#roundTrips.length > 0) this.#post(true);

@@ -75,12 +75,12 @@ function watchWorkers(): Worker[] {
   return workers;
 }
 
-function troublesOf(pool: GossipPool): PoolProblem[] {
-  const troubles: PoolProblem[] = [];
+function problemsOf(pool: GossipPool): PoolProblem[] {
+  const problems: PoolProblem[] = [];
   pool.onEvent((event) => {
-    if (event.type === 'trouble') troubles.push(event.trouble);
+    if (event.type === 'problem') problems.push(event.problem);
   });
-  return troubles;
+  return problems;
 }
 
 function statuses(pool: GossipPool): Record<string, string> {
@@ -158,11 +158,11 @@ describe('a pool in a worker thread', () => {
     const workers = watchWorkers();
     const { one, two, address } = await pair();
     const [victim] = workers;
-    const troubles = troublesOf(one);
+    const problems = problemsOf(one);
     const lost = one.query('nobody-answers', new Uint8Array(0), { timeoutMs: 60_000 });
     void victim?.terminate();
     await expect(lost).rejects.toThrow(/the gossip worker ended/);
-    expect(troubles).toEqual([
+    expect(problems).toEqual([
       {
         code: 'engine-crash',
         source: 'one',
@@ -186,18 +186,18 @@ describe('a pool in a worker thread', () => {
   it('reports why a worker cannot be restarted, keeps trying, and recovers', async () => {
     const workers = watchWorkers();
     const { one, address } = await pair();
-    const troubles = troublesOf(one);
+    const problems = problemsOf(one);
     // Another program takes the port at the moment of the crash.
     const squatter = createServer((socket) => socket.destroy());
     closing.push(() => new Promise((resolve) => squatter.close(resolve)));
     one.onEvent((event) => {
-      if (event.type === 'trouble' && troubles.length === 1) {
+      if (event.type === 'problem' && problems.length === 1) {
         squatter.listen(Number(address.split(':')[1]), '127.0.0.1');
       }
     });
     void workers[0]?.terminate();
-    await vi.waitFor(() => expect(troubles.length).toBeGreaterThan(1), limitMs);
-    expect(troubles[1]).toMatchObject({
+    await vi.waitFor(() => expect(problems.length).toBeGreaterThan(1), limitMs);
+    expect(problems[1]).toMatchObject({
       code: 'engine-crash',
       detail: expect.stringMatching(/could not be started again: .* in use/) as string,
     });

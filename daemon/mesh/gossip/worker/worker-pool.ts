@@ -245,11 +245,11 @@ class WorkerPool implements GossipPool {
     }
   }
 
-  /** Reports a crash in the log and as a trouble of the pool. */
+  /** Reports a crash in the log and as a problem of the pool. */
   #crashed(detail: string): void {
     this.#logger.error({ restarts: this.#restarts }, detail);
-    const trouble = { code: 'engine-crash', source: this.node, detail, count: 1 } as const;
-    this.#emit({ type: 'trouble', trouble });
+    const problem = { code: 'engine-crash', source: this.node, detail, count: 1 } as const;
+    this.#emit({ type: 'problem', problem });
   }
 
   async #end(call: Extract<Call, { op: 'leave' | 'close' }>): Promise<void> {
