@@ -188,7 +188,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
         }
       }
     };
-    stops.push(pool.onChange(({ news }) => carryOut(news)));
+    stops.push(pool.onChange(({ added: news }) => carryOut(news)));
     // The port for members has been open for a while.
     carryOut(pool.sinceStart);
     timer = every(clock, lookMs, keepLooking);

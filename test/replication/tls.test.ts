@@ -101,7 +101,7 @@ describe('certificates that are replaced', () => {
     rmSync(files.keyFile);
     clock.advance(6_000);
     expect(certificates.facts?.subject).toBe(second);
-    expect(certificates.facts?.trouble).toMatch(/--tls-key '.*renewed.key' cannot be read/);
+    expect(certificates.facts?.loadError).toMatch(/--tls-key '.*renewed.key' cannot be read/);
     certificates.close();
   });
 

@@ -38,7 +38,7 @@ export interface CertificateFacts {
   /** When the files were last loaded, in milliseconds since 1970. */
   readonly loadedAtMs: number;
   /** Why the present files are not used. Empty if they are. */
-  readonly trouble: string;
+  readonly loadError: string;
 }
 
 /** Listens instead of gRPC, and identifies the cluster behind each connection. */

@@ -51,7 +51,7 @@ const maxNodeNameLength = 120;
 
 export interface PoolChange {
   /** What was just learned. */
-  readonly news: readonly Statement[];
+  readonly added: readonly Statement[];
   /** Whether we made these statements ourselves, so that nobody else knows them yet. */
   readonly isOurs: boolean;
 }
@@ -336,7 +336,7 @@ export class ClosedPool {
     }
     this.#save();
     this.sinceStart.push(...news);
-    for (const listener of this.#listeners) listener({ news, isOurs });
+    for (const listener of this.#listeners) listener({ added: news, isOurs });
   }
 
   /** This syncer has joined another pool: the files are no longer ours. */
