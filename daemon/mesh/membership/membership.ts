@@ -12,7 +12,7 @@ import { createAnnouncer } from './announcer.ts';
 import type { Claim } from './claim.ts';
 import { createJoinLoop, type JoinState } from './join-loop.ts';
 import { viewPool, type SharedRegistry, type IdentityConflict, type PoolView } from './peers.ts';
-import { RegistryComparer } from './registry-likeness.ts';
+import { RegistryComparer } from './registry-comparer.ts';
 import type { AskGossipAddress } from './rpc-join.ts';
 import { readTags, writeTags, type SyncerTags } from './tags.ts';
 

@@ -3,7 +3,7 @@
 import type { PoolMember } from '../gossip/pool.ts';
 import { hostPort } from '../../support/address.ts';
 import { describeMember } from './claim.ts';
-import type { RegistryComparer } from './registry-likeness.ts';
+import type { RegistryComparer } from './registry-comparer.ts';
 import { readTags, type SyncerTags } from './tags.ts';
 import { compareText } from '../../support/compare-strings.ts';
 

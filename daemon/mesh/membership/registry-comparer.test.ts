@@ -4,7 +4,7 @@ import { hasDrifted, likenessOf, sampleOf } from '../../model/registry-sample.ts
 import type { Instance } from '../../model/service.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { viewPool, type PoolView } from './peers.ts';
-import { RegistryComparer } from './registry-likeness.ts';
+import { RegistryComparer } from './registry-comparer.ts';
 import { writeTags } from './tags.ts';
 
 /** A registry with the instances `from` to `to`. */
