@@ -1,4 +1,4 @@
-// Where a registry is and how to get in: what the configuration says for every kind alike.
+// The settings that all kinds of registry share: addresses, credentials and TLS.
 
 import * as z from 'zod';
 
@@ -7,7 +7,7 @@ export type Login = 'account' | 'token' | 'token-file';
 
 const text = z.string();
 
-/** Credentials by the way to log in that takes them. */
+/** The credentials of each way to log in. */
 const credentials = {
   account: z.strictObject({ name: text, password: text }),
   token: z.strictObject({ token: text.min(1) }),
@@ -30,11 +30,11 @@ const accessShape = {
       cert: text.exactOptional(),
       key: text.exactOptional(),
       passphrase: text.exactOptional(),
-      /** Accepts any certificate of the server. For trials only: whoever sits between reads and writes. */
+      /** Accepts any certificate of the server. For tests only: it allows a man in the middle. */
       insecure: z.boolean().exactOptional(),
     })
     .exactOptional(),
-  /** Shortest time between two rounds. A higher value costs the registry less and shows changes later. */
+  /** The shortest time between two polls. */
   pollMinMs: z.number().positive().prefault(200),
 } as const;
 
@@ -45,7 +45,7 @@ export type RegistryAccess<Way extends Login = Login> = Readonly<Omit<Shared, 'a
   readonly credentials?: CredentialsOf<Way>;
 };
 
-/** Returns what a driver is told of its registry beside its own options. */
+/** Returns the schemas of the shared settings. */
 export function shapeOfAccess(login: readonly Login[] = ['account', 'token']) {
   return { ...accessShape, credentials: shapeOfCredentials(login).exactOptional() };
 }

@@ -169,7 +169,7 @@ describe('an application at a Eureka', () => {
     expect(atConsul(original).called).toBe(called);
     expect(atNacos(original)).toBe(called);
     expect(atZooKeeper(original)).toBe(called);
-    // Another Eureka says exactly what the original says.
+    // A copy at another Eureka equals the original.
     const { hostName, ipAddr, port, securePort, status, vipAddress } = json;
     expect(atEureka(original).instance).toMatchObject({
       hostName,
@@ -200,7 +200,7 @@ describe('an application at a Eureka', () => {
     expect(key?.name).toBe(name);
     // Another Eureka has it under both names.
     expect(atEureka(original, key).instance).toMatchObject({ app: 'PAYMENT-SERVICE', vipAddress });
-    // A rule has the last word.
+    // A rule takes precedence.
     const renamed = atEureka(original, { ...ownKey, name: 'pay-south' }).instance;
     expect(renamed).toMatchObject({ app: 'PAY-SOUTH', vipAddress: 'pay-south' });
   });
@@ -239,7 +239,7 @@ describe('a copy of an earlier version', () => {
   const endpoints = ['rest://10.0.0.5:8443?sslEnabled=true', 'highway://10.0.0.5:7070'];
   const original = copyOf({ ...plainInstance, endpoints });
 
-  it('at a Eureka is another than the wanted one, until it stands as that would', () => {
+  it('at a Eureka differs from the wanted one until it is registered again', () => {
     const identity = eurekaId.identityFor(ownKey);
     const written = eureka.encodeInstance(original, identity, undefined, 1);
     const old = { ...written, port: { number: 7070, enabled: true } };

@@ -1,4 +1,4 @@
-// The names of the built-in drivers, apart from the drivers: whoever checks a name need not load them.
+// The names of the built-in drivers. They are in their own file, so that checking a name loads no driver.
 
 export const driverNames = [
   'servicecenter',

@@ -1,4 +1,4 @@
-// The port between the syncer and one kind of registry. README.md explains how to write a driver.
+// The port between the syncer and one kind of registry. README.md lists what the engine relies on.
 
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
 import type { RemovalProof } from '../model/records.ts';
@@ -7,7 +7,7 @@ import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import type { BackgroundWrites } from './background-writes.ts';
 
-/** What a driver takes from the world. */
+/** The dependencies of a driver. */
 export interface DriverEnvironment {
   readonly clock: Clock;
   readonly random: Random;
@@ -24,9 +24,9 @@ export interface InstanceRef extends ServiceRef {
   readonly instanceId: string;
 }
 
-/** What the registry is known to be doing. */
+/** Whether the registry's answers can be trusted. */
 export type RegistryCondition =
-  /** The view is complete and true. */
+  /** What was reported is complete and current. */
   | { readonly state: 'answering' }
   /** Nothing may be concluded from what is missing; `reason` is a stable code, `detail` for people. */
   | {
@@ -35,7 +35,7 @@ export type RegistryCondition =
       readonly detail: string;
       /** What may be lost, which people read in their language instead of `detail`. */
       readonly missing?: Lack | undefined;
-      /** How long before this it last answered completely; missing: it has not, or nobody knows. */
+      /** The time since the last complete answer. Missing if there was none, or if that is unknown. */
       readonly silentForMs?: number;
     };
 
@@ -70,18 +70,18 @@ export interface Span {
   readonly toMs: number;
 }
 
-/** Changes of the view since the last call; already proven, in the order to apply them. */
+/** The proven changes since the last call, in the order in which to apply them. */
 export interface RegistryChange {
   readonly services: readonly Service[];
-  /** Instances, native and foreign alike; the stamp in their properties tells which. */
+  /** Instances, natives and copies alike. A copy has a stamp in its properties. */
   readonly instances: readonly Instance[];
   readonly removedInstances: readonly (InstanceRef & { readonly proof: RemovalProof })[];
   readonly removedServices: readonly (ServiceRef & { readonly proof: RemovalProof })[];
   /** When the driver saw it, milliseconds. */
   readonly seenAtMs: number;
   /**
-   * Between when the registry took an instance of `instances` in, by the same clock: after the last reading that
-   * did not show it so, and before the answer that did. `undefined`: not known.
+   * When the registry received the change of one of `instances`, by the same clock: between the last read that did not
+   * show the change and the answer that did. `undefined` if that is unknown.
    */
   readonly since?: (instance: Instance) => Span | undefined;
   /** In the first call: the registry has kept its content since the memory was noted. What is missing has left it. */
@@ -103,13 +103,13 @@ export interface RegistryObserver {
 export interface RegistryMemory {
   /** Services and instances that it held when it was last read. */
   readonly known: number;
-  /** What `witnesses` gave while the registry last answered. */
+  /** The continuity markers from when the registry last answered. */
   readonly witnesses?: readonly string[];
   /** The instances (`serviceId/instanceId`) that were exported. */
   readonly exported?: readonly string[];
 }
 
-/** Why a write did not happen. `retry`: may help later without a change of ours. */
+/** Why a write did not happen. With `retry`, the same call may succeed later. */
 export type WriteFailure =
   | {
       readonly code: 'unreachable' | 'server-error' | 'timeout';
@@ -142,7 +142,7 @@ export interface EnsuredService {
   readonly ours: boolean;
 }
 
-/** What an instance or its service says at the origin, and its copy at this registry does not. */
+/** A value that an instance or its service has at the origin, and that its copy in this registry lacks. */
 export interface Loss {
   readonly of: 'instance' | 'service';
   /** Of the common model. */
@@ -151,30 +151,30 @@ export interface Loss {
   readonly value: string;
 }
 
-/** What a driver says of the server it found, for `status`. */
+/** What `status` shows of the server. */
 export interface RegistryFacts {
   readonly kind: string;
   /** The address in use. */
   readonly address: string;
   /**
-   * Tells this registry from others that the same settings may lead to, in words for people. It must stay the same
+   * Distinguishes this registry from others that the same settings may lead to. People read it. It must stay the same
    * when the registry restarts or loses its data, and be known before the first change is reported. Missing if the
    * driver cannot tell.
    */
   readonly identity?: string | undefined;
-  /** What the server calls itself; `unknown` where it does not say. */
+  /** `unknown` if the server does not report its version. */
   readonly version: string;
-  /** Behaviours found by asking, name → value (`batch-heartbeat: 1.x`). */
+  /** What the driver has detected, by name (`batch-heartbeat: 1.x`). */
   readonly findings: Readonly<Record<string, string>>;
-  /** Cost of the last reading round, milliseconds. */
+  /** The cost of the last poll. */
   readonly roundMs: number | undefined;
-  /** The interval between rounds that follows from it. */
+  /** The poll interval that follows from that cost. */
   readonly intervalMs: number | undefined;
 }
 
 /**
- * One registry, read and written. All methods reject only on a broken call (a bug) or an aborted
- * signal; what the registry answers is in the result.
+ * One registry, read and written. All methods reject only for a bug or an aborted signal.
+ * Errors of the registry are results.
  */
 export interface RegistryDriver {
   readonly kind: string;
@@ -184,12 +184,12 @@ export interface RegistryDriver {
    * that is absent at start is waited for. A removal is reported only when it is proven
    * (`informer/trust.ts`); else the condition becomes `unknown`.
    *
-   * `memory` is what an earlier run has left: a registry that is empty at the first look, and of
+   * `memory` is what an earlier run has left: a registry that is empty at the first read, and of
    * which something is known, has lost it; one of which nothing is known may always have been empty.
    */
   start(observer: RegistryObserver, memory?: RegistryMemory): void;
   stop(): Promise<void>;
-  /** Asks for a reading round soon (a hint that something changed). */
+  /** Asks for a poll soon (a hint that something changed). */
   wake(): void;
   /**
    * A person has ended the wait for owners (`waiting-for-owners`, `suspicious-loss`). From the next reading on, what is
@@ -199,13 +199,13 @@ export interface RegistryDriver {
   /** Set for built-in drivers: the writes that they start by themselves. */
   readonly background?: BackgroundWrites;
   /**
-   * Whether another cluster waits for what changes here. While nobody does, a driver may look as rarely as it can
-   * without losing sight of the registry. Until it is told, somebody does.
+   * Whether another cluster waits for what changes here. While nobody does, a driver may poll less often.
+   * The default is true.
    */
   awaited?(isAwaited: boolean): void;
   /**
-   * Registrations by which a later run sees whether the registry has kept its content; one line each. `undefined`: it
-   * cannot be seen.
+   * Continuity markers: registrations by which a later run sees whether the registry has kept its data, one line each.
+   * `undefined` if the registry does not show that.
    */
   witnesses?(): readonly string[] | undefined;
 
@@ -249,11 +249,11 @@ export interface RegistryDriver {
   /** Reads one instance past all caches, as a consumer's registry call would; `undefined`: not there. */
   readInstance(ref: InstanceRef, signal: AbortSignal): Promise<WriteResult<Instance | undefined>>;
 
-  /** `content` as this registry will give it back, so that equal content compares equal. */
+  /** Returns `instance` as this registry will return it, so that equal content compares equal. */
   normalise(instance: Instance): Instance;
   /**
    * What this registry has no room for, in fields or metadata, when `copy` (not normalised) is put under
-   * `service`, which we make with what it says at the origin.
+   * `service`, which has the content of its origin.
    */
   losses(copy: Instance, service: Service): readonly Loss[];
   /** Largest number of leases worth putting in one `renew`. */
@@ -261,8 +261,8 @@ export interface RegistryDriver {
   /** The registry keeps no copy for longer without a renewal, whatever lease that carries. */
   readonly longestLeaseSeconds?: number | undefined;
   /**
-   * How many puts and removals of copies go into one call to the registry when that many are under way:
-   * the engine lets whole calls be filled. 1 where missing.
+   * How many puts and removals of copies go into one call to the registry when that many are in flight.
+   * The engine allows enough writes to fill whole calls. The default is 1.
    */
   readonly writesPerCall?: number | undefined;
   /** The registry expects a renewal of every copy at least this often, whatever its lease. The value may change. */

@@ -5,7 +5,7 @@ import { badAnswer } from './result.ts';
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 describe('each limited', () => {
-  it('does all, never more than the limit at a time', async () => {
+  it('processes every item, never more than the limit at a time', async () => {
     let running = 0;
     let most = 0;
     const seen: number[] = [];
@@ -20,17 +20,17 @@ describe('each limited', () => {
     expect(most).toBe(3);
   });
 
-  it('begins nothing any more once there is trouble, and says what it was', async () => {
+  it('starts no more calls after an error, and returns it', async () => {
     const seen: number[] = [];
-    const trouble = badAnswer('two');
+    const error = badAnswer('two');
     const work = async (item: number) => {
       seen.push(item);
       await turn();
       // The answer of the third is later, and all is well there.
       if (item === 3) await turn();
-      return item === 2 ? trouble : undefined;
+      return item === 2 ? error : undefined;
     };
-    expect(await untilTrouble([1, 2, 3, 4, 5, 6], 3, work)).toBe(trouble);
+    expect(await untilTrouble([1, 2, 3, 4, 5, 6], 3, work)).toBe(error);
     expect(seen).toEqual([1, 2, 3, 4]);
     expect(await untilTrouble([1, 3], 2, work)).toBeUndefined();
   });

@@ -1,4 +1,4 @@
-// Work on many items, some at a time.
+// Loops with limited concurrency.
 
 import type { RegistryError } from './result.ts';
 
@@ -21,10 +21,10 @@ export async function untilTrouble<T>(
   limit: number,
   work: (item: T) => Promise<RegistryError | undefined>,
 ): Promise<RegistryError | undefined> {
-  let trouble: RegistryError | undefined;
+  let error: RegistryError | undefined;
   await eachLimited(items, limit, async (item) => {
-    const found = trouble === undefined ? await work(item) : undefined;
-    if (found !== undefined) trouble = found;
+    const found = error === undefined ? await work(item) : undefined;
+    if (found !== undefined) error = found;
   });
-  return trouble;
+  return error;
 }

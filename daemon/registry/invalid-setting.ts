@@ -1,4 +1,4 @@
-// Why a built-in driver cannot begin with its settings: as a text for logs, and as data for readers of any language.
+// Why a built-in driver rejects its settings: as a message for logs, and as data that can be translated.
 
 /** The names are those of the texts under `config.expects`, apart from the last three. */
 export type Expectation =

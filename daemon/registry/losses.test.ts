@@ -1,4 +1,4 @@
-// What each kind says that it has no room for is what does not come back from it, and nothing else.
+// The losses that each kind declares are exactly the values that do not survive a round trip.
 
 import { expect, it, onTestFinished } from 'vitest';
 import type { Instance, Service } from '../model/service.ts';
@@ -89,7 +89,7 @@ it('a Nacos loses the largest properties, and what then has no room of the servi
   ]);
 });
 
-it('a driver from outside loses what its rules say, but never its own lease', () => {
+it('an external driver loses what its rules say, but never its own lease', () => {
   const rules = { drops: ['hostName', 'healthCheck'], statuses: ['UP', 'DOWN'] } as const;
   expect(lossesByRules(copy, rules)).toEqual([
     { of: 'instance', field: 'hostName', value: 'h' },

@@ -10,10 +10,10 @@ import { poll } from '../support/poll.ts';
 import type { RegistryFixture } from './registry-driver.ts';
 import { refusedThere, serviceCenterNative } from './servicecenter-native.ts';
 
-/** Longer than any outage of the suite; each ends its own. */
+/** Longer than any outage of the suite, which ends each one itself. */
 const outageMs = 5_000;
 
-/** Starts a lab; each fixture is one of its own. */
+/** Starts a separate lab for each fixture. */
 export async function labFixture(options: LabOptions = {}): Promise<RegistryFixture> {
   const lab = await startLabRegistry({ port: 0, ...options });
   return {

@@ -1,5 +1,5 @@
-// The contract of RegistryDriver (daemon/registry/README.md) through vitest: the suite of the driver kit,
-// each promise a test. A driver's test calls `describeRegistryDriver` with a fixture.
+// Runs the conformance suite of the driver kit in vitest.
+// A driver's test calls `describeRegistryDriver` with a fixture.
 
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { expect } from '../../daemon/driver-kit/conformance/expectation.ts';

@@ -1,4 +1,4 @@
-// The certificate that a registry wants of us: one that has ended is named, a renewed one is used.
+// An expired client certificate is named in the error, and a renewed one is used.
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:https';

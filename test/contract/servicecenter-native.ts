@@ -4,7 +4,7 @@ import type { InstanceRef, ServiceRef } from '../../daemon/registry/driver.ts';
 import type { NativeApplication } from './native-application.ts';
 import type { RegistryFixture } from './registry-driver.ts';
 
-/** What a ServiceCenter refuses whatever the driver makes of it. */
+/** Instances that ServiceCenter rejects, however the driver encodes them. */
 export const refusedThere: Pick<RegistryFixture, 'refusedService' | 'refusedInstances'> = {
   refusedService: { schemas: [{ id: 'no id', summary: '', text: undefined }] },
   refusedInstances: {

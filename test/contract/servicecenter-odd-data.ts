@@ -1,4 +1,4 @@
-// What applications elsewhere hold and a ServiceCenter does not take as it is: for the lab and for a real one.
+// Data from other sites that ServiceCenter does not accept as it is. Runs on the lab and on a real server.
 
 import { expect, it, onTestFinished } from 'vitest';
 import type { Instance, Service } from '../../daemon/model/service.ts';
@@ -21,7 +21,7 @@ export function oddData(start: () => Promise<RegistryFixture>): void {
     return { ...fixture, observed };
   };
 
-  /** Puts a copy as the syncer does, and gives it as the feed tells it. */
+  /** Puts a copy as the syncer does, and returns it as the informer reports it. */
   const copyOver = async (
     { driver, ...observed }: ObservedDriver,
     service: Service,
@@ -41,7 +41,7 @@ export function oddData(start: () => Promise<RegistryFixture>): void {
     return { service: seen, ref, wanted, told };
   };
 
-  it('takes names, versions and host names beyond its limits, and tells them as they are', async () => {
+  it('takes names, versions and host names beyond its limits, and reports them unchanged', async () => {
     const { observed } = await begin();
     const hostName = `${'pay-6d5f7c9b8-x2x4z.'.repeat(5)}svc.cluster.local`;
     const service = sampleService({
@@ -117,7 +117,7 @@ export function oddData(start: () => Promise<RegistryFixture>): void {
     }
   });
 
-  it('tells the first instance of a service with all of its contracts', async () => {
+  it('reports the first instance of a service with all of its schemas', async () => {
     const { observed, native } = await begin();
     const schemas = Array.from({ length: 10 }, (_, index) => {
       return { id: `schema-${index}`, summary: `sum${index}`, text: `text ${index}` };

@@ -1,5 +1,5 @@
-// A ServiceCenter changes neither the lease nor the endpoints of an instance: a copy is taken out and registered
-// anew. An upgrade that gives all copies another lease must not be noticed.
+// A ServiceCenter changes neither the lease nor the endpoints of an instance: a copy is removed and registered
+// again. An upgrade that gives all copies another lease must not be noticed.
 
 import { expect, it, onTestFinished } from 'vitest';
 import { startLabRegistry } from '../../daemon/lab/lab.ts';

@@ -1,5 +1,5 @@
-// `syncer driver test` on the drivers that come with the kit: the template keeps every promise as it is
-// written, the worked example every one that a file can keep.
+// `syncer driver test` on the drivers that come with the kit: the template passes every test, and the file driver
+// every test that applies to a file.
 
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ interface Summary {
   readonly results: readonly { readonly name: string; readonly outcome: string }[];
 }
 
-/** Promises wait for leases of 20 s: two minutes, all of it waiting, for the three of them together. */
+/** The suites wait for leases to expire, which takes two minutes in all. */
 const limitMs = 540_000;
 
 type OnFinished = TestContext['onTestFinished'];
@@ -45,7 +45,7 @@ const brokenOf = (results: Summary['results']): Summary['results'] =>
   results.filter(({ outcome }) => outcome === 'broken');
 
 it.concurrent(
-  'the template of a new driver keeps every promise',
+  'the template of a new driver passes every test',
   { timeout: limitMs },
   async ({ expect, onTestFinished }) => {
     const folder = join(await scratch(onTestFinished), 'my-driver');
@@ -59,7 +59,7 @@ it.concurrent(
 );
 
 it.concurrent(
-  'the file driver keeps every promise that a file can',
+  'the file driver passes every test that applies to a file',
   { timeout: limitMs },
   async ({ expect, onTestFinished, skip }) => {
     skip(
@@ -84,7 +84,7 @@ it.concurrent(
 );
 
 it.concurrent(
-  'a broken promise is named, with its transcript',
+  'a failed test is named, with its transcript',
   { timeout: limitMs },
   async ({ expect, onTestFinished }) => {
     const folder = join(import.meta.dirname, 'forgetful');

@@ -1,5 +1,5 @@
-// A daemon with a driver that breaks: it says so, and lives; one that cannot be loaded is named at the
-// start, with the remedy.
+// A daemon reports a failing driver and keeps running. A driver that cannot be loaded is named at the start, with the
+// remedy.
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ const fileDriver = join(
   import.meta.dirname,
   '../../daemon/driver-kit/examples/file-driver/driver.ts',
 );
-/** Machines are busy: the limit only ends a wait for what never comes. */
+/** Generous, because machines are busy. */
 const limitMs = 90_000;
 
 it('copes with a driver that sends nonsense, and status names the fault', async () => {

@@ -10,7 +10,7 @@ import { startDaemon, type TestDaemon } from '../support/daemon.ts';
 import { poll } from '../support/poll.ts';
 import { startRegistry, type TestRegistry } from '../support/registry.ts';
 
-/** Machines are busy: the limit only ends a wait for what never comes. */
+/** Generous, because machines are busy. */
 const limitMs = 90_000;
 const driver = join(import.meta.dirname, '../../daemon/driver-kit/examples/file-driver/driver.ts');
 

@@ -1,4 +1,4 @@
-// One command of the program, as a process, to its end.
+// Runs one command of the program as a process.
 
 import { spawn } from 'node:child_process';
 import { syncerProgram } from '../support/syncer-program.ts';

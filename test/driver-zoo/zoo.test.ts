@@ -30,7 +30,7 @@ afterEach(async () => {
   await Promise.all(running.splice(0).map((each) => each.stop()));
 });
 
-/** Starts an animal and waits until its whole view was told. */
+/** Starts a driver of the zoo, and waits for its first report. */
 async function release(name: string, limits: Partial<PluginLimits> = {}): Promise<ObservedDriver> {
   const location = locate(name);
   const driver = createPluginDriver(
@@ -202,7 +202,7 @@ describe('a driver that breaks', () => {
   });
 });
 
-describe('a driver that tells nonsense', () => {
+describe('a driver that reports invalid data', () => {
   it('is not believed in anything that it sends along', async () => {
     const observed = await release('tells-garbage', { restartMs: 60_000 });
     await observed.untilCondition('driver-fault', limitMs);
@@ -263,7 +263,7 @@ describe('a driver that leaks', () => {
   });
 });
 
-/** Whether somebody takes connections at a port of this machine. */
+/** Whether a local port accepts connections. */
 function answers(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1');

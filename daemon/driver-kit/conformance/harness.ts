@@ -1,4 +1,4 @@
-// `describe` and `it` for the suite, which runs in `syncer driver test` or in vitest. Its code calls a test a promise.
+// `describe` and `it` for the suite, which runs in `syncer driver test` or in vitest. The exported names call a test a promise.
 
 import { expect } from './expectation.ts';
 
@@ -36,18 +36,19 @@ export function withHarness(harness: Harness, collect: () => void): void {
   }
 }
 
-function atWork(): Harness {
+function currentHarness(): Harness {
   if (current === undefined) throw new Error('no harness collects promises now');
   return current;
 }
 
 export function describe(name: string, body: () => void): void {
-  atWork().group(name, false, body);
+  currentHarness().group(name, false, body);
 }
-describe.concurrent = (name: string, body: () => void): void => atWork().group(name, true, body);
+describe.concurrent = (name: string, body: () => void): void =>
+  currentHarness().group(name, true, body);
 
 export function it(name: string, body: Body): void {
-  const harness = atWork();
+  const harness = currentHarness();
   harness.promise(name, (context) => {
     finishedOf = (end) => context.onTestFinished(end);
     return body(context);
@@ -57,7 +58,7 @@ export function it(name: string, body: Body): void {
 /** A test that does not apply if `lacks` has a reason. */
 it.unless = (lacks: string | undefined, name: string, body: Body): void => {
   if (lacks === undefined) it(name, body);
-  else atWork().inapplicable(name, lacks);
+  else currentHarness().inapplicable(name, lacks);
 };
 
 type Parts<Row> = Row extends readonly [infer First, infer Second] ? [First, Second] : [Row];
@@ -77,10 +78,10 @@ it.each =
   };
 
 export function beforeAll(body: () => Promise<void>): void {
-  atWork().before(body);
+  currentHarness().before(body);
 }
 export function afterAll(body: () => Promise<void>): void {
-  atWork().after(body);
+  currentHarness().after(body);
 }
 
 let finishedOf: PromiseContext['onTestFinished'] = () => {

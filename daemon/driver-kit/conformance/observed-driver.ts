@@ -27,8 +27,8 @@ export interface ObservedDriver {
   instance(ref: InstanceRef): Instance | undefined;
   removal(ref: InstanceRef): RegistryChange['removedInstances'][number] | undefined;
   serviceRemoval(ref: ServiceRef): RegistryChange['removedServices'][number] | undefined;
-  /** Waits until `look` returns a value. */
-  until<T>(look: () => T | undefined, limitMs?: number): Promise<T>;
+  /** Waits until `check` returns a value. */
+  until<T>(check: () => T | undefined, limitMs?: number): Promise<T>;
   untilCondition(condition: string, limitMs?: number): Promise<void>;
   stop(): Promise<void>;
 }
@@ -78,7 +78,7 @@ export function observe(driver: RegistryDriver, memory?: RegistryMemory): Observ
       changes
         .flatMap(({ removedServices }) => removedServices)
         .find(({ serviceId }) => serviceId === ref.serviceId),
-    until: (look, limitMs = seenLimitMs) => poll(look, limitMs, 20),
+    until: (check, limitMs = seenLimitMs) => poll(check, limitMs, 20),
     async untilCondition(condition, limitMs = seenLimitMs) {
       await poll(() => (observed.condition === condition ? true : undefined), limitMs, 20);
     },

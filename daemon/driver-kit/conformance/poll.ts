@@ -1,6 +1,6 @@
-/** Calls `look` until it returns a value. Rejects after `limitMs` with the last error. */
+/** Calls `check` until it returns a value. Rejects after `limitMs` with the last error. */
 export async function poll<T>(
-  look: () => T | undefined | Promise<T | undefined>,
+  check: () => T | undefined | Promise<T | undefined>,
   limitMs: number,
   everyMs = 50,
 ): Promise<T> {
@@ -8,7 +8,7 @@ export async function poll<T>(
   let last: unknown;
   for (;;) {
     try {
-      const found = await look();
+      const found = await check();
       if (found !== undefined) return found;
       last = undefined;
     } catch (error) {

@@ -16,7 +16,7 @@ export interface TranscriptLine {
 
 export type TranscriptSink = (kind: TranscriptLine['kind'], text: string) => void;
 
-const longestText = 300;
+const maxTextLength = 300;
 
 /** Returns a driver that works like the given one, and records everything. */
 export function recordDriver(driver: RegistryDriver, sink: () => TranscriptSink): RegistryDriver {
@@ -109,5 +109,5 @@ function short(value: unknown): string {
 }
 
 function cut(text: string): string {
-  return text.length > longestText ? `${text.slice(0, longestText)}…` : text;
+  return text.length > maxTextLength ? `${text.slice(0, maxTextLength)}…` : text;
 }

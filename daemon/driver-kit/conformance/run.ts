@@ -32,7 +32,7 @@ export interface RunOptions {
   readonly onResult?: (result: PromiseResult) => void;
 }
 
-interface PromiseEntry {
+interface TestCase {
   readonly name: string;
   readonly body: ((context: PromiseContext) => Promise<void> | void) | undefined;
   readonly reason: string;
@@ -41,36 +41,36 @@ interface PromiseEntry {
 interface Group {
   readonly name: string;
   readonly concurrent: boolean;
-  readonly entries: PromiseEntry[];
+  readonly entries: TestCase[];
   readonly before: (() => Promise<void>)[];
   readonly after: (() => Promise<void>)[];
 }
 
-interface Trial {
+interface TestRun {
   readonly concurrent: boolean;
   readonly startedMs: number;
   readonly lines: TranscriptLine[];
 }
 
-const usualDeadlineMs = 240_000;
+const defaultDeadlineMs = 240_000;
 /** Enough for a whole group, because registries for tests are usually small. */
-const usuallyAtOnce = 16;
+const defaultConcurrency = 16;
 /** Most lines in the transcript of one test. */
-const mostLines = 400;
+const maxLines = 400;
 
 /** Returns the results in the order of the suite. */
 export async function tryPromises(options: RunOptions): Promise<readonly PromiseResult[]> {
-  const { deadlineMs = usualDeadlineMs, atOnce = usuallyAtOnce } = options;
-  const storage = new AsyncLocalStorage<Trial>();
-  let current: Trial | undefined;
+  const { deadlineMs = defaultDeadlineMs, atOnce = defaultConcurrency } = options;
+  const storage = new AsyncLocalStorage<TestRun>();
+  let current: TestRun | undefined;
 
   const sinkOf = (): (() => TranscriptSink) => {
     const mine = storage.getStore();
     // Tests of a group may share a driver, so its transcript belongs to the test that runs now.
     return () => (kind, text) => {
-      const trial = mine?.concurrent === true ? mine : current;
-      if (trial === undefined || trial.lines.length >= mostLines) return;
-      trial.lines.push({ atMs: Math.round(performance.now() - trial.startedMs), kind, text });
+      const run = mine?.concurrent === true ? mine : current;
+      if (run === undefined || run.lines.length >= maxLines) return;
+      run.lines.push({ atMs: Math.round(performance.now() - run.startedMs), kind, text });
     };
   };
   const makeFixture = async (): Promise<RegistryFixture> => {
@@ -81,19 +81,19 @@ export async function tryPromises(options: RunOptions): Promise<readonly Promise
     };
   };
 
-  const tryOne = async (group: Group, entry: PromiseEntry): Promise<PromiseResult> => {
+  const runOne = async (group: Group, entry: TestCase): Promise<PromiseResult> => {
     const { name, body } = entry;
     const base = { group: group.name, name };
     if (body === undefined) {
       const result = { ...base, durationMs: 0, transcript: [], reason: entry.reason };
       return { ...result, outcome: 'inapplicable' };
     }
-    const trial: Trial = {
+    const run: TestRun = {
       concurrent: group.concurrent,
       startedMs: performance.now(),
       lines: [],
     };
-    if (!group.concurrent) current = trial;
+    if (!group.concurrent) current = run;
     const ends: (() => Promise<void> | void)[] = [];
     let reason: string | undefined;
     try {
@@ -101,7 +101,7 @@ export async function tryPromises(options: RunOptions): Promise<readonly Promise
         expect,
         onTestFinished: (end: () => Promise<void> | void) => ends.push(end),
       };
-      const trying = storage.run(trial, async () => body(context as PromiseContext));
+      const trying = storage.run(run, async () => body(context as PromiseContext));
       await withDeadline(trying, deadlineMs);
     } catch (error) {
       reason = reasonOf(error);
@@ -113,13 +113,13 @@ export async function tryPromises(options: RunOptions): Promise<readonly Promise
         reason ??= `afterwards: ${reasonOf(error)}`;
       }
     }
-    const durationMs = Math.round(performance.now() - trial.startedMs);
+    const durationMs = Math.round(performance.now() - run.startedMs);
     return {
       ...base,
       durationMs,
       outcome: reason === undefined ? 'kept' : 'broken',
       reason: reason ?? '',
-      transcript: trial.lines,
+      transcript: run.lines,
     };
   };
 
@@ -145,14 +145,14 @@ export async function tryPromises(options: RunOptions): Promise<readonly Promise
       continue;
     }
     if (group.concurrent) {
-      const tried = new Map<PromiseEntry, PromiseResult>();
+      const tried = new Map<TestCase, PromiseResult>();
       await eachLimited(entries, atOnce, async (entry) => {
-        tried.set(entry, await tryOne(group, entry));
+        tried.set(entry, await runOne(group, entry));
       });
       // In the order of the suite, not in the order in which they ended.
       for (const entry of entries) note(tried.get(entry)!);
     } else {
-      for (const entry of entries) note(await tryOne(group, entry));
+      for (const entry of entries) note(await runOne(group, entry));
     }
     current = undefined;
     for (const after of group.after) await withDeadline(after(), deadlineMs).catch(() => undefined);

@@ -1,4 +1,4 @@
-// A driver by what `--sc-plugin` gives: the name of one that comes with the daemon, or a place.
+// Creates the driver that `--sc-plugin` names.
 
 import type { RegistryAccess } from '../access.ts';
 import { driver as consul } from '../drivers/consul/index.ts';

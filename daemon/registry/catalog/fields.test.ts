@@ -1,4 +1,4 @@
-// Between any two kinds: what both tables say survives comes back from the other as it was.
+// Between any two kinds, the fields that survive according to both tables come back unchanged.
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-// Every built-in kind of registry, known without its driver: what it is told, and how that is checked.
+// Describes the built-in kinds and validates their settings, without loading their drivers.
 
 import { consul, consulSettings } from '../drivers/consul/options.ts';
 import type { DriverName } from '../driver-names.ts';
@@ -27,7 +27,7 @@ const settings: Readonly<Record<DriverName, (given: unknown) => unknown>> = {
   zookeeper: zookeeperSettings,
 };
 
-/** Returns why a driver would not begin with these settings; `undefined`: it would, or it is none of ours. */
+/** Returns why a built-in driver would reject these settings. `undefined` if they are valid, or the kind is external. */
 export function refusalOfSettings(kind: string, given: unknown): Error | undefined {
   if (!Object.hasOwn(settings, kind)) return undefined;
   try {

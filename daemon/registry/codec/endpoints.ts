@@ -2,12 +2,12 @@
 
 import { hostPort } from '../../support/address.ts';
 
-/** Where an endpoint leads. */
+/** The target of an endpoint. */
 export interface Dial {
   /** Without the brackets of an IPv6 address. */
   readonly host: string;
   readonly port: number;
-  /** TLS is spoken there. */
+  /** Whether it uses TLS. */
   readonly secure: boolean;
 }
 
@@ -17,7 +17,7 @@ export interface EndpointParts extends Dial {
   readonly overHttp: boolean;
 }
 
-/** Schemes of HTTP: what consumers of other registries than a ServiceCenter speak. */
+/** The HTTP schemes. Only consumers of ServiceCenter use other protocols. */
 const http = new Set(['http', 'https', 'rest']);
 
 /**
@@ -45,7 +45,7 @@ export function endpointAt({ host, port, secure }: Dial): string {
   return `rest://${hostPort(host, port)}${secure ? '?sslEnabled=true' : ''}`;
 }
 
-/** True for lists that say the same in the same order. */
+/** Whether both lists have the same endpoints in the same order. */
 export function sameEndpoints(left: readonly string[], right: readonly string[]): boolean {
   return left.length === right.length && left.every((each, index) => each === right[index]);
 }
@@ -57,9 +57,9 @@ export function endpointPartsOf(endpoint: string): EndpointParts | undefined {
   );
   const [, scheme = '', host = '', digits] = match ?? [];
   const port = Number(digits);
-  // 0.0.0.0/8 and :: are where a server listens, and nowhere to call.
-  const isPlace = match !== null && !/^(0(\.\d+){3}|\[::\])$/.test(host);
-  if (!isPlace || port < 1 || port > 65_535) return undefined;
+  // 0.0.0.0/8 and :: are listen addresses, which cannot be called.
+  const isCallable = match !== null && !/^(0(\.\d+){3}|\[::\])$/.test(host);
+  if (!isCallable || port < 1 || port > 65_535) return undefined;
   return {
     scheme: scheme.toLowerCase(),
     overHttp: http.has(scheme.toLowerCase()),

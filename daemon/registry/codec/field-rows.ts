@@ -18,7 +18,7 @@ export type Survival = 'exact' | 'filled' | 'bounded' | 'room' | 'registry';
 export interface FieldRow<Field extends string = string> {
   readonly field: Field;
   readonly survival: Survival;
-  /** Where it stands at the registry, as Markdown. */
+  /** Where the registry stores the field, as Markdown. */
   readonly where: string;
 }
 

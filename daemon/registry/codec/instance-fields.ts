@@ -9,7 +9,7 @@ import type {
   StringMap,
 } from '../../model/service.ts';
 
-/** Returns the text by which an instance is known in its registry: ids of instances are unique in their service alone. */
+/** Identifies an instance in its registry. An instance id is only unique within its service. */
 export function instanceKey({
   serviceId,
   instanceId,
@@ -17,7 +17,7 @@ export function instanceKey({
   return `${serviceId}/${instanceId}`;
 }
 
-/** The words of the common model for how an instance is. */
+/** The statuses of the common model. */
 export const statuses: ReadonlySet<string> = new Set<InstanceStatus>([
   'UP',
   'DOWN',
@@ -26,7 +26,7 @@ export const statuses: ReadonlySet<string> = new Set<InstanceStatus>([
   'TESTING',
 ]);
 
-/** What the common model takes where nothing is said: a lease of 120 s. */
+/** A lease of 120 s. */
 export const defaultHealthCheck: HealthCheck = Object.freeze({
   mode: 'push',
   port: 0,
@@ -48,7 +48,7 @@ export function healthOfLease(renewalSeconds: number, leaseSeconds: number): Hea
   };
 }
 
-/** Returns `push/0/30/3/`; what `healthFrom` reads. */
+/** Returns a string such as `push/0/30/3/`. */
 export function healthText({ mode, port, interval, times, url }: HealthCheck): string {
   return [mode, port, interval, times, url].join('/');
 }

@@ -1,5 +1,5 @@
-// Services and instances for the property tests of codecs: all that the common model allows, with what a
-// kind of registry finds hard.
+// Services and instances for the property tests of codecs: everything that the common model
+// allows, including values that are hard for some registries.
 
 import fc from 'fast-check';
 import type { Instance, ServiceKey } from '../../model/service.ts';

@@ -8,7 +8,7 @@ import { serviceFrom, type ServiceContent } from './service-content.ts';
 
 export interface LossParts {
   normalise(copy: Instance): Instance;
-  /** What the copy carries of its service; `undefined`: nothing of it. */
+  /** Returns the service content that the copy carries, if any. */
   carried(copy: Instance, service: Service, content: ServiceContent): string | undefined;
 }
 

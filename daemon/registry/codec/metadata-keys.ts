@@ -1,6 +1,6 @@
-// Keys under which copies keep in their metadata what their registry has no field for.
+// The metadata keys for values that a registry has no field for.
 
-/** By these an instance names its service; an application may set them too. */
+/** These identify the service of an instance. An application may set them too. */
 export const identityKeys = {
   app: 'syncer-app',
   name: 'syncer-service',
@@ -11,7 +11,7 @@ export const identityKeys = {
 } as const;
 
 export const contentKeys = {
-  /** Marks an instance that was written from the common model: all else is its properties. */
+  /** Marks an instance that was written from the common model. All other keys are its properties. */
   model: 'syncer-model',
   endpoints: 'syncer-endpoints',
   hostName: 'syncer-host',

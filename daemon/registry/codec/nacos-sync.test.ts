@@ -20,7 +20,7 @@ it('in a Consul the stamps are tags', () => {
   expect(isTaggedByNacosSync(['syncSource', 'sourceClusterId=c1'])).toBe(false);
 });
 
-it('a copy of ours is none of its own, and one that it does not pass on', () => {
+it('nacos-sync neither owns our copies nor passes them on', () => {
   expect(isOfNacosSync(markForNacosSync)).toBe(false);
   expect(isTaggedByNacosSync(tagsForNacosSync)).toBe(false);
   // It passes on what has no such key, or an empty one.

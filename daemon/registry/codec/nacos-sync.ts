@@ -8,10 +8,10 @@ import type { StringMap } from '../../model/service.ts';
 const sourceKey = 'syncSource';
 const clusterKey = 'sourceClusterId';
 
-/** Keys of its stamps: a property of that name is set aside in a copy of ours. */
+/** In our copies, a property with one of these names is stored under another key. */
 export const nacosSyncKeys: readonly string[] = [sourceKey, clusterKey];
 
-/** What copies of ours carry, so that nacos-sync does not take them for applications. */
+/** Our copies carry this, so that nacos-sync does not copy them again. */
 export const markForNacosSync: StringMap = { [clusterKey]: 'syncer' };
 
 /** Whether nacos-sync wrote the instance with this metadata. */

@@ -1,7 +1,6 @@
-// Some registries ignore case where consumers ask for a service by name: of two that differ in nothing else
-// they are given both.
+// Some registries ignore case in service names, so consumers get the instances of both `Orders` and `orders`.
 
-/** Returns such names for people, `none` without any. */
+/** Lists the names that differ only in case, or returns `none`. */
 export function namesAlike(names: Iterable<string>): string {
   const groups = Map.groupBy(new Set(names), (name) => name.toLowerCase());
   const alike = [...groups.values()].filter(({ length }) => length > 1);

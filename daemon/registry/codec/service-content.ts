@@ -5,7 +5,7 @@ import * as z from 'zod';
 import type { Service, ServiceKey, StringMap } from '../../model/service.ts';
 import { readServiceStamp, stampService, withoutStamp } from '../../model/stamp.ts';
 
-/** A service of ours as it was found or is wanted. */
+/** The current or desired content of one of our services. */
 export interface ServiceContent {
   /** The cluster that it was made from; `undefined`: it carries no stamp. */
   readonly from: string | undefined;
@@ -15,9 +15,9 @@ export interface ServiceContent {
 
 /**
  * Longest text, in bytes. What does not fit is left out in this order: schema texts, schemas and
- * paths, everything but the origin. A higher value keeps more and makes each copy larger for all clients.
+ * paths, everything but the origin.
  */
-const longestContent = 2_048;
+const maxContentBytes = 2_048;
 
 const map = z.record(z.string(), z.string());
 const shape = z.object({
@@ -36,23 +36,23 @@ const shape = z.object({
   paths: z.array(z.object({ path: z.string(), property: map })).prefault([]),
 });
 type Content = z.output<typeof shape>;
-const nothingSaid: Content = shape.parse({});
+const defaultContent: Content = shape.parse({});
 
-/** Returns the text that copies of the service carry; `longest` where a registry has less room. */
-export function contentTextOf(content: ServiceContent, longest = longestContent): string {
+/** Returns the text that copies of the service carry; `maxBytes` is for registries with less room. */
+export function contentTextOf(content: ServiceContent, maxBytes = maxContentBytes): string {
   const full = contentOf(content);
   const { from } = full;
   const withoutTexts = full.schemas.map(({ id, summary }) => ({ id, summary }));
-  const tries: readonly Content[] = [
+  const candidates: readonly Content[] = [
     full,
     { ...full, schemas: withoutTexts },
     { ...full, schemas: [], paths: [] },
   ];
-  for (const each of tries) {
-    const text = written(each);
-    if (Buffer.byteLength(text) <= longest) return text;
+  for (const each of candidates) {
+    const text = serialize(each);
+    if (Buffer.byteLength(text) <= maxBytes) return text;
   }
-  return written({ ...nothingSaid, from });
+  return serialize({ ...defaultContent, from });
 }
 
 /**
@@ -65,8 +65,8 @@ export function serviceFrom(
   text: string | undefined,
   origin: string | undefined,
 ): Service {
-  const { from: said, properties, framework, schemas, ...rest } = parsed(text);
-  const from = origin === undefined ? undefined : (said ?? origin);
+  const { from: stated, properties, framework, schemas, ...rest } = parse(text);
+  const from = origin === undefined ? undefined : (stated ?? origin);
   return {
     ...key,
     serviceId,
@@ -77,7 +77,7 @@ export function serviceFrom(
   };
 }
 
-/** Returns what a service as the view holds it says. */
+/** Separates the content of a cached service from its stamp. */
 export function contentIn(service: Service): ServiceContent {
   return {
     from: readServiceStamp(service.properties),
@@ -105,10 +105,10 @@ function contentOf({ from, service }: ServiceContent): Content {
 }
 
 /** Leaves out defaults, and sorts the keys of maps, so that equal content gives equal texts. */
-function written(content: Content): string {
-  const usual: Readonly<Record<string, unknown>> = nothingSaid;
+function serialize(content: Content): string {
+  const defaults: Readonly<Record<string, unknown>> = defaultContent;
   const entries = Object.entries(content).filter(
-    ([key, value]) => value !== undefined && json(value) !== json(usual[key]),
+    ([key, value]) => value !== undefined && json(value) !== json(defaults[key]),
   );
   return json(Object.fromEntries(entries));
 }
@@ -121,13 +121,13 @@ function json(value: unknown): string {
   );
 }
 
-function parsed(text: string | undefined): Content {
-  if (text === undefined) return nothingSaid;
+function parse(text: string | undefined): Content {
+  if (text === undefined) return defaultContent;
   try {
     const read = shape.safeParse(JSON.parse(text));
-    return read.success ? read.data : nothingSaid;
+    return read.success ? read.data : defaultContent;
   } catch {
-    // Written by somebody else: the service has no content that we could tell.
-    return nothingSaid;
+    // Written by somebody else: the service has no content that we can read.
+    return defaultContent;
   }
 }

@@ -19,16 +19,16 @@ export const usualKey = {
 /** What counts as a version: one to four numbers. `fit-version.ts` makes them small enough for a ServiceCenter. */
 const versionPattern = /^\d{1,5}(\.\d{1,5}){0,3}$/;
 
-/** Returns what an application calls its version where others take it too, and the usual one otherwise. */
-export function versionFrom(said: string | undefined): string {
-  return said !== undefined && versionPattern.test(said) ? said : usualKey.version;
+/** Returns an application's version if other registries accept it, and otherwise the default. */
+export function versionFrom(version: string | undefined): string {
+  return version !== undefined && versionPattern.test(version) ? version : usualKey.version;
 }
 
 /** What applications commonly call their version in their metadata. */
 const nativeVersionKey = 'version';
-/** Stands for an empty text: no escaped one is a single percent sign. */
+/** Encodes the empty string. No escaped string is a single percent sign. */
 const emptyMark = '%';
-/** Ids remembered: an import asks for the same one again for each of its instances. */
+/** An import parses the same id once for each instance, so ids are cached. */
 const maxParsed = 1_000;
 
 /** `Place`: where the registry keeps a service. */
@@ -37,18 +37,18 @@ export interface ServiceIdRules<Place extends object> {
   readonly keys: Readonly<Partial<Record<Part, string>>>;
   /** Returns the identity of a service at this place whose metadata specifies nothing else. */
   usualKeyAt(place: Place): ServiceKey;
-  /** The place as the first texts of an id; empty ones stand for what is usual. */
+  /** The place as the first parts of an id. An empty part means the default. */
   textsOf(place: Place): readonly string[];
-  /** `undefined`: no place. */
+  /** Returns `undefined` if the parts name no place. */
   placeIn(texts: readonly string[]): Place | undefined;
 }
 
 export interface ServiceIds<Place extends object> {
-  /** Returns the service of an instance. `usual` applies to whatever its metadata does not specify. */
+  /** Returns the service of an instance. `defaults` applies to whatever its metadata does not specify. */
   readonly identityOf: (
     place: Place,
     metadata: StringMap,
-    usual?: ServiceKey,
+    defaults?: ServiceKey,
   ) => Place & { key: ServiceKey };
   /** Returns the metadata that specifies the key. `others` is the other metadata of the instance. */
   readonly identityMetadata: (
@@ -56,7 +56,7 @@ export interface ServiceIds<Place extends object> {
     others: StringMap,
   ) => StringMap;
   readonly serviceIdOf: (identity: Place & { key: ServiceKey }) => string;
-  /** `undefined`: it is no id of ours. */
+  /** Returns `undefined` if `serviceIdOf` could not have returned this id. */
   readonly parseServiceId: (serviceId: string) => (Place & { key: ServiceKey }) | undefined;
   /** Parses an id that the writer has checked, and throws for any other. */
   readonly locate: (serviceId: string) => Place & { key: ServiceKey };
@@ -66,22 +66,22 @@ export interface ServiceIds<Place extends object> {
 export function createServiceIds<Place extends object>(
   rules: ServiceIdRules<Place>,
 ): ServiceIds<Place> {
-  const said = Object.entries(rules.keys) as readonly (readonly [Part, string])[];
-  const parts = said.map(([part]) => part);
+  const keyNames = Object.entries(rules.keys) as readonly (readonly [Part, string])[];
+  const parts = keyNames.map(([part]) => part);
   const parsed = boundedMap<string, Place & { key: ServiceKey }>(maxParsed);
 
-  const keyIn = (usual: ServiceKey, metadata: StringMap): ServiceKey => {
+  const keyIn = (defaults: ServiceKey, metadata: StringMap): ServiceKey => {
     const version = metadata[nativeVersionKey] ?? '';
-    const key = { ...usual, ...(versionPattern.test(version) ? { version } : {}) };
-    for (const [part, name] of said) key[part] = metadata[name] ?? key[part];
+    const key = { ...defaults, ...(versionPattern.test(version) ? { version } : {}) };
+    for (const [part, name] of keyNames) key[part] = metadata[name] ?? key[part];
     return key;
   };
 
   const serviceIdOf: ServiceIds<Place>['serviceIdOf'] = (identity) => {
-    const usual = rules.usualKeyAt(identity);
+    const defaults = rules.usualKeyAt(identity);
     const texts = parts.map((part) => {
       const text = identity.key[part];
-      if (text === usual[part]) return '';
+      if (text === defaults[part]) return '';
       return text === '' ? emptyMark : encodeURIComponent(text);
     });
     const place = rules.textsOf(identity).map(encodeURIComponent);
@@ -116,14 +116,14 @@ export function createServiceIds<Place extends object>(
   };
 
   return {
-    identityOf: (place, metadata, usual = rules.usualKeyAt(place)) => ({
+    identityOf: (place, metadata, defaults = rules.usualKeyAt(place)) => ({
       ...place,
-      key: keyIn(usual, metadata),
+      key: keyIn(defaults, metadata),
     }),
     identityMetadata({ key, ...place }, others) {
       const base = keyIn(rules.usualKeyAt(place as unknown as Place), others);
       return Object.fromEntries(
-        said.flatMap(([part, name]) => (key[part] === base[part] ? [] : [[name, key[part]]])),
+        keyNames.flatMap(([part, name]) => (key[part] === base[part] ? [] : [[name, key[part]]])),
       );
     },
     serviceIdOf,

@@ -1,8 +1,8 @@
-// Addresses of registries as the configuration has them.
+// Parses the addresses of a registry.
 
 import { WrongSetting } from '../invalid-setting.ts';
 
-/** One server whose API may stand below a path. */
+/** One server whose API may be below a path. */
 export interface ServerAddress {
   readonly origin: string;
   /** Without a final slash. */
@@ -11,7 +11,7 @@ export interface ServerAddress {
   readonly shown: string;
 }
 
-/** Returns an address; throws an error that says how one is written. */
+/** Throws an error with `example` if the address is not an HTTP URL. */
 export function urlOf(address: string, example: string): URL {
   const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url !== undefined && /^https?:$/.test(url.protocol)) return url;
@@ -21,9 +21,9 @@ export function urlOf(address: string, example: string): URL {
   });
 }
 
-/** Returns the server that an address names; `usualPath` where it has none. */
-export function serverAt({ origin, pathname, search, hash }: URL, usualPath = ''): ServerAddress {
-  const basePath = pathname.replace(/\/+$/, '') || usualPath;
+/** Returns the server that an address names. `defaultPath` applies if it has no path. */
+export function serverAt({ origin, pathname, search, hash }: URL, defaultPath = ''): ServerAddress {
+  const basePath = pathname.replace(/\/+$/, '') || defaultPath;
   const shown = `${origin}${basePath}`;
   if (search + hash === '') return { origin, basePath, shown };
   throw new WrongSetting('addresses', `'${shown}' has a query or a fragment; take it away`, {

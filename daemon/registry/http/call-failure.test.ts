@@ -35,7 +35,7 @@ describe('errors of a connection', () => {
     expect(classifyError(error)).toMatchObject({ code: 'unreachable', sent: false });
   });
 
-  it('tells a cut by the other side from our own closing', () => {
+  it('distinguishes a cut by the other side from our own closing', () => {
     expect(isCut(withCode('UND_ERR_SOCKET'))).toBe(true);
     expect(isCut(withCode('UND_ERR_INFO'))).toBe(false);
     expect(isCut(withCode('UND_ERR_ABORTED'))).toBe(false);

@@ -15,7 +15,7 @@ const refused = new Set([
   'ENETDOWN',
 ]);
 const cut = new Set(['ECONNRESET', 'EPIPE', 'ECONNABORTED', 'UND_ERR_SOCKET', 'UND_ERR_CLOSED']);
-const late = new Set(['UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_BODY_TIMEOUT', 'ETIMEDOUT']);
+const timedOut = new Set(['UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_BODY_TIMEOUT', 'ETIMEDOUT']);
 
 /** Returns the failure that an error of undici means. */
 export function classifyError(error: unknown): CallFailure {
@@ -26,24 +26,24 @@ export function classifyError(error: unknown): CallFailure {
   }
   if (refused.has(code)) return { code: 'unreachable', interrupts: true, sent: false, detail };
   if (cut.has(code)) return { code: 'unreachable', interrupts: true, sent: true, detail };
-  if (late.has(code) || name === 'TimeoutError') {
+  if (timedOut.has(code) || name === 'TimeoutError') {
     return { code: 'timeout', interrupts: false, sent: true, detail };
   }
-  // A certificate that does not hold is no sign of a server that went away.
+  // A certificate that is invalid does not mean that the server went away.
   if (/^(ERR_TLS|ERR_SSL|EPROTO|CERT_|DEPTH_ZERO|SELF_SIGNED|UNABLE_TO)/.test(code)) {
     return { code: 'unreachable', interrupts: false, sent: false, detail: `TLS: ${detail}` };
   }
   return { code: 'bad-answer', interrupts: false, sent: true, detail };
 }
 
-/** True when the other side cut a connection (not our own closing of idle or aborted ones). */
+/** Whether the other side cut a connection. Our own closing of an idle or aborted one does not count. */
 export function isCut(error: unknown): boolean {
   return cut.has(partsOf(error).code);
 }
 
 function partsOf(error: unknown): { code: string; message: string; name: string } {
   if (!(error instanceof Error)) return { code: '', message: String(error), name: '' };
-  // Several addresses of one host: the first one's error speaks for all.
+  // Several addresses of one host: the first error is used.
   if (error instanceof AggregateError && error.errors.length > 0) return partsOf(error.errors[0]);
   const { code, syscall } = error as { code?: unknown; syscall?: unknown };
   const { message, name } = error;

@@ -1,5 +1,5 @@
-// One request and its whole answer. Undici's own `request` gives each answer as a stream, which costs as much
-// processor time as all the rest of a small call; an import is tens of thousands of them.
+// Sends one request and buffers the response. undici's `request` returns a stream, which costs as much processor time as
+// the rest of a small call, and an import makes tens of thousands of calls.
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { promisify } from 'node:util';
@@ -29,54 +29,54 @@ export interface ExchangeAnswer {
 }
 
 /**
- * Sends `request` and returns the answer. Rejects with a `TimeoutError` if it is incomplete after `limitMs`, with the
+ * Sends `request` and returns the answer. Rejects with a `TimeoutError` if it is incomplete after `timeoutMs`, with the
  * reason of `signal` if that is aborted, or with undici's error. `silence` is aborted if the host is silent
  * (failover.ts). If nothing was sent by then, the error is that of a failed connection.
  */
 export function exchange(
   dispatcher: Pick<Dispatcher, 'dispatch'>,
   request: ExchangeRequest,
-  limitMs: number,
+  timeoutMs: number,
   signal: AbortSignal | undefined,
   silence?: AbortSignal,
 ): Promise<ExchangeAnswer> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
     let controller: Dispatcher.DispatchController | undefined;
-    let given: Error | undefined;
+    let abortReason: Error | undefined;
     let status = 0;
     let answered: IncomingHttpHeaders = {};
     const parts: Buffer[] = [];
     const release = (): void => {
       timer.cancel();
-      signal?.removeEventListener('abort', follow);
-      silence?.removeEventListener('abort', leave);
+      signal?.removeEventListener('abort', onAbort);
+      silence?.removeEventListener('abort', onSilence);
     };
-    /** Also while it waits for a connection. */
-    const giveUp = (reason: Error): void => {
-      given = reason;
+    /** Also works while the request waits for a connection. */
+    const abort = (reason: Error): void => {
+      abortReason = reason;
       release();
       reject(reason);
       controller?.abort(reason);
     };
-    const follow = (): void => giveUp(signal?.reason as Error);
-    const leave = (): void => {
+    const onAbort = (): void => abort(signal?.reason as Error);
+    const onSilence = (): void => {
       const reason = silence?.reason as Error;
-      giveUp(controller === undefined ? new errors.ConnectTimeoutError(reason.message) : reason);
+      abort(controller === undefined ? new errors.ConnectTimeoutError(reason.message) : reason);
     };
-    const timer = systemClock.after(limitMs, () =>
-      giveUp(new DOMException(`no answer within ${limitMs} ms`, 'TimeoutError')),
+    const timer = systemClock.after(timeoutMs, () =>
+      abort(new DOMException(`no answer within ${timeoutMs} ms`, 'TimeoutError')),
     );
-    signal?.addEventListener('abort', follow, { once: true });
-    silence?.addEventListener('abort', leave, { once: true });
+    signal?.addEventListener('abort', onAbort, { once: true });
+    silence?.addEventListener('abort', onSilence, { once: true });
     const { method, path, headers, body = null } = request;
     dispatcher.dispatch(
-      // The limit above is for all of it.
+      // The timer above covers the whole exchange.
       { method, path, headers, body, headersTimeout: 0, bodyTimeout: 0 },
       {
         onRequestStart(begun) {
           controller = begun;
-          if (given !== undefined) begun.abort(given);
+          if (abortReason !== undefined) begun.abort(abortReason);
         },
         onResponseStart(_controller, statusCode, responseHeaders) {
           status = statusCode;
@@ -116,8 +116,8 @@ function withoutCredentials(answer: ExchangeAnswer, request: ExchangeRequest): E
   }
 }
 
-/** Returns the text of an answer, unpacked where the server has packed it. */
+/** Returns the body as a string, decompressed if necessary. */
 export async function textOf({ headers, body }: ExchangeAnswer): Promise<string> {
-  const isPacked = headers['content-encoding'] === 'gzip';
-  return (isPacked ? await unzip(body, { maxOutputLength: maxAnswerBytes }) : body).toString();
+  const isCompressed = headers['content-encoding'] === 'gzip';
+  return (isCompressed ? await unzip(body, { maxOutputLength: maxAnswerBytes }) : body).toString();
 }

@@ -26,30 +26,30 @@ export interface Failover<A> {
   ): Promise<R | RegistryError>;
 }
 
-/** Returns the failover over `addresses`, of which `first` is in use; `shown` names one for people. */
+/** Returns the failover over `addresses`, of which `first` is in use; `nameOf` names one for people. */
 export function createFailover<A extends string | { readonly origin: string }>(
   first: A,
   addresses: readonly A[],
-  shown: (address: A) => string,
+  nameOf: (address: A) => string,
   events: FailoverEvents,
 ): Failover<A> {
   let current = first;
   const move = (from: A, to: A): void => {
     if (current !== from || from === to) return;
     current = to;
-    events.interrupted(`from ${shown(from)} to ${shown(to)}`);
+    events.interrupted(`from ${nameOf(from)} to ${nameOf(to)}`);
   };
   const originOf = (address: A): string => (typeof address === 'string' ? address : address.origin);
   const watches = new Map<A, HostWatch>();
   for (const address of addresses.length > 1 ? addresses : []) {
     const others = addresses.filter((each) => originOf(each) !== originOf(address));
-    const instead = async (): Promise<A | undefined> => {
-      const signs = await Promise.all(others.map((each) => signOf(originOf(each))));
-      return others[signs.indexOf('answers')];
+    const findOther = async (): Promise<A | undefined> => {
+      const results = await Promise.all(others.map((each) => signOf(originOf(each))));
+      return others[results.indexOf('answers')];
     };
     watches.set(
       address,
-      watchHost(originOf(address), instead, (next) => move(address, next)),
+      watchHost(originOf(address), findOther, (next) => move(address, next)),
     );
   }
 
@@ -76,7 +76,7 @@ export function createFailover<A extends string | { readonly origin: string }>(
           } else if (answer.kind === 'refused' && isAway(answer)) {
             // A proxy keeps our connections when the server behind it ends, so this is the only sign of that.
             events.interrupted('a proxy has no server behind it');
-          } else if (!isOut(answer)) {
+          } else if (!isUnavailable(answer)) {
             if (!left.has(current)) move(current, asked);
             if (use === 'read' && (answer.kind === 'ok' || answer.status < 500)) events.answered();
           }
@@ -88,17 +88,17 @@ export function createFailover<A extends string | { readonly origin: string }>(
   };
 }
 
-/** A write that was perhaps done is not sent again elsewhere; its caller decides by a fresh read. */
+/** A write that may have been carried out is not repeated elsewhere. The writer decides after a new read. */
 function mayAskAnother(
   use: 'read' | 'write' | 'watch',
   answer: { readonly kind: 'ok' } | RegistryError,
 ): boolean {
-  if (answer.kind !== 'failed') return isOut(answer, use === 'write' ? [503] : undefined);
+  if (answer.kind !== 'failed') return isUnavailable(answer, use === 'write' ? [503] : undefined);
   return answer.failure.code === 'unreachable' && (use !== 'write' || !answer.failure.sent);
 }
 
 /** A proxy without the server behind it, or a server that is only starting. */
-function isOut(
+function isUnavailable(
   answer: { readonly kind: 'ok' } | RegistryError,
   statuses: readonly number[] = [502, 503, 504],
 ): boolean {

@@ -8,18 +8,18 @@ import { systemClock } from '../../support/clock.ts';
 import { classifyError } from './call-failure.ts';
 import type { RegistryError } from '../result.ts';
 
-/** After this long without any answer, the host is asked whether it lives. A lower value asks busy hosts more often. */
+/** After this long without any answer, the host is probed. */
 const quietMs = 500;
-/** A host that shows nothing for this long is silent. A higher value keeps callers waiting for one that is gone. */
-const signMs = 1000;
+/** A host that does not react to a probe for this long is silent. */
+const probeTimeoutMs = 1000;
 /**
- * Calls that do not depend on a silent host avoid it for this long. With a lower value, they wait for it more often.
+ * Calls that do not depend on a silent host avoid it for this long.
  */
-const aloneMs = 10_000;
+const avoidMs = 10_000;
 
 export interface HostWatch {
   /**
-   * Returns what `send` gives, or a failure as soon as the host is found to be silent. The signal that `send` gets
+   * Returns the result of `send`, or a failure as soon as the host is found to be silent. The signal that `send` gets
    * is aborted right before, so that nothing is sent any more and `send` can say whether anything was.
    */
   attend<R extends { readonly kind: 'ok' } | RegistryError>(
@@ -30,37 +30,37 @@ export interface HostWatch {
 }
 
 /**
- * Watches the host at `origin`. Its silence counts only if `instead` finds another one that answers, which is then
- * passed to `leave`. Without another one, it is better to keep waiting.
+ * Watches the host at `origin`. Its silence counts only if `findOther` finds another one that answers, which is then
+ * passed to `switchTo`. Without another one, it is better to keep waiting.
  */
 export function watchHost<A>(
   origin: string,
-  instead: () => Promise<A | undefined>,
-  leave: (next: A) => void,
+  findOther: () => Promise<A | undefined>,
+  switchTo: (next: A) => void,
 ): HostWatch {
-  const waiting = new Set<(given: RegistryError) => void>();
+  const waiting = new Set<(result: RegistryError) => void>();
   let silence = new AbortController();
   let isWatched = false;
-  let heardMs = 0;
-  let last: { readonly atMs: number; readonly given: RegistryError } | undefined;
+  let answeredAtMs = 0;
+  let last: { readonly atMs: number; readonly result: RegistryError } | undefined;
 
   const watch = async (): Promise<void> => {
     isWatched = true;
     while (waiting.size > 0) {
       const sinceMs = systemClock.monotonicMs();
       await new Promise<void>((resolve) => systemClock.after(quietMs, resolve));
-      if (waiting.size === 0 || heardMs > sinceMs) continue;
-      const [sign, next] = await Promise.all([signOf(origin), instead()]);
-      if (sign !== 'silent' || next === undefined || heardMs > sinceMs) continue;
+      if (waiting.size === 0 || answeredAtMs > sinceMs) continue;
+      const [state, next] = await Promise.all([signOf(origin), findOther()]);
+      if (state !== 'silent' || next === undefined || answeredAtMs > sinceMs) continue;
       const reason = new errors.SocketError(`${origin} is silent, and another address answers`);
       const left = [...waiting];
       waiting.clear();
-      leave(next);
+      switchTo(next);
       silence.abort(reason);
       silence = new AbortController();
-      const given = { kind: 'failed', failure: classifyError(reason) } as const;
-      last = { atMs: systemClock.monotonicMs(), given };
-      setImmediate(() => left.forEach((giveUp) => giveUp(given)));
+      const result = { kind: 'failed', failure: classifyError(reason) } as const;
+      last = { atMs: systemClock.monotonicMs(), result };
+      setImmediate(() => left.forEach((fail) => fail(result)));
     }
     isWatched = false;
   };
@@ -68,24 +68,24 @@ export function watchHost<A>(
   return {
     get silence() {
       const sinceMs = last?.atMs ?? -Infinity;
-      const isOver = heardMs > sinceMs || systemClock.monotonicMs() - sinceMs >= aloneMs;
-      return isOver ? undefined : last?.given;
+      const isOver = answeredAtMs > sinceMs || systemClock.monotonicMs() - sinceMs >= avoidMs;
+      return isOver ? undefined : last?.result;
     },
     attend: (send) =>
       new Promise((resolve, reject) => {
         waiting.add(resolve);
         if (!isWatched) void watch();
         void send(silence.signal)
-          .then((given) => {
-            if (given.kind !== 'failed') heardMs = systemClock.monotonicMs();
-            resolve(given);
+          .then((result) => {
+            if (result.kind !== 'failed') answeredAtMs = systemClock.monotonicMs();
+            resolve(result);
           }, reject)
           .finally(() => waiting.delete(resolve));
       }),
   };
 }
 
-/** Asks `origin` for nothing but an answer. `gone`: it was refused, or there is no way to the host. */
+/** Sends a probe. `gone`: the connection was refused, or there is no route to the host. */
 export function signOf(origin: string): Promise<'answers' | 'gone' | 'silent'> {
   return new Promise((resolve) => {
     const { protocol, hostname, port } = new URL(origin);
@@ -100,17 +100,17 @@ export function signOf(origin: string): Promise<'answers' | 'gone' | 'silent'> {
       rejectUnauthorized: false,
     };
     const request = (protocol === 'https:' ? requestTls : requestPlain)(options);
-    const tell = (sign: 'answers' | 'gone' | 'silent'): void => {
+    const finish = (state: 'answers' | 'gone' | 'silent'): void => {
       limit.cancel();
-      resolve(sign);
+      resolve(state);
       request.destroy();
     };
     // If this process was busy, an answer may be waiting. So read it before the host counts as silent.
-    const limit = systemClock.after(signMs, () => setImmediate(tell, 'silent'));
-    request.on('response', () => tell('answers'));
+    const limit = systemClock.after(probeTimeoutMs, () => setImmediate(finish, 'silent'));
+    request.on('response', () => finish('answers'));
     request.on('error', (error) => {
       const { code, interrupts, sent } = classifyError(error);
-      tell(code === 'unreachable' && interrupts && !sent ? 'gone' : 'answers');
+      finish(code === 'unreachable' && interrupts && !sent ? 'gone' : 'answers');
     });
     request.end();
   });

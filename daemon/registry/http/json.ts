@@ -1,4 +1,4 @@
-// Answers that are JSON: read, or refused as a whole with the place that is wrong.
+// Validates JSON answers. An invalid value fails the whole answer, and the error names its place.
 
 import type { StringMap } from '../../model/service.ts';
 import { badAnswer, type Result } from '../result.ts';
@@ -27,12 +27,12 @@ export function positive(value: unknown): number | undefined {
 
 export function objectOf(value: unknown, what: string): Json {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Json;
-  throw new AnswerError(`${what} is no object but ${shown(value)}`);
+  throw new AnswerError(`${what} is no object but ${preview(value)}`);
 }
 
 export function listOf(value: unknown, what: string): readonly unknown[] {
   if (Array.isArray(value)) return value as readonly unknown[];
-  throw new AnswerError(`${what} is no list but ${shown(value)}`);
+  throw new AnswerError(`${what} is no list but ${preview(value)}`);
 }
 
 // Servers leave out what is empty.
@@ -52,7 +52,7 @@ export function textsIn(value: unknown, what: string): readonly string[] {
   const list = listIn(value, what);
   const other = list.findIndex((each) => typeof each !== 'string');
   if (other < 0) return list as readonly string[];
-  throw new AnswerError(`${what} has ${shown(list[other])}, which is no text`);
+  throw new AnswerError(`${what} has ${preview(list[other])}, which is no text`);
 }
 
 export function textMapIn(value: unknown, what: string): StringMap {
@@ -60,7 +60,7 @@ export function textMapIn(value: unknown, what: string): StringMap {
   const json = objectOf(value, what);
   for (const key in json) {
     if (typeof json[key] !== 'string') {
-      throw new AnswerError(`${what}.${key} is no text but ${shown(json[key])}`);
+      throw new AnswerError(`${what}.${key} is no text but ${preview(json[key])}`);
     }
   }
   return json as StringMap;
@@ -69,15 +69,15 @@ export function textMapIn(value: unknown, what: string): StringMap {
 export function textAt(json: Json, key: string): string {
   const value = json[key] ?? '';
   if (typeof value === 'string') return value;
-  throw new AnswerError(`${key} is no text but ${shown(value)}`);
+  throw new AnswerError(`${key} is no text but ${preview(value)}`);
 }
 
-export function numberAt(json: Json, key: string, least = -Infinity): number {
+export function numberAt(json: Json, key: string, min = -Infinity): number {
   const value = json[key] ?? 0;
-  if (typeof value === 'number' && Number.isSafeInteger(value) && value >= least) return value;
-  throw new AnswerError(`${key} is no whole number but ${shown(value)}`);
+  if (typeof value === 'number' && Number.isSafeInteger(value) && value >= min) return value;
+  throw new AnswerError(`${key} is no whole number but ${preview(value)}`);
 }
 
-function shown(value: unknown): string {
+function preview(value: unknown): string {
   return ((JSON.stringify(value) as string | undefined) ?? 'nothing').slice(0, 60);
 }

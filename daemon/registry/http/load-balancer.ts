@@ -5,15 +5,15 @@ import type { Result } from '../result.ts';
 
 /**
  * Connections for reads, per address. A search uses all of them, because some load balancers choose a server for each
- * connection. A higher value looks up many missing instances faster.
+ * connection.
  */
 export const readConnections = 6;
-/** With three servers that are chosen at random, one search in 200,000 misses a given one. More turns cost more calls. */
+/** With three servers that are chosen at random, one search in 200,000 misses a given one. */
 const turns = 5;
 
 /**
  * Repeats a call until `isEnough` accepts the answers so far, or every server has most likely answered. Returns the
- * answers, or the trouble of a turn without any.
+ * answers, or the error of a turn without any.
  */
 export async function askAllBehind<T>(
   ask: () => Promise<Result<T>>,
@@ -21,10 +21,10 @@ export async function askAllBehind<T>(
 ): Promise<Result<readonly T[]>> {
   const answers: T[] = [];
   for (let turn = 1; turn <= turns && !isEnough(answers); turn += 1) {
-    const outcomes = await Promise.all(Array.from({ length: readConnections }, () => ask()));
-    const failures = outcomes.filter((outcome) => !outcome.ok);
-    if (failures[0] !== undefined && failures.length === outcomes.length) return failures[0];
-    for (const outcome of outcomes) if (outcome.ok) answers.push(outcome.value);
+    const results = await Promise.all(Array.from({ length: readConnections }, () => ask()));
+    const failures = results.filter((result) => !result.ok);
+    if (failures[0] !== undefined && failures.length === results.length) return failures[0];
+    for (const result of results) if (result.ok) answers.push(result.value);
   }
   return { ok: true, value: answers };
 }

@@ -1,4 +1,4 @@
-// Keeps the token of a login. It logs in when the token is first needed, and again before it expires. After a refusal
+// Keeps the token of a login. It logs in when the token is first needed, and again before it expires. After a rejection
 // it pauses, because registries count refused logins against the machine.
 
 import { readFile } from 'node:fs/promises';
@@ -9,7 +9,7 @@ export type Login =
   | { readonly kind: 'token'; readonly value: string | undefined }
   | { readonly kind: 'trouble'; readonly trouble: RegistryError };
 
-/** What a login came to. */
+/** The result of a login. */
 export type LoggedIn =
   /** The token should be renewed after `renewMs`, and expires after `lastsMs`. */
   | {
@@ -17,13 +17,13 @@ export type LoggedIn =
       readonly renewMs: number;
       readonly lastsMs: number;
     }
-  /** `pauseMs`: none is tried sooner. */
+  /** No login is tried for `pauseMs`. */
   | { readonly trouble: RegistryError; readonly pauseMs: number };
 
 /** A token file is read again after this time, because others renew it. */
-const fileMs = 60_000;
+const tokenFileTtlMs = 60_000;
 /** The shortest time between two logins if rights are missing. */
-const rightsMs = 60_000;
+const minReloginMs = 60_000;
 
 /**
  * Reads a token that another program renews, and keeps it as long as the server accepts it. An empty file is refused
@@ -37,7 +37,7 @@ export async function tokenIn(file: string, mayBeEmpty = false): Promise<LoggedI
   try {
     const token = (await readFile(file, 'utf8')).trim();
     if (token === '' && !mayBeEmpty) return refused(`${file} is empty`);
-    return { token, renewMs: fileMs, lastsMs: Infinity };
+    return { token, renewMs: tokenFileTtlMs, lastsMs: Infinity };
   } catch (error) {
     return refused((error as Error).message);
   }
@@ -46,7 +46,7 @@ export async function tokenIn(file: string, mayBeEmpty = false): Promise<LoggedI
 export class LoginKeeper {
   readonly #logIn: () => Promise<LoggedIn>;
   readonly #nowMs: () => number;
-  #held:
+  #current:
     | {
         readonly login: Login;
         readonly sinceMs: number;
@@ -65,9 +65,9 @@ export class LoginKeeper {
   /** Returns the token, or why there is none. If a new login fails, the old token is used while it is valid. */
   async get(): Promise<Login> {
     const nowMs = this.#nowMs();
-    if (this.#held !== undefined && nowMs < this.#held.renewAtMs) return this.#held.login;
+    if (this.#current !== undefined && nowMs < this.#current.renewAtMs) return this.#current.login;
     if (this.#refused !== undefined && nowMs < this.#refused.untilMs) {
-      return this.#lasting() ?? this.#refused.login;
+      return this.#validToken() ?? this.#refused.login;
     }
     this.#running ??= this.#begin().finally(() => {
       this.#running = undefined;
@@ -97,42 +97,43 @@ export class LoginKeeper {
   }
 
   holds(token: string | undefined): boolean {
-    const login = this.#held?.login;
+    const login = this.#current?.login;
     return login?.kind === 'token' && login.value === token;
   }
 
-  /** Call this if the server refused this token. A newer one is kept. */
+  /** Drops a token that the server has rejected. A newer one is kept. */
   forget(token: string | undefined): void {
-    if (this.holds(token)) this.#held = undefined;
+    if (this.holds(token)) this.#current = undefined;
   }
 
   #renew(token: string | undefined): void {
     const nowMs = this.#nowMs();
-    if (this.#held === undefined || !this.holds(token)) return;
-    if (nowMs >= this.#held.sinceMs + rightsMs) this.#held = { ...this.#held, renewAtMs: nowMs };
+    if (this.#current === undefined || !this.holds(token)) return;
+    if (nowMs >= this.#current.sinceMs + minReloginMs)
+      this.#current = { ...this.#current, renewAtMs: nowMs };
   }
 
   async #begin(): Promise<Login> {
-    const given = await this.#logIn();
+    const result = await this.#logIn();
     const nowMs = this.#nowMs();
-    if ('trouble' in given) {
-      const login = { kind: 'trouble', trouble: given.trouble } as const;
-      this.#refused = { login, untilMs: nowMs + given.pauseMs };
-      return this.#lasting() ?? login;
+    if ('trouble' in result) {
+      const login = { kind: 'trouble', trouble: result.trouble } as const;
+      this.#refused = { login, untilMs: nowMs + result.pauseMs };
+      return this.#validToken() ?? login;
     }
-    const login = { kind: 'token', value: given.token } as const;
-    this.#held = {
+    const login = { kind: 'token', value: result.token } as const;
+    this.#current = {
       login,
       sinceMs: nowMs,
-      renewAtMs: nowMs + given.renewMs,
-      endsMs: nowMs + given.lastsMs,
+      renewAtMs: nowMs + result.renewMs,
+      endsMs: nowMs + result.lastsMs,
     };
     return login;
   }
 
-  #lasting(): Login | undefined {
-    return this.#held !== undefined && this.#nowMs() < this.#held.endsMs
-      ? this.#held.login
+  #validToken(): Login | undefined {
+    return this.#current !== undefined && this.#nowMs() < this.#current.endsMs
+      ? this.#current.login
       : undefined;
   }
 }

@@ -1,5 +1,4 @@
-// Connections to the addresses of one registry: kept alive, bounded, and apart for each use, so that reads
-// never wait behind a queue of writes.
+// Keep-alive connection pools for the addresses of one registry, one for each use.
 
 import { buildConnector, Pool } from 'undici';
 import { certificateTrouble, renewed, type TlsTexts } from '../../support/renewed-certificates.ts';
@@ -8,12 +7,12 @@ import { classifyError, isCut, type CallFailure } from './call-failure.ts';
 import { maxAnswerBytes } from './exchange.ts';
 
 /** A server that ends closes all its connections within this time. An older cut was that of an idle connection. */
-const togetherMs = 3_000;
+const shutdownWindowMs = 3_000;
 
 export interface HttpPoolsOptions<Use extends string> {
-  /** Connections to one address. Raising one does more at a time, and leaves the registry's others less. */
+  /** The most connections to one address. */
   readonly connections: Readonly<Record<Use, number>>;
-  /** The limit of a whole call. A connection gets half of it, so that its absence is told from a slow answer. */
+  /** The timeout of a call. Connecting gets half of it, so that an absent server differs from a slow one. */
   readonly connectTimeoutMs: number;
   readonly tls: (TlsTexts & { readonly insecure?: boolean | undefined }) | undefined;
   /** Cut connections of this use are ignored, because they show nothing about the registry. */
@@ -27,7 +26,7 @@ export interface HttpPoolsOptions<Use extends string> {
 
 export interface HttpPools<Use extends string> {
   to(origin: string, use: Use): Pool;
-  /** Why a call got no answer: our own certificate, where that is why. */
+  /** Returns why a call got no answer. Names our own certificate if that is the cause. */
   failure(error: unknown): CallFailure;
   close(): Promise<void>;
 }
@@ -62,7 +61,7 @@ export function createHttpPools<Use extends string>(
           const isAny = [...pools].some(
             ([each, { stats }]) => each.endsWith(` ${origin}`) && stats.connected > 0,
           );
-          if (cut === undefined || atMs - cut.atMs > togetherMs || isAny) return;
+          if (cut === undefined || atMs - cut.atMs > shutdownWindowMs || isAny) return;
           cuts.delete(origin);
           options.cut(origin, cut.detail);
         });
@@ -74,8 +73,8 @@ export function createHttpPools<Use extends string>(
       const failure = classifyError(error);
       // If nobody listens, the certificate is not the cause.
       const isOfTls = failure.code === 'unreachable' && (failure.sent || !failure.interrupts);
-      const trouble = isOfTls ? certificateTrouble(options.tls ?? {}, Date.now()) : undefined;
-      return trouble === undefined ? failure : { ...failure, detail: trouble };
+      const problem = isOfTls ? certificateTrouble(options.tls ?? {}, Date.now()) : undefined;
+      return problem === undefined ? failure : { ...failure, detail: problem };
     },
     async close() {
       await Promise.all([...pools.values()].map((pool) => pool.destroy()));
@@ -83,17 +82,17 @@ export function createHttpPools<Use extends string>(
   };
 }
 
-/** Connects with the certificates as their files hold them at that moment. */
+/** Connects with the current content of the certificate files. */
 function connectorOf(tls: TlsTexts & { insecure?: boolean | undefined }, timeout: number) {
-  let taken = '';
+  let loaded = '';
   let connector: buildConnector.connector | undefined;
   return (...[wanted, done]: Parameters<buildConnector.connector>): void => {
     const { insecure, ...pem } = renewed(tls);
     const now = JSON.stringify(pem);
-    // Kept as long as they are the same: it remembers sessions.
-    if (connector === undefined || now !== taken) {
+    // Reused while the certificates are the same, because it caches TLS sessions.
+    if (connector === undefined || now !== loaded) {
       connector = buildConnector({ timeout, ...pem, rejectUnauthorized: insecure !== true });
-      taken = now;
+      loaded = now;
     }
     connector(wanted, done);
   };

@@ -1,4 +1,4 @@
-// Converts a refused or unanswered write to a failure for the caller. Drivers of registries with their own error codes
+// Converts a rejected or unanswered write to a failure for the caller. Drivers of registries with their own error codes
 // check these first.
 
 import type { WriteFailure, WriteResult } from '../driver.ts';
@@ -12,13 +12,13 @@ export interface Failed {
 
 export const done: WriteResult<void> = { ok: true, value: undefined };
 
-/** Returns the failure of a call; its detail names what was tried. */
-export function failedBy(trouble: RegistryError, what: string): Failed {
-  return failedAs(codeOf(trouble), detailOf(trouble, what));
+/** Returns the failure of a call; `action` is what was tried. */
+export function failedBy(error: RegistryError, action: string): Failed {
+  return failedAs(codeOf(error), detailOf(error, action));
 }
 
-/** Codes of what will not go better later. */
-const lasting = new Set<WriteFailure['code']>([
+/** Failures that a retry cannot fix. */
+const permanent = new Set<WriteFailure['code']>([
   'too-large',
   'invalid',
   'conflict',
@@ -27,7 +27,7 @@ const lasting = new Set<WriteFailure['code']>([
 ]);
 
 export function failedAs(code: WriteFailure['code'], detail: string): Failed {
-  return { ok: false, failure: { code, retry: !lasting.has(code), detail } as WriteFailure };
+  return { ok: false, failure: { code, retry: !permanent.has(code), detail } as WriteFailure };
 }
 export const serviceGone = (serviceId: string): Failed =>
   failedAs('service-gone', `service ${serviceId} does not exist`);
@@ -35,21 +35,21 @@ export const notOurs = (detail: string): Failed => failedAs('not-ours', detail);
 export const tooLarge = (detail: string): Failed => failedAs('too-large', detail);
 export const conflict = (detail: string): Failed => failedAs('conflict', detail);
 
-/** Returns the words for a trouble: what was tried, and what came of it. */
-export function detailOf(trouble: RegistryError, what: string): string {
-  if (trouble.kind === 'failed') return `${what}: ${trouble.failure.detail}`;
-  return `${what}: HTTP ${trouble.status} ${trouble.code} ${trouble.message}`.trim();
+/** Returns what was tried, and the error. */
+export function detailOf(error: RegistryError, action: string): string {
+  if (error.kind === 'failed') return `${action}: ${error.failure.detail}`;
+  return `${action}: HTTP ${error.status} ${error.code} ${error.message}`.trim();
 }
 
-function codeOf(trouble: RegistryError): WriteFailure['code'] {
-  if (trouble.kind === 'failed') {
-    const { code } = trouble.failure;
+function codeOf(error: RegistryError): WriteFailure['code'] {
+  if (error.kind === 'failed') {
+    const { code } = error.failure;
     return code === 'bad-answer' ? 'server-error' : code;
   }
-  const { status, message } = trouble;
+  const { status, message } = error;
   if (/too large/i.test(message)) return 'too-large';
   if (status === 401 || status === 403) return 'rights';
   // 404 and 405 come from a proxy or another kind of server, 429 from a rate limit.
-  const mayPass = status >= 500 || [404, 405, 429].includes(status);
-  return mayPass ? 'server-error' : 'invalid';
+  const isTransient = status >= 500 || [404, 405, 429].includes(status);
+  return isTransient ? 'server-error' : 'invalid';
 }

@@ -1,14 +1,14 @@
-// Leases of copies in a registry that has none of its own: until when each is kept.
+// A table of leases, for external drivers whose registry has none.
 
 export interface LeaseTable {
-  /** Kept for `leaseMs` from now on. */
+  /** Starts a lease of `leaseMs`. */
   keep(key: string, leaseMs: number): void;
-  /** Renews for its own length; `false`: it is not known. */
+  /** Returns false if there is no such lease. */
   renew(key: string): boolean;
   forget(key: string): void;
-  /** Keys whose time is over; they stay until they are forgotten or renewed. */
+  /** Returns the expired keys. They stay until they are forgotten or renewed. */
   ended(): readonly string[];
-  /** When it ends, by the clock of `nowMs`; `undefined`: not known. */
+  /** Returns when the lease ends, by the clock of `nowMs`. */
   untilMs(key: string): number | undefined;
 }
 

@@ -44,13 +44,13 @@ describe('ownership', () => {
     expect(refusalToRemove(found, 'a')?.failure.code).toBe(code);
   });
 
-  it('takes a copy without a stamp for a broken call', () => {
+  it('throws for a copy without a stamp', () => {
     expect(() => refusalToReplace(undefined, native)).toThrow(/no stamp/);
   });
 });
 
 describe('a table of leases', () => {
-  it('keeps, renews for the own length, ends and forgets', () => {
+  it('starts, renews, expires and forgets leases', () => {
     let nowMs = 0;
     const leases = createLeaseTable(() => nowMs);
     leases.keep('a', 1_000);

@@ -1,5 +1,5 @@
-// Whether a copy may be written over what is there, and whether what is there may be removed: nothing
-// native is ever touched, nothing of another origin, nothing that a newer writer has written.
+// Decides whether an existing instance may be replaced or removed. Natives and the copies of other origins never may, and
+// a copy from a newer epoch may not be replaced.
 
 import type { Instance } from '../../model/service.ts';
 import { readInstanceStamp, type InstanceStamp } from '../../model/stamp.ts';
@@ -8,7 +8,7 @@ import { failedAs, notOurs, type Failed } from '../http/write-failure.ts';
 type Found = Pick<Instance, 'instanceId' | 'properties'> | undefined;
 
 /** The existing instance. It has no stamp if an application registered it. */
-export interface Standing {
+export interface Existing {
   readonly instanceId: string;
   readonly stamp: InstanceStamp | undefined;
 }
@@ -16,16 +16,16 @@ export interface Standing {
 /** Returns why `copy` must not replace `found`; `undefined`: it may. Throws for a copy without a stamp. */
 export function refusalToReplace(found: Found, copy: Instance): Failed | undefined {
   const stamp = stampOf(copy);
-  const there = found && standingOf(found);
-  return there && (refusalOfOwner(there, stamp) ?? refusalOfEpoch(there, stamp));
+  const existing = found && existingOf(found);
+  return existing && (refusalOfOwner(existing, stamp) ?? refusalOfEpoch(existing, stamp));
 }
 
 /** Returns why `found` must not be removed as a copy from `originCluster`; `undefined`: it may. */
 export function refusalToRemove(found: Found, originCluster: string): Failed | undefined {
-  return found && refusalOfOwner(standingOf(found), { originCluster });
+  return found && refusalOfOwner(existingOf(found), { originCluster });
 }
 
-/** Returns the stamp of a copy; one without is a broken call. */
+/** Throws for a copy without a stamp, which is a bug. */
 export function stampOf(copy: Instance): InstanceStamp {
   const stamp = readInstanceStamp(copy.properties);
   if (stamp === undefined) throw new TypeError(`copy ${copy.instanceId} carries no stamp`);
@@ -48,7 +48,7 @@ const usualWords: RefusalWords = {
  * ours.
  */
 export function refusalOfOwner(
-  { instanceId, stamp }: Standing,
+  { instanceId, stamp }: Existing,
   ours: Pick<InstanceStamp, 'originCluster'> & Partial<InstanceStamp>,
   { foreign } = usualWords,
 ): Failed | undefined {
@@ -70,7 +70,7 @@ export function isWrittenAfter(
 
 /** Why a copy of ours is not to be replaced by this writer any more. */
 export function refusalOfEpoch(
-  { instanceId, stamp }: Standing,
+  { instanceId, stamp }: Existing,
   ours: Pick<InstanceStamp, 'epoch'>,
   { newer } = usualWords,
 ): Failed | undefined {
@@ -78,6 +78,6 @@ export function refusalOfEpoch(
   return failedAs('fenced', `${instanceId} ${newer(stamp.epoch, ours.epoch)}`);
 }
 
-function standingOf({ instanceId, properties }: NonNullable<Found>): Standing {
+function existingOf({ instanceId, properties }: NonNullable<Found>): Existing {
   return { instanceId, stamp: readInstanceStamp(properties) };
 }

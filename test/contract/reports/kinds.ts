@@ -1,4 +1,4 @@
-// The drivers that have a published report, each with the registry that it was tried on.
+// The drivers that have a published report, each with the registry that it was tested on.
 
 import type { RegistryFixture } from '../registry-driver.ts';
 import { labFixture } from '../lab-fixture.ts';
@@ -29,9 +29,9 @@ export interface ReportedKind {
   readonly folder: string;
   /** What `--sc-plugin` calls the driver. */
   readonly kind: string;
-  /** Of the page; `version` is what the server says of itself. */
+  /** The title of the page. `version` is the one that the server reports. */
   title(version: string): string;
-  /** Why it cannot be tried here; `undefined`: it can. */
+  /** Why it cannot be tested on this machine, if so. */
   readonly missing: string | undefined;
   open(): Promise<Registries>;
 }
@@ -45,7 +45,7 @@ export const builtInKinds: readonly ReportedKind[] = [
   {
     folder: 'lab',
     kind: 'servicecenter',
-    // What it says is the version of its API.
+    // It only reports the version of its API.
     title: () => 'ServiceComb ServiceCenter (the lab)',
     missing: undefined,
     open: each(labFixture),
@@ -60,7 +60,7 @@ export const builtInKinds: readonly ReportedKind[] = [
   {
     folder: 'eureka',
     kind: 'eureka',
-    // It does not say which one it is.
+    // It does not report its version.
     title: () => 'Netflix Eureka',
     missing: eurekaMissing,
     open: each(eurekaFixture),

@@ -1,5 +1,4 @@
-// Tries the promises of a registry driver on each kind of registry that can be had here, and writes what
-// became of them to dist/reports.
+// Runs the conformance suite on each available kind of registry, and writes the reports to dist/reports.
 //
 //   node test/contract/reports/write-reports.ts [lab|servicecenter|eureka|nacos|consul|kubernetes|zookeeper|file ...]
 
@@ -18,7 +17,7 @@ import { builtInKinds, type ReportedKind } from './kinds.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const reports = join(root, 'dist/reports');
-/** A server of Java takes a core to start. */
+/** A Java server needs a whole core to start. */
 const registriesAtOnce = 4;
 
 const wanted = process.argv.slice(2);
@@ -44,7 +43,7 @@ if (isWanted('file')) {
 await writeIndex(reports);
 process.exitCode = broken === 0 ? 0 : 1;
 
-/** Tries a driver that is built in, as the syncer has it: without a thread of its own. */
+/** Tests a built-in driver in this thread, as the syncer runs it. */
 async function tryBuiltIn({ kind, title, open }: ReportedKind): Promise<Trial> {
   const registries = await open();
   let server = 'unknown';

@@ -1,4 +1,4 @@
-// A driver that breaks one promise: it says that it has removed a copy, and does not.
+// A driver with one fault: it reports that it has removed a copy, but does not remove it.
 
 import { defineDriver, done } from '@servicecenter-syncer/driver-kit';
 import { driver as template } from '../../../daemon/driver-kit/template/driver.ts';

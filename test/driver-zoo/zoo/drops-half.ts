@@ -1,4 +1,4 @@
-// Says that more than half of the instances have left, with proof, while they are all there.
+// Reports that more than half of the instances have left, with proof, while they are all there.
 import { animal, herd } from './herd.ts';
 
 export const driver = animal('drops-half', (behaves) => ({

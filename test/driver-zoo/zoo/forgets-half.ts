@@ -1,4 +1,4 @@
-// Sees everything in its first life, half of it in the later ones; a write ends a life.
+// Reports everything in its first run, and only half after a restart. A write ends a run.
 import { existsSync, writeFileSync } from 'node:fs';
 import { createSnapshotFeed } from '@servicecenter-syncer/driver-kit';
 import { animal, herd } from './herd.ts';

@@ -1,5 +1,4 @@
-// A registry in memory that behaves: what the animals of the zoo are made of. Each of them breaks one
-// thing of it.
+// A correct driver with a registry in memory. Each other driver of the zoo breaks one part of it.
 
 import {
   createSnapshotFeed,
@@ -52,10 +51,10 @@ export const herd = {
   instances: Array.from({ length: 20 }, (_, index) => instanceOf(index + 1)),
 };
 
-/** What breaks: given the driver that behaves, returns the one that does not. */
+/** Turns the correct driver into a faulty one. */
 type Break = (driver: PluginDriver, environment: PluginEnvironment) => Partial<PluginDriver>;
 
-/** Returns a definition of a driver that behaves, but for `breaks`. */
+/** Returns the definition of a driver whose only fault is `breaks`. */
 export function animal(kind: string, breaks: Break = () => ({})): DriverDefinition {
   return defineDriver({
     api: 1,

@@ -1,4 +1,4 @@
-// Its writes never come to an end.
+// Its writes never finish.
 import { animal } from './herd.ts';
 
 export const driver = animal('mute', () => ({ putInstance: () => new Promise(() => undefined) }));

@@ -1,4 +1,4 @@
-// A write that turns for ever: its thread does nothing else any more.
+// A write loops forever, and blocks the thread.
 import { animal } from './herd.ts';
 
 export const driver = animal('spins', () => ({

@@ -1,4 +1,4 @@
-// Tells a view, and then an instance without an id in a change that also removes everything.
+// Reports its instances, and then an instance without an id in a change that also removes everything.
 import { animal, herd } from './herd.ts';
 
 export const driver = animal('garbage', (behaves) => ({

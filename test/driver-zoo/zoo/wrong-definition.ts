@@ -1,4 +1,4 @@
-// Its definition says something that cannot be.
+// Its definition is invalid.
 import { animal } from './herd.ts';
 
 export const driver = { ...animal('wrong'), kind: 'Two Words' };

@@ -25,8 +25,8 @@ import { keyOf, type Copies } from './copies.ts';
 import { serviceIdOf } from './file-format.ts';
 
 /** In bytes. Longer ones are probably a mistake. */
-const longestCopy = 16_384;
-const longestHostName = 255;
+const maxCopyBytes = 16_384;
+const maxHostNameLength = 255;
 
 export interface Registry {
   readonly copies: Copies;
@@ -129,13 +129,13 @@ export function createWriter(registry: Registry): Writer {
         }
         const refusal = refusalToReplace(findInstance(natives, copy), copy);
         if (refusal !== undefined) return refusal;
-        if (copy.hostName.length > longestHostName) {
+        if (copy.hostName.length > maxHostNameLength) {
           return invalid(
-            `the host name of ${copy.instanceId} has more than ${longestHostName} letters`,
+            `the host name of ${copy.instanceId} has more than ${maxHostNameLength} letters`,
           );
         }
-        if (JSON.stringify(copy).length > longestCopy) {
-          return tooLarge(`${copy.instanceId} takes more than ${longestCopy} bytes`);
+        if (JSON.stringify(copy).length > maxCopyBytes) {
+          return tooLarge(`${copy.instanceId} takes more than ${maxCopyBytes} bytes`);
         }
         copies.put(copy);
         return done;
