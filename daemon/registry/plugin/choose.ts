@@ -18,7 +18,7 @@ export type ChosenDriver =
 /** Neither a built-in driver nor an installed package has this name. */
 export class UnknownDriver extends Error {}
 
-const known = new Map<string, ChosenDriver>();
+const chosen = new Map<string, ChosenDriver>();
 
 /**
  * Returns the driver for `wanted`. Relative paths start at `directory`. An external driver is loaded once, in a thread
@@ -29,12 +29,12 @@ export function chooseDriver(wanted: string, directory = process.cwd()): ChosenD
   if (name !== undefined) return { kind: 'built-in', name };
   const location = locate(wanted, directory);
   const key = `${location.url} ${wanted}`;
-  const found = known.get(key) ?? {
+  const found = chosen.get(key) ?? {
     kind: 'plugin',
     location,
     description: describeDriver(location),
   };
-  known.set(key, found);
+  chosen.set(key, found);
   return found;
 }
 

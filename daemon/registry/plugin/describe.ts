@@ -7,8 +7,8 @@ import { readDescription } from './validation.ts';
 import type { DriverDescription } from './definition.ts';
 import type { DriverLocation } from './locate.ts';
 
-/** How long a module may take to load. With a higher value, one that hangs delays the start for longer. */
-const usualLoadLimitMs = 20_000;
+/** A module that hangs while it loads delays the start by this time. */
+const defaultLoadTimeoutMs = 20_000;
 
 const workerUrl = new URL(
   import.meta.url.endsWith('.ts') ? './describe-worker.ts' : './describe-worker.js',
@@ -18,7 +18,7 @@ const workerUrl = new URL(
 /** Throws an error that names the driver, the mistake and the remedy. */
 export function describeDriver(
   location: DriverLocation,
-  loadLimitMs = usualLoadLimitMs,
+  loadTimeoutMs = defaultLoadTimeoutMs,
 ): DriverDescription {
   const flag = new Int32Array(new SharedArrayBuffer(4));
   const { port1, port2 } = new MessageChannel();
@@ -32,7 +32,7 @@ export function describeDriver(
   worker.on('error', () => undefined);
   worker.unref();
   try {
-    const woken = Atomics.wait(flag, 0, 0, loadLimitMs);
+    const woken = Atomics.wait(flag, 0, 0, loadTimeoutMs);
     const answer = (receiveMessageOnPort(port1) as { message: unknown } | undefined)?.message;
     if (typeof answer === 'object' && answer !== null) {
       if ('description' in answer) return readDescription(answer.description);
@@ -40,7 +40,7 @@ export function describeDriver(
     }
     throw new Error(
       woken === 'timed-out'
-        ? `it did not load within ${loadLimitMs / 1_000} s; it may be waiting for something at the top of its module`
+        ? `it did not load within ${loadTimeoutMs / 1_000} s; it may be waiting for something at the top of its module`
         : 'it ended its thread while it was loading: a module only exports its driver',
     );
   } catch (error) {

@@ -69,14 +69,14 @@ export class DriverThread {
   /** Pings since the last message. */
   #silentPings = 0;
   /** Failed calls in a row. */
-  #badCalls = 0;
-  #made = false;
-  #over = false;
+  #failedCalls = 0;
+  #created = false;
+  #ended = false;
   #timer: Timer | undefined;
 
   constructor(
     settings: WorkerSettings,
-    parts: {
+    options: {
       readonly clock: Clock;
       readonly logger: Logger;
       readonly limits: PluginLimits;
@@ -85,22 +85,24 @@ export class DriverThread {
       readonly secrets: readonly string[];
     },
   ) {
-    const { secrets } = parts;
-    this.#events = parts.events;
-    this.#limits = parts.limits;
-    this.#clock = parts.clock;
-    this.#logger = parts.logger;
+    const { secrets } = options;
+    this.#events = options.events;
+    this.#limits = options.limits;
+    this.#clock = options.clock;
+    this.#logger = options.logger;
     this.#worker = new Worker(workerUrl, {
       name: 'driver',
       workerData: settings,
       stdout: true,
       stderr: true,
-      resourceLimits: { maxOldGenerationSizeMb: parts.limits.memoryMb },
+      resourceLimits: { maxOldGenerationSizeMb: options.limits.memoryMb },
     });
     this.#worker.unref();
-    this.#worker.on('message', (message: unknown) => this.#take(withoutSecrets(message, secrets)));
+    this.#worker.on('message', (message: unknown) =>
+      this.#onMessage(withoutSecrets(message, secrets)),
+    );
     this.#worker.on('error', (error: unknown) =>
-      this.#end('crashed', redact(textOf(error), secrets)),
+      this.#end('crashed', redact(errorMessage(error), secrets)),
     );
     this.#worker.on('exit', (code) => {
       this.#end('exited', `it ended its thread (process.exit or the like, code ${code})`);
@@ -114,7 +116,7 @@ export class DriverThread {
         );
       });
     }
-    this.#watch();
+    this.#ping();
   }
 
   start(memory: RegistryMemory | undefined): void {
@@ -146,7 +148,7 @@ export class DriverThread {
     signal: AbortSignal,
   ): Promise<WriteResult<never>> {
     signal.throwIfAborted();
-    if (this.#over) return Promise.resolve(unreachable('the driver is not running'));
+    if (this.#ended) return Promise.resolve(unreachable('the driver is not running'));
     const id = (this.#calls += 1);
     return new Promise((resolve, reject) => {
       const end = (): void => {
@@ -163,7 +165,7 @@ export class DriverThread {
         end();
         this.#send({ type: 'cancel', id });
         const detail = `${method}: no answer within ${this.#limits.callMs / 1_000} s`;
-        this.#badCall({ code: 'late', detail });
+        this.#onFailedCall({ code: 'late', detail });
         resolve({ ok: false, failure: { code: 'timeout', retry: true, detail } });
       });
       signal.addEventListener('abort', aborted, { once: true });
@@ -178,59 +180,59 @@ export class DriverThread {
     });
   }
 
-  #send(order: Order): void {
-    if (!this.#over) this.#worker.postMessage(order);
+  #send(command: Order): void {
+    if (!this.#ended) this.#worker.postMessage(command);
   }
 
   /** Pings the thread regularly, and ends it if it no longer responds. */
-  #watch(): void {
+  #ping(): void {
     this.#timer = this.#clock.after(this.#limits.pingEveryMs, () => {
       if (this.#silentPings >= this.#limits.silentPings) {
         const seconds = (this.#silentPings * this.#limits.pingEveryMs) / 1_000;
-        const what = this.#made ? 'its thread has not turned' : 'it has not loaded';
+        const what = this.#created ? 'its thread has not turned' : 'it has not loaded';
         this.#end('hangs', `${what} for ${seconds} s`);
         return;
       }
       this.#silentPings += 1;
       this.#send({ type: 'ping', id: 0 });
-      this.#watch();
+      this.#ping();
     });
   }
 
-  #take(message: unknown): void {
-    if (this.#over) return;
+  #onMessage(message: unknown): void {
+    if (this.#ended) return;
     this.#silentPings = 0;
     const parsed = messageShape.safeParse(message);
     if (!parsed.success) {
       this.#end('garbage', `what it tells has the wrong shape: ${firstIssue(parsed.error)}`);
       return;
     }
-    const told = parsed.data;
-    switch (told.type) {
+    const received = parsed.data;
+    switch (received.type) {
       case 'made':
-        this.#made = true;
+        this.#created = true;
         this.#events.made();
         break;
       case 'not-made':
-        this.#end('not-loaded', told.message);
+        this.#end('not-loaded', received.message);
         break;
       case 'frame':
-        this.#takeFrame(told);
+        this.#onFrame(received);
         break;
       case 'condition':
-        this.#events.condition(told.condition);
+        this.#events.condition(received.condition);
         break;
       case 'facts':
-        this.#events.facts(told.facts, told.witnesses);
+        this.#events.facts(received.facts, received.witnesses);
         break;
       case 'result':
-        this.#takeResult(told.id, told.result);
+        this.#onResult(received.id, received.result);
         break;
       case 'threw': {
-        const pending = this.#pending.get(told.id);
+        const pending = this.#pending.get(received.id);
         if (pending === undefined) break;
-        const detail = `${pending.method}: ${told.message}`;
-        this.#badCall({ code: 'threw', detail });
+        const detail = `${pending.method}: ${received.message}`;
+        this.#onFailedCall({ code: 'threw', detail });
         pending.settle({ ok: false, failure: { code: 'server-error', retry: true, detail } });
         break;
       }
@@ -240,13 +242,13 @@ export class DriverThread {
         this.#stopped.resolve(undefined);
         break;
       case 'log':
-        this.#logger[told.level]({}, told.message);
+        this.#logger[received.level]({}, received.message);
         break;
     }
   }
 
   /** A change counts once its last frame was valid. */
-  #takeFrame(frame: Frame): void {
+  #onFrame(frame: Frame): void {
     this.#frames.push(frame);
     this.#items +=
       frame.services.length +
@@ -276,31 +278,31 @@ export class DriverThread {
     try {
       this.#events.changed(change, this.#changes === 1);
     } catch (error) {
-      this.#end('garbage', textOf(error));
+      this.#end('garbage', errorMessage(error));
     }
   }
 
-  #takeResult(id: number, result: unknown): void {
+  #onResult(id: number, result: unknown): void {
     const pending = this.#pending.get(id);
     // The call has timed out, or was aborted.
     if (pending === undefined) return;
     const parsed = writeResultShape(pending.method).safeParse(result);
     if (parsed.success) {
-      this.#badCalls = 0;
+      this.#failedCalls = 0;
       pending.settle(parsed.data as WriteResult<never>);
       return;
     }
     const detail = `${pending.method} gave the wrong shape: ${firstIssue(parsed.error)}`;
-    this.#badCall({ code: 'garbage', detail });
+    this.#onFailedCall({ code: 'garbage', detail });
     pending.settle({ ok: false, failure: { code: 'server-error', retry: true, detail } });
   }
 
-  #badCall(fault: DriverFault): void {
-    this.#badCalls += 1;
-    if (this.#badCalls >= this.#limits.badCalls) {
+  #onFailedCall(fault: DriverFault): void {
+    this.#failedCalls += 1;
+    if (this.#failedCalls >= this.#limits.badCalls) {
       this.#end(
         fault.code,
-        `${this.#badCalls} calls in a row failed; the last one: ${fault.detail}`,
+        `${this.#failedCalls} calls in a row failed; the last one: ${fault.detail}`,
       );
     } else {
       this.#events.fault(fault);
@@ -313,14 +315,14 @@ export class DriverThread {
   }
 
   #end(code: DriverFault['code'], detail: string): void {
-    if (this.#over) return;
+    if (this.#ended) return;
     this.#finish(detail);
     void this.#worker.terminate();
     this.#events.ended({ code, detail });
   }
 
   #finish(detail: string): void {
-    this.#over = true;
+    this.#ended = true;
     this.#timer?.cancel();
     for (const { settle } of [...this.#pending.values()]) settle(unreachable(detail));
     this.#stopped.resolve(undefined);
@@ -329,8 +331,4 @@ export class DriverThread {
 
 function unreachable(detail: string): WriteResult<never> {
   return { ok: false, failure: { code: 'unreachable', retry: true, detail } };
-}
-
-function textOf(error: unknown): string {
-  return errorMessage(error);
 }

@@ -11,7 +11,7 @@ import { loadDefinition } from './load-definition.ts';
 import { completeOptions } from './option-values.ts';
 import type { Order, WorkerSettings } from './commands.ts';
 
-/** Items per message. With a higher value, the syncer's thread pauses less often, but for longer. */
+/** Items per message. The syncer's thread is blocked while it validates one. */
 const frameItems = 2_000;
 /** How often to send `facts()`, besides after each change and condition. */
 const factsEveryMs = 1_000;
@@ -22,16 +22,16 @@ if (port === null) throw new Error('a driver runs in a thread of its own');
 
 const post = (message: unknown): void => port.postMessage(message);
 
-function textOf(error: unknown): string {
+function describeError(error: unknown): string {
   return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
 }
 
-function loggerTo(): Logger {
+function createLogger(): Logger {
   const log =
     (level: string): Logger['info'] =>
     (fields, message) => {
       const { err, ...rest } = fields as { err?: unknown };
-      const more = err === undefined ? '' : `: ${textOf(err)}`;
+      const more = err === undefined ? '' : `: ${describeError(err)}`;
       const shown = Object.keys(rest).length === 0 ? '' : ` ${JSON.stringify(rest)}`;
       post({ type: 'log', level, message: `${message}${more}${shown}`.slice(0, 4_000) });
     };
@@ -45,12 +45,12 @@ function loggerTo(): Logger {
   return logger;
 }
 
-async function make(): Promise<PluginDriver> {
+async function createDriver(): Promise<PluginDriver> {
   const { definition, description } = await loadDefinition(settings.url);
   return definition.create(completeOptions(description, settings.options), {
     clock: systemClock,
     random: systemRandom,
-    logger: loggerTo(),
+    logger: createLogger(),
     registry: settings.registry,
     errorText: errorTextOf(description),
   });
@@ -63,7 +63,7 @@ function serve(driver: PluginDriver): void {
     post({ type: 'facts', facts: driver.facts(), witnesses: driver.witnesses?.() });
   const observer = {
     changed(change: RegistryChange) {
-      // First, so that the registry's identity is known before its view, and the witnesses cover what is exported.
+      // First, so that the registry's identity is known before its content, and the markers cover what is exported.
       sendFacts();
       for (const frame of framesOf(change, changes)) post(frame);
       changes += 1;
@@ -73,10 +73,10 @@ function serve(driver: PluginDriver): void {
       sendFacts();
     },
   };
-  port?.on('message', (order: Order) => {
-    switch (order.type) {
+  port?.on('message', (command: Order) => {
+    switch (command.type) {
       case 'start':
-        driver.start(observer, order.memory);
+        driver.start(observer, command.memory);
         setInterval(sendFacts, factsEveryMs).unref();
         break;
       case 'stop-waiting':
@@ -86,31 +86,32 @@ function serve(driver: PluginDriver): void {
         driver.wake();
         break;
       case 'ping':
-        post({ type: 'pong', id: order.id });
+        post({ type: 'pong', id: command.id });
         break;
       case 'cancel':
-        calls.get(order.id)?.abort(new Error('the syncer no longer wants it'));
+        calls.get(command.id)?.abort(new Error('the syncer no longer wants it'));
         break;
       case 'call': {
         const abort = new AbortController();
-        calls.set(order.id, abort);
-        const method = driver[order.method] as (...args: readonly unknown[]) => Promise<unknown>;
-        void (async () => method.call(driver, ...order.args, abort.signal))()
+        calls.set(command.id, abort);
+        const method = driver[command.method] as (...args: readonly unknown[]) => Promise<unknown>;
+        void (async () => method.call(driver, ...command.args, abort.signal))()
           .then(
-            (result) => post({ type: 'result', id: order.id, result }),
-            (error: unknown) => post({ type: 'threw', id: order.id, message: textOf(error) }),
+            (result) => post({ type: 'result', id: command.id, result }),
+            (error: unknown) =>
+              post({ type: 'threw', id: command.id, message: describeError(error) }),
           )
           .catch((error: unknown) => {
             // The result cannot be sent, for example because it contains a function.
-            post({ type: 'threw', id: order.id, message: textOf(error) });
+            post({ type: 'threw', id: command.id, message: describeError(error) });
           })
-          .finally(() => calls.delete(order.id));
+          .finally(() => calls.delete(command.id));
         break;
       }
       case 'stop':
         void (async () => driver.stop())()
           .catch((error: unknown) => {
-            post({ type: 'log', level: 'warn', message: `stop failed: ${textOf(error)}` });
+            post({ type: 'log', level: 'warn', message: `stop failed: ${describeError(error)}` });
           })
           .finally(() => post({ type: 'stopped' }));
         break;
@@ -146,7 +147,7 @@ function* framesOf(change: RegistryChange, number: number): Generator<object> {
 }
 
 try {
-  serve(await make());
+  serve(await createDriver());
 } catch (error) {
-  post({ type: 'not-made', stage: 'load', message: textOf(error) });
+  post({ type: 'not-made', stage: 'load', message: describeError(error) });
 }

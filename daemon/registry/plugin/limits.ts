@@ -1,13 +1,13 @@
 // When an external driver is restarted.
 
 export interface PluginLimits {
-  /** Deadline of one call. A higher value helps slow registries, but a driver that hangs delays writes for longer. */
+  /** The timeout of one call. */
   readonly callMs: number;
   /** Failed calls in a row before a restart. */
   readonly badCalls: number;
   /** Time between two pings. */
   readonly pingEveryMs: number;
-  /** Unanswered pings before a restart. A higher value allows longer blocking work, but finds an endless loop later. */
+  /** Unanswered pings before a restart. Blocking work that takes longer counts as an endless loop. */
   readonly silentPings: number;
   /** How long `stop` may take. */
   readonly stopMs: number;

@@ -54,15 +54,15 @@ function fileOf(path: string, wanted: string): string {
 /** Uses `exports` for `import`, then `main`. */
 function entryOf(folder: string, wanted: string): string {
   const file = join(folder, 'package.json');
-  let facts: unknown;
+  let manifest: unknown;
   try {
-    facts = JSON.parse(readFileSync(file, 'utf8'));
+    manifest = JSON.parse(readFileSync(file, 'utf8'));
   } catch (error) {
     throw new Error(`'${wanted}': ${file} cannot be read: ${String(error)}`, { cause: error });
   }
-  if (typeof facts !== 'object' || facts === null)
+  if (typeof manifest !== 'object' || manifest === null)
     throw new Error(`'${wanted}': ${file} is no object`);
-  const { exports, main } = facts as { readonly exports?: unknown; readonly main?: unknown };
+  const { exports, main } = manifest as { readonly exports?: unknown; readonly main?: unknown };
   const entry = targetOf(exports) ?? (typeof main === 'string' ? main : undefined);
   if (entry === undefined)
     throw new Error(`'${wanted}': ${file} names no module: give it "exports"`);
@@ -72,6 +72,6 @@ function entryOf(folder: string, wanted: string): string {
 function targetOf(exports: unknown): string | undefined {
   if (typeof exports === 'string') return exports;
   if (typeof exports !== 'object' || exports === null) return undefined;
-  const { '.': main, import: imported, default: usual } = exports as Record<string, unknown>;
-  return targetOf(main) ?? targetOf(imported) ?? targetOf(usual);
+  const { '.': main, import: imported, default: fallback } = exports as Record<string, unknown>;
+  return targetOf(main) ?? targetOf(imported) ?? targetOf(fallback);
 }

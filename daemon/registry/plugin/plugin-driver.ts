@@ -4,7 +4,7 @@
 import type { Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
 import { backoff } from '../../support/backoff.ts';
-import type { Timer } from '../../support/clock.ts';
+import { every, type Timer } from '../../support/clock.ts';
 import type { RegistryAccess } from '../access.ts';
 import { conditionTeller } from '../informer/condition-reporter.ts';
 import { conditionOf } from '../informer/condition.ts';
@@ -31,9 +31,9 @@ import { secretsOf } from './secrets.ts';
 import { createViewGuard } from './view-guard.ts';
 
 /** How often to check whether held removals are due. */
-const lookEveryMs = 1_000;
+const checkEveryMs = 1_000;
 /** How many held instances to read concurrently. */
-const parallel = 4;
+const concurrency = 4;
 
 export interface PluginDriverOptions {
   readonly location: DriverLocation;
@@ -59,7 +59,7 @@ export function createPluginDriver(
   const limits = { ...usualLimits, ...given.limits };
   const logger = environment.logger.child({ part: kind });
   const guard = createViewGuard();
-  const waits = backoff(
+  const restartWaits = backoff(
     { initialMs: limits.restartMs, maxMs: limits.longestRestartMs, factor: 2 },
     environment.random,
   );
@@ -67,60 +67,62 @@ export function createPluginDriver(
   let observer: RegistryObserver | undefined;
   let memory: RegistryMemory | undefined;
   /** Whether everything has been reported once. */
-  let told = false;
-  let said: RegistryCondition = starting;
+  let hasReported = false;
+  let driverCondition: RegistryCondition = starting;
   let unknownSinceMs: number | undefined;
   let facts: RegistryFacts | undefined;
   let witnesses: readonly string[] | undefined;
   let faults = 0;
   let lastFault: DriverFault | undefined;
-  let bornMs = 0;
+  let spawnedMs = 0;
   let restart: Timer | undefined;
-  let look: Timer | undefined;
+  let checks: Timer | undefined;
   let confirming: Promise<void> | undefined;
   let stopped = false;
 
-  const say = conditionTeller(
+  const reportCondition = conditionTeller(
     (condition) => observer?.condition(condition),
     () => facts?.address ?? location.wanted,
     logger,
     clock,
   );
-  const sayNow = (): void => {
+  const updateCondition = (): void => {
     const held = guard.held();
-    if (said.state === 'unknown' || held === undefined) say(said);
+    if (driverCondition.state === 'unknown' || held === undefined) reportCondition(driverCondition);
     else {
       const now = { clock, trouble: undefined, nodesDiffer: undefined };
-      say(conditionOf({ ...now, held: [held], emptyFromStart: false, ownersUntilMs: undefined }));
+      reportCondition(
+        conditionOf({ ...now, held: [held], emptyFromStart: false, ownersUntilMs: undefined }),
+      );
     }
   };
-  const become = (condition: RegistryCondition): void => {
+  const setDriverCondition = (condition: RegistryCondition): void => {
     if (condition.state === 'answering') unknownSinceMs = undefined;
     else unknownSinceMs ??= clock.monotonicMs();
-    said = condition;
-    sayNow();
+    driverCondition = condition;
+    updateCondition();
   };
-  const note = (fault: DriverFault): void => {
+  const recordFault = (fault: DriverFault): void => {
     faults += 1;
     lastFault = fault;
     logger.warn({ fault: fault.code, driver: location.wanted }, `driver fault: ${fault.detail}`);
   };
-  const tell = (change: RegistryChange): void => {
-    const something =
+  const reportChange = (change: RegistryChange): void => {
+    const hasChanges =
       change.services.length +
         change.instances.length +
         change.removedInstances.length +
         change.removedServices.length >
       0;
-    if (!told || something) observer?.changed(change);
-    told = true;
+    if (!hasReported || hasChanges) observer?.changed(change);
+    hasReported = true;
   };
 
-  const live = (): DriverThread => {
-    bornMs = clock.monotonicMs();
-    unknownSinceMs = bornMs;
+  const spawn = (): DriverThread => {
+    spawnedMs = clock.monotonicMs();
+    unknownSinceMs = spawnedMs;
     const settings = { url: location.url, options, registry };
-    const born = new DriverThread(settings, {
+    const spawned = new DriverThread(settings, {
       clock,
       logger,
       limits,
@@ -129,34 +131,34 @@ export function createPluginDriver(
         made: () => undefined,
         changed(change, whole) {
           const nowMs = clock.monotonicMs();
-          tell(guard.take(change, { nowMs, whole, unknownSinceMs }));
-          sayNow();
+          reportChange(guard.take(change, { nowMs, whole, unknownSinceMs }));
+          updateCondition();
         },
-        condition: become,
-        facts(next, registrations) {
+        condition: setDriverCondition,
+        facts(next, markers) {
           facts = next;
-          witnesses = registrations;
+          witnesses = markers;
         },
-        fault: note,
+        fault: recordFault,
         ended(fault) {
-          if (thread === born) thread = undefined;
-          note(fault);
+          if (thread === spawned) thread = undefined;
+          recordFault(fault);
           if (stopped) return;
-          if (clock.monotonicMs() - bornMs > limits.calmMs) waits.reset();
-          const waitMs = waits.nextMs();
-          const again = `restarts in ${Math.ceil(waitMs / 1_000)} s`;
-          const detail = `driver '${location.wanted}' ${fault.code}: ${fault.detail}; ${again}`;
-          become({ state: 'unknown', reason: 'driver-fault', detail });
-          restart = clock.after(waitMs, begin);
+          if (clock.monotonicMs() - spawnedMs > limits.calmMs) restartWaits.reset();
+          const waitMs = restartWaits.nextMs();
+          const restartText = `restarts in ${Math.ceil(waitMs / 1_000)} s`;
+          const detail = `driver '${location.wanted}' ${fault.code}: ${fault.detail}; ${restartText}`;
+          setDriverCondition({ state: 'unknown', reason: 'driver-fault', detail });
+          restart = clock.after(waitMs, startThread);
         },
       },
     });
-    return born;
+    return spawned;
   };
-  const begin = (): void => {
+  const startThread = (): void => {
     if (stopped || thread !== undefined) return;
-    thread = live();
-    if (observer !== undefined) thread.start(told ? { known: guard.size } : memory);
+    thread = spawn();
+    if (observer !== undefined) thread.start(hasReported ? { known: guard.size } : memory);
   };
 
   const call = async <T>(
@@ -174,7 +176,7 @@ export function createPluginDriver(
   };
   /** An answer about another instance is a failure. */
   const wrongAnswer = <T>(detail: string): WriteResult<T> => {
-    note({ code: 'garbage', detail });
+    recordFault({ code: 'garbage', detail });
     return { ok: false, failure: { code: 'server-error', retry: true, detail } };
   };
 
@@ -191,7 +193,7 @@ export function createPluginDriver(
   const confirm = async (refs: readonly InstanceRef[]): Promise<void> => {
     const absent: InstanceRef[] = [];
     let present = 0;
-    await eachLimited(refs, parallel, async (ref) => {
+    await eachLimited(refs, concurrency, async (ref) => {
       const read = await readInstance(ref, AbortSignal.timeout(2 * limits.callMs));
       if (!read.ok) return;
       if (read.value === undefined) absent.push(ref);
@@ -202,25 +204,25 @@ export function createPluginDriver(
     });
     if (stopped) return;
     const removed = guard.confirmed(absent, clock.monotonicMs());
-    tell({ services: [], instances: [], ...removed, seenAtMs: clock.nowMs() });
+    reportChange({ services: [], instances: [], ...removed, seenAtMs: clock.nowMs() });
     if (present > 0) {
       const detail = `it left out ${present} instances that it gives when asked for them`;
       thread?.fail({ code: 'contradiction', detail });
     }
-    sayNow();
+    updateCondition();
   };
-  const lookAtHeld = (): void => {
-    look = clock.after(lookEveryMs, () => {
-      const due = said.state === 'answering' ? guard.due(clock.monotonicMs()) : [];
-      if (guard.held() !== undefined && said.state === 'answering' && confirming === undefined) {
-        confirming = confirm(due)
-          .catch((error: unknown) => logger.error({ err: error }, 'a look at held removals broke'))
-          .finally(() => {
-            confirming = undefined;
-          });
-      }
-      lookAtHeld();
-    });
+  const checkHeld = (): void => {
+    if (
+      guard.held() === undefined ||
+      driverCondition.state !== 'answering' ||
+      confirming !== undefined
+    )
+      return;
+    confirming = confirm(guard.due(clock.monotonicMs()))
+      .catch((error: unknown) => logger.error({ err: error }, 'the check of held removals failed'))
+      .finally(() => {
+        confirming = undefined;
+      });
   };
 
   return {
@@ -241,18 +243,18 @@ export function createPluginDriver(
       roundMs: facts?.roundMs,
       intervalMs: facts?.intervalMs,
     }),
-    start(watching, knew) {
-      observer = watching;
-      memory = knew;
-      become(starting);
-      begin();
-      lookAtHeld();
+    start(newObserver, earlierMemory) {
+      observer = newObserver;
+      memory = earlierMemory;
+      setDriverCondition(starting);
+      startThread();
+      checks = every(clock, checkEveryMs, checkHeld);
     },
     async stop() {
       stopped = true;
       observer = undefined;
       restart?.cancel();
-      look?.cancel();
+      checks?.cancel();
       await thread?.stop();
       thread = undefined;
       await confirming;
@@ -281,10 +283,10 @@ export function createPluginDriver(
       const result = await call<{ missing: readonly InstanceRef[] }>('renew', [refs], signal);
       if (!result.ok) return result;
       const asked = new Set(refs.map(instanceKey));
-      const stranger = result.value.missing.find((ref) => !asked.has(instanceKey(ref)));
-      return stranger === undefined
+      const unasked = result.value.missing.find((ref) => !asked.has(instanceKey(ref)));
+      return unasked === undefined
         ? result
-        : wrongAnswer(`renew named ${stranger.instanceId} as missing, which it was not asked for`);
+        : wrongAnswer(`renew named ${unasked.instanceId} as missing, which it was not asked for`);
     },
   };
 }

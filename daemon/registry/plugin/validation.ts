@@ -5,8 +5,8 @@ import type { Instance, Service } from '../../model/service.ts';
 import type { RegistryCondition, RegistryFacts, WriteFailure } from '../driver.ts';
 import { driverApi, type DriverDescription } from './definition.ts';
 
-const longestText = 65_536;
-const text = z.string().max(longestText);
+const maxStringLength = 65_536;
+const text = z.string().max(maxStringLength);
 const word = z.string().min(1).max(512);
 const count = z.number().nonnegative();
 const stringMap = z.record(z.string().max(4_096), text);

@@ -53,8 +53,8 @@ function guardOf(count: number): ViewGuard {
 describe('what a driver may remove', () => {
   it('one that it proves, and nothing that was never there', () => {
     const guard = guardOf(20);
-    const told = guard.take(removalOf([3, 77]), at(1_000));
-    expect(told.removedInstances).toEqual([{ ...refOf(3), proof: 'tombstone' }]);
+    const passed = guard.take(removalOf([3, 77]), at(1_000));
+    expect(passed.removedInstances).toEqual([{ ...refOf(3), proof: 'tombstone' }]);
     expect(guard.held()).toBeUndefined();
   });
 
@@ -71,8 +71,8 @@ describe('what a driver may remove', () => {
 
   it('not more than half at once: held for a lease, and gone only when it is not there', () => {
     const guard = guardOf(20);
-    const told = guard.take(removalOf(ids(12)), at(1_000));
-    expect(told.removedInstances).toEqual([]);
+    const passed = guard.take(removalOf(ids(12)), at(1_000));
+    expect(passed.removedInstances).toEqual([]);
     expect(guard.held()).toMatchObject({ reason: 'suspicious-loss', instances: 12 });
     expect(guard.due(1_000 + leaseMs)).toEqual([]);
     const due = guard.due(1_000 + leaseMs + 2_000);
@@ -97,10 +97,10 @@ describe('what a driver may remove', () => {
 
   it('not in steps either', () => {
     const guard = guardOf(20);
-    const told = ids(20).flatMap(
+    const passed = ids(20).flatMap(
       (id) => guard.take(removalOf([id]), at(1_000 + id)).removedInstances,
     );
-    expect(told.length).toBeLessThan(12);
+    expect(passed.length).toBeLessThan(12);
   });
 
   it('many at once after a lease in which its registry was unknown', () => {
@@ -114,8 +114,8 @@ describe('what a driver may remove', () => {
 
   it('nothing by not naming it after a restart', () => {
     const guard = guardOf(20);
-    const told = guard.take(whole(ids(10)), at(5_000, { whole: true }));
-    expect(told.removedInstances).toEqual([]);
+    const passed = guard.take(whole(ids(10)), at(5_000, { whole: true }));
+    expect(passed.removedInstances).toEqual([]);
     expect(guard.held()).toMatchObject({ reason: 'waiting-for-owners', instances: 10 });
     // Named again, it is held no longer.
     guard.take(changeOf({ instances: [instanceOf(15)] }), at(6_000));
@@ -131,14 +131,14 @@ describe('what a driver may remove', () => {
     expect(guard.size).toBe(0);
   });
 
-  it('refuses an instance of a service that was never told', () => {
+  it('refuses an instance of a service that was never reported', () => {
     const guard = createViewGuard();
     expect(() => guard.take(changeOf({ instances: [instanceOf(1)] }), at(0))).toThrow(
       /i1 belongs to a service that was not reported/,
     );
   });
 
-  it('never tells more than half as gone without a held lease, whatever the driver says', () => {
+  it('never reports more than half as gone without a held lease, whatever the driver says', () => {
     const step = fc.record({
       gone: fc.uniqueArray(fc.nat(29), { maxLength: 30 }),
       back: fc.uniqueArray(fc.nat(29), { maxLength: 5 }),
@@ -155,14 +155,14 @@ describe('what a driver may remove', () => {
           const before = guard.size;
           guard.take(changeOf({ instances: back.map(instanceOf) }), at(nowMs));
           present += guard.size - before;
-          const told = guard.take(removalOf(gone), at(nowMs)).removedInstances.length;
-          if (told > 0) recent.push({ atMs: nowMs, there: present });
-          present -= told;
+          const passed = guard.take(removalOf(gone), at(nowMs)).removedInstances.length;
+          if (passed > 0) recent.push({ atMs: nowMs, there: present });
+          present -= passed;
           const most = Math.max(
             ...recent.filter(({ atMs }) => atMs > nowMs - 10_000).map(({ there }) => there),
           );
           // Fewer than five are never too many.
-          if (told > 0 && most - present >= 5) expect(present * 2).toBeGreaterThanOrEqual(most);
+          if (passed > 0 && most - present >= 5) expect(present * 2).toBeGreaterThanOrEqual(most);
         }
       }),
     );
