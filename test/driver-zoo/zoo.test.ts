@@ -38,7 +38,7 @@ async function release(name: string, limits: Partial<PluginLimits> = {}): Promis
       location,
       description: describeDriver(location),
       options: {},
-      limits: { callMs: 2_000, stopMs: 500, restartMs: 100, longestRestartMs: 500, ...limits },
+      limits: { callMs: 2_000, stopMs: 500, restartMs: 100, maxRestartMs: 500, ...limits },
     },
     { clock: systemClock, random: systemRandom, logger: silentLogger },
   );
@@ -137,7 +137,7 @@ describe('a driver that breaks', () => {
         location,
         description: describeDriver(location),
         options: {},
-        limits: { restartMs: 50, longestRestartMs: 100 },
+        limits: { restartMs: 50, maxRestartMs: 100 },
       },
       { clock: systemClock, random: systemRandom, logger: silentLogger },
     );
@@ -195,7 +195,7 @@ describe('a driver that breaks', () => {
   });
 
   it('after many unanswered calls: is restarted', async () => {
-    const observed = await release('throws', { badCalls: 3 });
+    const observed = await release('throws', { maxFailedCalls: 3 });
     for (let call = 0; call < 3; call += 1) await put(observed);
     await untilFault(observed, /^threw: 3 calls in a row failed/);
     await observed.untilCondition('answering', limitMs);

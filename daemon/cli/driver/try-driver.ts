@@ -9,7 +9,7 @@ import type { DriverDescription } from '../../registry/plugin/definition.ts';
 import { describeDriver } from '../../registry/plugin/describe.ts';
 import { inLanguage } from '../../registry/plugin/definition.ts';
 import { completeOptions } from '../../registry/plugin/option-values.ts';
-import { createPluginDriver, nowhere } from '../../registry/plugin/plugin-driver.ts';
+import { createPluginDriver, noRegistry } from '../../registry/plugin/plugin-driver.ts';
 import { systemClock } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { systemRandom } from '../../support/random.ts';
@@ -42,7 +42,7 @@ export async function tryDriver(
           const environment = { clock: systemClock, random: systemRandom, logger: silentLogger };
           // The deadline of the suite's own fixtures.
           const limits = { callMs: 10_000 };
-          const registry = { ...nowhere, ...wish, ...fixture.registry };
+          const registry = { ...noRegistry, ...wish, ...fixture.registry };
           const given = { location, description, options, registry, limits };
           return createPluginDriver(given, environment);
         },

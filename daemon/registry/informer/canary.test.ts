@@ -7,7 +7,7 @@ import { stampInstance, stampKeys, stampService } from '../../model/stamp.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { RegistryChange, RegistryCondition, RegistryMemory } from '../driver.ts';
-import { createViewGuard } from '../plugin/view-guard.ts';
+import { createRemovalGuard } from '../plugin/view-guard.ts';
 import { createSnapshotFeed } from './snapshot-feed.ts';
 
 const tenant = { domain: 'd', project: 'p' };
@@ -101,7 +101,7 @@ describe('a feed of complete readings', () => {
 });
 
 it('the guard of an external driver does not hold a canary, and lets a person end the wait', () => {
-  const guard = createViewGuard();
+  const guard = createRemovalGuard();
   const nothing = { removedInstances: [], removedServices: [], seenAtMs: 0 };
   const start = { nowMs: 0, whole: true, unknownSinceMs: 0 };
   const services = [orders, canaryService];

@@ -5,7 +5,7 @@ import { nearest } from '../../support/nearest.ts';
 import { driverNames, type DriverName } from '../driver-names.ts';
 import type { DriverDescription } from './definition.ts';
 import { describeDriver } from './describe.ts';
-import { isPlace, locateDriver, type DriverLocation } from './locate.ts';
+import { isPath, locateDriver, type DriverLocation } from './locate.ts';
 
 export type ChosenDriver =
   | { readonly kind: 'built-in'; readonly name: DriverName }
@@ -40,7 +40,7 @@ export function chooseDriver(wanted: string, directory = process.cwd()): ChosenD
 
 /** A single word is more likely a misspelt built-in name than a package. */
 function locate(wanted: string, directory: string): DriverLocation {
-  if (isPlace(wanted)) return locateDriver(wanted, directory);
+  if (isPath(wanted)) return locateDriver(wanted, directory);
   try {
     return locateDriver(wanted, directory);
   } catch (error) {

@@ -11,7 +11,7 @@ export interface WorkerSettings {
   readonly registry: RegistryAccess;
 }
 
-export type Order =
+export type Command =
   | { readonly type: 'start'; readonly memory: RegistryMemory | undefined }
   | { readonly type: 'wake' }
   | { readonly type: 'stop-waiting' }

@@ -22,7 +22,7 @@ import {
   type Frame,
 } from './validation.ts';
 import type { PluginLimits } from './limits.ts';
-import type { Order, WorkerSettings } from './commands.ts';
+import type { Command, WorkerSettings } from './commands.ts';
 
 /** A fault of a driver, with a code for programs. */
 export interface DriverFault {
@@ -32,7 +32,7 @@ export interface DriverFault {
 }
 
 export interface ThreadEvents {
-  made(): void;
+  created(): void;
   /** A complete change has arrived. Throws for an impossible one. */
   changed(change: RegistryChange, whole: boolean): void;
   condition(condition: RegistryCondition): void;
@@ -180,7 +180,7 @@ export class DriverThread {
     });
   }
 
-  #send(command: Order): void {
+  #send(command: Command): void {
     if (!this.#ended) this.#worker.postMessage(command);
   }
 
@@ -211,7 +211,7 @@ export class DriverThread {
     switch (received.type) {
       case 'made':
         this.#created = true;
-        this.#events.made();
+        this.#events.created();
         break;
       case 'not-made':
         this.#end('not-loaded', received.message);
@@ -299,7 +299,7 @@ export class DriverThread {
 
   #onFailedCall(fault: DriverFault): void {
     this.#failedCalls += 1;
-    if (this.#failedCalls >= this.#limits.badCalls) {
+    if (this.#failedCalls >= this.#limits.maxFailedCalls) {
       this.#end(
         fault.code,
         `${this.#failedCalls} calls in a row failed; the last one: ${fault.detail}`,

@@ -9,7 +9,7 @@ import { systemRandom } from '../../support/random.ts';
 import { errorTextOf, type PluginDriver } from './definition.ts';
 import { loadDefinition } from './load-definition.ts';
 import { completeOptions } from './option-values.ts';
-import type { Order, WorkerSettings } from './commands.ts';
+import type { Command, WorkerSettings } from './commands.ts';
 
 /** Items per message. The syncer's thread is blocked while it validates one. */
 const frameItems = 2_000;
@@ -73,7 +73,7 @@ function serve(driver: PluginDriver): void {
       sendFacts();
     },
   };
-  port?.on('message', (command: Order) => {
+  port?.on('message', (command: Command) => {
     switch (command.type) {
       case 'start':
         driver.start(observer, command.memory);

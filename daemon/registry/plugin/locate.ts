@@ -15,13 +15,13 @@ const modules = /\.(js|mjs|ts|mts)$/;
 const packageName = /^(@[a-z0-9][\w.-]*\/)?[a-z0-9][\w.-]*$/;
 
 /** Whether a name starts like a path, or ends like a module. */
-export function isPlace(wanted: string): boolean {
+export function isPath(wanted: string): boolean {
   return /^\.{0,2}[/\\]/.test(wanted) || isAbsolute(wanted) || modules.test(wanted);
 }
 
 /** Relative paths start at `directory`. Throws an error with the remedy. */
 export function locateDriver(wanted: string, directory: string): DriverLocation {
-  if (isPlace(wanted)) return { wanted, url: fileOf(resolve(directory, wanted), wanted) };
+  if (isPath(wanted)) return { wanted, url: fileOf(resolve(directory, wanted), wanted) };
   if (!packageName.test(wanted)) {
     throw new Error(`'${wanted}' is no driver's name, no path (begin it with ./) and no package`);
   }

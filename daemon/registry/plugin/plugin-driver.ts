@@ -25,10 +25,10 @@ import type { CallName } from './validation.ts';
 import { applyContentRules, lossesByRules } from './content-rules.ts';
 import type { DriverDescription } from './definition.ts';
 import { DriverThread, type DriverFault } from './driver-thread.ts';
-import { usualLimits, type PluginLimits } from './limits.ts';
+import { defaultLimits, type PluginLimits } from './limits.ts';
 import type { DriverLocation } from './locate.ts';
 import { secretsOf } from './secrets.ts';
-import { createViewGuard } from './view-guard.ts';
+import { createRemovalGuard } from './view-guard.ts';
 
 /** How often to check whether held removals are due. */
 const checkEveryMs = 1_000;
@@ -46,21 +46,21 @@ export interface PluginDriverOptions {
 }
 
 /** For a driver that runs only in a test. */
-export const nowhere: RegistryAccess = { addresses: [], cluster: 'default', pollMinMs: 200 };
+export const noRegistry: RegistryAccess = { addresses: [], cluster: 'default', pollMinMs: 200 };
 
 /** The thread starts with `start`, or with the first call. */
 export function createPluginDriver(
   given: PluginDriverOptions,
   environment: DriverEnvironment,
 ): RegistryDriver {
-  const { location, description, options, registry = nowhere } = given;
+  const { location, description, options, registry = noRegistry } = given;
   const { kind } = description;
   const { clock } = environment;
-  const limits = { ...usualLimits, ...given.limits };
+  const limits = { ...defaultLimits, ...given.limits };
   const logger = environment.logger.child({ part: kind });
-  const guard = createViewGuard();
+  const guard = createRemovalGuard();
   const restartWaits = backoff(
-    { initialMs: limits.restartMs, maxMs: limits.longestRestartMs, factor: 2 },
+    { initialMs: limits.restartMs, maxMs: limits.maxRestartMs, factor: 2 },
     environment.random,
   );
   let thread: DriverThread | undefined;
@@ -128,7 +128,7 @@ export function createPluginDriver(
       limits,
       secrets: secretsOf(description, settings),
       events: {
-        made: () => undefined,
+        created: () => undefined,
         changed(change, whole) {
           const nowMs = clock.monotonicMs();
           reportChange(guard.take(change, { nowMs, whole, unknownSinceMs }));
@@ -144,7 +144,7 @@ export function createPluginDriver(
           if (thread === spawned) thread = undefined;
           recordFault(fault);
           if (stopped) return;
-          if (clock.monotonicMs() - spawnedMs > limits.calmMs) restartWaits.reset();
+          if (clock.monotonicMs() - spawnedMs > limits.stableAfterMs) restartWaits.reset();
           const waitMs = restartWaits.nextMs();
           const restartText = `restarts in ${Math.ceil(waitMs / 1_000)} s`;
           const detail = `driver '${location.wanted}' ${fault.code}: ${fault.detail}; ${restartText}`;

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../model/service.ts';
 import { stampInstance } from '../../model/stamp.ts';
 import type { RegistryChange } from '../driver.ts';
-import { createViewGuard, type ChangeCircumstances, type ViewGuard } from './view-guard.ts';
+import { createRemovalGuard, type ChangeContext, type RemovalGuard } from './view-guard.ts';
 
 const service = { domain: 'd', project: 'p', serviceId: 's' } as Service;
 const leaseMs = 20_000;
@@ -35,7 +35,7 @@ const changeOf = (change: Partial<RegistryChange>): RegistryChange => ({
 });
 const removalOf = (gone: readonly number[], proof: 'tombstone' | 'absence' = 'tombstone') =>
   changeOf({ removedInstances: gone.map((id) => ({ ...refOf(id), proof })) });
-const at = (nowMs: number, more: Partial<ChangeCircumstances> = {}): ChangeCircumstances => ({
+const at = (nowMs: number, more: Partial<ChangeContext> = {}): ChangeContext => ({
   nowMs,
   whole: false,
   unknownSinceMs: undefined,
@@ -44,8 +44,8 @@ const at = (nowMs: number, more: Partial<ChangeCircumstances> = {}): ChangeCircu
 const whole = (named: readonly number[]): RegistryChange =>
   changeOf({ services: [service], instances: named.map(instanceOf) });
 
-function guardOf(count: number): ViewGuard {
-  const guard = createViewGuard();
+function guardOf(count: number): RemovalGuard {
+  const guard = createRemovalGuard();
   guard.take(whole(ids(count)), at(0, { whole: true }));
   return guard;
 }
@@ -132,7 +132,7 @@ describe('what a driver may remove', () => {
   });
 
   it('refuses an instance of a service that was never reported', () => {
-    const guard = createViewGuard();
+    const guard = createRemovalGuard();
     expect(() => guard.take(changeOf({ instances: [instanceOf(1)] }), at(0))).toThrow(
       /i1 belongs to a service that was not reported/,
     );

@@ -23,7 +23,7 @@ interface Reported extends Leaver {
 }
 
 /** The situation in which a change arrives. */
-export interface ChangeCircumstances {
+export interface ChangeContext {
   readonly nowMs: number;
   /** The change contains everything, because the driver has just started. */
   readonly whole: boolean;
@@ -31,9 +31,9 @@ export interface ChangeCircumstances {
   readonly unknownSinceMs: number | undefined;
 }
 
-export interface ViewGuard {
+export interface RemovalGuard {
   /** Returns the part of a change to report, and holds the rest. Throws for an impossible change. */
-  take(change: RegistryChange, around: ChangeCircumstances): RegistryChange;
+  take(change: RegistryChange, around: ChangeContext): RegistryChange;
   /** Held instances whose time is over. The caller reads each one, past all caches. */
   due(nowMs: number): readonly InstanceRef[];
   /** Takes those that no longer exist, and returns the removals to report, including empty services. */
@@ -50,7 +50,7 @@ export interface ViewGuard {
   readonly size: number;
 }
 
-export function createViewGuard(): ViewGuard {
+export function createRemovalGuard(): RemovalGuard {
   const services = new Map<string, ServiceRef>();
   const instances = new Map<string, Reported>();
   const counts = new Map<string, number>();
@@ -120,7 +120,7 @@ export function createViewGuard(): ViewGuard {
 
   const guardInstances = (
     removals: readonly RemovedInstance[],
-    { nowMs, unknownSinceMs = Infinity }: ChangeCircumstances,
+    { nowMs, unknownSinceMs = Infinity }: ChangeContext,
   ): RemovedInstance[] => {
     const removed = new Map<string, Reported>();
     for (const { proof, ...ref } of removals) {

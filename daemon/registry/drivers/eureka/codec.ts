@@ -21,7 +21,7 @@ import {
 } from '../../codec/instance-fields.ts';
 import { markForNacosSync } from '../../codec/nacos-sync.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
-import { endpointsOf, nowhere, placeOf, samePlace, type Place } from './endpoints.ts';
+import { endpointsOf, noAddress, addressOf, sameAddress, type Address } from './endpoints.ts';
 import { contentKeys, identityKeys, modelVersion } from '../../codec/metadata-keys.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { metadataToProperties, propertiesToMetadata } from './metadata-keys.ts';
@@ -86,12 +86,12 @@ export function decodeInstance(from: EurekaInstance, identity = identityIn(from)
 function visibleFieldsOf(
   instance: Instance,
   identity: Identity,
-): Place & ReturnType<typeof nativeFieldsFrom> & Pick<EurekaInstance, 'status'> {
-  const place = placeOf(instance);
+): Address & ReturnType<typeof nativeFieldsFrom> & Pick<EurekaInstance, 'status'> {
+  const place = addressOf(instance);
   // Consumers call every instance that is UP, so one without an address must not be UP.
   const isHidden = place === undefined && instance.status === 'UP';
   return {
-    ...(place ?? nowhere),
+    ...(place ?? noAddress),
     ...nativeFieldsFrom(instance.properties, identity.key.name),
     status: isHidden ? 'OUT_OF_SERVICE' : statusTo(instance.status),
   };
@@ -104,7 +104,7 @@ function visibleFieldsOf(
 function isInCurrentFormat(from: EurekaInstance, instance: Instance, identity: Identity): boolean {
   const visible = visibleFieldsOf(instance, identity);
   return (
-    samePlace(from, visible) &&
+    sameAddress(from, visible) &&
     from.status === visible.status &&
     from.vip === visible.vip &&
     from.secureVip === visible.secureVip

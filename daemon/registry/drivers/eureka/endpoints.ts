@@ -7,7 +7,7 @@ import { bracketed } from '../../../support/address.ts';
 import { dialsOf, endpointAt, sameEndpoints, type Dial } from '../../codec/endpoints.ts';
 import type { EurekaInstance, EurekaPort } from './wire.ts';
 
-export type Place = Pick<EurekaInstance, 'ipAddr' | 'hostName' | 'port' | 'securePort'>;
+export type Address = Pick<EurekaInstance, 'ipAddr' | 'hostName' | 'port' | 'securePort'>;
 
 /** This property contains a native's address and ports, if its endpoints do not contain them. */
 const placeKey = 'eureka-address';
@@ -15,7 +15,7 @@ const placeKey = 'eureka-address';
 const unused = { plain: 80, secure: 443 } as const;
 
 /** For an instance without an address to call. Eureka requires one. */
-export const nowhere: Place = {
+export const noAddress: Address = {
   ipAddr: '0.0.0.0',
   hostName: '0.0.0.0',
   port: { number: 0, enabled: false },
@@ -26,7 +26,7 @@ export const nowhere: Place = {
  * Returns the endpoints of an address. If both ports have the same number, it is a single port,
  * which Eureka's own consumers call with TLS.
  */
-export function endpointsOf({ port, securePort, ...names }: Place): readonly string[] {
+export function endpointsOf({ port, securePort, ...names }: Address): readonly string[] {
   const host = hostOf(names);
   const isOne = securePort.enabled && securePort.number === port.number;
   return [
@@ -39,10 +39,10 @@ export function endpointsOf({ port, securePort, ...names }: Place): readonly str
  * Returns a property with the whole address if the endpoints do not contain all of it, so that a
  * copy gets the same address.
  */
-export function placeProperty(place: Place): Readonly<Record<string, string>> {
+export function addressProperty(place: Address): Readonly<Record<string, string>> {
   const { ipAddr, port, securePort } = place;
   const implied = placeAt(dialsOf(endpointsOf(place)));
-  if (implied !== undefined && samePlace(implied, place)) return {};
+  if (implied !== undefined && sameAddress(implied, place)) return {};
   return { [placeKey]: [ipAddr, portText(port), portText(securePort)].join(' ') };
 }
 
@@ -50,9 +50,9 @@ export function placeProperty(place: Place): Readonly<Record<string, string>> {
  * Returns the address that Eureka's consumers call, or `undefined` if there is none. An instance
  * from another Eureka keeps its address, unless a rule has changed its endpoints.
  */
-export function placeOf(
+export function addressOf(
   instance: Pick<Instance, 'endpoints' | 'hostName' | 'properties'>,
-): Place | undefined {
+): Address | undefined {
   const { endpoints, hostName, properties } = instance;
   const match = /^(\S+) (-?\d{1,5}) (-?\d{1,5})$/.exec(properties[placeKey] ?? '');
   const [, ipAddr = '', port = '', securePort = ''] = match ?? [];
@@ -62,8 +62,8 @@ export function placeOf(
 }
 
 /** Returns true if consumers call the same ports of the same host. */
-export function samePlace(left: Place, right: Place): boolean {
-  const text = ({ ipAddr, hostName, port, securePort }: Place): string =>
+export function sameAddress(left: Address, right: Address): boolean {
+  const text = ({ ipAddr, hostName, port, securePort }: Address): string =>
     [ipAddr, hostName, ...[port, securePort].map((each) => (each.enabled ? each.number : ''))].join(
       ' ',
     );
@@ -71,7 +71,7 @@ export function samePlace(left: Place, right: Place): boolean {
 }
 
 /** Returns the first address, with the other port of the same host. */
-function placeAt(dials: readonly Dial[]): Place | undefined {
+function placeAt(dials: readonly Dial[]): Address | undefined {
   const [first] = dials;
   if (first === undefined) return undefined;
   const { host } = first;
@@ -88,7 +88,7 @@ function placeAt(dials: readonly Dial[]): Place | undefined {
  * Returns the host that other networks can call. A name without a domain only works in its own
  * network, and a loopback address only on its own machine, so `ipAddr` replaces them.
  */
-function hostOf({ hostName, ipAddr }: Pick<Place, 'hostName' | 'ipAddr'>): string {
+function hostOf({ hostName, ipAddr }: Pick<Address, 'hostName' | 'ipAddr'>): string {
   const isAddress = hostName.includes(':') || /^\d+(\.\d+){3}$/.test(hostName);
   const isKnown = isAddress || /^[^\s/?#@]+\.[^\s/?#@.]+\.?$/.test(hostName);
   const isOwn = /^(127\.|\[?::1\]?$)|\.?localdomain$/.test(hostName);

@@ -3,7 +3,7 @@
 
 import type { StringMap } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
-import { placeProperty } from './endpoints.ts';
+import { addressProperty } from './endpoints.ts';
 import { parseServiceId } from './service-id.ts';
 import type { EurekaInstance } from './wire.ts';
 
@@ -37,7 +37,7 @@ export function nativeProperties(instance: EurekaInstance, serviceName: string):
   };
   const entries = nativeFields.filter(([, field]) => !['', usual[field]].includes(instance[field]));
   return {
-    ...placeProperty(instance),
+    ...addressProperty(instance),
     ...Object.fromEntries(entries.map(([property, field]) => [property, instance[field]])),
   };
 }
