@@ -7,7 +7,7 @@ import { stampInstance, stampKeys, stampService } from '../../model/stamp.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { RegistryChange, RegistryCondition, RegistryMemory } from '../driver.ts';
-import { createRemovalGuard } from '../plugin/view-guard.ts';
+import { createRemovalGuard } from '../plugin/removal-guard.ts';
 import { createSnapshotFeed } from './snapshot-feed.ts';
 
 const tenant = { domain: 'd', project: 'p' };

@@ -28,7 +28,7 @@ import { DriverThread, type DriverFault } from './driver-thread.ts';
 import { defaultLimits, type PluginLimits } from './limits.ts';
 import type { DriverLocation } from './locate.ts';
 import { secretsOf } from './secrets.ts';
-import { createRemovalGuard } from './view-guard.ts';
+import { createRemovalGuard } from './removal-guard.ts';
 
 /** How often to check whether held removals are due. */
 const checkEveryMs = 1_000;

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../model/service.ts';
 import { stampInstance } from '../../model/stamp.ts';
 import type { RegistryChange } from '../driver.ts';
-import { createRemovalGuard, type ChangeContext, type RemovalGuard } from './view-guard.ts';
+import { createRemovalGuard, type ChangeContext, type RemovalGuard } from './removal-guard.ts';
 
 const service = { domain: 'd', project: 'p', serviceId: 's' } as Service;
 const leaseMs = 20_000;
