@@ -16,7 +16,7 @@ interface FileOwner {
 
 export interface StorageParts {
   /** The store on this machine's disk. */
-  readonly store: Pick<Store, 'flush' | 'origin' | 'audit' | 'trouble'>;
+  readonly store: Pick<Store, 'flush' | 'origin' | 'audit' | 'writeError'>;
   /** In cluster mode, an order is durable once etcd has it. */
   readonly sharedOrders: { flush(): Promise<void> } | undefined;
   readonly files: readonly FileOwner[];

@@ -36,7 +36,7 @@ export interface QueryDependencies {
   readonly state: SyncState;
   readonly plans: Plans;
   readonly driver: Pick<RegistryDriver, 'facts' | 'losses'>;
-  readonly store: Pick<Store, 'audit' | 'trouble'>;
+  readonly store: Pick<Store, 'audit' | 'writeError'>;
   readonly clock: Clock;
   readonly role: SyncRole | undefined;
   readonly log: ExportLog;

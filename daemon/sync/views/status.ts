@@ -32,7 +32,7 @@ export interface StatusSources {
   readonly objectives: Objectives;
   readonly tamperDetector: TamperDetector;
   readonly decisions: Pick<DecisionLog, 'absenceOf'>;
-  readonly store: Pick<Store, 'trouble'>;
+  readonly store: Pick<Store, 'writeError'>;
   readonly clock: Clock;
   readonly differences: (peer: PeerState) => DifferenceFigures;
 }
