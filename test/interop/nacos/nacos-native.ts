@@ -10,7 +10,7 @@ import {
   idOf,
   sameRegistration,
 } from '../../../daemon/registry/drivers/nacos/codec.ts';
-import { createHttpClient } from '../../../daemon/registry/drivers/nacos/client.ts';
+import { createNacosClient } from '../../../daemon/registry/drivers/nacos/client.ts';
 import { nacosSettings } from '../../../daemon/registry/drivers/nacos/options.ts';
 import {
   identityFor,
@@ -51,7 +51,7 @@ export function nacosNative(
   projects: readonly string[],
 ): NacosNative {
   const settings = nacosSettings({ addresses: [base], namespace });
-  const http = createHttpClient(settings, {
+  const http = createNacosClient(settings, {
     interrupted: () => undefined,
     answered: () => undefined,
   });

@@ -126,7 +126,7 @@ describe.skipIf(missing !== '')(`a real Nacos's surprises${missing}`, () => {
     const first = await native.registerInstance(ref, sampleInstance());
     await observed.until(() => observed.instance(first));
     const { facts } = observed.driver;
-    await observed.until(() => (facts().intervalMs === 30_000 ? true : undefined), limitMs);
+    await observed.until(() => (facts().intervalMs === 500 ? true : undefined), limitMs);
     expect(facts().findings.push).toMatch(/^from http/);
     await native.setProperties(first, { zone: 'b' });
     await observed.until(

@@ -11,7 +11,7 @@ import {
   type ApiRequest,
   type ServerState,
 } from './read-dialects.ts';
-import type { Call, HttpClient } from './client.ts';
+import type { Call, NacosClient } from './client.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import {
   type Address,
@@ -73,7 +73,7 @@ const maxAttempts = 3;
 const othersTimeoutMs = 2_000;
 
 export function createApi(
-  http: HttpClient,
+  http: NacosClient,
   settings: Pick<NacosSettings, 'addresses' | 'namespace' | 'pageSize'>,
 ): NacosApi {
   const namespaceOf = (project: string): string =>

@@ -4,11 +4,10 @@ import { expect, it } from 'vitest';
 import { sleep } from '../../../support/clock.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { fenced } from '../../writer/background-writes.fixture.ts';
-import { createKeyedLock } from '../../../support/keyed-lock.ts';
 import { createRegistrar } from './registrar.ts';
 import type { NacosApi } from './api.ts';
 import { encodeInstance } from './codec.ts';
-import { createRecentWrites } from './recent-writes.ts';
+import { WriteHistory } from './write-history.ts';
 import { identityFor } from './service-id.ts';
 import { copyOf, never, orders } from './site.fixture.ts';
 import type { NacosInstance } from './wire.ts';
@@ -33,25 +32,25 @@ function setUp(listed: readonly NacosInstance[]) {
     claim: answer('claim', occupant),
     deregister: answer('deregister', () => undefined),
   } as unknown as NacosApi;
-  const recent = createRecentWrites(clock);
+  const history = new WriteHistory(clock);
   const { background, term } = fenced();
   const registrar = createRegistrar({
     api,
-    recent,
+    history,
     clock,
     background,
-    lock: createKeyedLock(),
-    mirror: { hasNativeAt: () => false },
-    heard: () => undefined,
+    hasNativeAt: () => false,
+    onDeregistered: () => undefined,
+    onRemovalReplicated: () => undefined,
   });
   const finish = (work: Promise<unknown>) => Promise.all([work, clock.advanceAsync(10_000)]);
-  return { registrar, recent, calls, term, finish };
+  return { registrar, history, calls, term, finish };
 }
 
 it('reads a copy back without waiting for other writes to its service', async () => {
-  const { registrar, recent, calls, finish } = setUp([copy(1)]);
-  for (const id of [1, 2]) recent.registered(copy(id));
-  await finish(registrar.shown(copy(1), new Set(['copy-1']), never));
+  const { registrar, history, calls, finish } = setUp([copy(1)]);
+  for (const id of [1, 2]) history.recordRegistration(copy(id));
+  await finish(registrar.listVisible(copy(1), new Set(['copy-1']), never));
   expect(calls).toEqual(['list']);
 });
 
@@ -63,12 +62,11 @@ it('lists a service once for all removals that are under way', async () => {
 });
 
 it.each([
-  [true, ['renew', 'deregister', 'list', 'claim', 'deregister']],
+  [true, ['list', 'claim', 'deregister']],
   [false, ['list']],
-])('removes stale copies and moves others only in the leader (%s)', async (leads, expected) => {
+])('moves a parked copy only in the leader (%s)', async (leads, expected) => {
   const { registrar, calls, term, finish } = setUp([copy(2, true)]);
   term.leads = leads;
-  await finish(registrar.removeAgain(copy(1)));
-  await finish(registrar.advance(copy(2), 'copy-2', never));
+  await finish(registrar.tryUnpark(copy(2), 'copy-2', never));
   expect(calls).toEqual(expected);
 });

@@ -1,152 +1,127 @@
-// The HTTP client for the servers of one Nacos cluster, with failover and login.
+// What Nacos adds to the shared HTTP client: forms, context paths, the login, and the format of its errors.
 
-import { readConnections } from '../../http/load-balancer.ts';
-import { textOf } from '../../http/exchange.ts';
+import type { Answer, AnswerFormat } from '../../http/answer.ts';
+import { createHttpClient, type HttpClient, type HttpRequest } from '../../http/client.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
-import { createRegistryHttp } from '../../http/client.ts';
-import { badAnswer, type RegistryError } from '../../result.ts';
-import type { NacosAddress, NacosSettings } from './options.ts';
 import { createTokenCache } from './login.ts';
+import type { NacosAddress, NacosSettings } from './options.ts';
 
-export interface Call {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
-  /** Without the base path. */
-  readonly path: string;
-  /** Sent as a form with POST, otherwise as the query. */
+/** `path` lacks the context path and the query. */
+export interface Call extends Pick<
+  HttpRequest<NacosAddress>,
+  'method' | 'path' | 'use' | 'signal' | 'address'
+> {
+  /** The body of a POST, otherwise the query. */
   readonly form: URLSearchParams;
-  /** Which connections to use. Reads must not wait for queued writes. */
-  readonly use: 'read' | 'write';
-  readonly signal?: AbortSignal;
-  /** Uses only this server, without failover. */
-  readonly address?: NacosAddress;
 }
 
-/** The result of a call. `body` is parsed JSON. */
-export type Answer = { readonly kind: 'ok'; readonly body: unknown } | RegistryError;
-
-export interface HttpClient {
-  /** The server in use. */
-  readonly address: NacosAddress;
-  /** Rejects only when `signal` is aborted. */
-  call(call: Call): Promise<Answer>;
+export interface NacosClient extends Pick<
+  HttpClient<NacosAddress, Call>,
+  'address' | 'call' | 'close'
+> {
   /** Returns the login token for this server, or `undefined` if none is required or available. */
   token(address: NacosAddress): Promise<string | undefined>;
-  close(): Promise<void>;
 }
 
+type Send = (request: HttpRequest<NacosAddress>) => Promise<Answer>;
+
+const defaultContextPath = '/nacos';
 /** A call that 2.x has, and that needs no permissions. */
-const probe: Call = {
-  method: 'GET',
-  path: '/v1/ns/operator/metrics',
-  use: 'read',
-  form: new URLSearchParams(),
+const probe: Call = { method: 'GET', path: '/v1/ns/operator/metrics', form: new URLSearchParams() };
+
+const format: AnswerFormat = {
+  // `/v1` answers a write with the plain word.
+  parse: (text): unknown => (text === 'ok' ? text : JSON.parse(text)),
+  errorOf,
 };
 
-/** Returns the client. It connects at the first call. */
-export function createHttpClient(
+/** Connects at the first call. */
+export function createNacosClient(
   settings: Pick<
     NacosSettings,
     'addresses' | 'tls' | 'requestTimeoutMs' | 'writeConnections' | 'credentials'
   >,
   events: FailoverEvents,
-): HttpClient {
-  const http = createRegistryHttp<Call['use'], NacosAddress>({
-    settings,
-    events,
-    connections: { read: readConnections, write: settings.writeConnections },
-  });
+): NacosClient {
+  /** Detected for the addresses that have no path. */
+  const contextPaths = new Map<NacosAddress, string>();
 
-  /** Context paths that answers have shown, for addresses without a path. */
-  const found = new Map<NacosAddress, string>();
-
-  const sendOnce = async (
+  const sendInContext = async (
+    send: Send,
     address: NacosAddress,
     call: Call,
-    token: string | undefined,
-    silence?: AbortSignal,
+    token?: string,
   ): Promise<Answer> => {
-    const known = address.basePath || found.get(address);
-    if (known !== undefined) return sendTo(address, known, call, token, silence);
-    const [usual, other] = ['/nacos', ''] as const;
-    const first = await sendTo(address, usual, call, token, silence);
-    // A 2.x server lacks calls of 3.x, and something else may answer outside its context path.
-    const isThere =
-      !isMissing(first) || !isMissing(await sendTo(address, usual, probe, token, silence));
-    const answer = isThere ? first : await sendTo(address, other, call, token, silence);
-    if (answer.kind === 'ok') found.set(address, isThere ? usual : other);
+    const known = address.basePath || contextPaths.get(address);
+    if (known !== undefined) return send(requestOf(call, known, token));
+    const first = await send(requestOf(call, defaultContextPath, token));
+    // A 2.x server lacks the calls of 3.x, and something else may answer outside its context path.
+    const isDefault =
+      !isMissing(first) || !isMissing(await send(requestOf(probe, defaultContextPath, token)));
+    const answer = isDefault ? first : await send(requestOf(call, '', token));
+    if (answer.kind === 'ok') contextPaths.set(address, isDefault ? defaultContextPath : '');
     return isMissing(answer) ? first : answer;
   };
 
-  const sendTo = (
-    address: NacosAddress,
-    basePath: string,
-    call: Call,
-    token: string | undefined,
-    silence?: AbortSignal,
-  ): Promise<Answer> => {
-    const { method, use, signal } = call;
-    const headers: Record<string, string> = { 'accept-encoding': 'gzip' };
-    const inQuery = method !== 'POST';
-    if (!inQuery) headers['content-type'] = 'application/x-www-form-urlencoded';
-    if (token !== undefined) headers.accessToken = token;
-    const form = call.form.toString();
-    const request = {
-      method,
-      headers,
-      body: inQuery ? undefined : form,
-      path: basePath + call.path + (inQuery ? `?${form}` : ''),
-    };
-    return http.send(address, use, request, { signal, silence }, async (answer) =>
-      answerOf(answer.status, await textOf(answer)),
-    );
-  };
-
   const tokens = createTokenCache(settings.credentials, async (address, form) => {
-    const login = (path: string): Promise<Answer> =>
-      sendOnce(address, { method: 'POST', path, form, use: 'read' }, undefined);
-    const answer = await login('/v3/auth/user/login');
-    const isOld = answer.kind === 'refused' && answer.status === 404;
-    return isOld ? login('/v1/auth/login') : answer;
+    const send: Send = (request) => http.send(address, request);
+    const logIn = (path: string): Promise<Answer> =>
+      sendInContext(send, address, { method: 'POST', path, form, use: 'read' });
+    const answer = await logIn('/v3/auth/user/login');
+    return answer.kind === 'refused' && answer.status === 404 ? logIn('/v1/auth/login') : answer;
   });
 
-  const send = async (
-    address: NacosAddress,
-    call: Call,
-    silence?: AbortSignal,
-  ): Promise<Answer> => {
-    const token = await tokens.get(address);
-    const error = token.kind === 'trouble' ? token.trouble : undefined;
-    if (error?.kind === 'failed' && error.failure.code !== 'bad-answer') return error;
-    // An open server needs no login, and may refuse it. So the call is sent without a token, too.
-    const answer = await sendOnce(
-      address,
-      call,
-      token.kind === 'token' ? token.value : undefined,
-      silence,
-    );
+  const sendWithLogin = async (call: Call, address: NacosAddress, send: Send): Promise<Answer> => {
+    const login = await tokens.get(address);
+    const loginError = login.kind === 'token' ? undefined : login.trouble;
+    if (loginError?.kind === 'failed' && loginError.failure.code !== 'bad-answer')
+      return loginError;
+    // An open server needs no login, and may reject it. So the call is also sent without a token.
+    const token = login.kind === 'token' ? login.value : undefined;
+    const answer = await sendInContext(send, address, call, token);
+    if (answer.kind !== 'refused' || ![401, 403].includes(answer.status)) return answer;
+    if (loginError !== undefined) return loginError;
+    if (token === undefined) return { ...answer, message: loginRequired(answer.message) };
     // A token may become invalid early, because the server was restarted or its secret was changed.
-    const refused = answer.kind === 'refused' && (answer.status === 401 || answer.status === 403);
-    if (!refused) return answer;
-    if (token.kind === 'trouble') return token.trouble;
-    if (token.value === undefined) return { ...answer, message: loginRequired(answer.message) };
-    if (!tokens.forget(address, token.value)) return answer;
+    if (!tokens.forget(address, token)) return answer;
     const next = await tokens.get(address);
-    if (next.kind === 'trouble') return next.trouble;
-    return sendOnce(address, call, next.value, silence);
+    return next.kind === 'token' ? sendInContext(send, address, call, next.value) : next.trouble;
   };
+
+  const http: HttpClient<NacosAddress, Call> = createHttpClient({
+    ...format,
+    settings,
+    events,
+    connections: { write: settings.writeConnections },
+    headers: { 'accept-encoding': 'gzip' },
+    intercept: sendWithLogin,
+  });
 
   return {
     get address() {
       return http.address;
     },
-    call: (call) =>
-      http.ask(call.use, (address, silence) => send(address, call, silence), call.address),
+    call: (call) => http.call(call),
     async token(address) {
-      const token = await tokens.get(address);
-      return token.kind === 'token' ? token.value : undefined;
+      const login = await tokens.get(address);
+      return login.kind === 'token' ? login.value : undefined;
     },
     close: () => http.close(),
   };
+}
+
+function requestOf(
+  { method, path, form, use, signal }: Call,
+  contextPath: string,
+  token: string | undefined,
+): HttpRequest<NacosAddress> {
+  const headers: Record<string, string> = token === undefined ? {} : { accessToken: token };
+  const fields = form.toString();
+  if (method !== 'POST') {
+    return { method, path: `${contextPath}${path}?${fields}`, headers, use, signal };
+  }
+  headers['content-type'] = 'application/x-www-form-urlencoded';
+  return { method, path: contextPath + path, headers, body: fields, use, signal };
 }
 
 /** Web servers also answer 405 if they have nothing at a path. */
@@ -154,41 +129,22 @@ function isMissing(answer: Answer): boolean {
   return answer.kind === 'refused' && [404, 405].includes(answer.status);
 }
 
-/**
- * By default, a 3.x server requires a login for these calls, but its message only says that a user
- * was not found.
- */
+/** By default, a 3.x server requires a login for these calls, but only says that a user was not found. */
 function loginRequired(reason: string): string {
   return `it asks for a login: give registry.credentials.account and .password (it said: ${reason})`;
 }
 
-interface ErrorBody {
-  readonly code?: unknown;
-  readonly data?: unknown;
-  readonly message?: unknown;
-}
-
-/**
- * Nacos returns the reason of a rejection as JSON (`{code, message, data}`), or as plain text if a
- * filter refused the call. `/v1` answers `ok`.
- */
-function answerOf(status: number, text: string): Answer {
-  let body: unknown;
+/** An error is JSON (`{code, message, data}`), or plain text if a filter rejected the call. */
+function errorOf(text: string): { readonly code: string; readonly message: string } {
+  let body: Readonly<Record<string, unknown>> = {};
   try {
-    body = JSON.parse(text);
+    body = Object(JSON.parse(text)) as typeof body;
   } catch {
-    if (status >= 200 && status < 300) {
-      if (text === 'ok') return { kind: 'ok', body: text };
-      return badAnswer(`answer that is not JSON: ${text.slice(0, 100)}`);
-    }
+    // The text itself is the message.
   }
-  if (status >= 200 && status < 300) return { kind: 'ok', body };
-  const { code, data, message } = (typeof body === 'object' ? (body ?? {}) : {}) as ErrorBody;
-  const reason = [data, message].find((each) => typeof each === 'string' && each !== '');
+  const reason = [body.data, body.message].find((each) => typeof each === 'string' && each !== '');
   return {
-    kind: 'refused',
-    status,
-    code: typeof code === 'number' ? String(code) : '',
+    code: typeof body.code === 'number' ? String(body.code) : '',
     message: (typeof reason === 'string' ? reason : text).trim().slice(0, 200),
   };
 }

@@ -17,6 +17,8 @@ import {
 export const replicationLagMs = 5_000;
 /** How often a service is read while the servers disagree. */
 const retryIntervalMs = 250;
+/** The same while another server lists a copy that we have removed. */
+const strayRetryMs = 1_000;
 /**
  * Another server may take this long, and three times as long as the one in use.  A server that hangs delays changes by this
  * much, once.
@@ -45,47 +47,50 @@ export interface ClusterReaderOptions {
   others(): Promise<readonly NacosAddress[]>;
   /** Called if a service has to be read again. */
   changed(location: ServiceLocation): void;
-  /** Called with a copy that another server lists, and the one in use does not. It is in no result. */
-  stray(copy: NacosInstance): void;
+  /**
+   * Gets a copy that another server lists, and the one in use does not. The copy is in no result. Resolves with false
+   * if its service should be read again.
+   */
+  onStray(copy: NacosInstance): Promise<boolean>;
 }
 
 /** Like `NacosApi`, for all servers together. Only the server in use has to answer. */
 export class ClusterReader {
-  readonly #parts: ClusterReaderOptions;
+  readonly #options: ClusterReaderOptions;
   readonly #others = new Map<NacosAddress, Other>();
   /** By `keyOf`: applications that only the server in use lists. If it fails, they stay like those of any other. */
   readonly #onlyHere = new Map<string, NacosInstance>();
   /** By `locationKey`. */
   readonly #timers = new Map<string, Timer>();
 
-  constructor(parts: ClusterReaderOptions) {
-    this.#parts = parts;
+  constructor(options: ClusterReaderOptions) {
+    this.#options = options;
   }
 
   /** Number of applications that have been listed only by other servers for some time. */
   get elsewhere(): number {
-    const beforeMs = this.#parts.clock.monotonicMs() - replicationLagMs;
+    const beforeMs = this.#options.clock.monotonicMs() - replicationLagMs;
     const all = [...this.#others.values()].flatMap(({ lists }) => [...lists]);
     return new Set(all.filter(([, { sinceMs }]) => sinceMs <= beforeMs).map(([key]) => key)).size;
   }
 
   all(project: string): Promise<Result<readonly NacosInstance[]>> {
     return this.#instances(
-      (how) => this.#parts.api.all(project, how),
+      (target) => this.#options.api.all(project, target),
       (instance) => instance.project === project,
     );
   }
 
   service(location: ServiceLocation): Promise<Result<readonly NacosInstance[]>> {
     return this.#instances(
-      (how) => this.#parts.api.service(location, how),
+      (target) => this.#options.api.service(location, target),
       (instance) => locationKey(instance) === locationKey(location),
     );
   }
 
   /** The text of a count changes with the count of any server, and if one of them goes or comes. */
   async counts(project: string): Promise<Result<readonly ServiceCount[]>> {
-    const { own, others } = await this.#ask((how) => this.#parts.api.counts(project, how));
+    const { own, others } = await this.#ask((target) => this.#options.api.counts(project, target));
     if (!own.ok) return own;
     const counts = new Map<string, ServiceCount>();
     for (const [server, list] of [own.value, ...others.map(({ list }) => list)].entries()) {
@@ -108,7 +113,7 @@ export class ClusterReader {
   ): Promise<Result<readonly NacosInstance[]>> {
     const { own, others } = await this.#ask(read);
     if (!own.ok || others.length === 0) return own;
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     const here = new Map(own.value.map((instance) => [keyOf(instance), instance]));
     const isElsewhere = (instance: NacosInstance): boolean => {
       const twin = here.get(keyOf(instance));
@@ -123,7 +128,7 @@ export class ClusterReader {
         if (!isCopy(instance)) {
           listed.add(key);
           lists.set(key, { instance, sinceMs: lists.get(key)?.sinceMs ?? nowMs });
-        } else if (!here.has(key)) this.#parts.stray(instance);
+        } else if (!here.has(key)) void this.#reportStray(instance);
       }
       for (const [key, { instance, sinceMs, keptUntilMs = nowMs }] of lists) {
         if (!covers(instance)) continue;
@@ -134,7 +139,8 @@ export class ClusterReader {
         }
         value.push(instance);
         // No push reports when another server catches up, or a lease ends.
-        if (isKept || nowMs - sinceMs < replicationLagMs) this.#readAgain(instance);
+        if (isKept || nowMs - sinceMs < replicationLagMs)
+          this.#readAgain(instance, retryIntervalMs);
       }
     }
     return { ok: true, value };
@@ -160,7 +166,7 @@ export class ClusterReader {
   #otherAt(address: NacosAddress): Other {
     const known = this.#others.get(address);
     if (known !== undefined) return known;
-    const sinceMs = this.#parts.clock.monotonicMs();
+    const sinceMs = this.#options.clock.monotonicMs();
     const other: Other = { lists: new Map(), state: 'answers' };
     for (const [key, instance] of this.#onlyHere) {
       other.lists.set(key, { instance, sinceMs, keptUntilMs: sinceMs + instance.leaseMs });
@@ -172,12 +178,12 @@ export class ClusterReader {
 
   /** Asks the server in use, and then the others. The `list` of one that does not answer is `undefined`. */
   async #ask<T>(read: Read<T>) {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     const beganMs = clock.monotonicMs();
     const own = await read();
     if (!own.ok) return { own, others: [] };
     const limitMs = otherTimeoutMs + 3 * (clock.monotonicMs() - beganMs);
-    const addresses = await this.#parts.others();
+    const addresses = await this.#options.others();
     for (const address of this.#others.keys()) {
       if (!addresses.includes(address)) this.#others.delete(address);
     }
@@ -194,7 +200,7 @@ export class ClusterReader {
     read: Read<T>,
     limitMs: number,
   ): Promise<readonly T[] | undefined> {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     if (other.state === 'away') {
       other.state = 'asked';
       void read().then(({ ok }) => (other.state = ok ? 'answers' : 'away'));
@@ -211,16 +217,20 @@ export class ClusterReader {
     return undefined;
   }
 
-  #readAgain({ project, group, name }: ServiceLocation): void {
+  async #reportStray(copy: NacosInstance): Promise<void> {
+    if (!(await this.#options.onStray(copy))) this.#readAgain(copy, strayRetryMs);
+  }
+
+  #readAgain({ project, group, name }: ServiceLocation, afterMs: number): void {
     const location = { project, group, name };
     const key = locationKey(location);
     if (this.#timers.has(key)) return;
-    const timer = this.#parts.clock.after(retryIntervalMs, () => {
+    const timer = this.#options.clock.after(afterMs, () => {
       this.#timers.delete(key);
-      this.#parts.changed(location);
+      this.#options.changed(location);
     });
     this.#timers.set(key, timer);
   }
 }
 
-type Read<T> = (how?: { readonly address: NacosAddress }) => Promise<Result<readonly T[]>>;
+type Read<T> = (target?: { readonly address: NacosAddress }) => Promise<Result<readonly T[]>>;

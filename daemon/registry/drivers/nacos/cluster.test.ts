@@ -1,6 +1,7 @@
 // Tests copies in a cluster, for each version, as consumers see them.
 
 import { describe, expect, it } from 'vitest';
+import { fenced } from '../../writer/background-writes.fixture.ts';
 import { encodeInstance } from './codec.ts';
 import { identityFor } from './service-id.ts';
 import { copyOf, found, limit, never, orders, putAll, refOf, site } from './site.fixture.ts';
@@ -177,6 +178,21 @@ it('removes copies that only a server which missed their removal still lists, bu
   expect(found(cluster)).toEqual([1, 8]);
   await expect.poll(() => found(cluster), limit).toEqual([1, 1]);
   expect(cluster.consumed(1, 'orders')).toMatchObject([{ ip: '10.0.0.1' }]);
+});
+
+it('leaves such a stale copy alone after it has lost the lead', async () => {
+  const { cluster, driver, answering } = await site({ servers: 2 });
+  const { term } = fenced(driver.background);
+  await answering();
+  await putAll(driver, [copyOf(1)]);
+  const [stale] = cluster.consumed(1, 'orders');
+  await driver.removeInstance(refOf(copyOf(1)), 'sc', never);
+  term.leads = false;
+  cluster.keepAt(1, stale!);
+  await new Promise((resolve) => setTimeout(resolve, replicationLagMs + 1_000));
+  expect(found(cluster)).toEqual([0, 1]);
+  term.leads = true;
+  await expect.poll(() => found(cluster), limit).toEqual([0, 0]);
 });
 
 it('reports a removed copy again if a server that missed the removal restores it', async () => {

@@ -1,6 +1,5 @@
 // Tests that a copy keeps the fields that field-table.ts promises, with random content.
 
-import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../../model/service.ts';
@@ -18,8 +17,8 @@ import {
   sameRegistration,
   isParked,
 } from './codec.ts';
-import { withoutShadowed } from './mirror.ts';
-import { fieldTable, instanceRows, serviceRows } from './field-table.ts';
+import { withoutShadowed } from './entries.ts';
+import { instanceRows, serviceRows } from './field-table.ts';
 import { contentKeys, lengthOf } from './metadata-keys.ts';
 import { identityFor, identityOf, nameProblem, parseServiceId, serviceIdOf } from './service-id.ts';
 import { decodeInstances, type NacosInstance } from './wire.ts';
@@ -380,11 +379,3 @@ const plainInstance: Instance = {
   dataCenterInfo: undefined,
   version: '0.0.1',
 };
-
-it('the table in README.md matches the code', async () => {
-  const readme = readFileSync(new URL('README.md', import.meta.url), 'utf8');
-  const { format } = await import('prettier');
-  const table = await format(fieldTable(), { parser: 'markdown', printWidth: 100 });
-  // If this fails, the message contains the expected table.
-  expect(readme).toContain(table);
-});

@@ -18,6 +18,7 @@ import { interfaceIn } from '../../codec/dubbo.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
 import { markForNacosSync } from '../../codec/nacos-sync.ts';
 import { contentTextOf, type ServiceContent } from '../../codec/service-content.ts';
+import type { InstanceRef } from '../../driver.ts';
 import { hash52 } from '../../../support/hash.ts';
 import { parkingAddress, dialOf, endpointsOf, isParkingAddress } from './endpoints.ts';
 import {
@@ -104,6 +105,12 @@ export function keyOf(instance: NacosInstance): string {
   return keyAt(instance, idOf(instance));
 }
 
+export function refOf(instance: NacosInstance): InstanceRef {
+  const identity = identityOf(instance, instance.metadata);
+  const { domain, project } = identity.key;
+  return { domain, project, serviceId: serviceIdOf(identity), instanceId: idOf(instance) };
+}
+
 /** Returns `keyOf` the instance with this id in a service. */
 export function keyAt(location: ServiceLocation, id: string): string {
   return `${locationKey(location)}\n${id}`;
@@ -153,7 +160,7 @@ export function encodeInstance(
 }
 
 /** Returns the metadata with as much of its service's content as fits. */
-export function withContent(metadata: StringMap, content: ServiceContent | undefined): StringMap {
+function withContent(metadata: StringMap, content: ServiceContent | undefined): StringMap {
   const { [contentKeys.service]: _old, ...rest } = metadata;
   if (content === undefined) return rest;
   const room = metadataLimit - lengthOf(rest) - contentKeys.service.length;

@@ -1,7 +1,7 @@
 // How Nacos stores each field of the common model. registry/fields.md is generated from these rows, and the
 // property tests check the codec against them.
 
-import { fieldTableOf, serviceRowsOf, type FieldRows } from '../../codec/field-rows.ts';
+import { serviceRowsOf, type FieldRows } from '../../codec/field-rows.ts';
 
 export const instanceRows: FieldRows['instanceRows'] = [
   {
@@ -35,14 +35,3 @@ export const instanceRows: FieldRows['instanceRows'] = [
 ];
 
 export const serviceRows = serviceRowsOf({ survival: 'room', where: '`sy-svc` of each copy' });
-
-const words = {
-  exact: 'comes back as it was; what does not fit is refused',
-  bounded: 'comes back while all fit; the largest are lost first, and named in `syncer-lost`',
-  room: 'comes back while all of them fit into what the instance leaves; lost beyond',
-};
-
-/** Returns the table as Markdown. */
-export function fieldTable(): string {
-  return fieldTableOf('Nacos', { instanceRows, serviceRows }, words);
-}

@@ -1,30 +1,26 @@
-// The driver for Alibaba Nacos: its description, and the connection of its parts.
+// The driver for Alibaba Nacos.
 
-import { createKeyedLock } from '../../../support/keyed-lock.ts';
+import { assembleDriver } from '../../assemble.ts';
 import { createLosses } from '../../codec/losses.ts';
-import { createServiceCatalogue } from '../../writer/service-catalog.ts';
 import {
   defineDriver,
   type BuiltInDriver,
-  type OptionValues,
   type BuiltInEnvironment,
+  type OptionValues,
 } from '../../plugin/definition.ts';
-import { createRegistrar } from './registrar.ts';
 import { createApi } from './api.ts';
-import { encodeInstance, normaliseInstance } from './codec.ts';
+import { createNacosClient } from './client.ts';
+import { encodeInstance, normaliseInstance, refOf, stampIn } from './codec.ts';
+import type { Listing } from './entries.ts';
 import * as fieldRows from './field-table.ts';
-import { createHttpClient } from './client.ts';
-import { createInstanceWriter } from './sink.ts';
-import { createLeftBehind, type LeftBehind } from './left-behind.ts';
 import { contentKeys } from './metadata-keys.ts';
-import { Mirror } from './mirror.ts';
 import { nacos, nacosSettings } from './options.ts';
 import { createSubscriptions } from './push/subscriptions.ts';
-import { createReader, type Reader } from './source.ts';
-import { createRecentWrites } from './recent-writes.ts';
+import { createRegistrar } from './registrar.ts';
 import { identityFor } from './service-id.ts';
-import { createServiceWriter } from './service-writer.ts';
-import type { ServiceLocation } from './wire.ts';
+import { createSink, type Found } from './sink.ts';
+import { NacosSource } from './source.ts';
+import { WriteHistory } from './write-history.ts';
 
 export const driver = defineDriver({
   ...nacos,
@@ -35,106 +31,71 @@ export const driver = defineDriver({
   create,
 });
 
+const losses = (projects: readonly string[]) =>
+  createLosses(fieldRows, {
+    normalise: normaliseInstance,
+    carried: (copy, service, content) =>
+      encodeInstance(copy, identityFor(service, projects), content).metadata[contentKeys.service],
+  });
+
 function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = nacosSettings({ ...options, ...environment.registry });
-  const { clock, logger } = environment;
-  const http = createHttpClient(settings, {
-    interrupted(detail) {
-      logger.debug({ detail }, 'a connection to the registry was interrupted');
-      reader.interrupted();
-    },
-    answered: () => reader.feed.answered(),
-  });
-  const api = createApi(http, settings);
-  const mirror = new Mirror();
-  const push = createSubscriptions({
-    ...environment,
-    settings,
-    address: () => http.address,
-    token: (address) => http.token(address),
-    events: {
-      changed: (location) => reader.changed(location),
-      covering: () => reader.feed.loop.wake(),
-      lost: () => reader.feed.loop.wake(),
-    },
-  });
-  const reader: Reader = createReader({
-    ...environment,
-    api,
-    mirror,
-    push,
-    settings,
-    address: () => http.address.shown,
-    others: () => settings.addresses.filter((address) => address !== http.address),
-    stray: (copy) => leftBehind.found(copy),
-  });
-  const { feed } = reader;
-  const { loop } = feed;
-  const catalogue = createServiceCatalogue(mirror);
-  const lock = createKeyedLock();
-  const recent = createRecentWrites(clock);
-  const readAgain = ({ project, group, name }: ServiceLocation): void =>
-    reader.changed({ project, group, name });
-  const registrar = createRegistrar({
-    ...environment,
-    api,
-    mirror,
-    recent,
-    lock,
-    heard(copy) {
-      if (mirror.doubt(copy)) readAgain(copy);
-      if (settings.addresses.length > 1) leftBehind.removed(copy);
-    },
-  });
-  const silenceMs = settings.longestSilenceSeconds * 1_000;
-  const leftBehind: LeftBehind = createLeftBehind({ registrar, clock, silenceMs, readAgain });
-  const { projects } = settings;
+  const { clock, random, logger, background } = environment;
+  const { pollMinMs, ownersWaitMs } = settings;
 
-  return {
-    longestLeaseSeconds: settings.longestSilenceSeconds,
-    facts: () => ({
-      kind: 'nacos',
-      address: http.address.shown,
-      version: reader.version,
-      findings: {
-        namespaces: String(projects.length),
-        push: push.state,
-        // How long copies stay without renewal.
-        'copies-last': `${settings.longestSilenceSeconds} s`,
-        'of-nacos-sync': String(mirror.others),
-        'only-at-other-servers': String(reader.elsewhere),
-        'hidden-by-operators': String(mirror.hidden),
-      },
-      roundMs: loop.roundMs,
-      intervalMs: loop.intervalMs,
-    }),
-    start(observer, memory) {
-      reader.start(observer, memory);
-      push.start();
+  return assembleDriver<Found, Listing>(
+    environment,
+    { kind: nacos.kind, pollMinMs, ownersWaitMs },
+    (context) => {
+      const { informer, writer } = context;
+      const client = createNacosClient(settings, {
+        answered: () => informer.answered(),
+        interrupted(detail) {
+          logger.debug({ detail }, 'a connection to the registry was interrupted');
+          informer.interrupted();
+          if (informer.answering) informer.hint();
+        },
+      });
+      const api = createApi(client, settings);
+      const history = new WriteHistory(clock);
+      const source = new NacosSource({
+        api,
+        informer,
+        settings,
+        clock,
+        address: () => client.address,
+        subscribe: (events) =>
+          createSubscriptions({
+            settings,
+            clock,
+            random,
+            logger,
+            events,
+            address: () => client.address,
+            token: (address) => client.token(address),
+          }),
+        onStray: (copy) => writer.foundElsewhere(refOf(copy), { instance: copy, siblings: [] }),
+      });
+      const registrar = createRegistrar({
+        api,
+        history,
+        background,
+        clock,
+        hasNativeAt: (target) => source.hasNativeAt(target),
+        onDeregistered(copy) {
+          const stamp = stampIn(copy);
+          if (stamp !== undefined) writer.moved(refOf(copy), stamp);
+        },
+        onRemovalReplicated: (copy) => source.verifyRemoval(copy),
+      });
+      return {
+        source,
+        sink: createSink({ api, registrar, history, settings, context }),
+        traits: { longestLeaseSeconds: settings.longestSilenceSeconds },
+        normalise: normaliseInstance,
+        losses: losses(settings.projects),
+        close: () => client.close(),
+      };
     },
-    async stop() {
-      const stopped = Promise.all([reader.stop(), push.stop()]);
-      await http.close();
-      await stopped;
-    },
-    wake: () => loop.wake(),
-    stopWaiting: () => feed.stopWaiting(),
-    witnesses: () => mirror.witnesses(),
-    normalise: normaliseInstance,
-    losses: createLosses(fieldRows, {
-      normalise: normaliseInstance,
-      carried: (copy, service, content) =>
-        encodeInstance(copy, identityFor(service, projects), content).metadata[contentKeys.service],
-    }),
-    ...createServiceWriter({ registrar, mirror, catalogue, lock, projects }),
-    ...createInstanceWriter({
-      api,
-      mirror,
-      registrar,
-      recent,
-      catalogue,
-      lock,
-      isWhole: () => feed.whole,
-    }),
-  };
+  );
 }

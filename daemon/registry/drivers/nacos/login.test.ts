@@ -1,11 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Answer } from './client.ts';
+import type { Answer } from '../../http/answer.ts';
 import { createTokenCache } from './login.ts';
 
 const address = { origin: 'http://a', basePath: '/nacos', shown: 'http://a/nacos' };
 const refused: Answer = { kind: 'refused', status: 403, code: '', message: 'unknown user' };
 const token = (accessToken: string): Answer => ({
   kind: 'ok',
+  status: 200,
+  headers: {},
   body: { accessToken, tokenTtl: 100 },
 });
 

@@ -1,9 +1,9 @@
 // Keeps a login token for each server (docs/protocols/nacos.md, "Login"). registry/http/login.ts decides when to
 // log in.
 
+import type { Answer } from '../../http/answer.ts';
 import { LoginKeeper, type LoggedIn, type Login } from '../../http/login.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';
-import type { Answer } from './client.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 
 /**

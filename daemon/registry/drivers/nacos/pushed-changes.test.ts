@@ -49,8 +49,8 @@ async function world(options: FakeClusterOptions = {}) {
     );
   const removed = (): RegistryChange['removedInstances'] =>
     changes.flatMap(({ removedInstances }) => removedInstances);
-  // From now on, the next full reading is half a minute away.
-  await expect.poll(() => driver.facts().intervalMs, limit).toBe(30_000);
+  // From now on, polls only count instances, and the next full read is half a minute away.
+  await expect.poll(() => driver.facts().intervalMs, limit).toBe(500);
   return { driver, nacos, pushing, leave, reported, removed };
 }
 
@@ -106,7 +106,7 @@ describe('a server that pushes its changes', () => {
   it('is read completely again when it stops pushing', async () => {
     const { driver, nacos, pushing, removed, reported, leave } = await world();
     pushing.close();
-    await expect.poll(() => driver.facts().intervalMs, limit).toBeLessThan(5_001);
+    await expect.poll(() => driver.facts().intervalMs, limit).toBeLessThan(500);
     leave();
     nacos.connect({ name: 'orders', ip: '10.0.0.3' });
     await expect.poll(reported, limit).toContain('orders/10.0.0.3:80');

@@ -1,11 +1,11 @@
-// Knows who has which address in a service. Nacos identifies an HTTP registration only by its
-// address: a second one replaces the first, whoever wrote it, and a removal removes whatever is
-// there. So a copy is written only to an address that is free or
-// its own. Otherwise it is put aside, at an address that nobody calls.
+// Decides at which address a copy is registered. Nacos identifies an HTTP registration only by its address: a second one
+// replaces the first, whoever wrote it, and a removal removes whatever is there. So a copy is written only to an address
+// that is free or its own. Otherwise it is parked at an address that nobody calls.
 
 import { sleep, type Clock } from '../../../support/clock.ts';
-import type { BackgroundWrites } from '../../writer/background-writes.ts';
-import type { KeyedLock } from '../../../support/keyed-lock.ts';
+import { boundedMap } from '../../../support/expiring-map.ts';
+import type { BuiltInEnvironment } from '../../plugin/definition.ts';
+import { createKeyedLock } from '../../../support/keyed-lock.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import {
   conflict,
@@ -19,102 +19,92 @@ import type { WriteResult } from '../../driver.ts';
 import type { NacosApi } from './api.ts';
 import { unpark, idOf, isCopy, keyOf, sameRegistration, stampIn, isParked } from './codec.ts';
 import { isParkingAddress, sameAddress } from './endpoints.ts';
-import type { Mirror } from './mirror.ts';
-import type { RecentWrites } from './recent-writes.ts';
+import { replicationLagMs } from './cluster-reader.ts';
 import { createServiceLists } from './service-lists.ts';
-import type { NacosInstance, ServiceLocation } from './wire.ts';
+import type { Address, NacosInstance, ServiceLocation } from './wire.ts';
 import type { Occupant } from './write-dialects.ts';
+import type { WriteHistory } from './write-history.ts';
 
 /** A copy to be written. */
 interface Placement {
   /** The copy at its own address. */
   readonly wanted: NacosInstance;
-  /**
-   * The same copy at an address that nobody calls. Without it, nothing is written if the address of
-   * the copy is taken.
-   */
-  readonly parked?: NacosInstance;
+  /** Returns the same copy at an address that nobody calls. */
+  readonly parked: () => NacosInstance;
   /** The copy as it is registered now. */
-  readonly there: NacosInstance | undefined;
+  readonly existing: NacosInstance | undefined;
 }
 
 export interface Registrar {
   /** Returns the instances of the service: the server's list, updated with our recent writes. */
   list(location: ServiceLocation, signal: AbortSignal): Promise<Result<readonly NacosInstance[]>>;
   /** Returns only the server's list, as soon as it contains our writes of the copies `ids`. */
-  shown(
+  listVisible(
     location: ServiceLocation,
     ids: ReadonlySet<string>,
     signal: AbortSignal,
   ): Promise<Result<readonly NacosInstance[]>>;
   /**
-   * Registers a copy at its own address, or aside if that is taken, and removes it from its
+   * Registers a copy at its own address, or parks it if that is taken, and removes it from its
    * previous address.
    */
-  settle(placement: Placement, signal: AbortSignal): Promise<WriteResult<void>>;
+  put(placement: Placement, signal: AbortSignal): Promise<WriteResult<void>>;
   /**
    * Removes a copy. If another copy is parked for its address, that one takes the address
    * without a gap.
    */
-  leave(
+  remove(
     copy: NacosInstance,
     list: readonly NacosInstance[],
     signal: AbortSignal,
   ): Promise<WriteResult<void>>;
   /** Removes a copy that a server still lists after its removal, unless we have written to its address since. */
-  removeAgain(copy: NacosInstance): Promise<WriteResult<void>>;
-  /** Moves a copy that is parked to its own address, if that is free now. */
-  advance(location: ServiceLocation, id: string, signal: AbortSignal): Promise<WriteResult<void>>;
+  removeStale(copy: NacosInstance, signal: AbortSignal): Promise<WriteResult<void>>;
+  /** Moves a parked copy to its own address, if that is free now and this process may write. */
+  tryUnpark(location: ServiceLocation, id: string, signal: AbortSignal): Promise<WriteResult<void>>;
 }
 
 /** If a list does not contain a write yet, it is read again after this time. */
 const listRetryMs = 50;
-/**
- * After this time, all servers of a cluster should know of a removal. With a higher value, copies
- * that a server still has are found later.
- */
-const heardMs = 5_000;
 /** For this long, a server that has just started may not know instances that the others list. */
-const learningMs = 3_000;
+const catchUpMs = 3_000;
 /** The most entries of `unknownSince`. Some are never looked up again. */
 const maxUnknown = 10_000;
 
 export interface RegistrarOptions {
   readonly api: NacosApi;
-  readonly mirror: Pick<Mirror, 'hasNativeAt'>;
-  readonly recent: RecentWrites;
-  readonly lock: KeyedLock;
-  readonly background: BackgroundWrites;
+  readonly history: WriteHistory;
+  readonly background: BuiltInEnvironment['background'];
   readonly clock: Clock;
-  /** Called when all servers should know that this copy was removed. */
-  readonly heard: (copy: NacosInstance) => void;
+  /** Returns whether the registry lists an application at this address. */
+  hasNativeAt(target: ServiceLocation & Address): boolean;
+  /** A registration was removed, also if the copy has only moved. */
+  onDeregistered(copy: NacosInstance): void;
+  /** By now, all servers should know that this copy was removed. */
+  onRemovalReplicated(copy: NacosInstance): void;
 }
 
-export function createRegistrar(parts: RegistrarOptions): Registrar {
-  const { api, mirror, recent, lock, clock } = parts;
+export function createRegistrar(options: RegistrarOptions): Registrar {
+  const { api, history, background, clock } = options;
   const serviceList = createServiceLists(api);
-  /** A write that the fence refuses is no failure: the leader will find the same reason for it. */
-  const inBackground = async (
-    write: (signal: AbortSignal) => Promise<WriteResult<void>>,
-    asking?: AbortSignal,
-  ): Promise<WriteResult<void>> => {
-    const result = await parts.background.run(({ signal }) => write(signal), asking);
-    return result === 'fenced' ? done : result;
-  };
+  const lock = createKeyedLock();
   /** When we first noticed that a copy is listed although its own server does not know it. */
-  const unknownSince = new Map<string, number>();
+  const unknownSince = boundedMap<string, number>(maxUnknown);
   /** Runs `work` with the locks of these copies. They are taken in order, because two copies may swap addresses. */
-  const alone = <T>(copies: readonly NacosInstance[], work: () => Promise<T>): Promise<T> => {
+  const withAddressLocks = <T>(
+    copies: readonly NacosInstance[],
+    work: () => Promise<T>,
+  ): Promise<T> => {
     const keys = [...new Set(copies.map(addressLockOf))].sort();
     return keys.reduce((inner, key) => () => lock.run(key, inner), work)();
   };
   /** Returns a copy as it is now. While it waited for the lock, it may have inherited its address. */
-  const present = (copy: NacosInstance): NacosInstance =>
-    isParkingAddress(copy) ? (recent.byId(copy, idOf(copy)) ?? copy) : copy;
+  const latestOf = (copy: NacosInstance): NacosInstance =>
+    isParkingAddress(copy) ? (history.recentById(copy, idOf(copy)) ?? copy) : copy;
 
   const list: Registrar['list'] = async (location, signal) => {
     const listed = await serviceList(location, signal);
-    return listed.ok ? { ok: true, value: recent.over(location, listed.value) } : listed;
+    return listed.ok ? { ok: true, value: history.applyTo(location, listed.value) } : listed;
   };
 
   const register = async (
@@ -123,7 +113,7 @@ export function createRegistrar(parts: RegistrarOptions): Registrar {
   ): Promise<WriteResult<void>> => {
     const written = await api.register(instance, signal);
     if (!written.ok) return registrationFailed(written.error, `register ${idOf(instance)}`);
-    recent.registered(instance);
+    history.recordRegistration(instance);
     return done;
   };
 
@@ -133,16 +123,18 @@ export function createRegistrar(parts: RegistrarOptions): Registrar {
   ): Promise<WriteResult<void>> => {
     const removed = await api.deregister(instance, signal);
     if (!removed.ok) return failedBy(removed.error, `remove ${idOf(instance)}`);
-    recent.removed(instance);
-    clock.after(heardMs, () => {
+    history.recordRemoval(instance);
+    options.onDeregistered(instance);
+    clock.after(replicationLagMs, () => {
       // Skip copies that were written again meanwhile.
-      if (recent.byId(instance, idOf(instance)) === undefined) parts.heard(instance);
+      if (history.recentById(instance, idOf(instance)) === undefined)
+        options.onRemovalReplicated(instance);
     });
     return done;
   };
 
-  const vacate: Registrar['leave'] = (copy, all, signal) => {
-    const successor = recent.over(copy, all).find((each) => isSuccessor(each, copy));
+  const vacate: Registrar['remove'] = (copy, all, signal) => {
+    const successor = history.applyTo(copy, all).find((each) => isSuccessor(each, copy));
     return withdraw(copy, successor, signal);
   };
 
@@ -164,7 +156,7 @@ export function createRegistrar(parts: RegistrarOptions): Registrar {
         (each) => sameAddress(each, copy) && idOf(each) === idOf(copy),
       );
       if (isOurs) return { ok: true, value: { intervalMs: copy.intervalMs } };
-      if (!recent.isAt(copy)) return { ok: true, value: { intervalMs: 0 } };
+      if (!history.isRecent(copy)) return { ok: true, value: { intervalMs: 0 } };
       await sleep(clock, listRetryMs, signal);
     }
   };
@@ -181,7 +173,7 @@ export function createRegistrar(parts: RegistrarOptions): Registrar {
     if (occupant.ok && occupant.value === undefined) {
       // The copy is listed, but its own server does not know it. That server has just started, and
       // may still learn of it from the others.
-      if (!hasBeenUnknown(copy)) return unsettled(copy);
+      if (!hasBeenUnknown(copy)) return notReplicatedYet(copy);
       // It did not. The others only believe this server, so it must know the copy before it can
       // remove it.
       occupant = await api.claim(copy, signal);
@@ -199,9 +191,8 @@ export function createRegistrar(parts: RegistrarOptions): Registrar {
   const hasBeenUnknown = (copy: NacosInstance): boolean => {
     const nowMs = clock.monotonicMs();
     const sinceMs = unknownSince.get(keyOf(copy)) ?? nowMs;
-    if (unknownSince.size >= maxUnknown) unknownSince.clear();
     unknownSince.set(keyOf(copy), sinceMs);
-    return nowMs - sinceMs >= learningMs;
+    return nowMs - sinceMs >= catchUpMs;
   };
 
   /**
@@ -210,29 +201,30 @@ export function createRegistrar(parts: RegistrarOptions): Registrar {
    */
   const occupy = async (
     wanted: NacosInstance,
-    there: NacosInstance | undefined,
+    existing: NacosInstance | undefined,
     signal: AbortSignal,
   ): Promise<WriteResult<boolean>> => {
-    const isThere = there !== undefined && sameAddress(there, wanted);
-    if (isParkingAddress(wanted) && !isThere) return { ok: true, value: false };
-    if (mirror.hasNativeAt(wanted, wanted)) return giveWay(wanted, signal);
-    if (isThere && recent.isOverlaid(there)) await api.clearOverlay(there, signal);
-    const claims = !isThere && wanted.enabled;
+    const isInPlace = existing !== undefined && sameAddress(existing, wanted);
+    if (isParkingAddress(wanted) && !isInPlace) return { ok: true, value: false };
+    if (options.hasNativeAt(wanted)) return yieldAddress(wanted, signal);
+    if (isInPlace && history.isOverlaid(existing)) await api.clearOverlay(existing, signal);
+    const claims = !isInPlace && wanted.enabled;
     const occupant = await (claims
       ? api.claim(wanted, signal)
-      : renew(isThere ? there : wanted, signal));
+      : renew(isInPlace ? existing : wanted, signal));
     if (!occupant.ok) return registrationFailed(occupant.error, `register ${idOf(wanted)}`);
     if (occupant.value !== undefined) {
-      const isOurs = isThere
-        ? isMarked(occupant.value, there.intervalMs)
+      const isOurs = isInPlace
+        ? isMarked(occupant.value, existing.intervalMs)
         : occupant.value.intervalMs === wanted.intervalMs;
       if (!isOurs) return { ok: true, value: false };
       // A claim that meets our earlier registration changes nothing, neither its content nor a list that lacks it.
-      const isNew = claims && !recent.isOurs(wanted);
-      if (isNew) recent.registered(wanted);
+      const isNew = claims && !history.isRegistered(wanted);
+      if (isNew) history.recordRegistration(wanted);
       // If the content is equal, only the lease had to be renewed. Our memory of a write does not show that,
       // because a starting server may have replaced it with older content.
-      const isEqual = isThere && sameRegistration(there, wanted) && !recent.isAt(there);
+      const isEqual =
+        isInPlace && sameRegistration(existing, wanted) && !history.isRecent(existing);
       if (isNew || isEqual) return { ok: true, value: true };
     }
     const registered = await register(wanted, signal);
@@ -243,7 +235,7 @@ export function createRegistrar(parts: RegistrarOptions): Registrar {
    * Removes a copy if an application has the same address. A registration over gRPC does not
    * replace the copy, so consumers would see both.
    */
-  const giveWay = async (
+  const yieldAddress = async (
     wanted: NacosInstance,
     signal: AbortSignal,
   ): Promise<WriteResult<boolean>> => {
@@ -256,58 +248,64 @@ export function createRegistrar(parts: RegistrarOptions): Registrar {
     return left.ok ? { ok: true, value: false } : left;
   };
 
-  const settle: Registrar['settle'] = async ({ wanted, parked, there }, signal) => {
-    const occupied = await occupy(wanted, there, signal);
+  const put: Registrar['put'] = async ({ wanted, parked, existing }, signal) => {
+    const occupied = await occupy(wanted, existing, signal);
     if (!occupied.ok) return occupied;
-    const written = occupied.value ? wanted : parked;
-    if (written === undefined) return done;
+    const written = occupied.value ? wanted : parked();
     const registered = occupied.value ? done : await register(written, signal);
-    if (!registered.ok || there === undefined || sameAddress(there, written)) return registered;
-    const all = await list(there, signal);
-    if (!all.ok) return failedBy(all.error, `read ${there.name}`);
+    if (!registered.ok || existing === undefined || sameAddress(existing, written))
+      return registered;
+    const all = await list(existing, signal);
+    if (!all.ok) return failedBy(all.error, `read ${existing.name}`);
     // `occupy` may have removed it already, because an application has the same address.
-    const stands = all.value.some((each) => sameAddress(each, there) && idOf(each) === idOf(there));
-    return stands ? vacate(there, all.value, signal) : done;
+    const remains = all.value.some(
+      (each) => sameAddress(each, existing) && idOf(each) === idOf(existing),
+    );
+    return remains ? vacate(existing, all.value, signal) : done;
   };
 
   return {
     list,
-    settle(placement, signal) {
-      const { wanted, there } = placement;
-      return alone([wanted, there ?? wanted], () =>
-        settle({ ...placement, there: there && present(there) }, signal),
+    put(placement, signal) {
+      const { wanted, existing } = placement;
+      return withAddressLocks([wanted, existing ?? wanted], () =>
+        put({ ...placement, existing: existing && latestOf(existing) }, signal),
       );
     },
-    leave: (copy, all, signal) => alone([copy], () => vacate(present(copy), all, signal)),
-    removeAgain: (copy) =>
-      alone([copy], async () =>
-        recent.isAt(copy) || recent.isOurs(copy)
+    remove: (copy, all, signal) =>
+      withAddressLocks([copy], () => vacate(latestOf(copy), all, signal)),
+    removeStale: (copy, signal) =>
+      withAddressLocks([copy], async () =>
+        history.isRecent(copy) || history.isRegistered(copy)
           ? done
-          : inBackground((signal) => withdraw(copy, undefined, signal)),
+          : withdraw(copy, undefined, signal),
       ),
 
-    async shown(location, ids, signal) {
+    async listVisible(location, ids, signal) {
       for (;;) {
         const listed = await serviceList(location, signal);
-        if (!listed.ok || recent.shownBy(location, ids, listed.value)) return listed;
+        if (!listed.ok || history.areVisible(location, ids, listed.value)) return listed;
         await sleep(clock, listRetryMs, signal);
       }
     },
 
-    async advance(location, id, asking) {
-      const all = await list(location, asking);
+    async tryUnpark(location, id, renewal) {
+      const all = await list(location, renewal);
       if (!all.ok) return failedBy(all.error, `read ${location.name}`);
-      const there = all.value.find((each) => idOf(each) === id);
-      if (there === undefined || !isParked(there)) return done;
+      const existing = all.value.find((each) => idOf(each) === id);
+      if (existing === undefined || !isParked(existing)) return done;
       const move = async (signal: AbortSignal): Promise<WriteResult<void>> => {
         // It may have been written or removed while it waited for the lock.
-        if (!recent.over(location, [there]).includes(there)) return done;
-        const stands = await occupy(unpark(there), undefined, signal);
-        if (!stands.ok) return stands;
-        return stands.value ? deregister(there, signal) : done;
+        if (!history.applyTo(location, [existing]).includes(existing)) return done;
+        const occupied = await occupy(unpark(existing), undefined, signal);
+        if (!occupied.ok) return occupied;
+        return occupied.value ? deregister(existing, signal) : done;
       };
-      // This happens during renewals, which need no permit.
-      return alone([there], () => inBackground(move, asking));
+      // Renewals need no permit, but this write does. Without one, the leader will move the copy.
+      const result = await withAddressLocks([existing], () =>
+        background.run(({ signal }) => move(signal), renewal),
+      );
+      return result === 'fenced' ? done : result;
     },
   };
 }
@@ -322,7 +320,7 @@ function addressLockOf(copy: NacosInstance): string {
 }
 
 /** The caller tries again. By then, the copy is no longer listed, or its server knows it. */
-function unsettled(copy: NacosInstance): Failed {
+function notReplicatedYet(copy: NacosInstance): Failed {
   return failedAs(
     'server-error',
     `${idOf(copy)} is listed, and the server that is responsible for it does not know it yet`,

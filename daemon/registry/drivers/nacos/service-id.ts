@@ -47,7 +47,7 @@ const ids = createServiceIds<Pick<Identity, 'location'>>({
     return { location: { project: project || defaultProject, group: group || defaultGroup, name } };
   },
 });
-export const { identityMetadata, serviceIdOf, parseServiceId } = ids;
+export const { identityMetadata, serviceIdOf, parseServiceId, locate } = ids;
 
 /** Returns the service of an instance with this location and metadata. */
 export function identityOf(

@@ -3,19 +3,19 @@
 
 import { createSharedRead } from '../../../support/single-flight.ts';
 import type { NacosApi } from './api.ts';
-import type { ServiceLocation } from './wire.ts';
+import { locationKey, type ServiceLocation } from './wire.ts';
 
-type Listing = ReturnType<NacosApi['service']>;
+type ListResult = ReturnType<NacosApi['service']>;
 
 /** Returns a function whose results were read after its call. */
 export function createServiceLists(
   api: Pick<NacosApi, 'service'>,
-): (location: ServiceLocation, signal: AbortSignal) => Listing {
-  const shared = new Map<string, { readonly read: () => Listing; callers: number }>();
+): (location: ServiceLocation, signal: AbortSignal) => ListResult {
+  const shared = new Map<string, { readonly read: () => ListResult; callers: number }>();
   return async ({ project, group, name }, signal) => {
     signal.throwIfAborted();
-    const key = JSON.stringify([project, group, name]);
-    const read = (): Listing => api.service({ project, group, name });
+    const key = locationKey({ project, group, name });
+    const read = (): ListResult => api.service({ project, group, name });
     const list = shared.get(key) ?? { read: createSharedRead(read), callers: 0 };
     shared.set(key, list);
     list.callers += 1;

@@ -1,152 +1,186 @@
-// The calls that write copies of instances. registry/writer/instances.ts decides whether a copy may be
-// written, and registrar.ts at which address.
+// The requests that write copies. The writer decides whether a copy may be written, and the registrar at which address.
 
-import { createCopyWriter, refusalOfHostName, type CopyWriter } from '../../writer/instances.ts';
-import { eachLimited } from '../../each-limited.ts';
-import type { KeyedLock } from '../../../support/keyed-lock.ts';
-import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
-import type { RegistryError } from '../../result.ts';
-import { failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
+import type { Service } from '../../../model/service.ts';
+import type { DriverContext, ImpliedServices, Replicas, Sink } from '../../assemble.ts';
 import type { InstanceRef } from '../../driver.ts';
-import { isMarked, type Registrar } from './registrar.ts';
+import { eachLimited } from '../../each-limited.ts';
+import { failedAs, tooLarge, type Failed } from '../../http/write-failure.ts';
+import type { RegistryError, Result } from '../../result.ts';
 import type { NacosApi } from './api.ts';
 import {
   decodeInstance,
   encodeInstance,
   idOf,
-  ownerMark,
+  keyAt,
   metadataLimit,
   normaliseInstance,
+  ownerMark,
+  refOf,
   stampIn,
 } from './codec.ts';
 import { isParkingAddress } from './endpoints.ts';
+import type { Listing } from './entries.ts';
 import { contentKeys, lengthOf } from './metadata-keys.ts';
-import type { Mirror } from './mirror.ts';
-import type { RecentWrites } from './recent-writes.ts';
-import { parseServiceId, type Identity } from './service-id.ts';
+import type { NacosSettings } from './options.ts';
+import { isMarked, type Registrar } from './registrar.ts';
+import { identityFor, locate, nameProblem, parseServiceId, serviceIdOf } from './service-id.ts';
 import type { NacosInstance } from './wire.ts';
+import type { WriteHistory } from './write-history.ts';
 
-/** Parallel renewals. Each copy needs its own call. */
-const renewParallel = 8;
+/** Each renewal is a request of its own. */
+const renewConcurrency = 8;
 
-export interface InstanceWriterParts {
-  readonly api: NacosApi;
-  readonly mirror: Mirror;
-  readonly registrar: Registrar;
-  readonly recent: RecentWrites;
-  readonly catalogue: ServiceCatalogue;
-  readonly lock: KeyedLock;
-  /** Returns whether the view is complete, so that an instance that it lacks does not exist. */
-  isWhole(): boolean;
-}
-
-/** An instance, and all instances of its service. */
-interface Found {
+export interface Found {
   readonly instance: NacosInstance;
-  readonly list: readonly NacosInstance[];
+  /** The list that it was found in. A removal needs it to find a parked successor. */
+  readonly siblings: readonly NacosInstance[];
 }
 
-export function createInstanceWriter(parts: InstanceWriterParts): CopyWriter {
-  const { api, mirror, registrar, recent, catalogue } = parts;
+export interface SinkOptions {
+  readonly api: Pick<NacosApi, 'renew'>;
+  readonly registrar: Registrar;
+  readonly history: WriteHistory;
+  readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'>;
+  readonly context: DriverContext<Found, Listing>;
+}
 
-  return createCopyWriter<Identity, Found>({
-    lock: parts.lock,
-    identityOf: ({ serviceId }) => parseServiceId(serviceId),
-    lockOf: ({ location }, { instanceId }) => lockOf(location, instanceId),
-    stampIn: ({ instance }) => stampIn(instance),
-
-    // Saves a call if the view is complete and does not contain the copy to be written.
-    async find({ instanceId: id }, { location }, { to }, signal) {
-      if (to === 'put') {
-        const written = recent.byId(location, id);
-        if (written !== undefined) return { ok: true, value: { instance: written, list: [] } };
-        if (parts.isWhole() && mirror.entry(location, id) === undefined) {
-          return { ok: true, value: undefined };
-        }
-      }
-      const list = await registrar.list(location, signal);
-      if (!list.ok) return list;
-      const found = allOf(list.value, id).map((instance) => ({ instance, list: list.value }));
-      return { ok: true, value: found };
+export function createSink(options: SinkOptions): Sink<Found> {
+  const { registrar, history, settings, context } = options;
+  return {
+    async get({ serviceId, instanceId }, signal) {
+      const listed = await registrar.list(locate(serviceId).location, signal);
+      if (!listed.ok) return listed;
+      const siblings = listed.value;
+      const value = withId(siblings, instanceId).map((instance) => ({ instance, siblings }));
+      return { ok: true, value };
     },
 
-    writeOf(copy, identity) {
-      const normal = normaliseInstance(copy);
-      return async (there, signal) => {
-        const content = catalogue.contentOf(copy.serviceId);
-        const wanted = encodeInstance(normal, identity, content);
-        const refusal = refusalOfHostName(copy) ?? refusalOfSize(wanted, copy.instanceId);
-        if (refusal !== undefined) return refusal;
-        const parked = encodeInstance(normal, identity, content, true);
-        return registrar.settle({ wanted, parked, there: there?.instance }, signal);
-      };
+    peek(ref, intent) {
+      if (intent !== 'put') return undefined;
+      const { location } = locate(ref.serviceId);
+      const instance = history.recentById(location, ref.instanceId);
+      if (instance !== undefined) return [{ instance, siblings: [] }];
+      // Another version of the service may have this id.
+      const isCached = context.informer.cache.get(keyAt(location, ref.instanceId)) !== undefined;
+      return context.lacks(ref) && !isCached ? [] : undefined;
     },
 
-    remove: ({ instance, list }, _ref, signal) => registrar.leave(instance, list, signal),
+    decode: ({ instance }) => decodeInstance(instance),
+    stampOf: ({ instance }) => stampIn(instance),
 
-    async renew(refs, signal) {
-      const missing: InstanceRef[] = [];
-      let trouble: RegistryError | undefined;
-      await eachLimited(refs, renewParallel, async (ref) => {
-        // Stop only if the server itself does not answer. If it reports a failure for one copy, the
-        // others still have to be renewed.
-        if (trouble?.kind === 'failed') return;
-        const location = parseServiceId(ref.serviceId)?.location;
-        const target = location && (recent.byId(location, ref.instanceId) ?? listedIn(mirror, ref));
-        if (target === undefined) {
-          missing.push(ref);
-          return;
-        }
-        const renewed = await api.renew(target, signal);
-        if (!renewed.ok) trouble = renewed.error;
-        // An application has the address now, or the copy was written before copies had marks.
-        else if (!isMarked(renewed.value, target.intervalMs)) missing.push(ref);
-        // This only tries to get the copy's own address. Failures are reported when the copy is
-        // written.
-        else if (isParkingAddress(target)) await registrar.advance(target, ref.instanceId, signal);
-      });
-      return trouble === undefined ? { ok: true, value: missing } : failedBy(trouble, 'renew');
-    },
-
-    // Returns what was just written, as soon as the list contains it.
-    async read({ instanceId }, { location }, signal) {
-      const list = await registrar.shown(location, new Set([instanceId]), signal);
-      if (!list.ok) return list;
-      const [found] = allOf(list.value, instanceId);
+    async read({ serviceId, instanceId }, signal) {
+      const { location } = locate(serviceId);
+      const listed = await registrar.listVisible(location, new Set([instanceId]), signal);
+      if (!listed.ok) return listed;
+      const [found] = withId(listed.value, instanceId);
       return { ok: true, value: found && decodeInstance(found) };
     },
+
+    async put({ ref, copy, existing, service }, signal) {
+      const identity = locate(ref.serviceId);
+      const normal = normaliseInstance(copy);
+      const wanted = encodeInstance(normal, identity, service);
+      const parked = (): NacosInstance => encodeInstance(normal, identity, service, true);
+      return (
+        validateSize(wanted) ??
+        registrar.put({ wanted, parked, existing: existing?.instance }, signal)
+      );
+    },
+
+    delete: ({ instance, siblings }, _ref, signal) => registrar.remove(instance, siblings, signal),
+    renew: (refs, signal) => renewAll(options, refs, signal),
+    services: impliedServices(options),
+    replicas: settings.addresses.length > 1 ? replicas(options) : undefined,
+  };
+}
+
+async function renewAll(
+  { api, registrar, history, context }: SinkOptions,
+  refs: readonly InstanceRef[],
+  signal: AbortSignal,
+): Promise<Result<readonly InstanceRef[]>> {
+  const targetOf = ({ serviceId, instanceId }: InstanceRef) => {
+    const location = parseServiceId(serviceId)?.location;
+    if (location === undefined) return undefined;
+    const written = history.recentById(location, instanceId);
+    if (written !== undefined) return written;
+    const cached = context.informer.cache.get(keyAt(location, instanceId));
+    // An unlisted copy is registered again, because an application may have its address now.
+    if (cached?.origin === undefined || !cached.listed) return undefined;
+    const { ip, port } = cached.data;
+    return { ...location, ip, port, intervalMs: ownerMark(instanceId, cached.leaseMs) };
+  };
+
+  const missing: InstanceRef[] = [];
+  let error: RegistryError | undefined;
+  await eachLimited(refs, renewConcurrency, async (ref) => {
+    // A rejection concerns one copy, so only a server that does not answer stops the others.
+    if (error?.kind === 'failed') return;
+    const target = targetOf(ref);
+    if (target === undefined) {
+      missing.push(ref);
+      return;
+    }
+    const occupant = await api.renew(target, signal);
+    if (!occupant.ok) error = occupant.error;
+    // An application has the address now, or the copy was written before copies had marks.
+    else if (!isMarked(occupant.value, target.intervalMs)) missing.push(ref);
+    // The copy stays parked if this fails, and the next renewal tries again.
+    else if (isParkingAddress(target)) await registrar.tryUnpark(target, ref.instanceId, signal);
   });
+  return error === undefined ? { ok: true, value: missing } : { ok: false, error };
 }
 
-/** Returns the key of the lock that all writes to an instance share. */
-export function lockOf({ project, group, name }: Identity['location'], id: string): string {
-  return JSON.stringify([project, group, name, id]);
+function impliedServices({ registrar, settings }: SinkOptions): ImpliedServices<Found> {
+  return {
+    kind: 'implied',
+    validate: validateName,
+    idOf: (service) => serviceIdOf(identityFor(service, settings.projects)),
+    keyOf: (serviceId) => parseServiceId(serviceId)?.key,
+    async list(serviceId, signal) {
+      const listed = await registrar.list(locate(serviceId).location, signal);
+      if (!listed.ok) return listed;
+      const siblings = listed.value;
+      const members = siblings.filter((each) => refOf(each).serviceId === serviceId);
+      return { ok: true, value: members.map((instance) => ({ instance, siblings })) };
+    },
+    flush(serviceId, copies, signal) {
+      const ids = new Set(copies.map(({ instance }) => idOf(instance)));
+      return registrar.listVisible(locate(serviceId).location, ids, signal);
+    },
+  };
 }
 
-function listedIn(mirror: Mirror, ref: InstanceRef) {
-  const entry = mirror.entryOf(ref);
-  // A copy that is no longer listed is registered again, because an application may have its
-  // address now.
-  if (entry?.from === undefined || !entry.listed) return undefined;
-  const intervalMs = ownerMark(entry.instanceId, entry.leaseMs);
-  return { ...entry.location, ...entry.address, intervalMs };
+/** The source reads all servers anyway, so the writer need not probe them. */
+function replicas({ registrar, history, settings }: SinkOptions): Replicas<Found> {
+  return {
+    delete: ({ instance }, _server, signal) => registrar.removeStale(instance, signal),
+    isCurrent: ({ instance }) => history.isRegistered(instance),
+    maxAgeMs: settings.longestSilenceSeconds * 1_000,
+  };
 }
 
-/**
- * Returns all instances with this id. After a move there may be two. The one that consumers see
- * comes first.
- */
-function allOf(list: readonly NacosInstance[], id: string): readonly NacosInstance[] {
+/** After a move, two instances may have the id. The one that consumers see comes first. */
+function withId(list: readonly NacosInstance[], id: string): readonly NacosInstance[] {
   const found = list.filter((each) => idOf(each) === id);
   return found.sort((left, right) => Number(right.enabled) - Number(left.enabled));
 }
 
-function refusalOfSize(wanted: NacosInstance, instanceId: string): Failed | undefined {
+function validateSize(wanted: NacosInstance): Failed | undefined {
   const { [contentKeys.service]: _content, ...own } = wanted.metadata;
   const length = lengthOf(own);
   if (length <= metadataLimit) return undefined;
   return tooLarge(
-    `instance ${instanceId} takes ${length} characters of metadata without its properties, ` +
+    `instance ${idOf(wanted)} takes ${length} characters of metadata without its properties, ` +
       `a Nacos holds ${metadataLimit}`,
+  );
+}
+
+function validateName({ name }: Service): Failed | undefined {
+  const problem = nameProblem(name);
+  if (problem === undefined) return undefined;
+  return failedAs(
+    'invalid',
+    `Nacos rejects the service name '${name.slice(0, 100)}': ${problem}; rename it by an import rule`,
   );
 }

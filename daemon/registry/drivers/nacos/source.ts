@@ -1,217 +1,314 @@
-// The change feed. Each round reads everything, and determines the condition. While the registry
-// pushes its changes, glances at the changed services replace most rounds.
+// Reads Nacos for the informer. A group is a service name in a Nacos group and namespace. Pushes are hints, and the
+// instance counts of all services are the cursor that answers `changes`. Without push, every poll reads everything.
 
+import { readServiceStamp } from '../../../model/stamp.ts';
 import type { Clock } from '../../../support/clock.ts';
-import type { Logger } from '../../../support/logger.ts';
-import type { Random } from '../../../support/random.ts';
-import type { Applied } from '../../informer/listed-view.ts';
-import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import type { Result, RegistryError } from '../../result.ts';
-import { settleMs } from '../../informer/trust.ts';
-import { ViewFeed } from '../../informer/view-feed.ts';
-import type { RegistryMemory, RegistryObserver } from '../../driver.ts';
+import type {
+  Cached,
+  Group,
+  InformerContext,
+  ListResult,
+  Lookup,
+  Pacing,
+  PageOutput,
+  Read,
+  Source,
+  SourceStatus,
+  Step,
+} from '../../assemble.ts';
+import { isOfNacosSync } from '../../codec/nacos-sync.ts';
+import { eachLimited } from '../../each-limited.ts';
 import type { NacosApi } from './api.ts';
-import { createGlances, mostWorkMs } from './glances.ts';
-import type { Entry, Mirror } from './mirror.ts';
+import { ClusterReader, replicationLagMs } from './cluster-reader.ts';
+import { keyOf } from './codec.ts';
+import { sameAddress } from './endpoints.ts';
+import { addressKey, entriesOf, type Listing } from './entries.ts';
+import { lookUp } from './lookup.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
-import { createSecondLook } from './lookup.ts';
-import type { Subscriptions } from './push/subscriptions.ts';
-import { ClusterReader } from './cluster-reader.ts';
-import type { NacosInstance, ServiceLocation } from './wire.ts';
+import type { PushEvents, Subscriptions } from './push/subscriptions.ts';
+import { parseServiceId } from './service-id.ts';
+import {
+  locationKey,
+  locationOf,
+  type Address,
+  type NacosInstance,
+  type ServiceLocation,
+} from './wire.ts';
 
-/**
- * Time between two full readings while the registry pushes. They find what the pushes missed. A
- * higher value costs the registry less.
- */
-const repairMs = 30_000;
-/**
- * The shortest time between two full readings that pushes cause: `pauseFactor` times the cost of
- * one, but at most `maxPauseMs`.
- */
-const pauseFactor = 10;
-const maxPauseMs = 5_000;
+/** While the registry pushes, the counts find new services, and a full read repairs what the pushes missed. */
+const pushed = { minIntervalMs: 500, fullReadMs: 30_000 };
+const polled = { minIntervalMs: 0, fullReadMs: 0 };
+/** Many changes at once, as in an import, must not cost the registry more than polling. */
+const earlyFullReads = { share: 0.1, maxPauseMs: 5_000 } satisfies Step;
+/** If more services have changed, a full read costs less than reading each. */
+const maxChangedGroups = 32;
+const concurrency = 4;
+/** After a push, the other servers of a cluster list the change within this time. */
+const pushReplicationMs = 2_000;
 
-/**
- * After a push, the other servers of a cluster list the change within this time. With a lower value,
- * it can be missed behind a common address, until the next full reading.
- */
-const othersListMs = 2_000;
-
-export interface Reader {
-  readonly feed: ViewFeed<Entry>;
-  start(observer: RegistryObserver, memory?: RegistryMemory): void;
-  stop(): Promise<void>;
-  /** A connection was refused or interrupted, or another server is in use. */
-  interrupted(): void;
-  /** The registry reported a change in this service. */
-  changed(location: ServiceLocation): void;
-  /** The version that the server reports. */
-  readonly version: string;
-  /** Number of applications that only other servers of the cluster list. */
-  readonly elsewhere: number;
-}
-
-export interface ReaderParts {
-  readonly api: NacosApi;
-  readonly mirror: Mirror;
-  readonly push: Pick<Subscriptions, 'covers' | 'want'>;
-  readonly settings: NacosSettings;
+export interface SourceOptions {
+  readonly api: Pick<NacosApi, 'all' | 'counts' | 'service' | 'state'>;
+  readonly informer: InformerContext<Listing>;
+  readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'>;
   readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  /** The address in use, for people. */
-  address(): string;
-  /** The servers that are not in use. */
-  others(): readonly NacosAddress[];
-  /** Called with a copy that only they list. */
-  stray(copy: NacosInstance): void;
+  /** Returns the server in use. */
+  address(): NacosAddress;
+  subscribe(events: PushEvents): Subscriptions;
+  /** Gets a copy that only another server lists. Resolves with false if its service should be read again. */
+  onStray(copy: NacosInstance): Promise<boolean>;
 }
 
-/** Returns the reader. It sends no calls before `start`. */
-export function createReader(parts: ReaderParts): Reader {
-  const { api, mirror, push, settings, clock } = parts;
-  const now = (): number => clock.monotonicMs();
-  const isCommonAddress = (): boolean => isClustered && settings.addresses.length === 1;
-  const secondLook = createSecondLook({
-    ...parts,
-    isCommonAddress,
-    found: (instances) => feed.took(mirror.applyUnlisted(instances)),
-  });
-  const lock = createKeyedLock();
-  const alone = (work: () => Promise<void>): Promise<void> => lock.run('reading', work);
-  const feed = new ViewFeed<Entry>({
-    ...settings,
-    ...parts,
-    view: mirror,
-    look: secondLook.look,
-    round: () => alone(round),
-    servicesChanged: () => push.want(mirror.locations()),
-  });
-  const { loop } = feed;
-  let version: string | undefined;
-  let isClustered = false;
-  /** Before this time, many changes do not cause a full reading. */
-  let readAgainMs = -Infinity;
+export class NacosSource implements Source<Listing> {
+  readonly #options: SourceOptions;
+  readonly #servers: ClusterReader;
+  readonly #subscriptions: Subscriptions;
+  /** The cursor: the last counts, and the groups that are known to have changed but were not read yet. */
+  #counts: ReadonlyMap<Group, string> | undefined;
+  readonly #changed = new Set<Group>();
+  /** The addresses of applications in the groups that were written to since their last page. */
+  readonly #nativeAddresses = new Map<Group, ReadonlySet<string>>();
+  /** How long the requests of the last read took, and how much of that can have been the server's work. */
+  #cost = { costMs: 0, maxCostMs: 0 };
+  #version: string | undefined;
+  #isClustered = false;
+  #isStateDue = true;
+  #nacosSyncCount = 0;
 
-  /** A server that does not say what it is, is asked again in each round. */
-  let isStateDue = true;
-  const servers = new ClusterReader({
-    ...parts,
-    async others() {
-      if (isStateDue && version === undefined) {
-        isStateDue = false;
-        const state = await api.state();
-        version = state?.version;
-        isClustered = state?.isClustered ?? isClustered;
-      }
-      // The others of a server that stands alone are other registries.
-      return isClustered ? parts.others() : [];
-    },
-    changed: (location) => glances.changed(location),
-  });
+  constructor(options: SourceOptions) {
+    const { api, informer, clock } = options;
+    this.#options = options;
+    this.#servers = new ClusterReader({
+      api,
+      clock,
+      others: () => this.#peers(),
+      changed: (location) => informer.hint(locationKey(location)),
+      onStray: (copy) => options.onStray(copy),
+    });
+    this.#subscriptions = options.subscribe({
+      changed: (location) => this.#onPush(locationKey(location)),
+      covering() {
+        informer.requestAll();
+        informer.hint();
+      },
+      lost: () => informer.hint(),
+    });
+  }
 
-  const readAll = async (): Promise<Result<readonly NacosInstance[]>> => {
-    const all: NacosInstance[] = [];
+  start(): void {
+    this.#subscriptions.start();
+  }
+
+  async stop(): Promise<void> {
+    this.#servers.stop();
+    await this.#subscriptions.stop();
+  }
+
+  list(read: Read, output: PageOutput<Listing>): Promise<ListResult> {
+    return read.scope === 'all' ? this.#listAll(output) : this.#listChanged(read, output);
+  }
+
+  lookUp(
+    missing: readonly Cached<Listing>[],
+    output: PageOutput<Listing>,
+  ): Promise<Lookup<Listing>> {
+    const servers = {
+      api: this.#options.api,
+      others: this.#others(),
+      isBalanced: this.#isBalanced(),
+    };
+    return lookUp(servers, missing, output);
+  }
+
+  /** Subscribes to the cached services. If there are too many, those with applications come first. */
+  afterRead(_read: Read, { servicesChanged }: { readonly servicesChanged: boolean }): void {
+    if (!servicesChanged) return;
+    const natives: Group[] = [];
+    const copies: Group[] = [];
+    for (const { group, service } of this.#options.informer.cache.services()) {
+      const isCopy = service !== undefined && readServiceStamp(service.properties) !== undefined;
+      (isCopy ? copies : natives).push(group);
+    }
+    this.#subscriptions.want([...new Set([...natives, ...copies])].map(locationOf));
+  }
+
+  groupOf(serviceId: string): Group | undefined {
+    const identity = parseServiceId(serviceId);
+    return identity && locationKey(identity.location);
+  }
+
+  pacing(): Pacing {
+    const { costMs, maxCostMs } = this.#cost;
+    const isPushed = this.#subscriptions.covers && this.#options.informer.settled;
+    const { minIntervalMs, fullReadMs } = isPushed ? pushed : polled;
+    const maxHintPauseMs = Math.min(earlyFullReads.maxPauseMs, maxCostMs / earlyFullReads.share);
+    return { costMs, maxCostMs, minIntervalMs, fullReadMs, maxHintPauseMs };
+  }
+
+  status(): SourceStatus {
+    const isSingle = !this.#isClustered && this.#options.settings.addresses.length === 1;
+    return { address: this.#options.address().shown, lagMs: isSingle ? 0 : replicationLagMs };
+  }
+
+  facts(): ReturnType<Source['facts']> {
+    const { informer, settings } = this.#options;
+    let hidden = 0;
+    for (const { data } of informer.cache.entries()) if (data.hidden) hidden += 1;
+    return {
+      version: this.#version ?? 'unknown',
+      findings: {
+        namespaces: String(settings.projects.length),
+        push: this.#subscriptions.state,
+        // How long copies stay without renewal.
+        'copies-last': `${settings.longestSilenceSeconds} s`,
+        'of-nacos-sync': String(this.#nacosSyncCount),
+        'only-at-other-servers': String(this.#servers.elsewhere),
+        'hidden-by-operators': String(hidden),
+      },
+    };
+  }
+
+  /** Returns whether the registry lists an application at this address in the service. */
+  hasNativeAt(target: ServiceLocation & Address): boolean {
+    const group = locationKey(target);
+    let addresses = this.#nativeAddresses.get(group);
+    if (addresses === undefined) {
+      const entries = [...this.#options.informer.cache.entries(group)];
+      const natives = entries.filter(({ origin, listed }) => origin === undefined && listed);
+      addresses = new Set(natives.map(({ data }) => addressKey(data)));
+      this.#nativeAddresses.set(group, addresses);
+    }
+    return addresses.has(addressKey(target));
+  }
+
+  /**
+   * Looks for a copy that every server should have dropped by now. If the server in use still lists the copy, the
+   * informer reports it as new, so that the engine removes it again.
+   */
+  verifyRemoval(copy: NacosInstance): void {
+    const { informer, settings } = this.#options;
+    const cached = informer.cache.get(keyOf(copy));
+    const isListed = cached?.listed === true && sameAddress(cached.data, copy);
+    if (isListed) informer.cache.invalidate(cached.key);
+    if (isListed || settings.addresses.length > 1) this.#hint(locationKey(copy));
+  }
+
+  async #listAll(output: PageOutput<Listing>): Promise<ListResult> {
+    const { informer, settings, clock } = this.#options;
+    // The server may have returned with another version.
+    if (informer.afterGap) this.#version = undefined;
+    this.#isStateDue = true;
+    this.#changed.clear();
+    // Counting first makes the next poll find what changes during this read.
+    this.#counts = this.#subscriptions.covers ? await this.#count() : undefined;
+    const beganMs = clock.monotonicMs();
+    const lists: (readonly NacosInstance[])[] = [];
     for (const project of settings.projects) {
-      const read = await servers.all(project);
-      if (!read.ok) return read;
-      for (const instance of read.value) all.push(instance);
+      const listed = await this.#servers.all(project);
+      if (!listed.ok) return listed;
+      lists.push(listed.value);
     }
-    return { ok: true, value: all };
-  };
+    const all = lists.flat();
+    this.#cost = { costMs: clock.monotonicMs() - beganMs, maxCostMs: maxWorkMs(1, all.length) };
+    const own = all.filter(({ metadata }) => !isOfNacosSync(metadata));
+    this.#nacosSyncCount = all.length - own.length;
+    const groups = Map.groupBy(own, locationKey);
+    for (const group of informer.cache.groups()) if (!groups.has(group)) groups.set(group, []);
+    for (const [group, instances] of groups) this.#emit(output, group, instances);
+    this.#nativeAddresses.clear();
+    return { ok: true };
+  }
 
-  const round = async (): Promise<void> => {
-    isStateDue = true;
-    // Count before reading, so that the next glance finds changes during the reading.
-    if (push.covers) await glances.wholeReading();
-    const beganMs = now();
-    const read = await readAll();
-    const readMs = now() - beganMs;
-    const trouble = read.ok ? await take(mirror.applyAll(read.value), beganMs) : read.error;
-    if (trouble !== undefined) {
-      feed.failed(trouble);
-      return;
+  /** A failure here decides nothing about the condition. It leads to a full read, which does. */
+  async #listChanged(read: Read, output: PageOutput<Listing>): Promise<ListResult> {
+    const { clock } = this.#options;
+    const beganMs = clock.monotonicMs();
+    const isPoll = typeof read.scope === 'string';
+    this.#cost = { costMs: 0, maxCostMs: 0 };
+    if (!isPoll) for (const group of read.scope) this.#changed.add(group);
+    const isComplete =
+      (!isPoll || (await this.#compareCounts())) &&
+      this.#changed.size <= maxChangedGroups &&
+      (await this.#readChanged(output));
+    this.#cost.costMs = clock.monotonicMs() - beganMs;
+    if (!isComplete) read.requestAll(earlyFullReads);
+    return { ok: true, coverage: 'partial', exhaustive: isPoll && isComplete };
+  }
+
+  /** Notes the services that are new, gone, or have another number of instances. Returns false if that is unknown. */
+  async #compareCounts(): Promise<boolean> {
+    const before = this.#counts;
+    const after = await this.#count();
+    this.#counts = after;
+    if (before === undefined || after === undefined) return false;
+    for (const [group, count] of after) if (before.get(group) !== count) this.#changed.add(group);
+    for (const group of before.keys()) if (!after.has(group)) this.#changed.add(group);
+    return true;
+  }
+
+  async #count(): Promise<ReadonlyMap<Group, string> | undefined> {
+    const counts = new Map<Group, string>();
+    for (const project of this.#options.settings.projects) {
+      const listed = await this.#servers.counts(project);
+      if (!listed.ok) return undefined;
+      for (const { location, text } of listed.value) counts.set(locationKey(location), text);
+      this.#cost.maxCostMs += maxWorkMs(1, listed.value.length);
     }
-    const mostMs = mostWorkMs(1, mirror.listed);
-    readAgainMs = beganMs + Math.min(maxPauseMs, pauseFactor * Math.min(readMs, mostMs));
-    feed.readWhole(beganMs);
-    loop.succeeded(readMs, { mostMs, shortestMs: glancesDo() ? repairMs : 0 });
-  };
+    return counts;
+  }
 
-  /**
-   * Returns whether glances are enough: the registry pushes and answers, and everything was read
-   * after the last interruption.
-   */
-  const glancesDo = (): boolean => {
-    const { continuity, lastWholeMs, answering } = feed;
-    const cut = continuity.gaps.findLast((gap) => gap.interrupted);
-    const seenSince = cut === undefined || lastWholeMs > cut.endMs + settleMs;
-    return push.covers && answering && !continuity.interrupted && seenSince;
-  };
+  /** Returns whether every changed group was read. */
+  async #readChanged(output: PageOutput<Listing>): Promise<boolean> {
+    await eachLimited([...this.#changed], concurrency, async (group) => {
+      const listed = await this.#servers.service(locationOf(group));
+      if (!listed.ok) return;
+      this.#cost.maxCostMs += maxWorkMs(1, listed.value.length);
+      this.#changed.delete(group);
+      this.#emit(output, group, listed.value);
+    });
+    return this.#changed.size === 0;
+  }
 
-  const glances = createGlances({
-    ...parts,
-    servers,
-    enough: glancesDo,
-    readAll() {
-      // Many changes at once, for example an import, must not cost the registry more than polling.
-      if (now() >= readAgainMs) loop.wake();
-    },
-    alone,
-    looked(beganMs, all) {
-      if (all) feed.times.readAll(beganMs);
-      else feed.times.readNews(beganMs);
-    },
-    async seen(locations, instances) {
-      // A glance is not a full reading, so this passes the time of the last one.
-      const trouble = await take(mirror.applyServices(locations, instances), feed.lastWholeMs);
-      if (trouble === undefined) feed.judge();
-      if (trouble !== undefined || !feed.answering) loop.wake();
-    },
-  });
+  #emit(output: PageOutput<Listing>, group: Group, instances: readonly NacosInstance[]): void {
+    output.emit({ group, entries: entriesOf(instances), complete: true });
+    this.#nativeAddresses.delete(group);
+  }
 
-  /**
-   * Reports the changes of a reading and the proven removals. Returns the trouble that prevented a
-   * decision, if any.
-   */
-  const take = async (applied: Applied, lastFullMs: number): Promise<RegistryError | undefined> => {
-    // Several servers may share one address, and some may not know a recent change yet.
-    if (isClustered) secondLook.noteNews(applied.instances);
-    feed.took(applied);
-    const trouble = await feed.settle(lastFullMs);
-    if (secondLook.isLagging) loop.wake();
-    return trouble;
-  };
+  #onPush(group: Group): void {
+    this.#options.informer.notified();
+    this.#hint(group);
+  }
 
-  return {
-    feed,
-    start(given, memory) {
-      feed.start(given, memory);
-      glances.start();
-    },
-    async stop() {
-      feed.stop();
-      await Promise.all([loop.stop(), glances.stop()]);
-      servers.stop();
-    },
-    interrupted() {
-      feed.interrupted();
-      // The server may return with another version.
-      version = undefined;
-      // Earlier readings prove nothing now.
-      if (feed.answering) loop.wake();
-    },
-    changed(location) {
-      feed.times.told();
-      glances.changed(location);
-      // Behind a common address, another server than the one that pushes may answer.
-      if (isCommonAddress()) clock.after(othersListMs, () => glances.changed(location));
-    },
-    get version() {
-      return version ?? 'unknown';
-    },
-    get elsewhere() {
-      return servers.elsewhere;
-    },
-  };
+  #hint(group: Group): void {
+    const { informer, clock } = this.#options;
+    informer.hint(group);
+    // The read may reach a server that does not know the change yet.
+    if (this.#isBalanced()) clock.after(pushReplicationMs, () => informer.hint(group));
+  }
+
+  /** Returns the other servers of the cluster. Those beside a standalone server are other registries. */
+  async #peers(): Promise<readonly NacosAddress[]> {
+    // A server that does not report its state is asked once in each full read.
+    if (this.#isStateDue && this.#version === undefined) {
+      this.#isStateDue = false;
+      const state = await this.#options.api.state();
+      this.#version = state?.version;
+      this.#isClustered = state?.isClustered ?? this.#isClustered;
+    }
+    return this.#isClustered ? this.#others() : [];
+  }
+
+  #others(): readonly NacosAddress[] {
+    const inUse = this.#options.address();
+    return this.#options.settings.addresses.filter((address) => address !== inUse);
+  }
+
+  /** Whether several servers may answer at the only address. */
+  #isBalanced(): boolean {
+    return this.#isClustered && this.#options.settings.addresses.length === 1;
+  }
+}
+
+/** Returns the most work that requests can be for a server, so that one slow answer does not delay the next read. */
+function maxWorkMs(requests: number, items: number): number {
+  return 20 * requests + 0.1 * items;
 }

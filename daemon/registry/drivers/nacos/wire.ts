@@ -17,7 +17,13 @@ export interface ServiceLocation {
  * "Checks").
  */
 export function locationKey({ project, group, name }: ServiceLocation): string {
-  return [project, group, name].join('\n');
+  return `${project}\n${group}\n${name}`;
+}
+
+/** The inverse of `locationKey`. */
+export function locationOf(key: string): ServiceLocation {
+  const [project = '', group = '', ...name] = key.split('\n');
+  return { project, group, name: name.join('\n') };
 }
 
 /**

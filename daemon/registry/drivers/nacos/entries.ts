@@ -1,0 +1,78 @@
+// Converts the list of one service to entries for the informer.
+
+import type { Entry } from '../../assemble.ts';
+import { leaseSecondsOf } from '../../../model/service.ts';
+import { decodeInstance, isCopy, isServing, keyOf } from './codec.ts';
+import { isParkingAddress } from './endpoints.ts';
+import { contentKeys } from './metadata-keys.ts';
+import { identityOf } from './service-id.ts';
+import type { Address, NacosInstance } from './wire.ts';
+
+/** What the cache keeps of an instance for this driver. */
+export interface Listing extends Address {
+  /** A copy that an operator has hidden from consumers. */
+  readonly hidden: boolean;
+}
+
+export function* entriesOf(instances: readonly NacosInstance[]): Generator<Entry<Listing>> {
+  for (const [key, from] of withoutDuplicates(withoutShadowed(instances))) {
+    const { ip, port, metadata } = from;
+    const instance = decodeInstance(from);
+    const copied = isCopy(from);
+    const serviceContent = metadata[contentKeys.service];
+    yield {
+      instance,
+      key,
+      serviceKey: identityOf(from, metadata).key,
+      leaseMs: Math.max(leaseSecondsOf(instance) * 1_000, from.leaseMs),
+      // Nacos returns no times. But only we register copies, so any copy shows that the registry kept its data.
+      registration: copied ? 'copy' : undefined,
+      serviceContent,
+      // Copies with less room carry less of their service.
+      version: serviceContent?.length ?? 0,
+      data: { ip, port, hidden: copied && !isServing(from) && !(contentKeys.status in metadata) },
+    };
+  }
+}
+
+/**
+ * Omits the copies in a service whose address an application has too, because a registration over gRPC does not replace
+ * them. Such a copy is reported as missing, so that it is written again and parked.
+ */
+export function withoutShadowed(instances: readonly NacosInstance[]): readonly NacosInstance[] {
+  const hasStamp = ({ metadata }: NacosInstance): boolean => contentKeys.from in metadata;
+  const natives = instances.filter((each) => !hasStamp(each));
+  if (
+    natives.length === 0 ||
+    !instances.some((each) => hasStamp(each) && !isParkingAddress(each))
+  ) {
+    return instances;
+  }
+  const taken = new Set(natives.map(addressKey));
+  return instances.filter((each) => !hasStamp(each) || !taken.has(addressKey(each)));
+}
+
+/** Some clients register an IPv6 address with brackets, others without. */
+export function addressKey({ ip, port }: Address): string {
+  return `${ip.replace(/^\[|\]$/g, '')}\n${port}`;
+}
+
+/**
+ * Keeps one instance for each id. There may be two if a copy has just moved, or if an application uses both gRPC and
+ * HTTP. The one that consumers see wins, then the first by address.
+ */
+function withoutDuplicates(
+  instances: readonly NacosInstance[],
+): ReadonlyMap<string, NacosInstance> {
+  const byKey = new Map<string, NacosInstance>();
+  for (const instance of instances) {
+    const key = keyOf(instance);
+    const other = byKey.get(key);
+    if (other === undefined || rankOf(instance) < rankOf(other)) byKey.set(key, instance);
+  }
+  return byKey;
+}
+
+function rankOf({ enabled, healthy, ip, port }: NacosInstance): string {
+  return `${enabled ? 0 : 1}${healthy ? 0 : 1} ${ip}:${port}`;
+}
