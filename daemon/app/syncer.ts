@@ -39,7 +39,7 @@ import { capacityOf } from '../sync/peers/capacity.ts';
 import { RelayedExports } from '../sync/export/relayed-exports.ts';
 import { createSyncEngine } from '../sync/engine.ts';
 import { accept } from './accept.ts';
-import { closings } from './retire-events.ts';
+import { closings } from '../ha/replica-retire-events.ts';
 import { controlBackend } from './control-backend.ts';
 import { gossipAddressClient, ownGossipAddress } from '../mesh/gossip-address.ts';
 import type { Notifier } from '../monitor/notify/notifier.ts';
