@@ -11,7 +11,7 @@ import { controlAddress } from '../../proto/control/address.ts';
 import { serveOverrides } from '../ha/standalone-overrides.ts';
 import { shareRules } from '../ha/site-rules.ts';
 import { answerLookup, lookupQuery } from '../api/control/lookup.ts';
-import type { LogSource } from '../api/control/ports.ts';
+import type { ControlBackend, LogSource } from '../api/control/ports.ts';
 import type { ConfigAccess, RuleLoss } from '../config/live/types.ts';
 import { startControlServer } from '../api/control/server.ts';
 import { createGossipPool } from '../mesh/gossip/worker/worker-pool.ts';
@@ -39,7 +39,7 @@ import { capacityOf } from '../sync/peers/capacity.ts';
 import { RelayedExports } from '../sync/export/relayed-exports.ts';
 import { createSyncEngine } from '../sync/engine.ts';
 import { accept } from './accept.ts';
-import { closings } from '../ha/replica-retire-events.ts';
+import { followRetireEvents } from '../ha/replica-retire-events.ts';
 import { controlBackend } from './control-backend.ts';
 import { gossipAddressClient, ownGossipAddress } from '../mesh/gossip-address.ts';
 import type { Notifier } from '../monitor/notify/notifier.ts';
@@ -350,12 +350,9 @@ export function createSyncer(config: Config, parts: SyncerParts): Syncer {
       ask('evicted');
     });
 
-    const closeSite = closings(
-      { cluster, node, hasReplicas: replica !== undefined },
-      engine,
-      pool,
-      log('sync'),
-    );
+    if (replica !== undefined) followRetireEvents({ cluster, node }, engine, pool);
+    const closeSite: ControlBackend['closeSite'] = (site, isOpen, by) =>
+      isOpen ? engine.reopen(site, by) : engine.close(site, by);
     const poolDesk = openDesk({
       config,
       place,

@@ -1,77 +1,48 @@
-// Closing a site concerns all replicas of a cluster: the next leader must not bring its copies back. An event of the
-// pool informs the others.
+// Replicas of earlier versions also announce `retire` and `withdraw` with a gossip event. This version shares them
+// through etcd alone, and only receives the event, for clusters that are being upgraded.
 
-import type { Person } from '../model/person.ts';
 import type { GossipPool } from '../mesh/gossip/pool.ts';
-import type { Logger } from '../support/logger.ts';
+import type { Person } from '../model/person.ts';
 import type { SyncEngine } from '../sync/types.ts';
 
 const eventName = 'syncer-close';
 
-interface Order {
-  /** Whose replicas it is for. */
+interface RetireEvent {
+  /** The cluster whose replicas it is for. */
   readonly of: string;
+  /** The node that sent it. */
   readonly by: string;
   /** Empty if it is about all copies. */
   readonly site: string;
   readonly open: boolean;
-  /** Missing if its syncer does not report it. */
-  readonly person?: Person;
+  readonly person: Person | undefined;
 }
 
-/**
- * Returns the function that gives such an order (`ControlBackend.closeSite`), and follows the orders of other
- * replicas.
- */
-export function closings(
-  own: { readonly cluster: string; readonly node: string; readonly hasReplicas: boolean },
+export function followRetireEvents(
+  own: { readonly cluster: string; readonly node: string },
   engine: Pick<SyncEngine, 'close' | 'reopen' | 'status'>,
-  pool: Pick<GossipPool, 'onEvent' | 'sendEvent'>,
-  logger: Logger,
-): (cluster: string | undefined, isOpen: boolean, by?: Person) => void {
-  const carryOut = (site: string | undefined, isOpen: boolean, by?: Person): void => {
-    if (isOpen) engine.reopen(site, by);
-    else engine.close(site, by);
-  };
-  pool.onEvent((event) => {
-    // Without replicas nobody else gives orders.
-    if (!own.hasReplicas || event.type !== 'user-event' || event.event.name !== eventName) return;
-    const order = readOrder(event.event.payload);
-    if (order?.of !== own.cluster || order.by === own.node) return;
-    // An old order that reaches a replica late: the site has come back since.
+  pool: Pick<GossipPool, 'onEvent'>,
+): void {
+  pool.onEvent((gossip) => {
+    if (gossip.type !== 'user-event' || gossip.event.name !== eventName) return;
+    const event = decode(gossip.event.payload);
+    if (event?.of !== own.cluster || event.by === own.node) return;
+    const site = event.site === '' ? undefined : event.site;
+    // The event may arrive late, after the site has come back.
     const isBack = engine
       .status()
-      .peers.some(({ cluster, link }) => cluster === order.site && link === 'connected');
-    if (isBack && !order.open) return;
-    carryOut(order.site === '' ? undefined : order.site, order.open, order.person);
+      .peers.some(({ cluster, link }) => cluster === site && link === 'connected');
+    if (event.open) engine.reopen(site, event.person);
+    else if (!isBack) engine.close(site, event.person);
   });
-  return (cluster, isOpen, person) => {
-    carryOut(cluster, isOpen, person);
-    if (!own.hasReplicas) return;
-    const order: Order = {
-      of: own.cluster,
-      by: own.node,
-      site: cluster ?? '',
-      open: isOpen,
-      ...(person === undefined ? {} : { person }),
-    };
-    const payload = new TextEncoder().encode(JSON.stringify(order));
-    pool.sendEvent(eventName, payload, false).catch((error: unknown) => {
-      logger.error(
-        { error: String(error) },
-        'the other replicas could not be told which sites are closed',
-      );
-    });
-  };
 }
 
-function readOrder(payload: Uint8Array): Order | undefined {
+function decode(payload: Uint8Array): RetireEvent | undefined {
   try {
-    const order = JSON.parse(new TextDecoder().decode(payload)) as Partial<Order> | null;
-    const { of, by, site, open, person } = order ?? {};
+    const parsed = JSON.parse(new TextDecoder().decode(payload)) as Partial<RetireEvent> | null;
+    const { of, by, site, open, person } = parsed ?? {};
     if (of === undefined || by === undefined || typeof site !== 'string') return undefined;
-    const who = person === undefined ? {} : { person };
-    return { of, by, site, open: open === true, ...who };
+    return { of, by, site, open: open === true, person };
   } catch {
     return undefined;
   }

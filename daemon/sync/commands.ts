@@ -35,8 +35,8 @@ interface CommandDependencies {
 
 /** Orders, and reactions to orders and decisions at other replicas. */
 export interface EngineCommands extends Commands {
-  /** Another replica received an order, or without a `value`, one has ended there. */
-  readonly ordered: (key: string, value: string | undefined) => void;
+  /** Another replica has set an override or, without a `value`, ended it. */
+  readonly overrideChanged: (key: string, value: string | undefined) => void;
   /** Somebody has decided about held removals of these clusters, here or at another replica. */
   readonly heldChanged: (clusters: ReadonlySet<string>) => void;
   /** Ends pauses whose time is over. */
@@ -108,7 +108,7 @@ export function createCommands(deps: CommandDependencies): EngineCommands {
       peers.close(cluster);
       deps.canary.tick();
       dirty.markAll();
-      note(cluster === undefined ? 'withdrawn' : 'retired', cluster, by);
+      note(closeAction(cluster), cluster, by);
     },
     reopen(cluster, by) {
       peers.reopen(cluster);
@@ -133,11 +133,23 @@ export function createCommands(deps: CommandDependencies): EngineCommands {
       return short;
     },
 
-    ordered(key, value) {
-      peers.order(key, value);
+    overrideChanged(key, value) {
+      const closure = peers.applyOverride(key, value);
       stopPaused();
       dirty.markAll();
+      // Any replica may lead, so each needs the incident that explains why copies go or come back.
+      if (closure !== undefined) {
+        note(
+          value === undefined ? 'reopened' : closeAction(closure.cluster),
+          closure.cluster,
+          undefined,
+        );
+      }
       changed();
     },
   };
+}
+
+function closeAction(cluster: string | undefined): 'withdrawn' | 'retired' {
+  return cluster === undefined ? 'withdrawn' : 'retired';
 }

@@ -256,7 +256,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     reconciler,
     changed,
   });
-  const { ordered, heldChanged, endPauses, ...orders } = createCommands({
+  const { overrideChanged, heldChanged, endPauses, ...orders } = createCommands({
     state,
     dirty,
     held,
@@ -347,7 +347,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       const heldList = options.held ?? (await openHeldList(store));
       stopListening.push(held.use(heldList, heldChanged));
       peers.load(saved);
-      stopListening.push(orderStore.onChange(ordered));
+      stopListening.push(orderStore.onChange(overrideChanged));
       stopListening.push(orderStore.onChange((key, value) => recoveryWait.ordered(key, value)));
       epoch.load(saved);
       const mappings = await store.loadMappings();

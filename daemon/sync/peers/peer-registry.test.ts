@@ -33,7 +33,7 @@ it('does not close a connected site because another replica has an old order', (
     reportTo: () => undefined,
   });
   peers.get('back').link('connected', '');
-  for (const cluster of ['back', 'silent']) peers.order(`retired/${cluster}`, 'true');
+  for (const cluster of ['back', 'silent']) peers.applyOverride(`retired/${cluster}`, 'true');
   expect(peers.get('back').isClosed).toBe(false);
   expect(peers.get('silent').isClosed).toBe(true);
   expect([peers.retired, ended]).toEqual([['silent'], ['retired/back']]);

@@ -41,18 +41,29 @@ export class PeerRegistry {
     }
   }
 
-  /** Follows an order from another replica; without a `value` it has ended. */
-  order(key: string, value: string | undefined): void {
+  /**
+   * Applies an override from another replica; without a `value` it has ended. If that closes or reopens anything,
+   * returns the cluster, which is `undefined` for all.
+   */
+  applyOverride(
+    key: string,
+    value: string | undefined,
+  ): { readonly cluster: string | undefined } | undefined {
     this.#forgetReopened();
-    const closing = value !== undefined && key.startsWith(retiredPrefix);
-    const peer = closing ? this.#peers.get(key.slice(retiredPrefix.length)) : undefined;
+    const cluster = key.startsWith(retiredPrefix) ? key.slice(retiredPrefix.length) : undefined;
+    const peer =
+      cluster === undefined || value === undefined ? undefined : this.#peers.get(cluster);
     if (peer?.linkState === 'connected' && !peer.isClosed) {
       // Only a silent site can be closed, so it has come back since.
       this.#orders.deleteState(key);
-      return;
+      return undefined;
     }
+    const isClosed = (): boolean =>
+      cluster === undefined ? this.#withdrawn : this.#retired.has(cluster);
+    const wasClosed = isClosed();
     this.#take(key, value);
     this.#applyClosures();
+    return isClosed() === wasClosed ? undefined : { cluster };
   }
 
   #take(key: string, value: string | undefined): void {
