@@ -1,13 +1,15 @@
 // Consul's calls that the driver uses (consul.md), with parsed answers. An answer that the token may not see
 // completely is an error, because what is missing may exist.
 
+import type { IncomingHttpHeaders } from 'node:http';
 import type { StringMap } from '../../../model/service.ts';
+import type { HttpRequest } from '../../http/client.ts';
 import { decoded } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
-import type { Answer, Call, HttpClient } from './client.ts';
+import type { Client } from './client.ts';
 import type { ConsulSettings } from './options.ts';
 import {
-  decodeTransaction,
+  decodeTransactionErrors,
   encodeOperation,
   encodeTransaction,
   type Operation,
@@ -42,14 +44,13 @@ export interface Blocking {
  * All operations were applied, or none. `errors` has Consul's messages by the index of the operation.
  */
 export type Transacted =
-  | { readonly done: true; readonly found: ReadonlyMap<string, number> }
-  | { readonly done: false; readonly errors: ReadonlyMap<number, string> };
+  { readonly done: true } | { readonly done: false; readonly errors: ReadonlyMap<number, string> };
 
 export interface ConsulApi {
   /** Returns the names of all services, each with its tags as one string. */
   names(blocking?: Blocking): Promise<Result<Indexed<ReadonlyMap<string, string>>>>;
   /** Returns the same, read from the leader. */
-  freshNames(): Promise<Result<Indexed<ReadonlyMap<string, string>>>>;
+  consistentNames(): Promise<Result<Indexed<ReadonlyMap<string, string>>>>;
   /** Returns the checks that do not pass, of all services and nodes. */
   failingChecks(blocking?: Blocking): Promise<Result<Indexed<readonly ConsulCheck[]>>>;
   /**
@@ -95,11 +96,14 @@ export interface ConsulApi {
   ): Promise<Result<Transacted>>;
 }
 
+/** Services to read at the same time, which leaves the server's capacity to others. */
+export const readConcurrency = 6;
+
 /** Matches no instance, for calls that only need the index in the headers. */
 const nothing = 'ServiceID == ""';
 
 export function createApi(
-  http: HttpClient,
+  http: Client,
   settings: Pick<
     ConsulSettings,
     'credentials' | 'datacenter' | 'namespace' | 'partition' | 'waitMs'
@@ -126,31 +130,33 @@ export function createApi(
       method: 'GET',
       // A token may be known only in its own datacenter.
       path: url('/v1/acl/token/self'),
-      use: 'read',
     });
     if (answer.kind === 'ok') return { ok: true, value: 'valid' };
     const off = answer.kind === 'refused' && /ACL support disabled/i.test(answer.message);
     return off ? { ok: true, value: 'off' } : { ok: false, error: answer };
   };
   const read = async <T>(
-    call: Omit<Call, 'method'>,
+    call: Omit<HttpRequest, 'method'>,
     decode: (body: unknown, translates: boolean) => T,
   ): Promise<Result<Indexed<T>>> => {
     const answer = await http.call({ method: 'GET', ...call });
     if (answer.kind !== 'ok') return { ok: false, error: answer };
-    const error = incompleteness(answer);
-    if (error !== undefined) return { ok: false, error: error };
-    if (settings.credentials === undefined && answer.facts.deniesByDefault) {
+    const { headers } = answer;
+    const error = incompleteness(headers);
+    if (error !== undefined) return { ok: false, error };
+    if (settings.credentials === undefined && headers['x-consul-default-acl-policy'] === 'deny') {
       // The default policy is in the configuration even if access control is off.
       const token = await ownToken();
       if (!token.ok || token.value !== 'off') return { ok: false, error: tokenRequired };
     }
-    const { index, translates } = answer.facts;
+    const index = indexIn(headers);
+    // Other datacenters call instances at their WAN addresses (`translate_wan_addrs`).
+    const translates = headers['x-consul-translate-addresses'] === 'true';
     return decoded(() => ({ index, value: decode(answer.body, translates) }), call.path);
   };
   const watch = (path: string, query: StringMap, blocking: Blocking | undefined) =>
     blocking === undefined
-      ? { path: listUrl(path, query), use: 'read' as const }
+      ? { path: listUrl(path, query) }
       : {
           path: listUrl(path, {
             ...query,
@@ -166,7 +172,7 @@ export function createApi(
   return {
     names: (blocking) => read(watch('/v1/catalog/services', {}, blocking), decodeNames),
 
-    freshNames: () =>
+    consistentNames: () =>
       read({ path: url('/v1/catalog/services', { consistent: '' }), use: 'write' }, decodeNames),
 
     failingChecks: (blocking) =>
@@ -186,7 +192,7 @@ export function createApi(
             ...(consistent ? { consistent: '' } : {}),
           }),
           // Only the sink passes a signal.
-          ...(signal === undefined ? { use: 'read' } : { use: 'write', signal }),
+          ...(signal === undefined ? {} : { use: 'write', signal }),
         },
         (body, translates) =>
           decodeInstances(body, translates).filter((instance) => instance.name === name),
@@ -197,17 +203,16 @@ export function createApi(
 
     async serviceIndex(name) {
       const path = listUrl(`/v1/catalog/service/${encodeURIComponent(name)}`, { filter: nothing });
-      const answer = await read({ path, use: 'read' }, () => undefined);
+      const answer = await read({ path }, () => undefined);
       return answer.ok ? { ok: true, value: answer.value.index } : answer;
     },
 
-    summaries: () => read({ path: url('/v1/internal/ui/nodes'), use: 'read' }, decodeSummaries),
+    summaries: () => read({ path: url('/v1/internal/ui/nodes') }, decodeSummaries),
 
     async alive() {
       const answer = await http.call({
         method: 'GET',
         path: url('/v1/status/leader'),
-        use: 'read',
       });
       if (answer.kind !== 'ok') return { ok: false, error: answer };
       return typeof answer.body === 'string' && answer.body !== ''
@@ -217,13 +222,13 @@ export function createApi(
 
     async servers(address) {
       const path = url('/v1/status/peers');
-      const answer = await http.call({ method: 'GET', path, use: 'read', address });
+      const answer = await http.call({ method: 'GET', path, address });
       if (answer.kind !== 'ok') return { ok: false, error: answer };
       return decoded(() => decodeServers(answer.body), path);
     },
 
     async agent() {
-      const answer = await http.call({ method: 'GET', path: '/v1/agent/self', use: 'read' });
+      const answer = await http.call({ method: 'GET', path: '/v1/agent/self' });
       if (answer.kind !== 'ok') return { ok: false, error: answer };
       return decoded(() => decodeAgent(answer.body), '/v1/agent/self');
     },
@@ -235,9 +240,7 @@ export function createApi(
         filter: `Node == ${quoted(node)}`,
         consistent: '',
       });
-      const answer = await read({ path, use: 'read', signal }, (body) =>
-        decodeNodeMeta(body, node),
-      );
+      const answer = await read({ path, signal }, (body) => decodeNodeMeta(body, node));
       return answer.ok ? { ok: true, value: answer.value.value } : answer;
     },
 
@@ -248,14 +251,17 @@ export function createApi(
         method: 'PUT',
         path: url('/v1/txn'),
         body: encodeTransaction(operations),
-        use: 'write',
         signal,
       });
       if (answer.kind === 'ok') {
-        return decoded(() => ({ done: true, ...decodeTransaction(answer.body) }), '/v1/txn');
+        const read = decoded(() => decodeTransactionErrors(answer.body), '/v1/txn');
+        return read.ok ? { ok: true, value: { done: true } } : read;
       }
       if (answer.kind === 'failed' || answer.status !== 409) return { ok: false, error: answer };
-      return decoded(() => ({ done: false, ...decodeTransaction(answer.message) }), '/v1/txn');
+      return decoded(
+        () => ({ done: false, errors: decodeTransactionErrors(answer.message) }),
+        '/v1/txn',
+      );
     },
   };
 }
@@ -286,13 +292,17 @@ const noLeader: RegistryError = {
   message: 'No cluster leader',
 };
 
-function incompleteness({
-  facts,
-}: Extract<Answer, { readonly kind: 'ok' }>): RegistryError | undefined {
-  if (facts.filtered) {
+function indexIn(headers: IncomingHttpHeaders): number {
+  const index = Number(headers['x-consul-index'] ?? 0);
+  return Number.isSafeInteger(index) && index > 0 ? index : 0;
+}
+
+/** Returns why an answer may be incomplete or outdated. */
+function incompleteness(headers: IncomingHttpHeaders): RegistryError | undefined {
+  if (headers['x-consul-results-filtered-by-acls'] === 'true') {
     return permissionError('the answer is filtered: the token may not read every service and node');
   }
-  return facts.knownLeader ? undefined : noLeader;
+  return headers['x-consul-knownleader'] === 'false' ? noLeader : undefined;
 }
 
 /** Returns the error for a token that may not see everything. */

@@ -4,25 +4,21 @@
 import { backoff } from '../../../support/backoff.ts';
 import { sleep, type Clock } from '../../../support/clock.ts';
 import type { Random } from '../../../support/random.ts';
-import type { Result, RegistryError } from '../../result.ts';
+import type { Result } from '../../result.ts';
 import type { Blocking, Indexed } from './api.ts';
-
-/** The last answer. */
-interface Watched<T> {
-  readonly index: number;
-  readonly value: T;
-}
 
 export interface BlockingWatch<T> {
   start(): void;
   stop(): Promise<void>;
   /** `undefined` before the first answer. */
-  readonly last: Watched<T> | undefined;
-  /** Why the last query failed, or `undefined` if it succeeded. */
-  readonly trouble: RegistryError | undefined;
+  readonly last: Indexed<T> | undefined;
+  /** False while the last query has failed. */
+  readonly isWorking: boolean;
+  /** Returns the last answer, or the result of `read` if the watch has none or is failing. */
+  latestOr(read: () => Promise<Result<Indexed<T>>>): Promise<Result<Indexed<T>>>;
 }
 
-export interface BlockingWatchParts<T> {
+export interface BlockingWatchOptions<T> {
   readonly clock: Clock;
   readonly random: Random;
   query(blocking: Blocking): Promise<Result<Indexed<T>>>;
@@ -42,50 +38,48 @@ const minPauseMs = 20;
 /** The pause grows by 1 ms for this many entries, because Consul sends the whole list each time. */
 const entriesPerMs = 20;
 /**
- * Longest such pause. A higher value reduces the load on a server whose long lists change all the
- * time, but delays changes.
+ * Bounds the delay of changes at a server whose long lists change all the time.
  */
 const maxPauseMs = 2_000;
 
-/** Sends nothing before `start`. */
-export function createBlockingWatch<T>(parts: BlockingWatchParts<T>): BlockingWatch<T> {
-  const { clock } = parts;
+export function createBlockingWatch<T>(options: BlockingWatchOptions<T>): BlockingWatch<T> {
+  const { clock } = options;
   const stopping = new AbortController();
-  const retries = backoff({ initialMs: 100, maxMs: 5_000, factor: 1.6 }, parts.random);
-  let last: Watched<T> | undefined;
-  let trouble: RegistryError | undefined;
+  const retries = backoff({ initialMs: 100, maxMs: 5_000, factor: 1.6 }, options.random);
+  let last: Indexed<T> | undefined;
+  let isWorking = true;
   let running: Promise<void> | undefined;
 
   const run = async (signal: AbortSignal): Promise<void> => {
     let index = 0;
     let pauseMs = 0;
     while (!signal.aborted) {
-      const answer = await parts.query({ index, signal });
+      const answer = await options.query({ index, signal });
       if (!answer.ok) {
-        trouble = answer.error;
+        isWorking = false;
         // A change may have been lost with the connection, so the next query does not wait.
         index = 0;
-        parts.changed(pauseMs);
+        options.changed(pauseMs);
         await sleep(clock, retries.nextMs(), signal);
         continue;
       }
       retries.reset();
-      const recovered = trouble !== undefined;
-      trouble = undefined;
+      const recovered = !isWorking;
+      isWorking = true;
       const next = answer.value.index;
       const before = last?.index;
       const smaller = before !== undefined && next < before;
-      if (smaller) parts.reset(`the index went from ${before} to ${next}`);
+      if (smaller) options.reset(`the index went from ${before} to ${next}`);
       const hasChanged = next !== before;
       // Consul answers a query with index 0 at once. That is useful after a reset, and after a query
       // that ended without a change: a restored snapshot ends it with the old index.
       const isUnclear = !hasChanged && index > 0;
       index = smaller || isUnclear ? 0 : Math.max(1, next);
-      last = { index: next, value: answer.value.value };
-      if (hasChanged || recovered) parts.changed(pauseMs);
+      last = answer.value;
+      if (hasChanged || recovered) options.changed(pauseMs);
       pauseMs = 0;
       if (!hasChanged) continue;
-      const weight = parts.entries(answer.value.value) / entriesPerMs;
+      const weight = options.entries(answer.value.value) / entriesPerMs;
       pauseMs = Math.min(maxPauseMs, minPauseMs + weight);
       await sleep(clock, pauseMs, signal);
     }
@@ -104,8 +98,10 @@ export function createBlockingWatch<T>(parts: BlockingWatchParts<T>): BlockingWa
     get last() {
       return last;
     },
-    get trouble() {
-      return trouble;
+    get isWorking() {
+      return isWorking;
     },
+    latestOr: async (read) =>
+      isWorking && last !== undefined ? { ok: true, value: last } : read(),
   };
 }

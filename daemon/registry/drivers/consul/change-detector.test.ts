@@ -1,9 +1,12 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../../support/logger.ts';
+import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { createSchedule } from '../../informer/schedule.ts';
+import type { Read } from '../../informer/source.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';
-import { Mirror } from './mirror.ts';
-import { createSuspects } from './change-detector.ts';
+import { ChangeDetector } from './change-detector.ts';
+import { Listings } from './listings.ts';
 import type { ConsulInstance, InstanceSummary } from './wire.ts';
 
 function instance(name: string, id: string, modifyIndex: number): ConsulInstance {
@@ -25,31 +28,50 @@ function instance(name: string, id: string, modifyIndex: number): ConsulInstance
   };
 }
 
+/** Returns a read of the real schedule, which throttles the searches. */
+async function scheduledRead(clock: VirtualClock): Promise<Read> {
+  const first = Promise.withResolvers<Read>();
+  const schedule = createSchedule({
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
+    pollMinMs: 100,
+    pacing: () => ({}),
+    async read(read) {
+      first.resolve(read);
+      return { ok: true, tookMs: 0 };
+    },
+    crashed: first.reject,
+  });
+  schedule.start();
+  clock.advance(0);
+  const read = await first.promise;
+  await schedule.stop();
+  return read;
+}
+
 /** Two services with six instances each, all with index 5 and completely read. */
-function world() {
+async function world() {
   const clock = new VirtualClock();
-  const mirror = new Mirror();
+  const cache = { size: 12, sizeOf: () => 6 };
+  const listings = new Listings(cache);
   const listed = new Map<string, ConsulInstance[]>(
     ['billing', 'orders'].map((name) => [
       name,
       Array.from({ length: 6 }, (_, n) => instance(name, `${name}-${n}`, 5)),
     ]),
   );
-  for (const [name, instances] of listed) mirror.apply(name, 5, instances, false);
+  for (const [name, instances] of listed) listings.record(name, 5, instances);
   const asked: string[] = [];
-  const fake: { index: number; trouble: RegistryError | undefined } = {
-    index: 5,
-    trouble: undefined,
-  };
+  const fake: { index: number; error: RegistryError | undefined } = { index: 5, error: undefined };
   /** How long the next summaries take. */
   const delaysMs: number[] = [];
-  const woken: number[] = [];
-  const suspects = createSuspects({
+  const detector = new ChangeDetector({
     api: {
       async summaries() {
         asked.push('all');
         clock.advance(delaysMs.shift() ?? 0);
-        if (fake.trouble !== undefined) return { ok: false, error: fake.trouble };
+        if (fake.error !== undefined) return { ok: false, error: fake.error };
         const value: readonly InstanceSummary[] = [...listed.values()].flat();
         return { ok: true, value: { index: fake.index, value } };
       },
@@ -59,109 +81,109 @@ function world() {
         return { ok: true, value: newest };
       },
     },
-    mirror,
+    listings,
+    cache,
     clock,
     logger: silentLogger,
-    parallel: 2,
     names: () => new Set(listed.keys()),
-    async read(names) {
+  });
+  const pollWhenDue = vi.fn();
+  const read = { ...(await scheduledRead(clock)), pollWhenDue };
+  const search = () =>
+    detector.search(read, async (names) => {
       for (const name of [...names].sort()) {
         asked.push(`read ${name}`);
-        mirror.apply(name, fake.index, listed.get(name)!, false);
+        listings.record(name, fake.index, listed.get(name)!);
       }
       return undefined;
-    },
-    begins: () => undefined,
-    wake: () => woken.push(clock.monotonicMs()),
-  });
+    });
   const write = (name: string, at: number): void => {
     fake.index += 1;
     listed.get(name)![at] = instance(name, `${name}-${at}`, fake.index);
   };
-  return { clock, fake, asked, suspects, write, woken, delaysMs };
+  return { clock, fake, asked, detector, search, write, pollWhenDue, delaysMs };
 }
 
 describe('an unknown change', () => {
   it('is found with one answer, and only the changed service is read', async () => {
-    const { suspects, asked, write, fake } = world();
+    const { detector, search, asked, write, fake } = await world();
     write('orders', 2);
-    suspects.raise(fake.index);
-    expect(await suspects.search()).toBeUndefined();
+    detector.suspect(fake.index);
+    expect(await search()).toBeUndefined();
     expect(asked).toEqual(['all', 'read orders']);
-    await suspects.search();
+    await search();
     expect(asked).toHaveLength(2);
   });
 
   it('is searched again if the answer is older than the change', async () => {
-    const { suspects, asked, write, fake, clock, woken } = world();
+    const { detector, search, asked, write, fake, clock, pollWhenDue } = await world();
     write('orders', 2);
-    suspects.raise(fake.index + 1);
-    await suspects.search();
-    expect(woken).toEqual([]);
+    detector.suspect(fake.index + 1);
+    await search();
+    expect(pollWhenDue).toHaveBeenCalledOnce();
     clock.advance(10);
-    expect(woken).toHaveLength(1);
     fake.index += 1;
-    await suspects.search();
-    await suspects.search();
+    await search();
+    await search();
     expect(asked.filter((each) => each === 'all')).toHaveLength(2);
   });
 
   it('is searched at once after one slow answer, and after a pause if all are slow', async () => {
-    const { suspects, asked, fake, delaysMs } = world();
+    const { detector, search, asked, fake, delaysMs } = await world();
     delaysMs.push(2_000, 2_000);
     for (let change = 0; change < 3; change += 1) {
-      suspects.raise(fake.index);
-      await suspects.search();
+      detector.suspect(fake.index);
+      await search();
     }
     expect(asked).toEqual(['all', 'all']);
   });
 
   it('is found service by service if that answer is refused, which is requested again later', async () => {
-    const { suspects, asked, write, fake, clock } = world();
-    fake.trouble = { kind: 'refused', status: 404, code: '', message: 'no such path' };
+    const { detector, search, asked, write, fake, clock } = await world();
+    fake.error = { kind: 'refused', status: 404, code: '', message: 'no such path' };
     write('billing', 0);
-    suspects.raise(fake.index);
-    expect(await suspects.search()).toBeUndefined();
+    detector.suspect(fake.index);
+    expect(await search()).toBeUndefined();
     expect(asked).toEqual(['all', 'index of billing', 'index of orders', 'read billing']);
-    expect(suspects.way).toBe('service by service');
+    expect(detector.method).toBe('service by service');
     asked.length = 0;
     write('orders', 1);
-    suspects.raise(fake.index);
+    detector.suspect(fake.index);
     clock.advance(10);
-    await suspects.search();
+    await search();
     expect(asked).toEqual(['index of billing', 'index of orders', 'read orders']);
     asked.length = 0;
-    fake.trouble = undefined;
+    fake.error = undefined;
     clock.advance(600_000);
-    suspects.raise(fake.index);
-    await suspects.search();
+    detector.suspect(fake.index);
+    await search();
     expect(asked).toEqual(['all']);
   });
 
   it('is reported as an error if nothing answers, and is not forgotten', async () => {
-    const { suspects, asked, write, fake, clock } = world();
+    const { detector, search, asked, write, fake, clock } = await world();
     write('orders', 2);
-    fake.trouble = {
+    fake.error = {
       kind: 'failed',
       failure: { code: 'unreachable', interrupts: true, sent: false, detail: 'refused' },
     };
-    suspects.raise(fake.index);
-    expect(await suspects.search()).toBe(fake.trouble);
-    fake.trouble = undefined;
+    detector.suspect(fake.index);
+    expect(await search()).toBe(fake.error);
+    fake.error = undefined;
     clock.advance(10);
-    await suspects.search();
+    await search();
     expect(asked).toEqual(['all', 'all', 'read orders']);
   });
 
   it('is not searched if everything was read meanwhile, and an invalid answer counts as refused', async () => {
-    const { suspects, asked, fake } = world();
-    suspects.raise(fake.index);
-    suspects.clear();
-    await suspects.search();
+    const { detector, search, asked, fake } = await world();
+    detector.suspect(fake.index);
+    detector.reset();
+    await search();
     expect(asked).toEqual([]);
-    fake.trouble = badAnswer('Node is no text');
-    suspects.raise(fake.index);
-    await suspects.search();
+    fake.error = badAnswer('Node is no text');
+    detector.suspect(fake.index);
+    await search();
     expect(asked).toEqual(['all', 'index of billing', 'index of orders']);
   });
 });

@@ -1,178 +1,132 @@
-// Finds out which services changed, if Consul only reports that something did (consul.md,
-// "Blocking"). One answer summarises all instances. If Consul refuses it, or it would be too large,
-// each service is asked for its index.
+// Finds out which services changed, if Consul only reports that something did (consul.md, "Blocking"). One answer
+// summarises all instances. If Consul rejects that call, or the answer would be too large, each service is asked for its
+// index.
 
-import type { Clock, Timer } from '../../../support/clock.ts';
+import type { Clock } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
-import { Cost } from '../../informer/cost.ts';
+import type { CacheView, Read, Step } from '../../assemble.ts';
 import { untilTrouble } from '../../each-limited.ts';
-import type { RegistryError } from '../../result.ts';
-import type { ConsulApi } from './api.ts';
+import type { RegistryError, Result } from '../../result.ts';
+import { readConcurrency, type ConsulApi } from './api.ts';
 import { summariseCatalog } from './catalog-summary.ts';
-import type { Mirror } from './mirror.ts';
+import type { Listings } from './listings.ts';
 
-/**
- * Up to this many instances, the summary is read in one answer, with some 400 bytes per instance.
- * With a higher value, changes in a larger registry are found sooner, but parsing the answer blocks
- * this process longer (0.2 s at this value).
- */
-const censusInstances = 30_000;
-/** How long to wait before a refused summary is requested again. */
-const censusPauseMs = 600_000;
-/**
- * Services with at most this many instances are read at once, because asking for the index costs as
- * much.
- */
+/** The summary has some 400 bytes per instance. Parsing this many blocks the process for 0.2 s. */
+const maxSummaryInstances = 30_000;
+const summaryRetryIntervalMs = 600_000;
+/** Services up to this size are simply read, because asking for their index costs as much. */
 const smallService = 4;
-/** A search through all services, or those with natives, may use a fifth of the time. */
-const nativeCostFactor = 4;
-/**
- * A search through services with only copies may use a twentieth, because most changes there are
- * ours.
- */
-const copiedCostFactor = 19;
-/**
- * Longest time between two such searches. A higher value reduces the load on a large registry, but
- * shows changes later.
- */
+
 const maxPauseMs = 5_000;
+const bySummary: Step = { share: 1 / 5, maxPauseMs };
+const nativesByIndex: Step = { share: 1 / 5, maxPauseMs };
+/** Most changes of services with only copies are ours. */
+const copiesByIndex: Step = { share: 1 / 20, maxPauseMs };
+const searches = [bySummary, nativesByIndex, copiesByIndex];
 
-export interface Suspects {
-  /** Any service may have changed. `index` is that of the answer that showed it. */
-  raise(index: number): void;
-  /** Call this after everything was read. */
-  clear(): void;
-  /** Finds and reads what changed, if a search is due. Otherwise `wake` is called when it is. */
-  search(): Promise<RegistryError | undefined>;
-  stop(): void;
-  /** Whether there may be changes that were not found yet. */
-  readonly searching: boolean;
-  /** How changes are found, for people. */
-  readonly way: string;
-}
-
-export interface SuspectsParts {
+export interface ChangeDetectorOptions {
   readonly api: Pick<ConsulApi, 'summaries' | 'serviceIndex'>;
-  readonly mirror: Mirror;
+  readonly listings: Listings;
+  readonly cache: Pick<CacheView, 'size' | 'sizeOf'>;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Number of services to ask at the same time. */
-  readonly parallel: number;
   /** Returns every name that may have changed. */
   names(): ReadonlySet<string>;
-  read(names: ReadonlySet<string>): Promise<RegistryError | undefined>;
-  /** Called before each search. */
-  begins(): void;
-  wake(): void;
 }
 
-/** A search through the services that `takes` selects. */
-interface Search {
-  readonly takes: (name: string) => boolean;
-  readonly cost: Cost;
-  readonly costFactor: number;
-  doubt: boolean;
-  dueMs: number;
-}
+export class ChangeDetector {
+  readonly #options: ChangeDetectorOptions;
+  readonly #pending = new Set<Step>();
+  /** The index of the last change. An answer with a lower index does not contain that change yet. */
+  #changedIndex = 0;
+  #summaryRetryAtMs = -Infinity;
 
-function searchOf(takes: Search['takes'], costFactor: number): Search {
-  return { takes, cost: new Cost(), costFactor, doubt: false, dueMs: -Infinity };
-}
+  constructor(options: ChangeDetectorOptions) {
+    this.#options = options;
+  }
 
-/** Sends nothing before `search`. */
-export function createSuspects(parts: SuspectsParts): Suspects {
-  const { api, mirror, clock, logger } = parts;
-  const now = (): number => clock.monotonicMs();
-  const all = searchOf(() => true, nativeCostFactor);
-  const sweeps = [
-    searchOf((name) => mirror.isNative(name), nativeCostFactor),
-    searchOf((name) => !mirror.isNative(name), copiedCostFactor),
-  ];
-  const searches = [all, ...sweeps];
-  /** The index of the last change. Answers with a lower index do not contain it yet. */
-  let shownBy = 0;
-  let refusedUntilMs = -Infinity;
-  let timer: Timer | undefined;
+  /** Whether there may be changes that were not found yet. */
+  get isPending(): boolean {
+    return this.#pending.size > 0;
+  }
 
-  const byCensus = (): boolean => now() >= refusedUntilMs && mirror.size <= censusInstances;
+  /** How changes are found, for people. */
+  get method(): string {
+    return this.#usesSummary() ? 'one answer of all nodes' : 'service by service';
+  }
 
-  /** Searches with the summary of all instances. */
-  const census = async (): Promise<RegistryError | undefined> => {
+  /** Notes that any service may have changed, up to this index. */
+  suspect(index: number): void {
+    this.#changedIndex = Math.max(this.#changedIndex, index);
+    if (this.#usesSummary()) this.#pending.add(bySummary);
+    else this.#pending.add(nativesByIndex).add(copiesByIndex);
+  }
+
+  /** Drops the pending searches, which a read of everything makes needless. */
+  reset(): void {
+    this.#changedIndex = 0;
+    this.#pending.clear();
+  }
+
+  /** Runs the pending searches that are due, reads what they find, and asks for a poll when the others are due. */
+  async search(
+    read: Pick<Read, 'isDue' | 'run' | 'pollWhenDue'>,
+    readServices: (names: Iterable<string>) => Promise<RegistryError | undefined>,
+  ): Promise<RegistryError | undefined> {
+    for (const step of searches) {
+      if (!this.#pending.has(step) || !read.isDue(step)) continue;
+      this.#pending.delete(step);
+      const error = await read.run(step, async () => {
+        const changed = await (step === bySummary
+          ? this.#compareSummaries()
+          : this.#compareIndexes(step === nativesByIndex));
+        return changed.ok ? readServices(changed.value) : changed.error;
+      });
+      if (error === undefined) continue;
+      this.#pending.add(step);
+      return error;
+    }
+    for (const step of this.#pending) read.pollWhenDue(step);
+    return undefined;
+  }
+
+  #usesSummary(): boolean {
+    const { clock, cache } = this.#options;
+    return clock.monotonicMs() >= this.#summaryRetryAtMs && cache.size <= maxSummaryInstances;
+  }
+
+  async #compareSummaries(): Promise<Result<readonly string[]>> {
+    const { api, listings, clock, logger } = this.#options;
     const answer = await api.summaries();
     if (answer.ok) {
-      const found = summariseCatalog(answer.value.value);
-      const changed = new Set<string>();
-      for (const name of parts.names()) {
-        if ((found.get(name) ?? '') !== mirror.standingOf(name)) changed.add(name);
-      }
-      all.doubt = answer.value.index < shownBy;
-      return parts.read(changed);
+      if (answer.value.index < this.#changedIndex) this.#pending.add(bySummary);
+      const summaries = summariseCatalog(answer.value.value);
+      const changed = [...this.#options.names()].filter(
+        (name) => (summaries.get(name) ?? '') !== (listings.get(name)?.summary ?? ''),
+      );
+      return { ok: true, value: changed };
     }
-    const { error: trouble } = answer;
-    if (trouble.kind === 'failed' && trouble.failure.code === 'unreachable') return trouble;
-    const detail = trouble.kind === 'failed' ? trouble.failure.detail : trouble.message;
-    logger.info(
-      { detail },
-      'no answer says where all instances stand: services are asked one by one',
-    );
-    refusedUntilMs = now() + censusPauseMs;
-    all.doubt = false;
-    for (const each of sweeps) each.doubt = true;
-    return undefined;
-  };
+    const { error } = answer;
+    if (error.kind === 'failed' && error.failure.code === 'unreachable') return answer;
+    const detail = error.kind === 'failed' ? error.failure.detail : error.message;
+    logger.info({ detail }, 'the catalog summary is unavailable: services are checked one by one');
+    this.#summaryRetryAtMs = clock.monotonicMs() + summaryRetryIntervalMs;
+    this.#pending.add(nativesByIndex).add(copiesByIndex);
+    return { ok: true, value: [] };
+  }
 
-  /** Searches with the index of each service. */
-  const sweep = async ({ takes }: Search): Promise<RegistryError | undefined> => {
-    const changed = new Set<string>();
-    const names = [...parts.names()].filter(takes);
-    const trouble = await untilTrouble(names, parts.parallel, async (name) => {
-      const isSmall = mirror.sizeOf(name) <= smallService;
-      const index = isSmall ? undefined : await api.serviceIndex(name);
+  async #compareIndexes(withNatives: boolean): Promise<Result<readonly string[]>> {
+    const { api, listings, cache } = this.#options;
+    const names = [...this.#options.names()].filter(
+      (name) => (listings.get(name)?.hasNatives ?? true) === withNatives,
+    );
+    const changed: string[] = [];
+    const error = await untilTrouble(names, readConcurrency, async (name) => {
+      const index = cache.sizeOf(name) <= smallService ? undefined : await api.serviceIndex(name);
       if (index?.ok === false) return index.error;
-      if (index?.value !== mirror.indexOf(name)) changed.add(name);
+      if (index?.value !== (listings.get(name)?.index ?? 0)) changed.push(name);
       return undefined;
     });
-    return trouble ?? parts.read(changed);
-  };
-
-  const tried = async (each: Search): Promise<RegistryError | undefined> => {
-    if (!each.doubt || now() < each.dueMs) return undefined;
-    parts.begins();
-    each.doubt = false;
-    const beganMs = now();
-    const trouble = await (each === all ? census() : sweep(each));
-    // The search failed, so it must be repeated.
-    if (trouble !== undefined) each.doubt = true;
-    each.cost.note(now() - beganMs);
-    each.dueMs = now() + Math.min(maxPauseMs, each.cost.ms * each.costFactor);
-    return trouble;
-  };
-
-  return {
-    raise(index) {
-      shownBy = Math.max(shownBy, index);
-      for (const each of byCensus() ? [all] : sweeps) each.doubt = true;
-    },
-    clear() {
-      shownBy = 0;
-      for (const each of searches) each.doubt = false;
-    },
-    async search() {
-      timer?.cancel();
-      for (const each of searches) {
-        const trouble = await tried(each);
-        if (trouble !== undefined) return trouble;
-      }
-      const nextMs = Math.min(...searches.map(({ doubt, dueMs }) => (doubt ? dueMs : Infinity)));
-      if (nextMs < Infinity) timer = clock.after(Math.max(0, nextMs - now()), () => parts.wake());
-      return undefined;
-    },
-    stop: () => timer?.cancel(),
-    get searching() {
-      return searches.some(({ doubt }) => doubt);
-    },
-    get way() {
-      return byCensus() ? 'one answer of all nodes' : 'service by service';
-    },
-  };
+    return error === undefined ? { ok: true, value: changed } : { ok: false, error };
+  }
 }

@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { createHttpClient } from './client.ts';
+import { createClient } from './client.ts';
 
 it('does not take an unreadable token file for an answer of the registry', async () => {
   const events = { interrupted: vi.fn(), answered: vi.fn() };
-  const client = createHttpClient(
+  const client = createClient(
     {
       addresses: ['http://127.0.0.1:8500'],
       requestTimeoutMs: 1_000,
@@ -32,7 +32,7 @@ it('does not take a leader that limits writes for one that went away', async () 
   await once(server, 'listening');
   const events = { interrupted: vi.fn(), answered: vi.fn() };
   const addresses = [`http://127.0.0.1:${(server.address() as AddressInfo).port}`];
-  const client = createHttpClient({ addresses, requestTimeoutMs: 10_000 }, () => 0, events);
+  const client = createClient({ addresses, requestTimeoutMs: 10_000 }, () => 0, events);
   const answer = await client.call({ method: 'PUT', path: '/v1/txn', body: '[]', use: 'write' });
   expect(answer).toMatchObject({ kind: 'refused', status: 429 });
   expect(events.interrupted).not.toHaveBeenCalled();

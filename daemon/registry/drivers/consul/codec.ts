@@ -1,18 +1,20 @@
-// Converts instances between Consul and the common model (README.md, "What becomes of each field").
+// Converts instances between Consul and the common model (field-table.ts).
 
 import type { DataCenterInfo, Instance, InstanceStatus } from '../../../model/service.ts';
 import { readInstanceStamp, type InstanceStamp } from '../../../model/stamp.ts';
+import type { Entry } from '../../assemble.ts';
 import {
   dataCenterFrom,
   dataCenterText,
   defaultHealthCheck,
   healthFrom,
   healthText,
+  instanceKey,
   listIn,
   outdated,
   statuses,
 } from '../../codec/instance-fields.ts';
-import { tagsForNacosSync } from '../../codec/nacos-sync.ts';
+import { isTaggedByNacosSync, tagsForNacosSync } from '../../codec/nacos-sync.ts';
 import { modelVersion } from '../../codec/metadata-keys.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
 import { endpointsOf, noAddress, addressIn, addressOf } from './endpoints.ts';
@@ -31,11 +33,60 @@ export interface Registration extends Omit<ServiceEntry, 'meta'> {
   readonly checked: boolean;
 }
 
+/** What the cache keeps of an entry, so that the sink can replace or delete it without a read. */
+export interface EntryData {
+  readonly node: string;
+  /** Unique on its node. */
+  readonly id: string;
+  /** `undefined` for a native. */
+  readonly stamp: InstanceStamp | undefined;
+}
+
 /** fabio routes to instances with such a tag, but only if they have a passing check. */
 const routeTag = 'urlprefix-';
 
 /** Returns the id of the check that shows the status of a copy. */
 export const checkIdOf = (entryId: string): string => `syncer:${entryId}`;
+
+/**
+ * Decodes the instances of one name, except for those of nacos-sync. Of two with the same ids, a native takes precedence
+ * over a copy, and otherwise the first in the order of nodes, so that every read returns the same one.
+ */
+export function decodeEntries(instances: readonly ConsulInstance[]): Iterable<Entry<EntryData>> {
+  const entries = new Map<string, Entry<EntryData> & { readonly data: EntryData }>();
+  for (const from of instances) {
+    if (isOfNacosSync(from)) continue;
+    const instance = decodeInstance(from);
+    const key = instanceKey(instance);
+    const data = { node: from.node, id: from.id, stamp: stampIn(from) };
+    const other = entries.get(key);
+    if (other !== undefined && !takesPrecedence(data, other.data)) continue;
+    entries.set(key, {
+      instance,
+      key,
+      serviceKey: identityOf(from.name, from.meta).key,
+      registration: from.registered,
+      serviceContent: serviceContentIn(from),
+      version: from.modifyIndex,
+      data,
+    });
+  }
+  return entries.values();
+}
+
+function takesPrecedence(one: EntryData, other: EntryData): boolean {
+  const isOtherCopy = other.stamp !== undefined;
+  return (one.stamp !== undefined) === isOtherCopy ? one.node < other.node : isOtherCopy;
+}
+
+/** Our copies may have the tags of nacos-sync from their application. */
+export function isOfNacosSync(from: ConsulInstance): boolean {
+  return isTaggedByNacosSync(from.tags) && stampIn(from) === undefined;
+}
+
+export function serviceContentIn({ meta }: ConsulInstance): string | undefined {
+  return valueIn(meta, contentKeys.service);
+}
 
 export function decodeInstance(from: ConsulInstance): Instance {
   const { meta } = from;

@@ -10,7 +10,7 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { driver as consul } from './index.ts';
 import { startRecorded } from '../../informer/recorded.fixture.ts';
-import { decodeTransaction } from './transaction-wire.ts';
+import { decodeTransactionErrors } from './transaction-wire.ts';
 import { AnswerError } from '../../http/json.ts';
 import { decodeChecks, decodeInstances, decodeNames } from './wire.ts';
 
@@ -431,7 +431,7 @@ describe('a Consul that misbehaves', () => {
         ),
       ),
     }));
-    const decoders = [decodeInstances, decodeChecks, decodeNames, decodeTransaction];
+    const decoders = [decodeInstances, decodeChecks, decodeNames, decodeTransactionErrors];
     fc.assert(
       fc.property(shapes.value, fc.constantFrom(...decoders), (value, decode) => {
         try {

@@ -18,7 +18,10 @@ const ids = createServiceIds<Pick<Identity, 'name'>>({
   textsOf: ({ name }) => [name],
   placeIn: ([name = '']) => (name === '' ? undefined : { name }),
 });
-export const { identityMetadata, serviceIdOf, parseServiceId } = ids;
+export const { identityMetadata, serviceIdOf, parseServiceId, locate } = ids;
+
+/** Consul lists its own servers under this name. They are no application. */
+export const serversName = 'consul';
 
 /** Returns the service of an instance with this name and metadata. */
 export const identityOf = (name: string, metadata: StringMap): Identity =>

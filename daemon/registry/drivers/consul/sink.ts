@@ -1,258 +1,257 @@
-// The calls that write copies of instances. registry/writer/instances.ts decides whether they are allowed.
-// Each write names the index of the entry that it replaces, so that Consul refuses it if somebody
-// else wrote first.
+// Writes copies to our node. Each write names the index of the entry that it replaces, so Consul rejects it if somebody
+// else wrote first. That makes it safe to write on what the cache shows, without a read.
 
-import { isCanary } from '../../../model/canary.ts';
-import type { Instance } from '../../../model/service.ts';
-import { hash52 } from '../../../support/hash.ts';
+import type { Instance, Service } from '../../../model/service.ts';
+import { createSharedRead } from '../../../support/single-flight.ts';
 import {
-  createCopyWriter,
-  refusalOfHostName,
-  type RewritingWriter,
-} from '../../writer/instances.ts';
-import { contentText } from '../../codec/instance-fields.ts';
-import type { KeyedLock } from '../../../support/keyed-lock.ts';
-import type { LeaseSweeper } from '../../writer/lease-sweeper.ts';
-import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
-import type { Result } from '../../result.ts';
-import { done, notOurs, tooLarge, type Failed } from '../../http/write-failure.ts';
+  hashOf,
+  type ImpliedServices,
+  type InformerContext,
+  type Sink,
+  type Written,
+} from '../../assemble.ts';
 import type { InstanceRef } from '../../driver.ts';
-import { quoted, type ConsulApi } from './api.ts';
+import { done, failedAs, notOurs, tooLarge, type Failed } from '../../http/write-failure.ts';
+import { printable, quoted, type ConsulApi } from './api.ts';
 import {
   checkIdOf,
   decodeInstance,
   encodeInstance,
   entryIdOf,
   normaliseInstance,
+  serviceContentIn,
   stampIn,
+  type EntryData,
 } from './codec.ts';
-import { contentKeys, maxPairs, valueIn } from './metadata.ts';
-import type { Entry, Mirror } from './mirror.ts';
+import { maxPairs } from './metadata.ts';
 import type { OwnNode } from './own-node.ts';
-import type { OwnWrites } from './own-writes.ts';
 import { consulFailure, rejectionOf } from './rejection.ts';
-import { parseServiceId, type Identity } from './service-id.ts';
-import type { Operation, EncodedOperation } from './transaction-wire.ts';
+import {
+  identityFor,
+  identityOf,
+  locate,
+  parseServiceId,
+  serversName,
+  serviceIdOf,
+} from './service-id.ts';
+import type { EncodedOperation, Operation } from './transaction-wire.ts';
 import type { Transactions } from './transactions.ts';
+import type { ConsulInstance } from './wire.ts';
 
-/**
- * Largest registration, in bytes. Consul accepts twice as much, but each consumer of the service
- * reads all of it. A higher value allows larger copies, at the cost of every consumer.
- */
-const longestRegistration = 16 * 1024;
+/** Consul accepts twice as much, but each consumer of the service reads all of it. */
+const maxRegistrationBytes = 16 * 1024;
+/** Each part of a service's key must fit into one pair of metadata, and DNS has no longer names. */
+const maxKeyPartBytes = 255;
 
-export interface InstanceWriterParts {
-  readonly api: ConsulApi;
-  readonly mirror: Mirror;
-  readonly catalogue: ServiceCatalogue;
-  readonly lock: KeyedLock;
-  readonly transactions: Transactions;
-  readonly node: OwnNode;
-  readonly sweeper: LeaseSweeper;
-  readonly ownWrites: OwnWrites;
-  /** Called after a write to the service of this name. */
-  wrote(name: string): void;
-  /**
-   * Whether the feed's view is complete and up to date. Then an entry that it lacks does not exist.
-   */
-  isAnswering(): boolean;
+/** An entry that a write replaces or deletes. */
+export interface ExistingEntry extends EntryData {
+  readonly modifyIndex: number;
+  readonly hash: number;
+  readonly serviceContent: string | undefined;
+  /** Missing if the entry is from the cache. */
+  readonly instance?: Instance;
 }
 
-/** The present entry that a write replaces or removes. */
-type Standing = Pick<
-  Entry,
-  'node' | 'id' | 'name' | 'hash' | 'content' | 'stamp' | 'modifyIndex' | 'serviceId' | 'instanceId'
->;
+export interface SinkOptions {
+  readonly api: ConsulApi;
+  readonly transactions: Transactions;
+  readonly node: OwnNode;
+  readonly informer: InformerContext<EntryData>;
+}
 
-export function createInstanceWriter(parts: InstanceWriterParts): RewritingWriter {
-  const { api, mirror, catalogue, transactions, node, sweeper, ownWrites } = parts;
-
-  /** Reads from the leader, so that the result is up to date. */
-  const readFresh = async (
-    { name }: Identity,
-    ref: InstanceRef,
+export function createSink({
+  api,
+  transactions,
+  node,
+  informer,
+}: SinkOptions): Sink<ExistingEntry> {
+  const submit = async (
+    operations: readonly EncodedOperation[],
+    action: string,
     signal: AbortSignal,
-  ): Promise<Result<{ readonly instance: Instance; readonly standing: Standing } | undefined>> => {
-    const answer = await api.service(name, { filter: filterFor(ref), consistent: true, signal });
-    if (!answer.ok) return answer;
-    const all = answer.value.value.flatMap((from) => {
-      const instance = decodeInstance(from);
-      const { serviceId, instanceId } = instance;
-      if (instanceId !== ref.instanceId || serviceId !== ref.serviceId) return [];
-      const standing: Standing = {
-        node: from.node,
-        id: from.id,
-        name: from.name,
-        serviceId,
-        instanceId,
-        hash: hash52(contentText(instance)),
-        content: valueIn(from.meta, contentKeys.service),
-        stamp: stampIn(from),
-        modifyIndex: from.modifyIndex,
-      };
-      return [{ instance, standing }];
-    });
-    // An application's own instance takes precedence over a copy with the same id.
-    const native = all.find(({ standing }) => standing.stamp === undefined);
-    return { ok: true, value: native ?? all[0] };
+  ): Promise<Written> => {
+    const result = await transactions.submit(operations, signal);
+    if (!result.ok) return result;
+    return result.value.done ? done : rejectionOf(result.value.message, action);
   };
 
-  return createCopyWriter<Identity, Standing>({
-    lock: parts.lock,
+  return {
+    services: createServices(api),
+    leases: { isOwner: (signal) => node.isOwner(signal) },
     failedBy: consulFailure,
-    identityOf: ({ serviceId }) => parseServiceId(serviceId),
-    lockOf: (_, { serviceId, instanceId }) => entryIdOf(serviceId, instanceId),
-    stampIn: ({ stamp }) => stamp,
-    refusalOf: ({ instanceId, node: found }) =>
+    decode: ({ instance }) => instance,
+    stampOf: ({ stamp }) => stamp,
+    checkOwner: ({ id, node: found }) =>
       found === node.name
         ? undefined
-        : notOurs(`${instanceId} stands on node ${found}, and ours is ${node.name}`),
+        : notOurs(`${id} is on node ${found}, and ours is ${node.name}`),
 
-    // Uses the feed's view if it is up to date, and otherwise asks the leader.
-    remembers: true,
-    async find(ref, identity, { again }, signal) {
-      if (!again && parts.isAnswering() && ownWrites.isShown(ref)) {
-        const entry = mirror.entry(ref);
-        if (entry?.listed !== false) return { ok: true, value: entry };
-      }
-      const found = await readFresh(identity, ref, signal);
-      return found.ok ? { ok: true, value: found.value?.standing } : found;
+    async get(ref, signal) {
+      const { name } = locate(ref.serviceId);
+      const answer = await api.service(name, { filter: filterFor(ref), consistent: true, signal });
+      if (!answer.ok) return answer;
+      const found = answer.value.value
+        .map(existingOf)
+        .filter(
+          ({ instance }) =>
+            instance.instanceId === ref.instanceId && instance.serviceId === ref.serviceId,
+        );
+      // An application's own instance takes precedence over a copy with the same id.
+      const native = found.find(({ stamp }) => stamp === undefined);
+      return { ok: true, value: native === undefined ? found.slice(0, 1) : [native] };
     },
 
-    writeOf(copy, identity) {
-      const content = catalogue.contentTextOf(copy.serviceId);
-      const operations = operationsFor(api.encode, node.name, copy, identity, content);
+    peek(ref, intent) {
+      // A rewrite needs the whole instance, which the cache does not keep.
+      if (intent === 'rewrite' || !informer.current || informer.hasUnreadWrite(ref))
+        return undefined;
+      const cached = informer.cache.find(ref);
+      if (cached === undefined) return [];
+      const { listed, data, version, hash, serviceContent } = cached;
+      return listed ? [{ ...data, modifyIndex: version, hash, serviceContent }] : undefined;
+    },
+
+    async put({ copy, existing, service }, signal) {
+      const content = service?.text;
+      const isSame =
+        existing !== undefined &&
+        existing.serviceContent === content &&
+        existing.hash === hashOf(normaliseInstance(copy));
+      if (isSame) return 'unchanged';
+      const operations = putOperations(api, node.name, copy, content, existing?.modifyIndex ?? 0);
       if ('failure' in operations) return operations;
-      const action = `register ${copy.instanceId}`;
-      return async (there, signal) => {
-        const isSame =
-          there !== undefined &&
-          there.content === content &&
-          there.hash === hash52(contentText(normaliseInstance(copy)));
-        if (isSame) return done;
-        const written = await transactions.submit(operations.at(there?.modifyIndex ?? 0), signal);
-        if (!written.ok) return consulFailure(written.error, action);
-        if (!written.value.done) return rejectionOf(written.value.message, action);
-        const index = written.value.found.get(entryIdOf(copy.serviceId, copy.instanceId)) ?? 0;
-        ownWrites.wrote(copy, index);
-        // A canary measures how long the feed takes to find a change by itself, so the feed gets no
-        // hint.
-        if (!isCanary(copy)) parts.wrote(identity.name);
-        return done;
-      };
+      return submit(operations, `register ${copy.instanceId}`, signal);
     },
 
-    async remove(there, ref, signal) {
-      const action = `remove ${ref.instanceId}`;
-      const removed = await transactions.submit([api.encode(deletion(there))], signal);
-      if (!removed.ok) return consulFailure(removed.error, action);
-      if (!removed.value.done) return rejectionOf(removed.value.message, action);
-      ownWrites.removed(ref, there.modifyIndex);
-      parts.wrote(there.name);
-      return done;
+    delete({ node, id, modifyIndex }, { serviceId, instanceId }, signal) {
+      const { name } = locate(serviceId);
+      const operation = api.encode({ kind: 'delete-service', node, id, name, modifyIndex });
+      return submit([operation], `remove ${instanceId}`, signal);
     },
 
+    // Only reads, so that no consumer is woken.
     async renew(refs, signal) {
       const operations = refs.map(({ serviceId, instanceId }) =>
         api.encode({ kind: 'get-service', node: node.name, id: entryIdOf(serviceId, instanceId) }),
       );
-      const refused = await transactions.ask(operations, signal);
-      if (!refused.ok) return consulFailure(refused.error, 'renew');
-      const message = [...refused.value.values()].find((what) => !what.includes("doesn't exist"));
+      const rejected = await transactions.read(operations, signal);
+      if (!rejected.ok) return rejected;
+      const message = [...rejected.value.values()].find((each) => !each.includes("doesn't exist"));
       if (message !== undefined) {
-        return consulFailure({ kind: 'refused', status: 409, code: '', message }, 'renew');
+        return { ok: false, error: { kind: 'refused', status: 409, code: '', message } };
       }
       const claimed = await node.claim(transactions, signal);
-      if (!claimed.ok) return consulFailure(claimed.error, 'renew');
-      return { ok: true, value: refs.filter((_, at) => refused.value.has(at)) };
+      if (!claimed.ok) return claimed;
+      return { ok: true, value: refs.filter((_, index) => rejected.value.has(index)) };
     },
-
-    async read(ref, identity, signal) {
-      const found = await readFresh(identity, ref, signal);
-      return found.ok ? { ok: true, value: found.value?.instance } : found;
-    },
-
-    kept(ref, leaseMs = mirror.entry(ref)?.leaseMs) {
-      sweeper.kept(ref, leaseMs);
-    },
-  });
+  };
 }
 
-/** Returns the operation that removes an entry, unless the entry has changed. */
-export function deletion({ node, id, name, modifyIndex }: Standing): Operation {
-  return { kind: 'delete-service', node, id, name, modifyIndex };
+/** A service consists of the instances with one name and the same key in their metadata. */
+function createServices(api: ConsulApi): ImpliedServices<ExistingEntry> {
+  /** During an import, a single list of names shows which of many services do not exist yet. */
+  const sharedNames = createSharedRead(() => api.consistentNames());
+  return {
+    kind: 'implied',
+    validate: validateService,
+    idOf: (service) => serviceIdOf(identityFor(service)),
+    keyOf: (serviceId) => parseServiceId(serviceId)?.key,
+    carries: ({ serviceContent }, { text }) => serviceContent === text,
+    async list(serviceId, signal) {
+      const { name } = locate(serviceId);
+      const names = await sharedNames();
+      signal.throwIfAborted();
+      if (!names.ok) return names;
+      if (!names.value.value.has(name)) return { ok: true, value: [] };
+      const answer = await api.service(name, { consistent: true, signal });
+      if (!answer.ok) return answer;
+      const members = answer.value.value.filter(
+        ({ meta }) => serviceIdOf(identityOf(name, meta)) === serviceId,
+      );
+      return { ok: true, value: members.map(existingOf) };
+    },
+  };
 }
 
-/**
- * Returns the operations that write a copy, or why it cannot be written. `modifyIndex` is the index
- * of the entry that the copy replaces, or 0 for a new one.
- */
-function operationsFor(
-  encode: ConsulApi['encode'],
+function existingOf(from: ConsulInstance): Required<ExistingEntry> {
+  const { node, id, modifyIndex } = from;
+  const instance = decodeInstance(from);
+  const serviceContent = serviceContentIn(from);
+  return {
+    node,
+    id,
+    stamp: stampIn(from),
+    modifyIndex,
+    hash: hashOf(instance),
+    serviceContent,
+    instance,
+  };
+}
+
+/** `modifyIndex` is the index of the entry that the copy replaces, or 0 for a new one. */
+function putOperations(
+  { encode }: Pick<ConsulApi, 'encode'>,
   node: string,
   copy: Instance,
-  identity: Identity,
-  content: string | undefined,
-): Failed | { readonly at: (modifyIndex: number) => readonly EncodedOperation[] } {
-  const refusal = refusalOfHostName(copy);
-  if (refusal !== undefined) return refusal;
+  serviceContent: string | undefined,
+  modifyIndex: number,
+): readonly EncodedOperation[] | Failed {
   const { instanceId } = copy;
-  const registration = encodeInstance(copy, identity, content);
-  const { meta, status, checked, ...service } = registration;
+  const registration = encodeInstance(copy, locate(copy.serviceId), serviceContent);
+  const { meta, status, checked, ...entry } = registration;
   if (!meta.fits) {
     return tooLarge(
       `instance ${instanceId} takes ${meta.count} pairs of metadata, Consul has ${maxPairs}`,
     );
   }
-  const put = (modifyIndex: number): EncodedOperation =>
-    encode({
-      kind: 'put-service',
-      node,
-      modifyIndex,
-      service: { ...service, meta: meta.pairs },
-    });
-  const asNew = put(0);
-  const bytes = Buffer.byteLength(asNew);
-  if (bytes > longestRegistration) {
+  const service = { ...entry, meta: meta.pairs };
+  const put = encode({ kind: 'put-service', node, modifyIndex, service });
+  // The limit must not depend on the digits of the index.
+  const bytes = Buffer.byteLength(put) - String(modifyIndex).length + 1;
+  if (bytes > maxRegistrationBytes) {
     return tooLarge(
-      `instance ${instanceId} takes ${bytes} bytes, at most ${longestRegistration} are put on every consumer`,
+      `instance ${instanceId} takes ${bytes} bytes, at most ${maxRegistrationBytes} are put on every consumer`,
     );
   }
-  const checkId = checkIdOf(service.id);
-  // Without a check, an instance counts as passing (consul.md).
-  const hasCheck = status !== 'UP' || checked;
-  const check: Operation = !hasCheck
-    ? { kind: 'delete-check', node, id: checkId }
-    : {
-        kind: 'set-check',
-        node,
-        id: checkId,
-        name: 'status at its origin',
-        status: status === 'UP' ? 'passing' : 'critical',
-        notes:
-          copy.status === status
-            ? `its origin says ${status}`
-            : 'it names no host and port that could be called',
-        serviceId: service.id,
-      };
-  // A new entry has no check to delete.
-  return {
-    at: (modifyIndex) =>
-      modifyIndex === 0 && !hasCheck ? [asNew] : [put(modifyIndex), encode(check)],
+  const id = checkIdOf(entry.id);
+  // Without a check, an instance counts as passing. A new entry has no check to delete.
+  if (status === 'UP' && !checked) {
+    return modifyIndex === 0 ? [put] : [put, encode({ kind: 'delete-check', node, id })];
+  }
+  const check: Operation = {
+    kind: 'set-check',
+    node,
+    id,
+    name: 'status at its origin',
+    status: status === 'UP' ? 'passing' : 'critical',
+    notes:
+      copy.status === status
+        ? `its origin says ${status}`
+        : 'it names no host and port that could be called',
+    serviceId: entry.id,
   };
+  return [put, encode(check)];
 }
 
-/**
- * Returns a filter for the two entries that can have this id: a copy, and an application's own on
- * its node.
- */
-function filterFor({
-  serviceId,
-  instanceId,
-}: Pick<InstanceRef, 'serviceId' | 'instanceId'>): string {
+/** Returns a filter for the two entries that can have this id: a copy, and an application's own on its node. */
+function filterFor({ serviceId, instanceId }: InstanceRef): string {
   const ours = `Service.ID == ${quoted(entryIdOf(serviceId, instanceId))}`;
   const at = instanceId.lastIndexOf('@');
   if (at < 1) return ours;
   const [id, host] = [instanceId.slice(0, at), instanceId.slice(at + 1)];
   return `${ours} or (Service.ID == ${quoted(id)} and Node.Node == ${quoted(host)})`;
+}
+
+function validateService(service: Service): Failed | undefined {
+  const { name } = service;
+  const invalid = (reason: string): Failed =>
+    failedAs('invalid', `service '${name.slice(0, 100)}': ${reason}; rename it by an import rule`);
+  if (name === '') return invalid('the service name is empty');
+  if (name === serversName) return invalid(`'${name}' is what Consul calls its own servers`);
+  if (!printable.test(name)) {
+    return invalid('it has invisible characters, and Consul finds no such name');
+  }
+  const parts = ['name', 'app', 'version', 'environment', 'domain', 'project'] as const;
+  const long = parts.find((part) => Buffer.byteLength(service[part]) > maxKeyPartBytes);
+  return long === undefined ? undefined : invalid(`${long} has more than ${maxKeyPartBytes} bytes`);
 }

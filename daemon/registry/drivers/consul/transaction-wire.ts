@@ -65,25 +65,15 @@ export function encodeTransaction(operations: readonly EncodedOperation[]): stri
   return `[${operations.join(',')}]`;
 }
 
-/** Returns the indices of services by their id, and errors by the number of the operation. */
-export function decodeTransaction(body: unknown): {
-  readonly found: ReadonlyMap<string, number>;
-  readonly errors: ReadonlyMap<number, string>;
-} {
-  const { Results, Errors } = objectOf(typeof body === 'string' ? parsed(body) : body, 'answer');
-  const found = new Map<string, number>();
-  for (const result of listIn(Results, 'Results')) {
-    const { Service } = objectOf(result, 'result');
-    if (Service === undefined || Service === null) continue;
-    const { ID, ModifyIndex } = objectOf(Service, 'Service');
-    if (typeof ID === 'string' && typeof ModifyIndex === 'number') found.set(ID, ModifyIndex);
-  }
+/** Returns Consul's messages by the index of the operation. */
+export function decodeTransactionErrors(body: unknown): ReadonlyMap<number, string> {
+  const { Errors } = objectOf(typeof body === 'string' ? parsed(body) : body, 'answer');
   const errors = new Map<number, string>();
   for (const error of listIn(Errors, 'Errors')) {
     const { OpIndex, What } = objectOf(error, 'error');
     if (typeof OpIndex === 'number' && typeof What === 'string') errors.set(OpIndex, What);
   }
-  return { found, errors };
+  return errors;
 }
 
 function wireOf(

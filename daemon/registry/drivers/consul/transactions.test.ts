@@ -23,8 +23,7 @@ function consul(refuses: (id: string) => string | undefined = () => undefined) {
           const message = id === undefined ? undefined : refuses(id);
           if (message !== undefined) errors.set(at, message);
         }
-        const value: Transacted =
-          errors.size === 0 ? { done: true, found: new Map() } : { done: false, errors };
+        const value: Transacted = errors.size === 0 ? { done: true } : { done: false, errors };
         return Promise.resolve({ ok: true, value });
       },
     },
@@ -55,7 +54,7 @@ describe('transactions', () => {
           return Promise.resolve(
             operations.length > 64
               ? { ok: false, error: { kind: 'refused', status: 413, code: '', message } }
-              : { ok: true, value: { done: true, found: new Map() } },
+              : { ok: true, value: { done: true } },
           );
         },
       },
@@ -65,7 +64,7 @@ describe('transactions', () => {
     const all = await Promise.all(ids.map((id) => transactions.submit([deletion(id)], never)));
     expect(all.every((each) => each.ok && each.value.done)).toBe(true);
     expect(sizes.filter((size) => size > 64).length).toBeLessThanOrEqual(2);
-    expect(await transactions.ask(ids.map(deletion), never)).toEqual({
+    expect(await transactions.read(ids.map(deletion), never)).toEqual({
       ok: true,
       value: new Map(),
     });

@@ -24,7 +24,7 @@ const maxInFlight = 2;
 
 /** The result of one caller's operations. */
 type Submitted =
-  | { readonly done: true; readonly found: ReadonlyMap<string, number> }
+  | { readonly done: true }
   /** Rejected, with Consul's message. */
   | { readonly done: false; readonly message: string };
 
@@ -32,7 +32,7 @@ export interface Transactions {
   /** Applies these operations together or not at all. Rejects only if `signal` is aborted. */
   submit(operations: readonly EncodedOperation[], signal: AbortSignal): Promise<Result<Submitted>>;
   /** Sends any number of reads. Returns Consul's message for each rejected one, by its position. */
-  ask(
+  read(
     operations: readonly EncodedOperation[],
     signal: AbortSignal,
   ): Promise<Result<ReadonlyMap<number, string>>>;
@@ -158,7 +158,7 @@ export function createTransactions(
         schedule();
       });
     },
-    async ask(operations, signal) {
+    async read(operations, signal) {
       const rejected = new Map<number, string>();
       for (let at = 0; at < operations.length;) {
         const some = operations.slice(at, at + limits.operations);
