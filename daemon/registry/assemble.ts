@@ -126,7 +126,9 @@ function writerCacheOf<Data>(context: InformerContext<Data>, source: Source<Data
       }
     },
     service: (serviceId) => context.cache.service(serviceId),
-    serviceIdOf: (key) => context.cache.serviceIdOf(key),
+    // Where services are real, only the sink knows which of them takes the copies now.
+    serviceIdOf: (key) =>
+      source.traits?.realServices === true ? undefined : context.cache.serviceIdOf(key),
     leaseMsOf: (ref) => context.cacheOf(ref).find(ref)?.leaseMs,
     wrote: (key, copy) => context.wrote(key, copy),
     deleted: (ref) => context.deleted(ref),

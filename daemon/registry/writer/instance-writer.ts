@@ -8,7 +8,7 @@ import type { InstanceRef, WriteResult } from '../driver.ts';
 import { done, failedAs, type Failed } from '../http/write-failure.ts';
 import { retryOvertaken, stampIn, toDone, toFailure } from './attempts.ts';
 import { refusalOfEpoch, refusalOfOwner, stampOf } from './ownership.ts';
-import type { CarriedService, Intent, Sink, Traits } from './sink.ts';
+import type { CarriedService, Intent, Put, Sink, Traits } from './sink.ts';
 
 /** The longest name in DNS. */
 const defaultMaxHostNameLength = 253;
@@ -71,7 +71,18 @@ export class InstanceWriter<Raw> {
         const rejection =
           existing === undefined ? undefined : this.#checkReplace(ref, existing, stamp);
         if (rejection !== undefined) return confirmed ? rejection : 'overtaken';
-        return this.#write(ref, key, wanted, existing, confirmed, signal);
+        return this.#write(
+          {
+            intent: 'put',
+            ref,
+            key,
+            copy: wanted,
+            existing,
+            confirmed,
+            service: this.#options.serviceOf(serviceId),
+          },
+          signal,
+        );
       });
       if (result.ok) this.#options.events.put(ref, copy);
       return result;
@@ -94,7 +105,18 @@ export class InstanceWriter<Raw> {
         if (existing === undefined || !isCopy || sink.checkOwner?.(existing) !== undefined) {
           return confirmed ? done : 'overtaken';
         }
-        return this.#write(ref, key, copy, existing, confirmed, signal);
+        return this.#write(
+          {
+            intent: 'rewrite',
+            ref,
+            key,
+            copy,
+            existing,
+            confirmed,
+            service: this.#options.serviceOf(ref.serviceId),
+          },
+          signal,
+        );
       }),
     );
   }
@@ -182,16 +204,9 @@ export class InstanceWriter<Raw> {
     });
   }
 
-  async #write(
-    ref: InstanceRef,
-    key: ServiceKey,
-    copy: Instance,
-    existing: Raw | undefined,
-    confirmed: boolean,
-    signal: AbortSignal,
-  ): Promise<Attempt> {
-    const service = this.#options.serviceOf(ref.serviceId);
-    const written = await this.#sink.put({ ref, key, copy, existing, confirmed, service }, signal);
+  async #write(put: Put<Raw>, signal: AbortSignal): Promise<Attempt> {
+    const { ref, key, copy } = put;
+    const written = await this.#sink.put(put, signal);
     if (written === 'unchanged') return done;
     if (written !== 'overtaken' && written.ok) this.#options.events.changed(key, copy);
     return toDone(this.#sink, written, `register ${ref.instanceId}`);

@@ -25,6 +25,8 @@ export type Intent = 'put' | 'rewrite' | 'delete';
 
 /** One copy to write. The writer has checked that `existing` may be replaced. */
 export interface Put<Raw> {
+  /** `rewrite`: the engine has not asked for this copy, so the put is no sign that it still writes. */
+  readonly intent: Exclude<Intent, 'delete'>;
   readonly ref: InstanceRef;
   readonly key: ServiceKey;
   readonly copy: Instance;
