@@ -1,10 +1,12 @@
-// Calls to the API server: ordinary requests, and watches, which are read line by line.
+// The client for the API server: ordinary requests, and watches, which are read line by line. It has its own transport,
+// because the shared one knows neither proxies, nor client certificates that are renewed, nor streams.
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { Agent, ProxyAgent, type Dispatcher } from 'undici';
 import { errorMessage } from '../../../../proto/error-message.ts';
 import { redact } from '../../../../proto/redact.ts';
 import { sleep, systemClock } from '../../../support/clock.ts';
+import { readAnswer, type AnswerFormat } from '../../http/answer.ts';
 import { classifyError } from '../../http/call-failure.ts';
 import { credentialsOf } from '../../http/credentials.ts';
 import { exchange, type ExchangeRequest } from '../../http/exchange.ts';
@@ -12,10 +14,7 @@ import { badAnswer, type Result, type RegistryError } from '../../result.ts';
 import type { KubeContext } from './kubeconfig.ts';
 import type { Login, Logins } from './login.ts';
 
-/**
- * Parallel calls. With a higher value, writes are faster, but take more of the server's capacity
- * from its other users.
- */
+/** Leaves the server's capacity to its other users. */
 const maxConcurrentCalls = 24;
 /** Identifies the writer in the history of an object's fields. */
 const agent = { 'user-agent': 'servicecenter-syncer' };
@@ -26,15 +25,18 @@ const agent = { 'user-agent': 'servicecenter-syncer' };
 const silenceMs = 90_000;
 
 /**
- * An overloaded server refuses calls, and says after how many seconds they may be repeated. A longer
+ * An overloaded server rejects calls, and says after how many seconds they may be repeated. A longer
  * pause than this is reported instead. The number of repetitions is that of client-go.
  */
 const maxRetryAfterSeconds = 10;
 const maxRetries = 10;
 
+/** Every answer has a body. */
+const format: AnswerFormat = { errorOf, parse: (json): unknown => JSON.parse(json) };
+
 export interface Client {
   /**
-   * Waits if too many other calls are in progress. The time limit applies only to the call itself.
+   * Waits if too many other calls are in progress. The timeout applies only to the call itself.
    */
   call(
     method: ExchangeRequest['method'],
@@ -43,7 +45,7 @@ export interface Client {
     signal?: AbortSignal,
   ): Promise<Result<unknown>>;
   /** A GET that does not wait for other calls, to check whether the server answers. */
-  ask(path: string): Promise<Result<unknown>>;
+  probe(path: string): Promise<Result<unknown>>;
   /**
    * Passes each line of a watch to `event` as JSON, until the watch ends. Returns `undefined` if it
    * ended normally.
@@ -88,7 +90,7 @@ export function createClient(
       return { ok: false, error: { kind: 'refused', status: 401, code: 'Login', message } };
     }
   };
-  /** Returns whether to repeat a refused call, after the pause that the server has asked for. */
+  /** Returns whether to repeat a rejected call, after the pause that the server has asked for. */
   const shouldRetry = async (
     status: number,
     headers: IncomingHttpHeaders,
@@ -138,12 +140,8 @@ export function createClient(
         return { ok: false, error: failed(error) };
       }
       if (await shouldRetry(answer.status, answer.headers, tries, signal)) continue;
-      const text = answer.body.toString('utf8');
-      if (answer.status >= 300) return { ok: false, error: rejectionIn(answer.status, text) };
-      const value = parsed(text);
-      return value === undefined
-        ? { ok: false, error: badAnswer(`${path} gave no JSON: ${text.slice(0, 100)}`) }
-        : { ok: true, value };
+      const read = await readAnswer(answer, format);
+      return read.kind === 'ok' ? { ok: true, value: read.body } : { ok: false, error: read };
     }
   };
   const watched = async (
@@ -216,7 +214,7 @@ export function createClient(
         else next();
       }
     },
-    ask: (path) => exchanged('watches', 'GET', path, undefined, undefined),
+    probe: (path) => exchanged('watches', 'GET', path, undefined, undefined),
 
     async watch(path, event, signal) {
       let ended: RegistryError | 'again' | undefined = 'again';
@@ -262,14 +260,16 @@ function defined<Given extends object>(given: Given): Partial<Given> {
   ) as Partial<Given>;
 }
 
-/** Returns the refusal in a `Status` object. A proxy may answer with another text. */
-export function rejectionIn(status: number, text: string): RegistryError {
-  const said = parsed(text) as { reason?: unknown; message?: unknown } | undefined;
+export function rejectionIn(status: number, body: string): RegistryError {
+  return { kind: 'refused', status, ...errorOf(body) };
+}
+
+/** Reads a `Status` object. A proxy may answer with anything else. */
+function errorOf(body: string): { readonly code: string; readonly message: string } {
+  const status = parsed(body) as { reason?: unknown; message?: unknown } | undefined;
   return {
-    kind: 'refused',
-    status,
-    code: typeof said?.reason === 'string' ? said.reason : '',
-    message: typeof said?.message === 'string' ? said.message : text.slice(0, 300),
+    code: typeof status?.reason === 'string' ? status.reason : '',
+    message: typeof status?.message === 'string' ? status.message : body.slice(0, 300),
   };
 }
 

@@ -7,6 +7,7 @@ import { hash } from 'node:crypto';
 import type { Instance, Service } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
 import { serviceFrom } from '../../codec/service-content.ts';
+import type { InstanceRef } from '../../driver.ts';
 import {
   importLabel,
   manager,
@@ -81,6 +82,15 @@ function parseSlice({ metadata }: SliceObject): DecodedSlice | undefined {
     content: annotations.content,
     origin: readInstanceStamp(rest.properties)?.originCluster,
   };
+}
+
+/** Returns the reference of the copy in a slice, or `undefined` if the slice holds no copy. */
+export function copyRefOf(slice: SliceObject): InstanceRef | undefined {
+  const decoded = decodeSlice(slice);
+  if (decoded?.origin === undefined) return undefined;
+  const { domain, project } = decoded.identity.key;
+  const { serviceId, instanceId } = decoded.instance;
+  return { domain, project, serviceId, instanceId };
 }
 
 /** Returns the name of the slice for an instance. */

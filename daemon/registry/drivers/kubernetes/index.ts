@@ -1,24 +1,25 @@
-// The driver for Kubernetes: its description, and the connection of its parts.
+// The driver for Kubernetes.
 
-import { defineDriver } from '../../../driver-kit/index.ts';
-import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import { createLeaseSweeper, type Leased } from '../../writer/lease-sweeper.ts';
-import { createServiceCatalogue } from '../../writer/service-catalog.ts';
-import { detailOf } from '../../http/write-failure.ts';
-import type { OptionValues, PluginDriver, BuiltInEnvironment } from '../../plugin/definition.ts';
-import { leaseSecondsOf } from '../../../model/service.ts';
+import type { Instance } from '../../../model/service.ts';
+import { assembleDriver } from '../../assemble.ts';
+import {
+  defineDriver,
+  type BuiltInDriver,
+  type BuiltInEnvironment,
+  type OptionValues,
+} from '../../plugin/definition.ts';
 import { createClient } from './client.ts';
-import { decodeSlice } from './codec.ts';
+import { ClusterWatches } from './cluster-watches.ts';
+import { copyRefOf } from './codec.ts';
 import { createHostAddresses } from './host-address.ts';
-import { createInstanceWriter } from './sink.ts';
 import { createLogins } from './login.ts';
-import type { SliceObject } from './wire.ts';
+import { ManagedServices } from './managed-services.ts';
 import { kubernetes } from './options.ts';
-import { createReader, type Reader } from './source.ts';
-import { createServiceWriter } from './service-writer.ts';
-import { settingsFrom, type KubernetesOptions } from './settings.ts';
 import { createOwnerLease } from './owner-lease.ts';
-import { createManagedServices } from './managed-services.ts';
+import { settingsFrom, type KubernetesOptions } from './settings.ts';
+import { createSink, type Registration } from './sink.ts';
+import { KubernetesSource } from './source.ts';
+import type { SliceObject } from './wire.ts';
 
 /** A ship's wheel, as in the logo of Kubernetes. */
 const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 48 48"><path fill="#326ce5" d="M24 3l17 8 4 18-12 15H15L3 29l4-18z"/><circle cx="24" cy="25" r="9" fill="none" stroke="#fff" stroke-width="3"/><path stroke="#fff" stroke-width="3" stroke-linecap="round" d="M24 10v30M11 17.5l26 15M11 32.500l26-15"/></svg>`;
@@ -41,97 +42,42 @@ export const driver = defineDriver({
   create,
 });
 
-/** A copy, with its slice. */
-interface LeasedSlice extends Leased {
-  readonly slice: SliceObject;
-}
-
-function create(options: OptionValues, environment: BuiltInEnvironment): PluginDriver {
+function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const { clock, logger } = environment;
+  const nowMs = (): number => clock.monotonicMs();
   const settings = settingsFrom(options as KubernetesOptions, environment.registry);
-  const logins = createLogins(settings.context, () => clock.monotonicMs());
-  const client = createClient(settings.context, logins, settings.options.requestTimeoutMs);
-  const managed = createManagedServices(
-    client,
-    () => reader,
-    settings,
-    environment,
-    (copy) => instances.restand(copy),
+  const { everyMs, ownersWaitMs, requestTimeoutMs } = settings.options;
+  const client = createClient(
+    settings.context,
+    createLogins(settings.context, nowMs),
+    requestTimeoutMs,
   );
-  const reader: Reader = createReader(client, settings, environment, (place) =>
-    managed.touched(place),
-  );
-  const ownerLease = createOwnerLease(client, settings, clock, (outcome) => {
-    if (!outcome.ok) logger.warn({}, detailOf(outcome.error, 'the sign of life'));
-  });
-  const sweeper = createLeaseSweeper<LeasedSlice>({
-    *copies() {
-      for (const [, { slices }] of reader.view.groups()) {
-        for (const slice of slices.values()) {
-          const told = decodeSlice(slice);
-          if (told?.origin === undefined || !settings.isOwn(slice)) continue;
-          const { serviceId, instanceId } = told.instance;
-          yield { serviceId, instanceId, leaseMs: leaseSecondsOf(told.instance) * 1_000, slice };
-        }
-      }
-    },
-    ...environment,
-    isAnswering: () => reader.isAnswering,
-    isKeeper: (signal) => ownerLease.isOwner(signal),
-    async remove(copies, signal) {
-      const gone = await Promise.all(copies.map(({ slice }) => instances.expire(slice, signal)));
-      return gone.filter(Boolean).length;
-    },
-  });
-  const catalogue = createServiceCatalogue(reader.view);
-  const lock = createKeyedLock();
-  const instances = createInstanceWriter({
-    ...environment,
-    client,
-    reader,
-    settings,
-    managed,
-    hosts: createHostAddresses(() => clock.monotonicMs()),
-    catalogue,
-    lock,
-    sweeper,
-    ownerLease,
-  });
-  const { expire: _, restand: __, ...calls } = instances;
+  const watches = new ClusterWatches(client, settings, environment);
+  const assembly = { kind: kubernetes.kind, pollMinMs: everyMs, ownersWaitMs };
 
-  return {
-    facts: () => ({
-      kind: 'kubernetes',
-      address: settings.context.server,
-      identity: settings.context.server,
-      version: reader.version,
-      findings: {
-        login: settings.context.source,
-        'copies-in': settings.namespaceOf('{app}'),
-        'not-reachable-from-outside': reader.unreachable.join(' ') || 'none',
+  return assembleDriver<Registration, Instance>(environment, assembly, ({ informer, writer }) => {
+    const rewrite = async (slice: SliceObject): Promise<void> => {
+      const ref = settings.isOwn(slice) ? copyRefOf(slice) : undefined;
+      if (ref !== undefined) await writer.rewrite(ref);
+    };
+    const shared = { client, watches, settings };
+    const managed = new ManagedServices({ ...shared, environment, rewrite });
+    const source = new KubernetesSource({ ...shared, environment, informer });
+    return {
+      source,
+      sink: createSink({
+        ...shared,
+        informer,
+        managed,
+        rewrite,
+        hosts: createHostAddresses(nowMs),
+        ownerLease: createOwnerLease(client, settings, clock, logger),
+      }),
+      blindSpots: () => ({ unreachable: source.unreachable }),
+      close() {
+        managed.stop();
+        return client.close();
       },
-      roundMs: reader.loop.roundMs,
-      intervalMs: reader.loop.intervalMs,
-    }),
-    start: (observer, memory) => reader.start(observer, memory),
-    async stop() {
-      managed.stop();
-      const stopped = Promise.all([reader.stop(), sweeper.stop()]);
-      await client.close();
-      await stopped;
-    },
-    wake: () => reader.loop.wake(),
-    stopWaiting: () => reader.stopWaiting(),
-    witnesses: () => reader.witnesses(),
-    ...createServiceWriter({
-      client,
-      reader,
-      settings,
-      catalogue,
-      lock,
-      managed,
-      rewriteInstance: calls.rewriteInstance,
-    }),
-    ...calls,
-  };
+    };
+  });
 }

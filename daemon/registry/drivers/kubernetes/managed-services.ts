@@ -1,337 +1,296 @@
-// Maintains our Services, which let pods find copies by a DNS name. A Service is created with its
-// first copy, has the ports that its copies need, and is removed some time after its last copy. It
-// also gets an `Endpoints` object, which Spring Cloud Kubernetes reads, because Kubernetes does not
-// create one from slices.
+// Maintains our Services, which let pods find copies by a DNS name. A Service is created with its first copy, has the
+// ports that its copies need, and is deleted some time after its last copy.
 
 import type { Timer } from '../../../support/clock.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import type { Result } from '../../result.ts';
-import { failedAs, failedBy, type Failed } from '../../http/write-failure.ts';
 import type { WriteResult } from '../../driver.ts';
+import { failedAs } from '../../http/write-failure.ts';
 import type { BuiltInEnvironment } from '../../plugin/definition.ts';
+import type { Result } from '../../result.ts';
+import { collectionPath, isConflict, kubernetesFailure, objectPath, slicesPath } from './api.ts';
 import type { Client } from './client.ts';
-import { isOurs, prefixed, decodeSlice } from './codec.ts';
-import {
-  manager,
-  owner,
-  objectKey,
-  serviceShape,
-  sliceManager,
-  type ServiceObject,
-  type SliceObject,
-} from './wire.ts';
+import type { ClusterWatches } from './cluster-watches.ts';
+import { decodeSlice, isOurs, prefixed } from './codec.ts';
+import { LegacyEndpoints } from './legacy-endpoints.ts';
 import { joinPorts, servicePortsOf, type NamedPort } from './ports.ts';
-import type { Reader } from './source.ts';
 import {
+  familyIn,
   familyOf,
   identityAnnotations,
   identityOf,
   type Identity,
   type ObjectName,
 } from './service-id.ts';
-import { createServiceImports } from './service-import.ts';
+import { createServiceImports, type ServiceImports } from './service-import.ts';
 import type { Settings } from './settings.ts';
+import {
+  manager,
+  objectKey,
+  owner,
+  serviceShape,
+  sliceManager,
+  type ServiceObject,
+  type SliceObject,
+} from './wire.ts';
 
 /** Changes within this time are written together. */
 const debounceMs = 200;
-/**
- * The pause is at least this many times as long as the last update, because updates take long with
- * thousands of copies.
- */
+/** With thousands of copies an update takes long, so the pause after it is this many times as long. */
 const pauseFactor = 10;
 const maxCostMs = 1_000;
 /** A Service of ours is kept this long without copies, because the next copy may follow soon. */
-const emptyMs = 10_000;
+const keepEmptyMs = 10_000;
 /**
- * If somebody removes the Service of copies, its name remains free for this time. `kubectl replace
- * --force` needs that, for example. With a higher value, pods cannot call the copies for longer.
+ * If somebody deletes the Service of copies, its name remains free for this time, which `kubectl replace --force` needs.
+ * Pods cannot call the copies meanwhile.
  */
-const freeMs = 10_000;
+const keepFreeMs = 10_000;
+/** A Service must have a port. This one is used if no copy can be called. */
+const placeholderPort: NamedPort = { name: 'http', port: 80 };
 
-export interface ManagedServices {
-  /**
-   * Returns the Service at this place. If there is none, it is created with these ports. Fails with
-   * `service-gone` if it belongs to another application.
-   */
-  at(
-    identity: Identity,
-    ports: readonly NamedPort[],
-    signal: AbortSignal,
-  ): Promise<WriteResult<ServiceObject>>;
-  /** Something changed at this place. */
-  touched(place: string): void;
-  /**
-   * Removes the Service at once, if it is ours and empty, because nothing needs this place any
-   * more.
-   */
-  clear(place: ObjectName, signal: AbortSignal): Promise<void>;
-  /** This process writes copies from now on, so it also maintains the Services. */
-  begin(): void;
-  stop(): void;
+export interface ManagedServicesOptions {
+  readonly client: Client;
+  readonly watches: ClusterWatches;
+  readonly settings: Settings;
+  readonly environment: BuiltInEnvironment;
+  /** Adapts a copy of this site to the current state of its Service. */
+  rewrite(copy: SliceObject): Promise<void>;
 }
 
-export function createManagedServices(
-  client: Client,
-  reader: () => Reader,
-  settings: Settings,
-  { clock, logger, background }: BuiltInEnvironment,
-  restand: (copy: SliceObject) => Promise<void>,
-): ManagedServices {
-  const lock = createKeyedLock();
-  const imports = createServiceImports(client, () => clock.monotonicMs());
-  const timers = new Map<string, { readonly timer: Timer; readonly dueMs: number }>();
-  /** How long the last update of a place took. */
-  const costs = new Map<string, number>();
-  /** Since when copies at a place have no Service. */
-  const withoutServiceSinceMs = new Map<string, number>();
-  /** The `Endpoints` that were last written at a place. */
-  const writtenEndpoints = new Map<string, string>();
-  let isActive = false;
-  let stopped = false;
+export class ManagedServices {
+  readonly #options: ManagedServicesOptions;
+  readonly #client: Client;
+  readonly #imports: ServiceImports;
+  readonly #endpoints: LegacyEndpoints;
+  // The lock and the maps are by the key of the Service.
+  readonly #lock = createKeyedLock();
+  readonly #scheduled = new Map<string, { readonly timer: Timer; readonly dueMs: number }>();
+  readonly #lastCostMs = new Map<string, number>();
+  readonly #withoutServiceSinceMs = new Map<string, number>();
+  #state: 'idle' | 'active' | 'stopped' = 'idle';
 
-  const pathOf = (kind: 'services' | 'endpoints', { namespace, name }: ObjectName): string =>
-    `/api/v1/namespaces/${namespace}/${kind}/${name}`;
+  constructor(options: ManagedServicesOptions) {
+    this.#options = options;
+    this.#client = options.client;
+    this.#imports = createServiceImports(options.client, () => this.#now());
+    this.#endpoints = new LegacyEndpoints(options.client);
+    options.watches.groupChanged.on((key) => this.#schedule(key));
+  }
 
-  const take = (answer: Result<unknown>, place: ObjectName): ServiceObject | undefined => {
-    const read = answer.ok ? serviceShape.safeParse(answer.value) : undefined;
-    if (read?.success !== true) return undefined;
-    reader().services(place.namespace)?.wrote(read.data);
-    return read.data;
-  };
-  const make = async (
+  /** Starts to maintain the Services, which is the job of the process that writes the copies. */
+  activate(): void {
+    if (this.#state !== 'idle') return;
+    this.#state = 'active';
+    // Another process may have written meanwhile, or left something unfinished.
+    this.#endpoints.forgetAll();
+    for (const key of this.#options.watches.view.groupKeys()) this.#schedule(key);
+  }
+
+  stop(): void {
+    this.#state = 'stopped';
+    for (const { timer } of this.#scheduled.values()) timer.cancel();
+  }
+
+  /** Returns the Service of an identity, or creates it with these ports. */
+  async ensure(
     identity: Identity,
     ports: readonly NamedPort[],
     signal: AbortSignal,
-  ): Promise<Result<unknown>> => {
-    const { namespace, name } = identity.place;
-    const { version: _, ...family } = identityAnnotations(identity);
-    return client.call(
-      'POST',
-      `/api/v1/namespaces/${namespace}/services`,
-      {
-        metadata: { name, namespace, labels: { [manager]: owner }, annotations: prefixed(family) },
-        spec: {
-          ...(settings.options.headless ? { clusterIP: 'None' } : {}),
-          ports: portsIn(ports),
-        },
-      },
-      signal,
-    );
-  };
+  ): Promise<WriteResult<ServiceObject>> {
+    const key = objectKey(identity.place);
+    const watched = this.#serviceAt(key);
+    const service: WriteResult<ServiceObject> =
+      watched === undefined
+        ? await this.#lock.run(key, () => this.#getOrCreate(identity, ports, signal))
+        : { ok: true, value: watched };
+    if (!service.ok || familyIn(service.value) === familyOf(identity.key)) return service;
+    // Somebody created it after the name was assigned to the copy.
+    return failedAs('service-gone', `the Service ${key} is another application's by now`);
+  }
 
-  /**
-   * Adapts the Service and its `Endpoints` to the copies there. Returns the copies that have to be
-   * adapted to the Service.
-   */
-  const reconcile = async (
-    place: ObjectName,
-    key: string,
-    signal: AbortSignal,
-  ): Promise<readonly SliceObject[]> => {
-    const group = reader().view.group(key);
-    const copies = [...(group?.slices.values() ?? [])].filter(
+  /** Deletes a Service at once, if it is ours and has no slices. */
+  deleteIfEmpty(place: ObjectName, signal: AbortSignal): Promise<void> {
+    const key = objectKey(place);
+    return this.#lock.run(key, async () => {
+      const service = this.#serviceAt(key);
+      if (service !== undefined && isOurs(service)) await this.#deleteEmpty(service, signal);
+    });
+  }
+
+  #now(): number {
+    return this.#options.environment.clock.monotonicMs();
+  }
+
+  #serviceAt(key: string): ServiceObject | undefined {
+    return this.#options.watches.view.group(key)?.service;
+  }
+
+  #schedule(key: string, minDelayMs = debounceMs): void {
+    if (this.#state !== 'active') return;
+    const { clock, logger } = this.#options.environment;
+    const group = this.#options.watches.view.group(key);
+    const isEmpty = group?.service !== undefined && group.slices.size === 0;
+    const pauseMs = pauseFactor * (this.#lastCostMs.get(key) ?? 0);
+    const delayMs = isEmpty ? keepEmptyMs : Math.max(minDelayMs, pauseMs);
+    const dueMs = this.#now() + delayMs;
+    const scheduled = this.#scheduled.get(key);
+    if (scheduled !== undefined && scheduled.dueMs <= dueMs) return;
+    scheduled?.timer.cancel();
+    const timer = clock.after(delayMs, () => {
+      this.#scheduled.delete(key);
+      this.#run(key).catch((error: unknown) => {
+        logger.error({ err: error, key }, 'a Service could not be reconciled');
+      });
+    });
+    this.#scheduled.set(key, { timer, dueMs });
+  }
+
+  async #run(key: string): Promise<void> {
+    const { background } = this.#options.environment;
+    const beganMs = this.#now();
+    const copies = await this.#lock.run(key, () =>
+      background.run(({ signal }) => this.#reconcile(key, signal)),
+    );
+    if (copies === 'fenced') {
+      // The next write or renewal of this process activates it again, which checks all Services.
+      if (this.#state === 'active') this.#state = 'idle';
+      return;
+    }
+    // Without the lock, because whoever writes one of these copies may be waiting for it.
+    for (const slice of copies) await this.#options.rewrite(slice);
+    const tookMs = this.#now() - beganMs;
+    // With few copies, this is only the time that calls had to wait.
+    if (tookMs > debounceMs) this.#lastCostMs.set(key, Math.min(tookMs, maxCostMs));
+    else this.#lastCostMs.delete(key);
+  }
+
+  /** Adapts a Service of ours to its copies. Returns the copies that must be adapted to their Service. */
+  async #reconcile(key: string, signal: AbortSignal): Promise<readonly SliceObject[]> {
+    const { watches, settings } = this.#options;
+    const { service, slices } = watches.view.group(key) ?? {};
+    const copies = [...(slices?.values() ?? [])].filter(
       ({ metadata }) => metadata.labels[sliceManager] === owner,
     );
-    const service = group?.service;
-    if (service !== undefined || copies.length === 0) withoutServiceSinceMs.delete(key);
-    // An application may have taken over the Service, or its ports may have changed.
-    if (service !== undefined && !isOurs(service)) return copies;
     const [first] = copies;
+    if (service !== undefined || first === undefined) this.#withoutServiceSinceMs.delete(key);
+    // An application may have taken over the Service, or changed its ports.
+    if (service !== undefined && !isOurs(service)) return copies;
     if (first === undefined) {
-      if (service !== undefined) await removeEmpty(place, service, signal);
+      if (service !== undefined) await this.#deleteEmpty(service, signal);
       return [];
-    }
-    if (service === undefined) {
-      const sinceMs = withoutServiceSinceMs.get(key) ?? clock.monotonicMs();
-      withoutServiceSinceMs.set(key, sinceMs);
-      const leftMs = sinceMs + freeMs - clock.monotonicMs();
-      if (leftMs > 0) {
-        touched(key, leftMs);
-        return [];
-      }
     }
     const ports = copies.reduce<readonly NamedPort[]>((joined, slice) => {
       const copy = decodeSlice(slice)?.instance;
       return copy === undefined ? joined : joinPorts(joined, servicePortsOf(copy));
     }, service?.spec.ports ?? []);
-    const reconciled =
-      service === undefined
-        ? take(await make(identityOf(place, first.metadata.annotations), ports, signal), place)
-        : ports.length > service.spec.ports.length
-          ? await widen(place, ports, signal)
-          : service;
+    const reconciled = await (service === undefined
+      ? this.#recreate(key, first, ports, signal)
+      : this.#addPorts(service, ports, signal));
     if (reconciled === undefined) return [];
-    await imports.sync(reconciled, signal);
-    if (settings.options.endpoints) await syncEndpoints(reconciled, place, key, copies, signal);
+    await this.#imports.sync(reconciled, signal);
+    if (settings.options.endpoints) {
+      if ((await this.#endpoints.sync(reconciled, copies, signal)) === 'retry') this.#schedule(key);
+    }
     return copies.filter((slice) => isStandby(slice, reconciled));
-  };
-  const widen = async (
-    place: ObjectName,
+  }
+
+  async #getOrCreate(
+    identity: Identity,
     ports: readonly NamedPort[],
     signal: AbortSignal,
-  ): Promise<ServiceObject | undefined> => {
-    const found = await client.call('GET', pathOf('services', place));
-    if (!found.ok) return undefined;
-    // Keep everything that others have added.
-    const full = found.value as { readonly spec: object };
-    const existing = serviceShape.safeParse(full);
-    if (!existing.success || !isOurs(existing.data)) return undefined;
-    const more = joinPorts(existing.data.spec.ports, ports).slice(existing.data.spec.ports.length);
-    const old = (full.spec as { readonly ports?: readonly object[] }).ports ?? [];
-    const spec = { ...full.spec, ports: [...old, ...portsIn(more)] };
-    return take(
-      await client.call('PUT', pathOf('services', place), { ...full, spec }, signal),
-      place,
-    );
-  };
-  const removeEmpty = async (
-    place: ObjectName,
-    service: ServiceObject,
-    signal: AbortSignal,
-  ): Promise<void> => {
-    const { uid, resourceVersion } = service.metadata;
-    const slices = `/apis/discovery.k8s.io/v1/namespaces/${place.namespace}/endpointslices`;
-    const selector = encodeURIComponent(`kubernetes.io/service-name=${place.name}`);
-    const left = await client.call('GET', `${slices}?labelSelector=${selector}&limit=1`);
-    const { items } = (left.ok ? left.value : {}) as { readonly items?: readonly unknown[] };
-    if (items?.length !== 0) return;
-    // The server refuses the removal if somebody has changed the Service meanwhile.
-    const preconditions = { uid, resourceVersion };
-    const gone = await client.call('DELETE', pathOf('services', place), { preconditions }, signal);
-    if (gone.ok) reader().services(place.namespace)?.removed(service);
-    writtenEndpoints.delete(objectKey(place));
-  };
-  const syncEndpoints = async (
-    { metadata: { uid } }: ServiceObject,
-    place: ObjectName,
+  ): Promise<WriteResult<ServiceObject>> {
+    signal.throwIfAborted();
+    const key = objectKey(identity.place);
+    const watched = this.#serviceAt(key);
+    if (watched !== undefined) return { ok: true, value: watched };
+    let answer = await this.#create(identity, ports, signal);
+    if (isConflict(answer)) {
+      answer = await this.#client.call('GET', objectPath('services', identity.place));
+    }
+    if (!answer.ok) return kubernetesFailure(answer.error, `making the Service ${key}`);
+    const service = this.#record(answer);
+    if (service === undefined) return failedAs('server-error', `the Service ${key} cannot be read`);
+    return { ok: true, value: service };
+  }
+
+  /** Creates the Service of copies that somebody has deleted, once its name has been free for long enough. */
+  async #recreate(
     key: string,
-    copies: readonly SliceObject[],
+    copy: SliceObject,
+    ports: readonly NamedPort[],
     signal: AbortSignal,
-  ): Promise<void> => {
-    const subsets = subsetsOf(copies);
-    // Kubernetes removes the `Endpoints` of a Service with it.
-    const json = JSON.stringify([uid, subsets]);
-    if (writtenEndpoints.get(key) === json) return;
-    const path = pathOf('endpoints', place);
-    const found = await client.call('GET', path);
-    if (!found.ok && !isMissing(found)) return;
-    const existing = (found.ok ? found.value : {}) as {
-      readonly metadata?: {
-        readonly resourceVersion: string;
-        readonly labels?: Record<string, string>;
-      };
-    };
-    if (found.ok && existing.metadata?.labels?.[manager] !== owner) return;
-    const labels = { [manager]: owner, 'endpointslice.kubernetes.io/skip-mirror': 'true' };
-    const { resourceVersion } = existing.metadata ?? {};
-    const metadata = {
-      ...place,
-      labels,
-      ...(resourceVersion === undefined ? {} : { resourceVersion }),
-    };
-    const answer = found.ok
-      ? await client.call('PUT', path, { metadata, subsets }, signal)
-      : await client.call(
-          'POST',
-          path.slice(0, path.lastIndexOf('/')),
-          { metadata, subsets },
-          signal,
-        );
-    if (answer.ok) writtenEndpoints.set(key, json);
-    else touched(key);
-  };
+  ): Promise<ServiceObject | undefined> {
+    const sinceMs = this.#withoutServiceSinceMs.get(key) ?? this.#now();
+    this.#withoutServiceSinceMs.set(key, sinceMs);
+    const waitMs = sinceMs + keepFreeMs - this.#now();
+    if (waitMs > 0) {
+      this.#schedule(key, waitMs);
+      return undefined;
+    }
+    const [namespace = '', name = ''] = key.split('/');
+    const identity = identityOf({ namespace, name }, copy.metadata.annotations);
+    return this.#record(await this.#create(identity, ports, signal));
+  }
 
-  const touched = (key: string, leastMs = debounceMs): void => {
-    if (!isActive || stopped) return;
-    const group = reader().view.group(key);
-    const isEmpty = group?.service !== undefined && group.slices.size === 0;
-    const delayMs = isEmpty ? emptyMs : Math.max(leastMs, pauseFactor * (costs.get(key) ?? 0));
-    const dueMs = clock.monotonicMs() + delayMs;
-    const waiting = timers.get(key);
-    if (waiting !== undefined && waiting.dueMs <= dueMs) return;
-    waiting?.timer.cancel();
-    const timer = clock.after(delayMs, () => {
-      timers.delete(key);
-      const [namespace = '', name = ''] = key.split('/');
-      const reconcileAll = async (): Promise<void> => {
-        const beganMs = clock.monotonicMs();
-        const copies = await lock.run(key, () =>
-          background.run(({ signal }) => reconcile({ namespace, name }, key, signal)),
-        );
-        if (copies === 'fenced') {
-          // The next write or renewal of this process calls `begin`, which checks all places.
-          isActive = false;
-          return;
-        }
-        // Without the lock, because whoever writes one of them may be waiting for it.
-        for (const slice of copies) await restand(slice);
-        const tookMs = clock.monotonicMs() - beganMs;
-        // With few copies, this is only the time that calls had to wait.
-        if (tookMs > debounceMs) costs.set(key, Math.min(tookMs, maxCostMs));
-        else costs.delete(key);
-      };
-      reconcileAll().catch((error: unknown) =>
-        logger.error({ err: error, key }, 'a Service could not be settled'),
-      );
-    });
-    timers.set(key, { timer, dueMs });
-  };
+  #create(
+    identity: Identity,
+    ports: readonly NamedPort[],
+    signal: AbortSignal,
+  ): Promise<Result<unknown>> {
+    const { namespace, name } = identity.place;
+    const { version: _, ...family } = identityAnnotations(identity);
+    const clusterIP = this.#options.settings.options.headless ? 'None' : undefined;
+    const body = {
+      metadata: { name, namespace, labels: { [manager]: owner }, annotations: prefixed(family) },
+      spec: { clusterIP, ports: encodePorts(ports) },
+    };
+    return this.#client.call('POST', collectionPath('services', namespace), body, signal);
+  }
 
-  return {
-    touched: (place) => touched(place),
-    async at(identity, ports, signal) {
-      const { place } = identity;
-      const key = objectKey(place);
-      const family = familyOf(identity.key);
-      const judged = (service: ServiceObject): WriteResult<ServiceObject> => {
-        const { metadata } = service;
-        if (familyOf(identityOf(metadata, metadata.annotations).key) === family) {
-          return { ok: true, value: service };
-        }
-        // Somebody created it after the copy got its place.
-        return failedAs('service-gone', `the Service ${key} is another application's by now`);
-      };
-      const known = reader().view.group(key)?.service;
-      if (known !== undefined) return judged(known);
-      return lock.run(key, async (): Promise<WriteResult<ServiceObject>> => {
-        signal.throwIfAborted();
-        const made = reader().view.group(key)?.service;
-        if (made !== undefined) return judged(made);
-        let answer = await make(identity, ports, signal);
-        const isTaken =
-          !answer.ok && answer.error.kind === 'refused' && answer.error.status === 409;
-        if (isTaken) answer = await client.call('GET', pathOf('services', place));
-        if (!answer.ok) return writeFailed(answer, `making the Service ${key}`);
-        const service = take(answer, place);
-        if (service !== undefined) return judged(service);
-        return failedAs('server-error', `the Service ${key} cannot be read`);
-      });
-    },
-    async clear(place, signal) {
-      const key = objectKey(place);
-      await lock.run(key, async () => {
-        const service = reader().view.group(key)?.service;
-        if (service !== undefined && isOurs(service)) await removeEmpty(place, service, signal);
-      });
-    },
-    begin() {
-      if (isActive) return;
-      isActive = true;
-      // Another process may have written them meanwhile.
-      writtenEndpoints.clear();
-      // Complete what an earlier run has left unfinished.
-      for (const [key] of reader().view.groups()) touched(key);
-    },
-    stop() {
-      stopped = true;
-      for (const { timer } of timers.values()) timer.cancel();
-    },
-  };
+  async #addPorts(
+    service: ServiceObject,
+    ports: readonly NamedPort[],
+    signal: AbortSignal,
+  ): Promise<ServiceObject | undefined> {
+    if (ports.length <= service.spec.ports.length) return service;
+    // The watch drops most fields, but the update must keep everything that others have added.
+    const path = objectPath('services', service.metadata);
+    const found = await this.#client.call('GET', path);
+    if (!found.ok) return undefined;
+    const full = found.value as { readonly spec: { readonly ports?: readonly object[] } };
+    const current = serviceShape.safeParse(full).data;
+    if (current === undefined || !isOurs(current)) return undefined;
+    const added = joinPorts(current.spec.ports, ports).slice(current.spec.ports.length);
+    const spec = { ...full.spec, ports: [...(full.spec.ports ?? []), ...encodePorts(added)] };
+    return this.#record(await this.#client.call('PUT', path, { ...full, spec }, signal));
+  }
+
+  async #deleteEmpty(service: ServiceObject, signal: AbortSignal): Promise<void> {
+    const { metadata } = service;
+    const slices = await this.#client.call('GET', `${slicesPath(metadata)}&limit=1`);
+    const { items } = (slices.ok ? slices.value : {}) as { readonly items?: readonly unknown[] };
+    if (items?.length !== 0) return;
+    // The server rejects the deletion if somebody has changed the Service meanwhile.
+    const preconditions = { uid: metadata.uid, resourceVersion: metadata.resourceVersion };
+    const path = objectPath('services', metadata);
+    const deleted = await this.#client.call('DELETE', path, { preconditions }, signal);
+    if (deleted.ok) this.#options.watches.services(metadata.namespace)?.removed(service);
+    this.#endpoints.forget(objectKey(metadata));
+  }
+
+  /** Adds the Service in an answer to the view, before the watch reports it. */
+  #record(answer: Result<unknown>): ServiceObject | undefined {
+    const service = answer.ok ? serviceShape.safeParse(answer.value).data : undefined;
+    if (service !== undefined) {
+      this.#options.watches.services(service.metadata.namespace)?.wrote(service);
+    }
+    return service;
+  }
 }
 
 /**
- * Returns whether a copy still stands by for an application whose Service was removed. Its ports then
- * have the names of that Service, so that nothing leads to them.
+ * Whether a copy is still the reserve of an application whose Service was deleted. Its ports then have the names of that
+ * Service, so that nothing leads to them.
  */
 function isStandby({ endpoints, ports }: SliceObject, { spec }: ServiceObject): boolean {
   return (
@@ -340,52 +299,12 @@ function isStandby({ endpoints, ports }: SliceObject, { spec }: ServiceObject): 
   );
 }
 
-/** A Service must have a port. This one is used if no copy can be called. */
-const noPort: NamedPort = { name: 'http', port: 80 };
-
-function portsIn(ports: readonly NamedPort[]): readonly object[] {
-  return (ports.length === 0 ? [noPort] : ports).map(({ name, port }) => ({
+function encodePorts(ports: readonly NamedPort[]): readonly object[] {
+  return (ports.length === 0 ? [placeholderPort] : ports).map(({ name, port }) => ({
     name,
     port,
     targetPort: port,
     protocol: 'TCP',
-    ...(name === 'http' || name === 'https' ? { appProtocol: name } : {}),
+    appProtocol: name === 'http' || name === 'https' ? name : undefined,
   }));
-}
-
-/** Returns the subsets of an `Endpoints` object. Addresses with the same ports share a subset. */
-function subsetsOf(copies: readonly SliceObject[]): readonly object[] {
-  const byPorts = new Map<string, { readonly ip: string }[]>();
-  for (const { endpoints, ports } of copies) {
-    const [endpoint] = endpoints;
-    const [ip] = endpoint?.addresses ?? [];
-    if (ip === undefined || endpoint?.conditions.ready !== true) continue;
-    const json = JSON.stringify(
-      ports.map(({ name, port, protocol }) => ({ name, port, protocol })),
-    );
-    const existing = byPorts.get(json) ?? [];
-    existing.push({ ip });
-    byPorts.set(json, existing);
-  }
-  return [...byPorts]
-    .sort(([left], [right]) => (left < right ? -1 : 1))
-    .map(([ports, addresses]) => ({
-      addresses: addresses.sort((left, right) => (left.ip < right.ip ? -1 : 1)),
-      ports: JSON.parse(ports) as unknown,
-    }));
-}
-
-/** Returns the failure of a write. A full quota is answered like a missing right. */
-export function writeFailed(
-  { error: error }: Result<unknown> & { readonly ok: false },
-  action: string,
-): Failed {
-  const failed = failedBy(error, action);
-  const isQuota = error.kind === 'refused' && error.message.includes('exceeded quota');
-  return isQuota ? failedAs('quota', failed.failure.detail) : failed;
-}
-
-/** Returns whether the API server answered that the object does not exist. */
-export function isMissing(outcome: Result<unknown>): boolean {
-  return !outcome.ok && outcome.error.kind === 'refused' && outcome.error.status === 404;
 }

@@ -4,11 +4,13 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import type { Clock } from '../../../support/clock.ts';
+import type { Logger } from '../../../support/logger.ts';
+import { detailOf } from '../../http/write-failure.ts';
 import type { Result } from '../../result.ts';
+import { isConflict, isNotFound } from './api.ts';
 import type { Client } from './client.ts';
 import { owner } from './wire.ts';
 import type { Settings } from './settings.ts';
-import { isMissing } from './managed-services.ts';
 
 /** How often the `Lease` is renewed while copies are written or renewed. */
 const renewIntervalMs = 10_000;
@@ -31,7 +33,7 @@ export function createOwnerLease(
   client: Client,
   { latinSite, home }: Pick<Settings, 'latinSite' | 'home'>,
   clock: Clock,
-  failed: (outcome: Result<unknown>) => void,
+  logger: Logger,
 ): OwnerLease {
   const holderIdentity = `${hostname()}-${randomUUID().slice(0, 8)}`;
   const folder = `/apis/coordination.k8s.io/v1/namespaces/${home}/leases`;
@@ -47,16 +49,14 @@ export function createOwnerLease(
       renewTime: new Date(clock.nowMs()).toISOString().replace('Z', '000Z'),
     };
     const { metadata = { name, namespace: home } } = (found.ok ? found.value : {}) as LeaseObject;
-    const written = isMissing(found)
+    const written = isNotFound(found)
       ? await client.call('POST', folder, { metadata, spec })
       : found.ok
         ? await client.call('PUT', path, { metadata, spec })
         : found;
-    // Another process wrote it meanwhile. The one that continues to write copies will renew it
-    // again.
-    const isOvertaken =
-      !written.ok && written.error.kind === 'refused' && written.error.status === 409;
-    if (!written.ok && !isOvertaken) failed(written);
+    // After a conflict, the process that continues to write copies renews it again.
+    if (written.ok || isConflict(written)) return;
+    logger.warn({}, detailOf(written.error, `renewing the Lease ${name}`));
   };
   return {
     renewIfDue() {

@@ -25,7 +25,7 @@ function listing() {
   const made = createResourceWatch<SliceObject>({
     client: {
       call: () => answered.promise,
-      ask: () => answered.promise,
+      probe: () => answered.promise,
       // Nothing happens until the watch is stopped.
       watch: (_path, _event, signal) =>
         new Promise((resolve) => signal.addEventListener('abort', () => resolve(undefined))),

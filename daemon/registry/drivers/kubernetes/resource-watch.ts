@@ -5,14 +5,12 @@ import * as z from 'zod';
 import { backoff } from '../../../support/backoff.ts';
 import { sleep, type Clock } from '../../../support/clock.ts';
 import type { Random } from '../../../support/random.ts';
+import { RecentWrites } from '../../assemble.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
 import { rejectionIn, type Client } from './client.ts';
 import { objectKey } from './wire.ts';
 
-/**
- * Objects per page of a list. With a higher value, there are fewer calls, but each one occupies the
- * server longer.
- */
+/** As in client-go. */
 const pageSize = 500;
 /**
  * The server ends a watch after this time, in seconds. Another server of a cluster can then
@@ -21,8 +19,10 @@ const pageSize = 500;
 const watchSeconds = 1_800;
 /** If a watch ends sooner than this, the next one starts only after a pause. */
 const shortWatchMs = 1_000;
+/** No list is that old when it ends: the server expires its pages after five minutes. */
+const maxWriteAgeMs = 600_000;
 
-interface Named {
+export interface Named {
   readonly metadata: {
     readonly name: string;
     readonly namespace: string;
@@ -31,7 +31,7 @@ interface Named {
   };
 }
 
-export interface ResourceWatchParts<T extends Named> {
+export interface ResourceWatchOptions<T extends Named> {
   readonly client: Client;
   readonly clock: Clock;
   readonly random: Random;
@@ -47,7 +47,9 @@ export interface ResourceWatchParts<T extends Named> {
   statusChanged(): void;
 }
 
-export interface ResourceWatch<T extends Named> {
+export interface WatchState {
+  /** Empty while the cluster has not been asked for it. */
+  readonly path: string;
   start(): void;
   stop(): Promise<void>;
   /** Whether everything was read at least once. */
@@ -55,7 +57,10 @@ export interface ResourceWatch<T extends Named> {
   /** How often everything was read. Until the next time, the server reports every change. */
   readonly lists: number;
   /** Why the objects may be outdated. `undefined` if they are current. */
-  readonly trouble: RegistryError | undefined;
+  readonly error: RegistryError | undefined;
+}
+
+export interface ResourceWatch<T extends Named> extends WatchState {
   /** Adds the result of our own write, before the watch reports it. */
   wrote(object: T): void;
   /** Drops an object that we removed, before the watch reports it. */
@@ -70,51 +75,53 @@ const listShape = z.object({
 const eventShape = z.object({ type: z.string(), object: z.unknown() });
 const bookmarkShape = z.object({ metadata: z.object({ resourceVersion: z.string() }) });
 
-/** Returns the watch. It reads nothing before `start`. */
 export function createResourceWatch<T extends Named>(
-  parts: ResourceWatchParts<T>,
+  options: ResourceWatchOptions<T>,
 ): ResourceWatch<T> {
-  const { client, clock, shape } = parts;
-  let path = typeof parts.path === 'string' ? parts.path : '';
+  const { client, clock, shape } = options;
+  let path = typeof options.path === 'string' ? options.path : '';
   const objects = new Map<string, T>();
-  /** Objects that we removed. The watch may still report their earlier states. */
-  const removed = new Set<string>();
-  /** Objects that we wrote or removed while a list is read. The list may be older. */
-  const meanwhile = new Set<string>();
+  /** By uid. A list may be older than these writes, and the watch may still report states from before a deletion. */
+  const writes = new RecentWrites<true>(clock, maxWriteAgeMs);
   const stopping = new AbortController();
-  const retries = backoff({ initialMs: 200, maxMs: 5_000, factor: 1.6 }, parts.random);
+  const retries = backoff({ initialMs: 200, maxMs: 5_000, factor: 1.6 }, options.random);
   /** The version from which the watch continues. `undefined` if everything has to be listed. */
   let version: string | undefined;
   let lists = 0;
-  let trouble: RegistryError | undefined;
+  let lastError: RegistryError | undefined;
   let running: Promise<void> | undefined;
 
+  const writeOf = ({ metadata }: T) => writes.get('', metadata.uid);
+  const isDeleted = (object: T): boolean => {
+    const write = writeOf(object);
+    return write !== undefined && write.value === undefined;
+  };
   const put = (object: T): void => {
     const key = objectKey(object.metadata);
-    const there = objects.get(key);
-    if (removed.has(object.metadata.uid)) return;
-    if (there !== undefined && isOlder(object, there)) return;
+    const existing = objects.get(key);
+    if (isDeleted(object)) return;
+    if (existing !== undefined && isOlder(object, existing)) return;
     objects.set(key, object);
-    parts.changed(key, object);
+    options.changed(key, object);
   };
   const drop = (key: string): void => {
-    if (objects.delete(key)) parts.changed(key, undefined);
+    if (objects.delete(key)) options.changed(key, undefined);
   };
   const setError = (next: RegistryError | undefined): void => {
-    trouble = next;
-    parts.statusChanged();
+    lastError = next;
+    options.statusChanged();
   };
 
   /** Lists all objects. Returns why that failed, if it did. An incomplete list is ignored. */
   const list = async (): Promise<RegistryError | undefined> => {
-    if (typeof parts.path !== 'string') {
-      const found = await parts.path();
+    if (typeof options.path !== 'string') {
+      const found = await options.path();
       if (!found.ok) return found.error;
       path = found.value;
     }
     const found = new Map<string, T>();
     let next = '';
-    meanwhile.clear();
+    writes.confirmBefore('', clock.monotonicMs());
     do {
       const query = `?limit=${pageSize}${next === '' ? '' : `&continue=${encodeURIComponent(next)}`}`;
       const answer = await client.call('GET', path + query, undefined, stopping.signal);
@@ -139,21 +146,20 @@ export function createResourceWatch<T extends Named>(
       // Let other work run, because a list may be long.
       await turn();
     } while (next !== '');
-    for (const uid of removed) if (!meanwhile.has(uid)) removed.delete(uid);
-    for (const [key, { metadata }] of objects) {
+    for (const [key, object] of objects) {
       const isNewer =
-        meanwhile.has(metadata.uid) && Number(metadata.resourceVersion) > Number(version);
+        writeOf(object) !== undefined && Number(object.metadata.resourceVersion) > Number(version);
       if (!found.has(key) && !isNewer) drop(key);
     }
     for (const [key, object] of found) {
-      if (meanwhile.has(object.metadata.uid)) {
+      if (writeOf(object) !== undefined) {
         put(object);
         continue;
       }
       // This may be another registry, or an older state of this one, so the list counts.
       if (objects.get(key)?.metadata.resourceVersion === object.metadata.resourceVersion) continue;
       objects.set(key, object);
-      parts.changed(key, object);
+      options.changed(key, object);
     }
     lists += 1;
     return undefined;
@@ -185,9 +191,9 @@ export function createResourceWatch<T extends Named>(
           return;
         }
         const { metadata } = read.data;
+        if (type === 'DELETED' || !isDeleted(read.data)) writes.confirm('', metadata.uid);
         if (type !== 'DELETED') put(read.data);
         else {
-          removed.delete(metadata.uid);
           // Another object with this name may exist by now.
           const key = objectKey(metadata);
           if (objects.get(key)?.metadata.uid === metadata.uid) drop(key);
@@ -202,13 +208,13 @@ export function createResourceWatch<T extends Named>(
   const run = async (): Promise<void> => {
     while (!isStopping()) {
       const beganMs = clock.monotonicMs();
-      const from = trouble === undefined ? version : undefined;
+      const from = lastError === undefined ? version : undefined;
       const found = from === undefined ? await list() : await follow(from);
       if (isStopping()) return;
       const isOld = found?.kind === 'refused' && found.status === 410;
-      // After a gap or a refusal, this may be another registry, so everything is listed again.
+      // After a gap or a rejection, this may be another registry, so everything is listed again.
       if (found !== undefined) version = undefined;
-      if (!isOld && (found !== undefined || trouble !== undefined || from === undefined))
+      if (!isOld && (found !== undefined || lastError !== undefined || from === undefined))
         setError(found);
       const isCalm = clock.monotonicMs() - beganMs >= shortWatchMs;
       if (found === undefined && (from === undefined || isCalm)) retries.reset();
@@ -233,16 +239,19 @@ export function createResourceWatch<T extends Named>(
     get lists() {
       return lists;
     },
-    get trouble() {
-      return trouble;
+    get path() {
+      return path;
+    },
+    get error() {
+      return lastError;
     },
     wrote(object) {
-      meanwhile.add(object.metadata.uid);
+      if (isDeleted(object)) return;
+      writes.recordPut('', object.metadata.uid, true);
       put(object);
     },
     removed(object) {
-      meanwhile.add(object.metadata.uid);
-      removed.add(object.metadata.uid);
+      writes.recordDelete('', object.metadata.uid);
       const key = objectKey(object.metadata);
       if (objects.get(key)?.metadata.uid === object.metadata.uid) drop(key);
     },

@@ -10,6 +10,7 @@ import {
   type StringMap,
 } from '../../../model/service.ts';
 import { createServiceIds, usualKey } from '../../codec/service-ids.ts';
+import type { ServiceObject } from './wire.ts';
 
 const ownNamespaces = new Set(['kube-system', 'kube-public', 'kube-node-lease']);
 
@@ -41,7 +42,7 @@ const ids = createServiceIds<Pick<Identity, 'place'>>({
   placeIn: ([namespace = '', name = '']) =>
     namespace === '' || name === '' ? undefined : { place: { namespace, name } },
 });
-export const { serviceIdOf, parseServiceId } = ids;
+export const { serviceIdOf, parseServiceId, locate } = ids;
 
 /** Returns the service of an object with this place and these annotations. */
 export function identityOf({ namespace, name }: ObjectName, annotations: StringMap): Identity {
@@ -64,6 +65,11 @@ export function isSystemService({ namespace, name }: ObjectName): boolean {
 /** Returns what all versions of a service have in common. They share one Service. */
 export function familyOf(key: ServiceKey): string {
   return withoutVersion(serviceKeyText(key));
+}
+
+/** Returns the family that a Service belongs to. */
+export function familyIn({ metadata }: ServiceObject): string {
+  return familyOf(identityOf(metadata, metadata.annotations).key);
 }
 
 /** Longest name of a Service, in characters. */

@@ -20,7 +20,7 @@ export async function findMultiCluster(client: Client): Promise<Result<string>> 
   return { ok: true, value: `${group}/${preferredVersion?.version ?? 'v1alpha1'}` };
 }
 
-interface ServiceImports {
+export interface ServiceImports {
   /**
    * Creates or updates the ServiceImport of one of our Services. Kubernetes removes it with the
    * Service.

@@ -1,319 +1,296 @@
-// Writes copies. Each one has its own slice, so that a write never affects another copy.
-// registry/writer/instances.ts decides whether a copy may be written. The API server refuses the write if
-// the slice has changed since that decision.
+// Writes copies. Each copy has its own slice, so that a write never affects another one. The API server rejects a write
+// if the slice has changed since it was read, which makes it safe to write on what the watch shows.
 
-import { leaseSecondsOf, type Instance } from '../../../model/service.ts';
-import { readInstanceStamp, type InstanceStamp } from '../../../model/stamp.ts';
-import type { BackgroundWrites } from '../../writer/background-writes.ts';
-import {
-  createCopyWriter,
-  refusalOfHostName,
-  type RewritingWriter,
-  type Written,
-} from '../../writer/instances.ts';
-import { instanceKey } from '../../codec/instance-fields.ts';
-import type { KeyedLock } from '../../../support/keyed-lock.ts';
-import type { LeaseSweeper } from '../../writer/lease-sweeper.ts';
-import type { ServiceCatalogue } from '../../writer/service-catalog.ts';
-import type { Result } from '../../result.ts';
-import { done, failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
+import type { Instance } from '../../../model/service.ts';
+import { readInstanceStamp } from '../../../model/stamp.ts';
+import type { ImpliedServices, InformerContext, Put, Sink, Written } from '../../assemble.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
-import type { Client } from './client.ts';
+import { done, failedAs, tooLarge } from '../../http/write-failure.ts';
+import type { Result } from '../../result.ts';
 import {
-  encodeSlice,
-  isOurs,
-  hasSameContent,
-  sliceNameOf,
+  collectionPath,
+  isConflict,
+  isNotFound,
+  kubernetesFailure,
+  objectPath,
+  slicesPath,
+} from './api.ts';
+import type { Client } from './client.ts';
+import type { ClusterWatches } from './cluster-watches.ts';
+import {
   decodeSlice,
+  encodeSlice,
+  hasSameContent,
+  isOurs,
+  sliceNameOf,
   type SliceBody,
 } from './codec.ts';
 import type { HostAddresses } from './host-address.ts';
-import { objectKey, serviceShape, sliceShape, type SliceObject } from './wire.ts';
-import { isCallable, portsFor, servicePortsOf, hostAndPortsOf } from './ports.ts';
-import type { Reader } from './source.ts';
-import { parseServiceId, type Identity } from './service-id.ts';
-import type { Settings } from './settings.ts';
+import type { ManagedServices } from './managed-services.ts';
 import type { OwnerLease } from './owner-lease.ts';
-import { isMissing, writeFailed, type ManagedServices } from './managed-services.ts';
-import { makeGroup } from './view.ts';
+import { Placement } from './placement.ts';
+import { hostAndPortsOf, isCallable, portsFor, servicePortsOf } from './ports.ts';
+import { identityOf, locate, parseServiceId, serviceIdOf, type ObjectName } from './service-id.ts';
+import type { Settings } from './settings.ts';
+import type { Group } from './view.ts';
+import { objectKey, serviceShape, sliceShape, type SliceObject } from './wire.ts';
 
-/** Largest copy, in bytes. Each copy is sent to every node of the cluster. */
+/** Each copy is sent to every node of the cluster. */
 const maxCopyBytes = 16_384;
 
-/**
- * The existing instance with the id of a copy. If it has no slice of its own, it belongs to an
- * application.
- */
-interface Standing {
-  readonly slice: SliceObject | undefined;
-  readonly stamp: InstanceStamp | undefined;
+/** What has the id of a copy, or makes a service exist. Unless it has both fields, it belongs to somebody else. */
+export interface Registration {
+  /** Missing for the pod, node or Service of an application. */
+  readonly slice?: SliceObject;
+  readonly instance?: Instance | undefined;
 }
 
-interface InstanceWriterParts {
+export interface SinkOptions {
   readonly client: Client;
-  readonly reader: Reader;
+  readonly watches: ClusterWatches;
   readonly settings: Settings;
+  readonly informer: Pick<InformerContext, 'current'>;
   readonly managed: ManagedServices;
   readonly hosts: HostAddresses;
-  readonly catalogue: ServiceCatalogue;
-  readonly lock: KeyedLock;
-  readonly sweeper: LeaseSweeper;
   readonly ownerLease: OwnerLease;
-  readonly background: BackgroundWrites;
+  /** Writes a copy of this site again, in the background. */
+  rewrite(slice: SliceObject): Promise<void>;
 }
 
-export type InstanceWriter = RewritingWriter & {
-  /** Removes a copy, unless it has changed. Returns false if it was not removed. */
-  readonly expire: (slice: SliceObject, signal: AbortSignal) => Promise<boolean>;
-  /** Adapts a copy of this site to the current state of its Service. */
-  readonly restand: (slice: SliceObject) => Promise<void>;
-};
+export function createSink(options: SinkOptions): Sink<Registration> {
+  const { client, watches, settings, managed, hosts, ownerLease } = options;
+  const { view } = watches;
 
-export function createInstanceWriter(parts: InstanceWriterParts): InstanceWriter {
-  const { client, reader, settings, managed, hosts, catalogue, lock, sweeper, ownerLease } = parts;
-
-  const folderOf = ({ place }: Identity): string =>
-    `/apis/discovery.k8s.io/v1/namespaces/${place.namespace}/endpointslices`;
-  const keyOf = (identity: Identity, instanceId: string): string =>
-    objectKey({ namespace: identity.place.namespace, name: sliceNameOf(identity, instanceId) });
-  const known = (identity: Identity, instanceId: string): SliceObject | undefined =>
-    reader.slices(identity.place.namespace)?.get(keyOf(identity, instanceId));
-  const fresh = async (
-    identity: Identity,
-    instanceId: string,
-    signal?: AbortSignal,
-  ): Promise<Result<SliceObject | undefined>> => {
-    const path = `${folderOf(identity)}/${sliceNameOf(identity, instanceId)}`;
-    const found = await client.call('GET', path, undefined, signal);
-    if (isMissing(found)) return { ok: true, value: undefined };
-    return found.ok ? { ok: true, value: sliceShape.parse(found.value) } : found;
-  };
-  const wantedSlice = async (
-    identity: Identity,
-    copy: Instance,
-    signal: AbortSignal,
-  ): Promise<WriteResult<SliceBody>> => {
-    const standing = hostAndPortsOf(copy.endpoints);
-    const service = await managed.at(identity, servicePortsOf(copy), signal);
-    if (!service.ok) return service;
-    const address = await hosts.of(standing.host, service.value.spec.ipFamilies[0]);
-    const own = isOurs(service.value);
-    const ports = own ? standing.ports : portsFor(service.value.spec.ports, copy);
-    const target = { address, ports, reserve: !own && settings.options.reserve };
-    const content = catalogue.contentTextOf(copy.serviceId);
-    return { ok: true, value: encodeSlice(identity, copy, content, target, settings.site) };
+  const watchedSlice = (ref: InstanceRef): SliceObject | undefined => {
+    const name = sliceOf(ref);
+    return watches.slices(name.namespace)?.get(objectKey(name));
   };
 
-  const write = (
-    identity: Identity,
-    body: SliceBody,
-    there: SliceObject | undefined,
-    signal: AbortSignal,
-  ): Promise<Result<unknown>> => {
-    const folder = folderOf(identity);
-    if (there === undefined) return client.call('POST', folder, body, signal);
-    const { resourceVersion } = there.metadata;
-    const metadata = { ...body.metadata, resourceVersion };
-    return client.call('PUT', `${folder}/${body.metadata.name}`, { ...body, metadata }, signal);
-  };
-
-  /** Removes a slice. The server refuses this if the slice has changed since it was read. */
-  const remove = async (slice: SliceObject, signal?: AbortSignal): Promise<Result<unknown>> => {
-    const { namespace, name, uid, resourceVersion } = slice.metadata;
-    const path = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices/${name}`;
-    const answer = await client.call(
-      'DELETE',
-      path,
-      { preconditions: { uid, resourceVersion } },
-      signal,
-    );
-    const isGone = answer.ok || isMissing(answer);
-    if (isGone) reader.slices(namespace)?.removed(slice);
-    return isGone ? { ok: true, value: undefined } : answer;
-  };
-
-  const nativeAt = async (
-    { place }: Identity,
+  const getSlice = async (
     ref: InstanceRef,
     signal: AbortSignal,
-  ): Promise<Result<Instance | undefined>> => {
-    const { namespace, name } = place;
-    const selector = encodeURIComponent(`kubernetes.io/service-name=${name}`);
-    const [service, slices] = await Promise.all([
-      client.call('GET', `/api/v1/namespaces/${namespace}/services/${name}`, undefined, signal),
-      client.call(
-        'GET',
-        `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?labelSelector=${selector}`,
-        undefined,
-        signal,
-      ),
-    ]);
-    if (!slices.ok) return slices;
-    if (!service.ok && !isMissing(service)) return service;
-    const { items } = slices.value as { readonly items?: readonly unknown[] | null };
-    const group = {
-      service: service.ok ? serviceShape.parse(service.value) : undefined,
-      slices: new Map(
-        (items ?? []).map((item) => {
-          const slice = sliceShape.parse(item);
-          return [objectKey(slice.metadata), slice] as const;
-        }),
-      ),
-    };
-    const { instances } = makeGroup(group, reader.view.parts);
-    const found = instances.find(
-      (one) => one.serviceId === ref.serviceId && one.instanceId === ref.instanceId,
-    );
-    return { ok: true, value: found };
+  ): Promise<Result<SliceObject | undefined>> => {
+    const path = objectPath('endpointslices', sliceOf(ref));
+    const found = await client.call('GET', path, undefined, signal);
+    if (isNotFound(found)) return { ok: true, value: undefined };
+    return found.ok ? { ok: true, value: sliceShape.parse(found.value) } : found;
   };
 
-  /** Writes a copy over the given slice, unless the content is the same. */
-  const writeOver = async (
-    identity: Identity,
-    copy: Instance,
-    there: SliceObject | undefined,
+  /** Without a slice, only a native can have the id. A copy in the view has then been deleted. */
+  const registrationsOf = (ref: InstanceRef, slice: SliceObject | undefined): Registration[] => {
+    if (slice !== undefined) return [{ slice, instance: decodeSlice(slice)?.instance }];
+    const instance = view.instance(ref.serviceId, ref.instanceId);
+    const isNative = instance !== undefined && readInstanceStamp(instance.properties) === undefined;
+    return isNative ? [{ instance }] : [];
+  };
+
+  const deleteSlice = async (slice: SliceObject, signal: AbortSignal): Promise<Result<unknown>> => {
+    const { metadata } = slice;
+    const preconditions = { uid: metadata.uid, resourceVersion: metadata.resourceVersion };
+    const path = objectPath('endpointslices', metadata);
+    const answer = await client.call('DELETE', path, { preconditions }, signal);
+    if (!answer.ok && !isNotFound(answer)) return answer;
+    watches.slices(metadata.namespace)?.removed(slice);
+    return { ok: true, value: undefined };
+  };
+
+  /** Creates the Service of the copy if there is none, because the slice depends on it. */
+  const sliceFor = async (
+    { copy, service: content }: Put<Registration>,
     signal: AbortSignal,
-  ): Promise<Written> => {
-    const wanted = await wantedSlice(identity, copy, signal);
+  ): Promise<WriteResult<SliceBody>> => {
+    const identity = locate(copy.serviceId);
+    const service = await managed.ensure(identity, servicePortsOf(copy), signal);
+    if (!service.ok) return service;
+    const { spec } = service.value;
+    const { host, ports } = hostAndPortsOf(copy.endpoints);
+    const address = await hosts.of(host, spec.ipFamilies[0]);
+    const target = isOurs(service.value)
+      ? { address, ports, reserve: false }
+      : { address, ports: portsFor(spec.ports, copy), reserve: settings.options.reserve };
+    return { ok: true, value: encodeSlice(identity, copy, content?.text, target, settings.site) };
+  };
+
+  const putSlice = async (
+    put: Put<Registration>,
+    signal: AbortSignal,
+  ): Promise<Written | 'unchanged'> => {
+    const wanted = await sliceFor(put, signal);
     if (!wanted.ok) return wanted;
     const body = wanted.value;
-    if (there !== undefined && hasSameContent(there, body)) return done;
-    let slice = there;
+    let slice = put.existing?.slice;
+    if (slice !== undefined && hasSameContent(slice, body)) return 'unchanged';
     // The address type of a slice cannot be changed.
-    const isMoved = slice !== undefined && slice.addressType !== body.addressType;
-    if (slice !== undefined && isMoved && (await remove(slice, signal)).ok) slice = undefined;
-    const written = await write(identity, body, slice, signal);
-    signal.throwIfAborted();
-    if (written.ok) {
-      reader.slices(identity.place.namespace)?.wrote(sliceShape.parse(written.value));
-      return done;
+    if (slice !== undefined && slice.addressType !== body.addressType) {
+      if ((await deleteSlice(slice, signal)).ok) slice = undefined;
     }
-    const isOvertaken = isConflict(written) || (isMissing(written) && slice !== undefined);
-    const action = `write ${copy.instanceId} to ${objectKey(identity.place)}`;
-    return isOvertaken ? 'overtaken' : writeFailed(written, action);
+    const { namespace } = body.metadata;
+    const metadata = { ...body.metadata, resourceVersion: slice?.metadata.resourceVersion };
+    const written = await (slice === undefined
+      ? client.call('POST', collectionPath('endpointslices', namespace), body, signal)
+      : client.call('PUT', objectPath('endpointslices', metadata), { ...body, metadata }, signal));
+    signal.throwIfAborted();
+    if (written.ok) watches.slices(namespace)?.wrote(sliceShape.parse(written.value));
+    const isOvertaken = isConflict(written) || (isNotFound(written) && slice !== undefined);
+    return isOvertaken ? 'overtaken' : written;
   };
 
-  /** Adapts a copy of this site to its Service, or to the current address of its host. */
-  const restand = async (slice: SliceObject): Promise<void> => {
-    const told = decodeSlice(slice);
-    if (told === undefined) return;
-    const { identity, instance } = told;
-    await lock.run(instanceKey(instance), async () => {
-      // Read the copy again, because the engine may have changed or removed it during the wait.
-      const now = known(identity, instance.instanceId);
-      const copy = now && decodeSlice(now);
-      if (now === undefined || copy?.origin === undefined || !settings.isOwn(now)) return;
-      await parts.background.run(
-        ({ signal }) => writeOver(identity, copy.instance, now, signal),
-        AbortSignal.timeout(2 * settings.options.requestTimeoutMs),
-      );
-    });
-  };
-
-  const writer = createCopyWriter<Identity, Standing>({
-    lock,
-    identityOf: ({ serviceId }) => parseServiceId(serviceId),
-    lockOf: (_, ref) => instanceKey(ref),
-    stampIn: ({ stamp }) => stamp,
-    remembers: true,
-
-    // Returns what the watch has shown, or else asks the server. An instance of an application has
-    // no slice of its own.
-    async find(ref, identity, { to, again }, signal) {
-      const { instanceId } = ref;
-      const seen = again ? undefined : known(identity, instanceId);
-      const isAsked = again || (to === 'remove' && seen === undefined);
-      const found = isAsked
-        ? await fresh(identity, instanceId, signal)
-        : ({ ok: true, value: seen } as const);
-      if (!found.ok) return found;
-      const slice = found.value;
-      const instance =
-        slice === undefined
-          ? reader.view.instance(ref.serviceId, instanceId)
-          : decodeSlice(slice)?.instance;
-      if (slice === undefined && instance === undefined) return { ok: true, value: undefined };
-      // A slice that does not describe an instance belongs to somebody else, so it has no stamp.
-      const stamp = readInstanceStamp(instance?.properties ?? {});
-      return { ok: true, value: { slice, stamp } };
-    },
-
-    writeOf(copy, identity) {
-      const refusal = refusalOfHostName(copy) ?? refusalOfSize(copy);
-      if (refusal !== undefined) return refusal;
-      return (there, signal) => writeOver(identity, copy, there?.slice, signal);
-    },
-
-    async remove({ slice }, { instanceId }, signal) {
-      if (slice === undefined) return done;
-      const removed = await remove(slice, signal);
-      signal.throwIfAborted();
-      if (removed.ok) return done;
-      return isConflict(removed) ? 'overtaken' : failedBy(removed.error, `remove ${instanceId}`);
-    },
-
-    async renew(refs, signal) {
-      if (!reader.isAnswering) {
-        const [scope = ''] = settings.scopes;
-        const path = `/apis/discovery.k8s.io/v1${scope}/endpointslices?limit=1`;
-        const answer = await client.call('GET', path, undefined, signal);
-        if (!answer.ok) return failedBy(answer.error, 'renew');
-      }
-      managed.begin();
-      ownerLease.renewIfDue();
-      const missing = refs.filter((ref) => {
-        const identity = parseServiceId(ref.serviceId);
-        const slice = identity && known(identity, ref.instanceId);
-        const told = slice && decodeSlice(slice);
-        if (identity === undefined || slice === undefined || told === undefined) return true;
-        sweeper.kept(ref, leaseSecondsOf(told.instance) * 1_000);
-        follow(identity, told.instance, slice).catch(() => undefined);
-        return false;
-      });
-      return { ok: true, value: missing };
-    },
-
-    async read(ref, identity, signal) {
-      const own = await fresh(identity, ref.instanceId, signal);
-      if (!own.ok) return own;
-      return own.value === undefined
-        ? nativeAt(identity, ref, signal)
-        : { ok: true, value: decodeSlice(own.value)?.instance };
-    },
-  });
-
-  /** Updates a copy if the address of its host has changed. */
-  const follow = async ({ place }: Identity, copy: Instance, slice: SliceObject): Promise<void> => {
+  /** Rewrites a copy if the address of its host has changed. */
+  const followHost = async (slice: SliceObject, copy: Instance): Promise<void> => {
     const { host } = hostAndPortsOf(copy.endpoints);
-    const there = slice.endpoints[0]?.addresses[0];
-    if (host === there) return;
-    const service = reader.view.group(objectKey(place))?.service;
-    const now = await hosts.of(host, service?.spec.ipFamilies[0]);
-    if (now !== undefined && now !== there && isCallable(now)) await restand(slice);
+    const written = slice.endpoints[0]?.addresses[0];
+    if (host === written) return;
+    const service = view.group(objectKey(locate(copy.serviceId).place))?.service;
+    const address = await hosts.of(host, service?.spec.ipFamilies[0]);
+    if (address !== undefined && address !== written && isCallable(address)) {
+      await options.rewrite(slice);
+    }
   };
 
   return {
-    ...writer,
-    async putInstance(key, copy, signal) {
-      managed.begin();
-      const result = await writer.putInstance(key, copy, signal);
-      if (result.ok) {
-        sweeper.kept(copy, leaseSecondsOf(copy) * 1_000);
-        ownerLease.renewIfDue();
-      }
-      return result;
+    services: createServices(options),
+    leases: {
+      isOwner: (signal) => ownerLease.isOwner(signal),
+      covers: ({ slice }) => slice !== undefined && settings.isOwn(slice),
     },
-    expire: async (slice, signal) => (await remove(slice, signal)).ok,
-    restand,
+    failedBy: kubernetesFailure,
+    decode: ({ instance }) => instance,
+
+    validate(copy) {
+      const bytes = Buffer.byteLength(JSON.stringify(copy));
+      if (bytes <= maxCopyBytes) return undefined;
+      return tooLarge(`${copy.instanceId} takes ${bytes} bytes; a slice may take ${maxCopyBytes}`);
+    },
+
+    async get(ref, signal) {
+      const slice = await getSlice(ref, signal);
+      return slice.ok ? { ok: true, value: registrationsOf(ref, slice.value) } : slice;
+    },
+
+    // If the watch lacks a slice that exists, the server rejects a put, but nothing would correct a skipped deletion.
+    peek(ref, intent) {
+      const slice = watchedSlice(ref);
+      return slice === undefined && intent !== 'put' ? undefined : registrationsOf(ref, slice);
+    },
+
+    async read(ref, signal) {
+      const slice = await getSlice(ref, signal);
+      if (!slice.ok) return slice;
+      if (slice.value !== undefined) return { ok: true, value: decodeSlice(slice.value)?.instance };
+      const group = await getGroup(client, locate(ref.serviceId).place, signal);
+      if (!group.ok) return group;
+      const found = view
+        .decode(group.value)
+        .instances.find(
+          ({ serviceId, instanceId }) =>
+            serviceId === ref.serviceId && instanceId === ref.instanceId,
+        );
+      return { ok: true, value: found };
+    },
+
+    async put(put, signal) {
+      // A rewrite does not show that the engine still writes here, so it must not take the Lease from another process.
+      if (put.intent === 'rewrite') return putSlice(put, signal);
+      managed.activate();
+      const written = await putSlice(put, signal);
+      if (written === 'unchanged' || (written !== 'overtaken' && written.ok))
+        ownerLease.renewIfDue();
+      return written;
+    },
+
+    async delete({ slice }, _ref, signal) {
+      if (slice === undefined) return done;
+      const deleted = await deleteSlice(slice, signal);
+      signal.throwIfAborted();
+      return isConflict(deleted) ? 'overtaken' : deleted;
+    },
+
+    async renew(refs, signal) {
+      if (!options.informer.current) {
+        const [scope = ''] = settings.scopes;
+        const path = `/apis/discovery.k8s.io/v1${scope}/endpointslices?limit=1`;
+        const answer = await client.call('GET', path, undefined, signal);
+        if (!answer.ok) return answer;
+      }
+      managed.activate();
+      ownerLease.renewIfDue();
+      const missing: InstanceRef[] = [];
+      for (const ref of refs) {
+        const slice = parseServiceId(ref.serviceId) && watchedSlice(ref);
+        const copy = slice && decodeSlice(slice)?.instance;
+        if (slice === undefined || copy === undefined) missing.push(ref);
+        // The next renewal tries again.
+        else followHost(slice, copy).catch(() => undefined);
+      }
+      return { ok: true, value: missing };
+    },
   };
 }
 
-function refusalOfSize(copy: Instance): Failed | undefined {
-  const bytes = Buffer.byteLength(JSON.stringify(copy));
-  if (bytes <= maxCopyBytes) return undefined;
-  return tooLarge(`${copy.instanceId} takes ${bytes} bytes; a slice may take ${maxCopyBytes}`);
+/** The service of an application is its Service. Ours exist while they have copies, and their versions share a Service. */
+function createServices({
+  client,
+  watches,
+  settings,
+  managed,
+}: SinkOptions): ImpliedServices<Registration> {
+  const placement = new Placement(watches.view, settings);
+  return {
+    kind: 'implied',
+    validate: ({ name }) =>
+      name === ''
+        ? failedAs('invalid', 'the service name is empty; rename it by an import rule')
+        : undefined,
+    idOf: (service) => serviceIdOf({ place: placement.assign(service), key: service }),
+    keyOf: (serviceId) => parseServiceId(serviceId)?.key,
+    carries: ({ slice }, { text }) => slice !== undefined && decodeSlice(slice)?.content === text,
+
+    async list(serviceId, signal) {
+      const group = await getGroup(client, locate(serviceId).place, signal);
+      if (!group.ok) return group;
+      const { service, slices } = group.value;
+      const members = [...slices.values()]
+        .map((slice): Registration => ({ slice, instance: decodeSlice(slice)?.instance }))
+        .filter(({ instance }) => instance?.serviceId === serviceId);
+      if (service !== undefined && !isOurs(service)) {
+        const { metadata } = service;
+        if (serviceIdOf(identityOf(metadata, metadata.annotations)) === serviceId) members.push({});
+      }
+      return { ok: true, value: members };
+    },
+
+    async cleanUp(serviceId, signal) {
+      const { place } = locate(serviceId);
+      placement.release(place);
+      await managed.deleteIfEmpty(place, signal);
+    },
+  };
 }
 
-function isConflict(outcome: Result<unknown>): boolean {
-  return !outcome.ok && outcome.error.kind === 'refused' && outcome.error.status === 409;
+function sliceOf({ serviceId, instanceId }: InstanceRef): ObjectName {
+  const identity = locate(serviceId);
+  return { namespace: identity.place.namespace, name: sliceNameOf(identity, instanceId) };
+}
+
+/** Reads a Service and its slices from the server. */
+async function getGroup(
+  client: Client,
+  place: ObjectName,
+  signal: AbortSignal,
+): Promise<Result<Group>> {
+  const [service, list] = await Promise.all([
+    client.call('GET', objectPath('services', place), undefined, signal),
+    client.call('GET', slicesPath(place), undefined, signal),
+  ]);
+  if (!list.ok) return list;
+  if (!service.ok && !isNotFound(service)) return service;
+  const { items } = list.value as { readonly items?: readonly unknown[] | null };
+  const slices = (items ?? []).map((item) => sliceShape.parse(item));
+  return {
+    ok: true,
+    value: {
+      service: service.ok ? serviceShape.parse(service.value) : undefined,
+      slices: new Map(slices.map((slice) => [objectKey(slice.metadata), slice])),
+    },
+  };
 }

@@ -1,313 +1,171 @@
-// Reads the cluster: watches all objects that are needed, and combines them into one view. Rounds
-// check whether the server still answers, because a watch is silent both if nothing happens and if
-// the server is gone.
+// Reads a cluster from the memory of its watches. A poll also checks that the server still answers, because a watch is
+// silent both if nothing happens and if the server is gone.
 
-import { isAway, type Result, type RegistryError } from '../../result.ts';
-import { conditionOfTrouble } from '../../informer/condition.ts';
-import { createRoundLoop, type RoundLoop } from '../../informer/poll-loop.ts';
-import { createSnapshotFeed, type ReadingTrouble } from '../../informer/snapshot-feed.ts';
-import type { RegistryMemory, RegistryObserver } from '../../driver.ts';
+import type { Instance } from '../../../model/service.ts';
+import {
+  snapshotPage,
+  type InformerContext,
+  type ListResult,
+  type Pacing,
+  type PageOutput,
+  type Read,
+  type Source,
+  type SourceStatus,
+} from '../../assemble.ts';
+import type { RegistryMemory } from '../../driver.ts';
 import type { PluginEnvironment } from '../../plugin/definition.ts';
+import { isAway, type RegistryError } from '../../result.ts';
 import type { Client } from './client.ts';
-import {
-  ingressShape,
-  nodeShape,
-  objectKey,
-  serviceExportShape,
-  serviceShape,
-  sliceShape,
-  type IngressObject,
-  type NodeObject,
-  type ServiceExportObject,
-  type ServiceObject,
-  type SliceObject,
-} from './wire.ts';
-import {
-  createResourceWatch,
-  type ResourceWatch,
-  type ResourceWatchParts,
-} from './resource-watch.ts';
-import { findMultiCluster } from './service-import.ts';
+import type { ClusterWatches } from './cluster-watches.ts';
+import type { WatchState } from './resource-watch.ts';
 import type { Settings } from './settings.ts';
-import { View } from './view.ts';
+import { groupKeyOf } from './view.ts';
 
-type Watched = ServiceObject | SliceObject | NodeObject | IngressObject | ServiceExportObject;
-
-export interface Reader {
-  readonly view: View;
-  start(observer: RegistryObserver, memory?: RegistryMemory): void;
-  stop(): Promise<void>;
-  readonly loop: Pick<RoundLoop, 'wake' | 'roundMs' | 'intervalMs'>;
-  /** Returns some registrations, for a later run. */
-  stopWaiting(): void;
-  witnesses(): readonly string[];
-  /** Whether everything was read and the server answers. */
-  readonly isAnswering: boolean;
-  /**
-   * Returns the watch of a namespace. It knows our writes and removals before the server reports
-   * them.
-   */
-  slices(namespace: string): ResourceWatch<SliceObject> | undefined;
-  services(namespace: string): ResourceWatch<ServiceObject> | undefined;
-  /** Services that nobody outside can call. */
-  readonly unreachable: readonly string[];
-  /** The version that the server reports. */
-  readonly version: string;
+export interface KubernetesSourceOptions {
+  readonly client: Client;
+  readonly watches: ClusterWatches;
+  readonly settings: Settings;
+  readonly informer: InformerContext<Instance>;
+  readonly environment: PluginEnvironment;
 }
 
-/** Returns the reader. It calls `touched` when a Service or its slices have changed. */
-export function createReader(
-  client: Client,
-  settings: Settings,
-  environment: PluginEnvironment,
-  touched: (place: string) => void,
-): Reader {
-  const { clock, random, logger } = environment;
-  const watches: ResourceWatch<never>[] = [];
-  const serviceWatches = new Map<string, ResourceWatch<ServiceObject>>();
-  const sliceWatches = new Map<string, ResourceWatch<SliceObject>>();
-  const nodes = new Map<string, NodeObject>();
-  const ingresses = new Map<string, IngressObject>();
-  const exports = new Map<string, ServiceExportObject>();
-  const extra = new Set<string>();
-  let started = false;
-  let answers = false;
-  let unreachable: readonly string[] = [];
-  let lastCallMs = -Infinity;
-  let listsSeen = 0;
-  let pinged: RegistryError | undefined;
-  let nodeWatch: Pick<ResourceWatch<NodeObject>, 'trouble'> | undefined;
-  /** The instances that the last run exported, until the first reading. */
-  let exported: readonly string[] = [];
-  let version = 'unknown';
+export class KubernetesSource implements Source<Instance> {
+  readonly traits = { realServices: true, markersProveContinuity: true };
+  readonly #options: KubernetesSourceOptions;
+  #version = 'unknown';
+  #unreachable: readonly string[] = [];
+  /** The instances that the last run exported, until the first complete read. */
+  #exportedBefore: readonly string[] = [];
+  /** How often the watches had listed their objects at the last complete read. */
+  #lists = 0;
+  #pingDueMs = -Infinity;
+  #costMs: number | undefined;
 
-  const watch = <T extends Watched>(
-    given: Pick<ResourceWatchParts<T>, 'path' | 'shape' | 'changed'>,
-  ): ResourceWatch<T> => {
-    const made = createResourceWatch<T>({
-      ...given,
-      client,
-      clock,
-      random,
-      changed(key, object) {
-        given.changed(key, object);
-        loop.wake();
-      },
-      statusChanged: () => loop.wake(),
-    });
-    watches.push(made as unknown as ResourceWatch<never>);
-    if (started) made.start();
-    return made;
-  };
-  /**
-   * Watches a kind of object only if a Service needs it, because each kind requires another right.
-   */
-  const need = <T extends Watched>(
-    name: string,
-    objects: Map<string, T>,
-    begin: () => void,
-  ): ReadonlyMap<string, T> => {
-    if (!extra.has(name)) {
-      extra.add(name);
-      begin();
-    }
-    return objects;
-  };
-  const keep =
-    <T>(objects: Map<string, T>) =>
-    (key: string, object: T | undefined): void => {
-      if (object === undefined) objects.delete(key);
-      else objects.set(key, object);
-      view.surroundingsChanged();
-    };
-
-  const view = new View({
-    isExported: (service) =>
-      settings.isExported(service, () =>
-        need('serviceexports', exports, () => {
-          for (const part of settings.scopes) {
-            watch<ServiceExportObject>({
-              async path() {
-                const api = await findMultiCluster(client);
-                return api.ok ? { ok: true, value: `${api.value}${part}/serviceexports` } : api;
-              },
-              shape: serviceExportShape,
-              changed: keep(exports),
-            });
-          }
-        }).has(objectKey(service.metadata)),
-      ),
-    addressContext: {
-      mode: settings.options.address,
-      nodeAddress: settings.options.nodeAddress,
-      nodes: () =>
-        need('nodes', nodes, () => {
-          nodeWatch = watch({ path: '/api/v1/nodes', shape: nodeShape, changed: keep(nodes) });
-        }),
-      ingresses: () =>
-        need('ingresses', ingresses, () => {
-          for (const part of settings.scopes) {
-            const path = `/apis/networking.k8s.io/v1${part}/ingresses`;
-            watch({ path, shape: ingressShape, changed: keep(ingresses) });
-          }
-        }),
-    },
-  });
-  const changed = (place: string): void => {
-    feed.told();
-    touched(place);
-  };
-  for (const part of settings.scopes) {
-    const services = watch<ServiceObject>({
-      path: `/api/v1${part}/services`,
-      shape: serviceShape,
-      changed(key, object) {
-        view.setService(key, object);
-        changed(key);
-      },
-    });
-    const slices = watch<SliceObject>({
-      path: `/apis/discovery.k8s.io/v1${part}/endpointslices`,
-      shape: sliceShape,
-      changed: (key, object) => changed(view.setSlice(key, object)),
-    });
-    serviceWatches.set(part, services);
-    sliceWatches.set(part, slices);
+  constructor(options: KubernetesSourceOptions) {
+    const { watches, informer } = options;
+    this.#options = options;
+    watches.groupChanged.on(() => informer.notified());
+    watches.changed.on(() => informer.hint());
   }
 
-  const feed = createSnapshotFeed({
-    clock,
-    logger,
-    address: () => settings.context.server,
-    ownersWaitMs: settings.options.ownersWaitMs,
-    again: () => loop.wake(),
-  });
-  const fail = (trouble: RegistryError): void => {
-    answers = false;
-    feed.failed(readingTroubleOf(trouble, environment));
-  };
+  /** The Services of applications that nobody outside can call. */
+  get unreachable(): readonly string[] {
+    return this.#unreachable;
+  }
+
+  start(memory: RegistryMemory | undefined): void {
+    this.#exportedBefore = memory?.exported ?? [];
+    this.#options.watches.start();
+  }
+
+  stop(): Promise<void> {
+    return this.#options.watches.stop();
+  }
+
+  async list(_read: Read, output: PageOutput<Instance>): Promise<ListResult> {
+    const { watches, informer, environment } = this.#options;
+    const pingError = await this.#ping();
+    const beganMs = environment.clock.monotonicMs();
+    const error = pingError ?? this.#neededWatches().find((watch) => watch.error)?.error;
+    if (error !== undefined) return this.#failure(error);
+
+    const snapshot = watches.view.snapshot();
+    // The snapshot may have started more watches. Each gives a hint when it has listed its objects.
+    const isComplete = this.#neededWatches().every(({ synced }) => synced);
+    if (isComplete) {
+      const lists = watches.all.reduce((sum, watch) => sum + watch.lists, 0);
+      informer.answered();
+      const page = snapshotPage({ ...snapshot, lossless: lists === this.#lists }, informer.cache);
+      output.emit({ ...page, requestedMs: beganMs });
+      this.#lists = lists;
+      this.#exportedBefore = [];
+      this.#setUnreachable(snapshot.unreachable);
+    }
+    this.#costMs = environment.clock.monotonicMs() - beganMs;
+    return { ok: true, coverage: isComplete ? 'all' : 'partial' };
+  }
+
+  /** A poll after a change reads only memory, so a slow server is no reason to delay it. */
+  pacing(): Pacing {
+    return { maxCostMs: this.#costMs };
+  }
+
+  status(): SourceStatus {
+    return { address: this.#options.settings.context.server };
+  }
+
+  facts(): ReturnType<Source['facts']> {
+    const { settings } = this.#options;
+    return {
+      identity: settings.context.server,
+      version: this.#version,
+      findings: {
+        login: settings.context.source,
+        'copies-in': settings.namespaceOf('{app}'),
+        'not-reachable-from-outside': this.#unreachable.join(' ') || 'none',
+      },
+    };
+  }
+
+  /** Reads one object if that is due, which shows that the server's store works, too. */
+  async #ping(): Promise<RegistryError | undefined> {
+    const { client, settings, informer, environment } = this.#options;
+    if (environment.clock.monotonicMs() < this.#pingDueMs) return undefined;
+    const [scope = ''] = settings.scopes;
+    const answer = await client.probe(`/api/v1${scope}/services?limit=1`);
+    if (!answer.ok) return answer.error;
+    // Counted from the answer, or each poll would wait for a slow server again.
+    this.#pingDueMs = environment.clock.monotonicMs() + settings.options.everyMs / 2;
+    if (this.#version === 'unknown' || !informer.current) await this.#readVersion();
+    return undefined;
+  }
+
+  async #readVersion(): Promise<void> {
+    const answer = await this.#options.client.probe('/version');
+    const { gitVersion } = (answer.ok ? answer.value : {}) as { readonly gitVersion?: unknown };
+    this.#version = typeof gitVersion === 'string' && gitVersion !== '' ? gitVersion : 'unknown';
+  }
+
+  #neededWatches(): readonly WatchState[] {
+    const { all, nodes } = this.#options.watches;
+    return nodes !== undefined && this.#isDispensable(nodes)
+      ? all.filter((watch) => watch !== nodes)
+      : all;
+  }
+
   /**
-   * Reads one object. The duration shows the load of the server, and the answer shows that its
-   * store works too.
+   * Only Services without another address need the nodes. If we never had permission to read nodes, everything else is
+   * synced, unless the last run exported such a Service.
    */
-  const ask = async (): Promise<Result<unknown>> => {
-    const [part = ''] = settings.scopes;
-    const answer = await client.ask(`/api/v1${part}/services?limit=1`);
-    // From the answer on, or each round would wait for a slow server again.
-    lastCallMs = clock.monotonicMs();
-    return answer;
-  };
-  const askVersion = async (): Promise<void> => {
-    const answer = await client.ask('/version');
-    const said = answer.ok ? (answer.value as { readonly gitVersion?: unknown }).gitVersion : '';
-    version = typeof said === 'string' && said !== '' ? said : 'unknown';
-  };
-  /**
-   * Returns whether everything else can be synced without this watch: it is that of the nodes, which
-   * we were never allowed to read. They are only necessary for Services that have no other address.
-   */
-  const isDispensable = (each: ResourceWatch<never>): boolean => {
-    const { trouble, synced } = each;
-    const isForbidden = trouble?.kind === 'refused' && trouble.status === 403;
-    if (each !== nodeWatch || synced || !isForbidden) return false;
-    if (exported.length === 0) return true;
-    const without = new Set(view.snapshot().unreachable);
-    return !exported.some((key) => without.has(key.split(/[:/]/, 2).join('/')));
-  };
-  const tellUnreachable = (places: readonly string[]): void => {
-    const isNew = places.some((place) => !unreachable.includes(place));
-    unreachable = places;
-    if (!isNew) return;
-    const refusal = nodeWatch?.trouble;
-    const nodes = refusal?.kind === 'refused' ? { nodes: refusal.message } : {};
-    logger.warn(
-      { count: places.length, services: places.slice(0, 10), ...nodes },
+  #isDispensable({ error, synced }: WatchState): boolean {
+    if (synced || error?.kind !== 'refused' || error.status !== 403) return false;
+    if (this.#exportedBefore.length === 0) return true;
+    const unreachable = new Set(this.#options.watches.view.snapshot().unreachable);
+    return !this.#exportedBefore.some((key) => unreachable.has(groupKeyOf(key)));
+  }
+
+  #setUnreachable(services: readonly string[]): void {
+    const known = new Set(this.#unreachable);
+    this.#unreachable = services;
+    if (services.every((key) => known.has(key))) return;
+    const { watches, environment } = this.#options;
+    const error = watches.nodes?.error;
+    const nodes = error?.kind === 'refused' ? { nodes: error.message } : {};
+    environment.logger.warn(
+      { count: services.length, services: services.slice(0, 10), ...nodes },
       'Services without an address outside of the cluster are not offered to other sites: set registry.options.address to pod where these have a route to the pods',
     );
-  };
-  const loop = createRoundLoop({
-    clock,
-    random,
-    logger,
-    pollMinMs: settings.options.everyMs,
-    async round() {
-      const beganMs = clock.monotonicMs();
-      if (pinged !== undefined || beganMs - lastCallMs >= settings.options.everyMs / 2) {
-        const answer = await ask();
-        pinged = answer.ok ? undefined : answer.error;
-        if (answer.ok && (version === 'unknown' || !answers)) await askVersion();
-      }
-      const askedMs = clock.monotonicMs();
-      const needed = watches.filter((each) => !isDispensable(each));
-      const trouble = pinged ?? needed.find((each) => each.trouble !== undefined)?.trouble;
-      if (trouble !== undefined) {
-        loop.failed();
-        fail(trouble);
-        return;
-      }
-      const snapshot = view.snapshot();
-      // The snapshot may have started more watches, which have to be read first.
-      if (watches.every((each) => each.synced || isDispensable(each))) {
-        answers = true;
-        exported = [];
-        tellUnreachable(snapshot.unreachable);
-        const lists = watches.reduce((sum, each) => sum + each.lists, 0);
-        feed.seen({ ...snapshot, lossless: lists === listsSeen });
-        listsSeen = lists;
-      }
-      // A round for a change reads only memory, so a slow server is no reason to delay it.
-      const endMs = clock.monotonicMs();
-      loop.succeeded(endMs - beganMs, { mostMs: endMs - askedMs });
-    },
-    broke: (detail) => feed.failed({ reason: 'bad-answer', detail, interrupts: false }),
-  });
+  }
 
-  return {
-    view,
-    start(observer, memory) {
-      feed.start(observer, memory);
-      exported = memory?.exported ?? [];
-      started = true;
-      for (const each of watches) each.start();
-      loop.start();
-    },
-    async stop() {
-      feed.stop();
-      await Promise.all([loop.stop(), ...watches.map((each) => each.stop())]);
-    },
-    loop,
-    stopWaiting: () => feed.stopWaiting(),
-    witnesses: () => feed.witnesses(),
-    get isAnswering() {
-      return answers;
-    },
-    services: (namespace) => serviceWatches.get(settings.scopeOf(namespace)),
-    slices: (namespace) => sliceWatches.get(settings.scopeOf(namespace)),
-    get unreachable() {
-      return unreachable;
-    },
-    get version() {
-      return version;
-    },
-  };
-}
-
-/** Converts the trouble of a call to that of a reading, with a solution if there is one. */
-function readingTroubleOf(
-  trouble: RegistryError,
-  { errorText }: PluginEnvironment,
-): ReadingTrouble {
-  const condition = conditionOfTrouble(trouble);
-  if (condition.state === 'answering') throw new Error('a trouble is no answer');
-  const { reason } = condition;
-  const interrupts = trouble.kind === 'failed' ? trouble.failure.interrupts : isAway(trouble);
-  const detail =
-    trouble.kind === 'refused' && trouble.message !== '' ? trouble.message : condition.detail;
-  const code =
-    reason === 'refused-rights'
-      ? trouble.kind === 'refused' && trouble.status === 401
-        ? 'login'
-        : 'rights'
-      : undefined;
-  return { reason, detail: code === undefined ? detail : errorText(code, detail), interrupts };
+  /** Adds the remedy to a rejected login or a missing permission. */
+  #failure(error: RegistryError): ListResult {
+    const { informer, environment } = this.#options;
+    if (error.kind === 'failed' ? error.failure.interrupts : isAway(error)) informer.interrupted();
+    if (error.kind === 'failed' || ![401, 403].includes(error.status)) return { ok: false, error };
+    const detail = environment.errorText(
+      error.status === 401 ? 'login' : 'rights',
+      error.message || `HTTP ${error.status}`,
+    );
+    return { ok: false, error: { reason: 'refused-rights', detail, interrupts: false } };
+  }
 }

@@ -1,59 +1,54 @@
-// Combines Services, slices and their surroundings into one view in the common model. Parts that
-// did not change are not computed again.
+// Joins Services and their slices, and decodes them to the common model. A group is decoded again only after a change.
 
 import type { Instance, Service, ServiceKey } from '../../../model/service.ts';
 import { serviceFrom } from '../../codec/service-content.ts';
-import type { Snapshot } from '../../informer/snapshot-feed.ts';
+import type { Snapshot } from '../../assemble.ts';
 import { isOurs, nativeService, takesCopies, decodeSlice, type DecodedSlice } from './codec.ts';
 import { serviceLabel, type ServiceObject, type SliceObject } from './wire.ts';
 import { outsideInstances, type AddressContext } from './outside-address.ts';
-import { familyOf, identityOf, type ObjectName } from './service-id.ts';
+import { familyIn, familyOf, identityOf, type ObjectName } from './service-id.ts';
 
-interface ViewParts {
+interface ViewOptions {
   readonly addressContext: AddressContext;
   /** Returns whether the Service of an application is offered to other sites. */
   isExported(service: ServiceObject): boolean;
 }
 
-/** The Service at one place, and its slices. */
+/** A Service and its slices. Its key is the Service's, `namespace/name`. */
 export interface Group {
   service: ServiceObject | undefined;
   readonly slices: Map<string, SliceObject>;
 }
 
-interface Made extends Snapshot {
+interface DecodedGroup extends Snapshot {
   /** Whether this is the Service of an application that nobody outside can call. */
   readonly unreachable: boolean;
 }
 
 export class View {
-  readonly parts: ViewParts;
+  readonly #options: ViewOptions;
   readonly #groups = new Map<string, Group>();
-  readonly #made = new Map<string, Made>();
-  /** The places of Services, by the key of a service without its version. */
-  readonly #places = new Map<string, Set<string>>();
-  readonly #placeOfSlice = new Map<string, string>();
+  readonly #decoded = new Map<string, DecodedGroup>();
+  /** The keys of the groups, by the key of their service without its version. */
+  readonly #groupsByFamily = new Map<string, Set<string>>();
+  readonly #groupOfSlice = new Map<string, string>();
 
-  constructor(parts: ViewParts) {
-    this.parts = parts;
+  constructor(options: ViewOptions) {
+    this.#options = options;
   }
 
   group(key: string): Group | undefined {
     return this.#groups.get(key);
   }
-  groups(): IterableIterator<[string, Group]> {
-    return this.#groups.entries();
+  groupKeys(): Iterable<string> {
+    return this.#groups.keys();
   }
-  /** Returns the service as the server last reported it. */
-  service(serviceId: string): Service | undefined {
-    const [namespace = '', name = ''] = serviceId.split(':');
-    return this.#madeOf(`${namespace}/${name}`)?.services.find(
-      (one) => one.serviceId === serviceId,
-    );
+  /** Decodes a group that was read from the server, by the same rules as the watched ones. */
+  decode(group: Group): Snapshot {
+    return decodeGroup(group, this.#options);
   }
   instance(serviceId: string, instanceId: string): Instance | undefined {
-    const [namespace = '', name = ''] = serviceId.split(':');
-    return this.#madeOf(`${namespace}/${name}`)?.instances.find(
+    return this.#decodedAt(groupKeyOf(serviceId))?.instances.find(
       (one) => one.serviceId === serviceId && one.instanceId === instanceId,
     );
   }
@@ -62,71 +57,68 @@ export class View {
    * version is preferred, then one of an application.
    */
   placeOf(key: ServiceKey): ObjectName | undefined {
-    const places = [...(this.#places.get(familyOf(key)) ?? [])].flatMap((text) => {
-      const service = this.#groups.get(text)?.service;
+    const candidates = [...(this.#groupsByFamily.get(familyOf(key)) ?? [])].flatMap((groupKey) => {
+      const service = this.#groups.get(groupKey)?.service;
       return service !== undefined && takesCopies(service) ? [service] : [];
     });
-    const exact = places.find(
+    const exact = candidates.find(
       ({ metadata }) => identityOf(metadata, metadata.annotations).key.version === key.version,
     );
-    const native = places.find((service) => !isOurs(service));
-    const { metadata } = exact ?? native ?? places[0] ?? {};
+    const native = candidates.find((service) => !isOurs(service));
+    const { metadata } = exact ?? native ?? candidates[0] ?? {};
     return metadata && { namespace: metadata.namespace, name: metadata.name };
   }
 
   setService(key: string, service: ServiceObject | undefined): void {
     const group = this.#groupOf(key);
     const before = group.service;
-    if (before !== undefined) this.#places.get(familyAt(before))?.delete(key);
+    if (before !== undefined) this.#groupsByFamily.get(familyIn(before))?.delete(key);
     group.service = service;
     if (service !== undefined) {
-      const family = familyAt(service);
-      const places = this.#places.get(family) ?? new Set();
-      this.#places.set(family, places.add(key));
+      const family = familyIn(service);
+      const keys = this.#groupsByFamily.get(family) ?? new Set();
+      this.#groupsByFamily.set(family, keys.add(key));
     }
-    this.#touch(key);
+    this.#invalidate(key);
   }
-  /** Returns the place of its Service. */
+  /** Returns the key of the slice's group. */
   setSlice(key: string, slice: SliceObject | undefined): string {
-    const before = this.#placeOfSlice.get(key);
-    const now = slice && `${slice.metadata.namespace}/${slice.metadata.labels[serviceLabel] ?? ''}`;
+    const before = this.#groupOfSlice.get(key);
+    const after =
+      slice && `${slice.metadata.namespace}/${slice.metadata.labels[serviceLabel] ?? ''}`;
     if (before !== undefined) {
       this.#groups.get(before)?.slices.delete(key);
-      this.#touch(before);
+      this.#invalidate(before);
     }
-    if (now === undefined || slice === undefined) this.#placeOfSlice.delete(key);
+    if (after === undefined || slice === undefined) this.#groupOfSlice.delete(key);
     else {
-      this.#placeOfSlice.set(key, now);
-      this.#groupOf(now).slices.set(key, slice);
-      this.#touch(now);
+      this.#groupOfSlice.set(key, after);
+      this.#groupOf(after).slices.set(key, slice);
+      this.#invalidate(after);
     }
-    return now ?? before ?? '';
+    return after ?? before ?? '';
   }
-  /**
-   * Call this when nodes or ingresses have changed. The services of applications are then computed
-   * again.
-   */
-  surroundingsChanged(): void {
+  /** Discards what depends on nodes, Ingresses or ServiceExports. */
+  invalidateNatives(): void {
     for (const [key, { service }] of this.#groups) {
-      if (service !== undefined && !isOurs(service)) this.#made.delete(key);
+      if (service !== undefined && !isOurs(service)) this.#decoded.delete(key);
     }
   }
 
   /** Returns everything, and the Services of applications that nobody outside can call. */
   snapshot(): Snapshot & { readonly unreachable: readonly string[] } {
-    const all = [...this.#groups.keys()].map((key) => ({ key, made: this.#madeOf(key) }));
+    const all = [...this.#groups.keys()].map((key) => ({ key, decoded: this.#decodedAt(key) }));
     return {
-      services: all.flatMap(({ made }) => made?.services ?? []),
-      instances: all.flatMap(({ made }) => made?.instances ?? []),
-      unreachable: all.flatMap(({ key, made }) => (made?.unreachable === true ? [key] : [])),
+      services: all.flatMap(({ decoded }) => decoded?.services ?? []),
+      instances: all.flatMap(({ decoded }) => decoded?.instances ?? []),
+      unreachable: all.flatMap(({ key, decoded }) => (decoded?.unreachable === true ? [key] : [])),
       // After a cluster has lost its data, its Services have other ids.
       registered: ({ serviceId }) => this.#uidAt(serviceId),
     };
   }
 
   #uidAt(serviceId: string): string | undefined {
-    const [namespace = '', name = ''] = serviceId.split(':');
-    const { uid = '' } = this.#groups.get(`${namespace}/${name}`)?.service?.metadata ?? {};
+    const { uid = '' } = this.#groups.get(groupKeyOf(serviceId))?.service?.metadata ?? {};
     return uid === '' ? undefined : uid;
   }
   #groupOf(key: string): Group {
@@ -137,55 +129,56 @@ export class View {
     }
     return group;
   }
-  #touch(key: string): void {
-    this.#made.delete(key);
+  #invalidate(key: string): void {
+    this.#decoded.delete(key);
     const group = this.#groups.get(key);
     if (group?.service === undefined && group?.slices.size === 0) this.#groups.delete(key);
   }
-  #madeOf(key: string): Made | undefined {
+  #decodedAt(key: string): DecodedGroup | undefined {
     const group = this.#groups.get(key);
     if (group === undefined) return undefined;
-    let made = this.#made.get(key);
-    if (made === undefined) {
-      made = makeGroup(group, this.parts);
-      this.#made.set(key, made);
+    let decoded = this.#decoded.get(key);
+    if (decoded === undefined) {
+      decoded = decodeGroup(group, this.#options);
+      this.#decoded.set(key, decoded);
     }
-    return made;
+    return decoded;
   }
 }
 
-/** Returns the services and instances at one place in the common model. */
-export function makeGroup({ service, slices }: Group, parts: ViewParts): Made {
+/** Returns the services and instances of a group. */
+function decodeGroup({ service, slices }: Group, options: ViewOptions): DecodedGroup {
   const services = new Map<string, Service>();
   const instances: Instance[] = [];
-  const speakers = new Map<string, DecodedSlice>();
+  const describers = new Map<string, DecodedSlice>();
   const plain: SliceObject[] = [];
   for (const slice of slices.values()) {
-    const told = decodeSlice(slice);
-    if (told === undefined) {
+    const described = decodeSlice(slice);
+    if (described === undefined) {
       plain.push(slice);
       continue;
     }
-    instances.push(told.instance);
-    const { serviceId } = told.instance;
-    const speaker = speakers.get(serviceId);
-    if (speaker === undefined || speaksBefore(told, speaker)) speakers.set(serviceId, told);
+    instances.push(described.instance);
+    const { serviceId } = described.instance;
+    const describer = describers.get(serviceId);
+    if (describer === undefined || describesBetter(described, describer))
+      describers.set(serviceId, described);
   }
   const isNative = service !== undefined && !isOurs(service);
-  const isExported = isNative && parts.isExported(service);
+  const isExported = isNative && options.isExported(service);
   const native = isNative ? nativeService(service) : undefined;
   const { serviceId = '', version = '' } = native ?? {};
-  if (native !== undefined && (isExported || speakers.has(serviceId))) {
+  if (native !== undefined && (isExported || describers.has(serviceId))) {
     services.set(serviceId, native);
   }
   let unreachable = false;
   if (isExported) {
-    const own = outsideInstances(service, plain, parts.addressContext);
+    const own = outsideInstances(service, plain, options.addressContext);
     const isCalled = plain.some(({ endpoints }) => endpoints.length > 0);
     unreachable = own.length === 0 && isCalled;
     instances.push(...own.map((one) => ({ ...one, serviceId, version })));
   }
-  for (const [id, { identity, content, origin }] of speakers) {
+  for (const [id, { identity, content, origin }] of describers) {
     if (!services.has(id)) services.set(id, serviceFrom(identity.key, id, content, origin));
   }
   return { services: [...services.values()], instances, unreachable };
@@ -195,12 +188,13 @@ export function makeGroup({ service, slices }: Group, parts: ViewParts): Made {
  * Returns whether `left` is preferred to describe the service. Instances of applications are
  * preferred to copies.
  */
-function speaksBefore(left: DecodedSlice, right: DecodedSlice): boolean {
+function describesBetter(left: DecodedSlice, right: DecodedSlice): boolean {
   if ((left.origin === undefined) !== (right.origin === undefined))
     return left.origin === undefined;
   return left.instance.instanceId < right.instance.instanceId;
 }
 
-function familyAt({ metadata }: ServiceObject): string {
-  return familyOf(identityOf(metadata, metadata.annotations).key);
+/** Returns the key of the group that a service id or an instance key belongs to. */
+export function groupKeyOf(id: string): string {
+  return id.split(/[:/]/, 2).join('/');
 }
