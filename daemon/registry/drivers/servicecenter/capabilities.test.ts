@@ -99,7 +99,7 @@ it('does not replace a copy again and again because the server raises its health
     } as Partial<SinkOptions> as SinkOptions);
     const ref = { ...tenant, serviceId: 's', instanceId: 'i' };
     const result = await sink.put(
-      { ref, key, copy, existing, confirmed: true, service: undefined },
+      { intent: 'put', ref, key, copy, existing, confirmed: true, service: undefined },
       signal,
     );
     expect(result).toEqual(writes.length === 0 ? 'unchanged' : { ok: true, value: undefined });
