@@ -36,6 +36,8 @@ export interface InstanceWriterOptions<Raw> {
 
 type Attempt = WriteResult<void> | 'overtaken';
 
+const success = <T>(value: T) => ({ ok: true, value }) as const;
+
 export class InstanceWriter<Raw> {
   readonly #options: InstanceWriterOptions<Raw>;
   readonly #sink: Sink<Raw>;
@@ -71,16 +73,9 @@ export class InstanceWriter<Raw> {
         const rejection =
           existing === undefined ? undefined : this.#checkReplace(ref, existing, stamp);
         if (rejection !== undefined) return confirmed ? rejection : 'overtaken';
+        const service = this.#options.serviceOf(serviceId);
         return this.#write(
-          {
-            intent: 'put',
-            ref,
-            key,
-            copy: wanted,
-            existing,
-            confirmed,
-            service: this.#options.serviceOf(serviceId),
-          },
+          { intent: 'put', ref, key, copy: wanted, existing, confirmed, service },
           signal,
         );
       });
@@ -105,16 +100,9 @@ export class InstanceWriter<Raw> {
         if (existing === undefined || !isCopy || sink.checkOwner?.(existing) !== undefined) {
           return confirmed ? done : 'overtaken';
         }
+        const service = this.#options.serviceOf(ref.serviceId);
         return this.#write(
-          {
-            intent: 'rewrite',
-            ref,
-            key,
-            copy,
-            existing,
-            confirmed,
-            service: this.#options.serviceOf(ref.serviceId),
-          },
+          { intent: 'rewrite', ref, key, copy, existing, confirmed, service },
           signal,
         );
       }),
@@ -152,9 +140,7 @@ export class InstanceWriter<Raw> {
   expire(ref: InstanceRef, isDue: () => boolean, signal: AbortSignal): Promise<boolean> {
     return this.lock(ref, async () => {
       const cached = this.#sink.peek?.(ref, 'delete');
-      const found = cached
-        ? { ok: true as const, value: cached }
-        : await this.#sink.get(ref, signal);
+      const found = cached ? success(cached) : await this.#sink.get(ref, signal);
       signal.throwIfAborted();
       const raw = found.ok ? found.value[0] : undefined;
       if (raw === undefined || !this.#isLeasedHere(raw) || !isDue()) return false;
@@ -181,7 +167,7 @@ export class InstanceWriter<Raw> {
     const found = await this.#sink.get(ref, signal);
     if (!found.ok) return found;
     const [raw] = found.value;
-    return { ok: true as const, value: raw === undefined ? undefined : this.#sink.decode(raw) };
+    return success(raw === undefined ? undefined : this.#sink.decode(raw));
   }
 
   /** Only the first attempt may rely on the sink's memory. */
@@ -194,9 +180,7 @@ export class InstanceWriter<Raw> {
     const action = `${intent === 'delete' ? 'remove' : 'register'} ${ref.instanceId}`;
     return retryOvertaken(action, async (isFirst) => {
       const cached = isFirst ? this.#sink.peek?.(ref, intent) : undefined;
-      const found = cached
-        ? { ok: true as const, value: cached }
-        : await this.#sink.get(ref, signal);
+      const found = cached ? success(cached) : await this.#sink.get(ref, signal);
       if (!found.ok) return toFailure(this.#sink, found, `read ${ref.instanceId}`);
       // The term may have ended meanwhile, and not every protocol can abort a request.
       signal.throwIfAborted();
