@@ -14,7 +14,7 @@ import { summaryOf, type BundleSources } from './bundle/desktop-bundle.ts';
 import { restartArguments, type CommandLine } from './command-line.ts';
 import { openLocalDaemon } from './daemon/local-daemon.ts';
 import { ownLauncher } from './daemon/own-program.ts';
-import { daemonPlaces, ensureConfigFile } from './daemon/paths.ts';
+import { daemonPaths, ensureConfigFile } from './daemon/paths.ts';
 import { showAbout } from './desktop/about.ts';
 import { setApplicationMenu } from './desktop/application-menu.ts';
 import { desktopHandlers } from './desktop/desktop-handlers.ts';
@@ -65,19 +65,19 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     policy,
     nowMs: Date.now(),
   });
-  const wish = () => settings.state.settings;
-  let say = translatorFor(wish().language, app.getLocale());
+  const request = () => settings.state.settings;
+  let t = translatorFor(request().language, app.getLocale());
 
-  const places = daemonPlaces(stateRoot(platform, homedir(), environment), profile, environment);
+  const paths = daemonPaths(stateRoot(platform, homedir(), environment), profile, environment);
   // If settings are lost but a daemon has run before, this is not a first run: its copies need renewal.
-  const lost = settings.state.setAside !== '' && existsSync(places.dataDirectory);
-  const isFirstRun = !wish().wizardDone && !lost;
-  ensureConfigFile(places.configFile);
+  const lost = settings.state.setAside !== '' && existsSync(paths.dataDirectory);
+  const isFirstRun = !request().wizardDone && !lost;
+  ensureConfigFile(paths.configFile);
   const daemon = await openLocalDaemon({
     version,
-    places,
-    launcher: ownLauncher(layout, places, profile),
-    findService: async () => (places.isNamed ? undefined : registeredService(version)),
+    places: paths,
+    launcher: ownLauncher(layout, paths, profile),
+    findService: async () => (paths.isNamed ? undefined : registeredService(version)),
   });
   const { link, supervisor } = daemon;
   const updater = startUpdates({
@@ -94,7 +94,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     preload: layout.preload,
     icon: layout.windowIcon,
     devTools,
-    onClose: () => wish().onClose,
+    onClose: () => request().onClose,
     hasTray: hasTrayHost,
     quit: () => void leave(),
   });
@@ -102,13 +102,13 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   const notifier = createNotifier({
     process: () => daemon.process,
     state: () => link.state,
-    wanted: () => wish().notifications,
+    wanted: () => request().notifications,
     isLookedAt: () => window.isLookedAt(),
-    say: () => say,
+    t: () => t,
     open: (page) => window.show(page),
   });
   const reportFailure = (error: unknown): void => {
-    const { text, remedy } = describeError(asSyncerError(error), say);
+    const { text, remedy } = describeError(asSyncerError(error), t);
     notifier.alert(text, remedy);
   };
 
@@ -122,7 +122,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     } catch (error) {
       // The program works without it.
       const reason = errorMessage(error);
-      notifier.say(say('desktop.login.failed'), say('desktop.login.detail', { reason }));
+      notifier.t(t('desktop.login.failed'), t('desktop.login.detail', { reason }));
     }
   };
 
@@ -132,9 +132,9 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       window.show('logs');
       return;
     }
-    const reason = await shell.openPath(places.dataDirectory);
+    const reason = await shell.openPath(paths.dataDirectory);
     if (reason === '') return;
-    throw new SyncerError('request.file-unreadable', { file: places.dataDirectory, reason });
+    throw new SyncerError('request.file-unreadable', { file: paths.dataDirectory, reason });
   };
 
   const bundle: BundleSources = {
@@ -156,9 +156,9 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       setLogin,
       bundle,
       openLogs,
-      configFile: places.configFile,
+      configFile: paths.configFile,
       window: () => window.window,
-      say: () => say,
+      t: () => t,
     }),
     (event) => isOwnFrame(window.window?.webContents, event.senderFrame),
   );
@@ -167,7 +167,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   let inBackground = false;
   let ending = false;
   /** Somebody has started the program again before it had ended. */
-  let again = false;
+  let relaunch = false;
 
   const runs = (): boolean => !['stopped', 'failed'].includes(daemon.process.state);
   const isForeign = (): boolean =>
@@ -175,19 +175,19 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   const known = () => ({
     process: daemon.process,
     state: link.state,
-    goesOn: runs() && (isForeign() || wish().keepDaemonOnQuit),
+    goesOn: runs() && (isForeign() || request().keepDaemonOnQuit),
     update: updater.state,
     hasPolicyProblem: policy.problems.length > 0,
   });
   const show = (): void => {
     if (inBackground || ending) return;
-    tray.show(trayView(known(), say, Date.now()));
+    tray.show(trayView(known(), t, Date.now()));
     notifier.update();
   };
   const showMenu = (): void =>
-    setApplicationMenu(say, {
+    setApplicationMenu(t, {
       devTools,
-      update: updateEntries(updater.state, say),
+      update: updateEntries(updater.state, t),
       act,
       openLogs: () => void openLogs().catch(reportFailure),
     });
@@ -212,14 +212,14 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
         void updater.take(action.step);
         return;
       case 'copy':
-        clipboard.writeText(summaryOf(bundle, wholeSentence(known(), say, Date.now())));
+        clipboard.writeText(summaryOf(bundle, wholeSentence(known(), t, Date.now())));
         return;
       case 'help':
-        showManual(localeFor(wish().language, app.getLocale()), layout.windowIcon);
+        showManual(localeFor(request().language, app.getLocale()), layout.windowIcon);
         return;
       case 'about': {
         const daemonVersion = link.state?.identity?.version;
-        void showAbout({ version, daemonVersion, license: layout.license }, say);
+        void showAbout({ version, daemonVersion, license: layout.license }, t);
         return;
       }
       case 'quit':
@@ -229,8 +229,8 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   };
 
   const applySettings = (): void => {
-    say = translatorFor(wish().language, app.getLocale());
-    nativeTheme.themeSource = wish().theme;
+    t = translatorFor(request().language, app.getLocale());
+    nativeTheme.themeSource = request().theme;
     showMenu();
     show();
   };
@@ -240,18 +240,18 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     showMenu();
     show();
     const { state } = updater.state;
-    const sentence = updateSentence(updater.state, say, Date.now());
+    const sentence = updateSentence(updater.state, t, Date.now());
     if (!['available', 'ready', 'failed'].includes(state) || announced.has(sentence)) return;
     // The daily check finds the same version again.
     if (state === 'available') announced.add(sentence);
-    if (!inBackground) notifier.say(sentence, '', desktopPage);
+    if (!inBackground) notifier.t(sentence, '', desktopPage);
   };
 
   const leave = async (): Promise<void> => {
     // Say so before the icon disappears, because afterwards nothing shows that the daemon continues.
-    if (known().goesOn) notifier.say(say('desktop.quit.goes-on'), say('desktop.quit.come-back'));
+    if (known().goesOn) notifier.t(t('desktop.quit.goes-on'), t('desktop.quit.come-back'));
     if (isForeign() || !runs()) return quit();
-    if (wish().keepDaemonOnQuit) {
+    if (request().keepDaemonOnQuit) {
       inBackground = true;
       window.window?.hide();
       closeManual();
@@ -260,9 +260,9 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     }
     const { response } = await dialog.showMessageBox({
       type: 'question',
-      message: say('desktop.quit.title'),
-      detail: say('desktop.quit.detail'),
-      buttons: [say('desktop.quit.stop'), say('desktop.quit.cancel')],
+      message: t('desktop.quit.title'),
+      detail: t('desktop.quit.detail'),
+      buttons: [t('desktop.quit.stop'), t('desktop.quit.cancel')],
       defaultId: 1,
       cancelId: 1,
     });
@@ -277,7 +277,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     notifier.close();
     tray.destroy();
     window.release();
-    if (again) app.relaunch({ execPath: programFile, args: restartArguments(process.argv) });
+    if (relaunch) app.relaunch({ execPath: programFile, args: restartArguments(process.argv) });
     app.exit(0);
   };
 
@@ -285,7 +285,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     supervisor,
     quit: () => void quit(),
     reopen() {
-      again = ending;
+      relaunch = ending;
       if (ending) return;
       inBackground = false;
       show();
@@ -307,17 +307,17 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
 
   applySettings();
   showUpdate();
-  setLogin(wish().startAtLogin);
+  setLogin(request().startAtLogin);
   for (const problem of policy.problems) {
-    const { text, remedy } = describeError(problem, say);
-    notifier.say(text, remedy, desktopPage);
+    const { text, remedy } = describeError(problem, t);
+    notifier.t(text, remedy, desktopPage);
   }
   // macOS passes no arguments at login, but reports that the program was started by it.
   const atLogin = platform === 'darwin' && app.getLoginItemSettings().wasOpenedAtLogin;
   const hasWizard = isFirstRun && daemon.process.service === undefined;
-  if (!commandLine.hidden && !atLogin && !wish().startHidden)
+  if (!commandLine.hidden && !atLogin && !request().startHidden)
     window.show(hasWizard ? 'wizard' : '');
   // Start no daemon before the wizard has been answered.
   if (isFirstRun) supervisor.lookOut();
-  else if (wish().startDaemon) supervisor.start();
+  else if (request().startDaemon) supervisor.start();
 }

@@ -31,9 +31,9 @@ if (app.requestSingleInstanceLock()) {
 
 /** Without this, the program would run on unseen, and every further start would end at once. */
 function giveUp(error: unknown): void {
-  const say = translatorFor('system', app.getLocale());
+  const t = translatorFor('system', app.getLocale());
   const reason = errorMessage(error);
   const folder = app.getPath('userData');
-  dialog.showErrorBox(say('desktop.start.failed'), say('desktop.start.detail', { reason, folder }));
+  dialog.showErrorBox(t('desktop.start.failed'), t('desktop.start.detail', { reason, folder }));
   app.exit(1);
 }

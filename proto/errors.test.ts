@@ -47,21 +47,21 @@ describe('the error table', () => {
 });
 
 describe('the translator', () => {
-  const say = createTranslator('en');
+  const t = createTranslator('en');
 
   it('offers the closest key if there is one', () => {
-    expect(say('errors.config.unknown-key.remedy', { nearest: 'scAddr' })).toBe(
+    expect(t('errors.config.unknown-key.remedy', { nearest: 'scAddr' })).toBe(
       'Did you mean scAddr?',
     );
-    expect(say('errors.config.unknown-key.remedy', { nearest: 'none' })).toContain('config show');
+    expect(t('errors.config.unknown-key.remedy', { nearest: 'none' })).toContain('config show');
   });
 
   it('keeps braces, tags and quotes in values', () => {
-    expect(say('errors.internal.bug.text', { detail: `<b>{x}'s</b>` })).toContain(`<b>{x}'s</b>`);
+    expect(t('errors.internal.bug.text', { detail: `<b>{x}'s</b>` })).toContain(`<b>{x}'s</b>`);
   });
 
   it('shows the raw text rather than throwing when a parameter is missing', () => {
-    expect(say('errors.internal.bug.text')).toContain('{detail}');
+    expect(t('errors.internal.bug.text')).toContain('{detail}');
   });
 
   it('picks the language by flag, SYNCER_LANG, LC_ALL, LC_MESSAGES, LANG', () => {

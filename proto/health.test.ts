@@ -27,8 +27,8 @@ it('names the date of another day, once', () => {
 it('names the year of a date that is far from now', () => {
   const now = new Date(2026, 11, 22, 16, 30).getTime();
   const inYears = (years: number): number => new Date(2026 + years, 11, 22, 16, 30).getTime();
-  const say = createTranslator('en');
-  expect(timeOfDay(inYears(0), say, now)).toBe('16:30');
-  expect(timeOfDay(inYears(1), say, now)).toBe('Dec 22, 2027 16:30');
-  expect(timeOfDay(now + 30 * 86_400_000, say, now)).toBe('Jan 21 16:30');
+  const t = createTranslator('en');
+  expect(timeOfDay(inYears(0), t, now)).toBe('16:30');
+  expect(timeOfDay(inYears(1), t, now)).toBe('Dec 22, 2027 16:30');
+  expect(timeOfDay(now + 30 * 86_400_000, t, now)).toBe('Jan 21 16:30');
 });

@@ -4,14 +4,14 @@
 /** Returns the URL of an HTTP proxy; `undefined` for a direct connection. */
 export type ProxyResolver = (url: string) => Promise<string | undefined>;
 
-const place = Symbol.for('syncer.system-proxy');
+const globalKey = Symbol.for('syncer.system-proxy');
 
 /** Called in the daemon's process, before its program is loaded. */
 export function offerSystemProxy(resolver: ProxyResolver): void {
-  Reflect.set(globalThis, place, resolver);
+  Reflect.set(globalThis, globalKey, resolver);
 }
 
 /** Returns `undefined` unless the desktop program has started this process. */
 export function systemProxyResolver(): ProxyResolver | undefined {
-  return Reflect.get(globalThis, place) as ProxyResolver | undefined;
+  return Reflect.get(globalThis, globalKey) as ProxyResolver | undefined;
 }

@@ -39,9 +39,10 @@ const others = {
 
 /** An error is a whole part of a text. Within a sentence, as in the answer of a server, it stays. */
 const before = String.raw`(?<=^|[:;,] |\()(?:(?:Error:|connect|read|write|listen|bind|getaddrinfo|EPROTO|spawn \S+|\S+(?= alert )) )*`;
-const place = String.raw`(?: \(attempted address(?:es)?: ([^\s,]+)[^)]*\)| ('[^']*'|[\d.]+ m?s|[^\s,;()']*[^\s,;()'.:]))?(?: - Local \([^)]*\))?`;
+const location = String.raw`(?: \(attempted address(?:es)?: ([^\s,]+)[^)]*\)| ('[^']*'|[\d.]+ m?s|[^\s,;()']*[^\s,;()'.:]))?(?: - Local \([^)]*\))?`;
 const after = String.raw`(?=$|[;,)]|[.:](?:\s|$))`;
-const error = (source: string): RegExp => new RegExp(`${before}(?:${source})${place}${after}`, 'g');
+const error = (source: string): RegExp =>
+  new RegExp(`${before}(?:${source})${location}${after}`, 'g');
 
 const sources: readonly (readonly [MessageKey, string])[] = [
   ...fileErrors.map((code) => [`config.unusable.${code}`, `${code}(?:: [a-z -]+)?(?:, \\w+)?`]),
@@ -63,12 +64,12 @@ function mayLackLocalNetworkAccess(error: string, address: string): boolean {
   return error.includes('EHOSTUNREACH') && (address === '' || isLanHost(host)) && isMac();
 }
 
-/** Returns the text with such errors in the translator's language. What `said` contains is not repeated. */
-export function plainReason(text: string, translate: Translate, said = ''): string {
+/** Returns the text with such errors in the translator's language. What `remainder` contains is not repeated. */
+export function plainReason(text: string, translate: Translate, remainder = ''): string {
   // What a registry has answered stays in its words.
   if (!hasError(text) || /\bHTTP \d{3}\b/.test(text)) return text;
-  const inWords = (key: MessageKey, named: string): string => {
-    const isSaid = named === '' || said.includes(named);
+  const translated = (key: MessageKey, named: string): string => {
+    const isSaid = named === '' || remainder.includes(named);
     const reason = translate(key, { place: isSaid ? 'none' : named });
     if (isSaid || key.startsWith('system.')) return reason;
     return translate('system.file', { file: named, reason });
@@ -79,7 +80,7 @@ export function plainReason(text: string, translate: Translate, said = ''): stri
         pattern,
         (found, attempted: string | undefined, address: string | undefined) => {
           const named = (attempted ?? address ?? '').replaceAll("'", '');
-          return inWords(
+          return translated(
             mayLackLocalNetworkAccess(found, named) ? 'system.local-network' : key,
             named,
           );
@@ -97,11 +98,11 @@ export function plainParameters(
   const entries = Object.entries(parameters);
   const rest = entries.filter(([, value]) => typeof value !== 'string' || !hasError(value));
   if (rest.length === entries.length) return parameters;
-  const said = rest.join(' ');
+  const remainder = rest.join(' ');
   return Object.fromEntries(
     entries.map(([name, value]) => [
       name,
-      typeof value === 'string' ? plainReason(value, translate, said) : value,
+      typeof value === 'string' ? plainReason(value, translate, remainder) : value,
     ]),
   );
 }

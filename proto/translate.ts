@@ -69,8 +69,8 @@ export function pickLocale(
     environment.LC_MESSAGES,
     environment.LANG,
   ].find((text) => text !== undefined && text !== '');
-  const wish = named ?? systemLocale?.();
-  return wish !== undefined && /^zh\b|^zh_/i.test(wish) ? 'zh-CN' : 'en';
+  const request = named ?? systemLocale?.();
+  return request !== undefined && /^zh\b|^zh_/i.test(request) ? 'zh-CN' : 'en';
 }
 
 function lookUp(catalogue: Catalogue, key: string): string | undefined {

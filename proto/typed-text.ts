@@ -78,7 +78,7 @@ export function withPlainScheme(text: string): string {
 }
 
 /** Returns the address with this port where it names none; an https one keeps its own 443, that of proxies. */
-export function withUsualPort(url: string, port: number): string {
+export function withDefaultPort(url: string, port: number): string {
   return url.replace(/^(http:\/\/(?:\[[^\]]*\]|[^/:?#]+))(?=$|[/?#])/i, `$1:${port}`);
 }
 

@@ -15,7 +15,7 @@
   import { router, type Page } from './lib/router.svelte.ts';
   import { installShortcuts } from './lib/shortcuts.ts';
   import { updates } from './lib/update-state.svelte.ts';
-  import { stateWord } from './lib/words.ts';
+  import { stateLabel } from './lib/labels.ts';
   import Sidebar from './shell/Sidebar.svelte';
   import ActivityPage from './activity/ActivityPage.svelte';
   import ClustersPage from './clusters/ClustersPage.svelte';
@@ -129,7 +129,7 @@
           {#snippet failed(error, reset)}
             <Notice
               tone="bad"
-              word={stateWord('error')}
+              word={stateLabel('error')}
               text={t('ui.failure.unexpected', { detail: String(error) })}
               remedy={t('ui.failure.unexpected-remedy')}
             >

@@ -8,45 +8,45 @@ import { createTranslator, type Locale, type Translate } from '../../proto/trans
 
 /** Returns the page in troff's `man` macros, UTF-8. */
 export function manPage(locale: Locale, version: string): string {
-  const say = createTranslator(locale);
-  const title = say('cli.about.syncer').replace(/[.。]$/, '');
+  const t = createTranslator(locale);
+  const title = t('cli.about.syncer').replace(/[.。]$/, '');
   return [
     `.TH SYNCER 1 "" "ServiceCenter Syncer ${plain(version)}"`,
-    section(say('package.man.name')),
+    section(t('package.man.name')),
     `syncer \\- ${plain(title)}`,
-    section(say('package.man.synopsis')),
+    section(t('package.man.synopsis')),
     '.B syncer',
     '.I command',
     '[\\fIoptions\\fR]',
-    section(say('package.man.description')),
-    plain(say('package.description')),
-    section(say('package.man.commands')),
-    ...commands.flatMap((spec) => commandLines(spec, 'syncer', say)),
-    section(say('package.man.exits')),
+    section(t('package.man.description')),
+    plain(t('package.description')),
+    section(t('package.man.commands')),
+    ...commands.flatMap((spec) => commandLines(spec, 'syncer', t)),
+    section(t('package.man.exits')),
     ...Object.entries(exitCodes).flatMap(([name, code]) =>
-      item(`\\fB${code}\\fR`, say(`cli.exit.${name as ExitCodeName}`)),
+      item(`\\fB${code}\\fR`, t(`cli.exit.${name as ExitCodeName}`)),
     ),
-    section(say('package.man.environment')),
-    ...item('\\fBSYNCER_SOCKET\\fR', say('package.man.socket')),
-    ...item('\\fBSYNCER_DATA_DIR\\fR', say('package.man.data-dir')),
-    ...item('\\fBSYNCER_LANG\\fR', say('package.man.language')),
-    ...item('\\fBSYNCER_…\\fR', say('package.man.keys')),
-    section(say('package.man.files')),
-    ...item('\\fI/etc/syncer/syncer.yaml\\fR', say('package.man.file-config')),
-    ...item('\\fI/var/lib/syncer\\fR', say('package.man.file-state')),
+    section(t('package.man.environment')),
+    ...item('\\fBSYNCER_SOCKET\\fR', t('package.man.socket')),
+    ...item('\\fBSYNCER_DATA_DIR\\fR', t('package.man.data-dir')),
+    ...item('\\fBSYNCER_LANG\\fR', t('package.man.language')),
+    ...item('\\fBSYNCER_…\\fR', t('package.man.keys')),
+    section(t('package.man.files')),
+    ...item('\\fI/etc/syncer/syncer.yaml\\fR', t('package.man.file-config')),
+    ...item('\\fI/var/lib/syncer\\fR', t('package.man.file-state')),
     '',
   ].join('\n');
 }
 
-function commandLines(spec: CommandSpec, parent: string, say: Translate): readonly string[] {
+function commandLines(spec: CommandSpec, parent: string, t: Translate): readonly string[] {
   const path = `${parent} ${spec.name}`;
-  const below = (spec.subcommands ?? []).flatMap((sub) => commandLines(sub, path, say));
+  const below = (spec.subcommands ?? []).flatMap((sub) => commandLines(sub, path, t));
   if (spec.run === undefined) return below;
   const words = spec.arguments === undefined ? '' : ` \\fI${plain(spec.arguments)}\\fR`;
   return [
     `.SS "${path}${words}"`,
-    plain(say(spec.about)),
-    ...optionsOf(spec).flatMap((option) => optionLines(option, say)),
+    plain(t(spec.about)),
+    ...optionsOf(spec).flatMap((option) => optionLines(option, t)),
     '.PP',
     '.nf',
     ...spec.examples.map((example) => `    ${plain(example)}`),
@@ -55,9 +55,9 @@ function commandLines(spec: CommandSpec, parent: string, say: Translate): readon
   ];
 }
 
-function optionLines({ flags, about, choices }: OptionSpec, say: Translate): readonly string[] {
+function optionLines({ flags, about, choices }: OptionSpec, t: Translate): readonly string[] {
   const values = choices === undefined ? '' : ` (${choices.join(', ')})`;
-  return item(`\\fB${plain(flags)}\\fR`, `${say(about)}${values}`);
+  return item(`\\fB${plain(flags)}\\fR`, `${t(about)}${values}`);
 }
 
 function section(title: string): string {

@@ -22,9 +22,9 @@ const manFolders: Readonly<Record<Locale, string>> = {
 
 /** Writes all of them below `share`. */
 export async function writeShellFiles(share: string, version: string): Promise<void> {
-  const say = createTranslator('en');
+  const t = createTranslator('en');
   for (const [shell, name] of Object.entries(completionFiles)) {
-    await write(path.join(share, name), completionScript(shell as Shell, commands, say));
+    await write(path.join(share, name), completionScript(shell as Shell, commands, t));
   }
   for (const [locale, folder] of Object.entries(manFolders)) {
     // Without a time stamp: the same sources give the same package.

@@ -5,7 +5,7 @@ import type { ControlClient } from '../../proto/control/client.ts';
 import type { Session } from './session.ts';
 
 const patienceMs = 60_000;
-const againMs = 200;
+const retryIntervalMs = 200;
 
 /** Returns a connection to the restarted daemon, or `undefined` if it does not come back in time. */
 export async function afterRestart(
@@ -15,9 +15,9 @@ export async function afterRestart(
   const { io } = session;
   const untilMs = io.clock.monotonicMs() + patienceMs;
   while (io.clock.monotonicMs() < untilMs && !io.interrupt.aborted) {
-    await setTimeout(againMs, undefined, { signal: io.interrupt }).catch(() => undefined);
+    await setTimeout(retryIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
     try {
-      const client = await before.again();
+      const client = await before.reconnect();
       if (client.daemon.startedMs !== before.daemon.startedMs) return client;
       client.close();
     } catch {

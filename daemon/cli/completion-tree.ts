@@ -14,27 +14,27 @@ export interface CompletionNode {
 /** Returns the root and every command below it. */
 export function completionTree(
   specs: readonly CommandSpec[],
-  say: Translate,
+  t: Translate,
 ): readonly CompletionNode[] {
   const visit = (spec: CommandSpec, parent: string): readonly CompletionNode[] => {
     const path = `${parent} ${spec.name}`;
     const subcommands = spec.subcommands ?? [];
     const node: CompletionNode = {
       path,
-      commands: subcommands.map(({ name, about }) => ({ name, about: say(about) })),
+      commands: subcommands.map(({ name, about }) => ({ name, about: t(about) })),
       options: (spec.run === undefined ? [] : optionsOf(spec)).map(({ flags, about }) => ({
         flag: longFlag(flags),
-        about: say(about),
+        about: t(about),
       })),
     };
     return [node, ...subcommands.flatMap((sub) => visit(sub, path))];
   };
   const root: CompletionNode = {
     path: 'syncer',
-    commands: specs.map(({ name, about }) => ({ name, about: say(about) })),
+    commands: specs.map(({ name, about }) => ({ name, about: t(about) })),
     options: [
-      { flag: '--help', about: say('cli.option.help') },
-      { flag: '--version', about: say('cli.option.version') },
+      { flag: '--help', about: t('cli.option.help') },
+      { flag: '--version', about: t('cli.option.version') },
     ],
   };
   return [root, ...specs.flatMap((spec) => visit(spec, 'syncer'))];

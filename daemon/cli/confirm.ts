@@ -13,7 +13,7 @@ export function canAsk({ io, json }: Session): boolean {
  */
 export async function isConfirmed(
   session: Session,
-  question = session.say('cli.say.closing-ask'),
+  question = session.t('cli.say.closing-ask'),
 ): Promise<boolean> {
   const { io } = session;
   if (!canAsk(session)) return false;

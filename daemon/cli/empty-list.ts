@@ -5,12 +5,12 @@ import { textOption, type OptionValues } from './command.ts';
 import type { Session } from './session.ts';
 
 /** Prints `text`, or that no site has the name given with `--cluster`. */
-export async function sayEmpty(
+export async function printEmpty(
   session: Session,
   text: MessageKey,
   options: OptionValues,
 ): Promise<void> {
-  session.line((await unknownSite(session, options)) ?? session.say(text));
+  session.line((await unknownSite(session, options)) ?? session.t(text));
 }
 
 /** Returns a sentence if `--cluster` names a site that the daemon has never heard of. */
@@ -24,5 +24,5 @@ export async function unknownSite(
   const known = clusters.map((cluster) => cluster.name);
   return known.includes(name)
     ? undefined
-    : session.say('cli.empty.site', { name, known: known.join(', ') });
+    : session.t('cli.empty.site', { name, known: known.join(', ') });
 }

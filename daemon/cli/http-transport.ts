@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../proto/error-message.ts';
 import type { Caller } from '../../proto/control/caller.ts';
-import { usualTimeoutMs, type Carrier } from '../../proto/control/transport.ts';
+import { defaultTimeoutMs, type Transport } from '../../proto/control/transport.ts';
 import { fromServiceError } from '../../proto/control/error-transport.ts';
 import { messageFrame, messagesOf, webContentType } from '../../proto/control/web-frames.ts';
 import { isErrorCode, SyncerError, wrongArgument } from '../../proto/errors.ts';
@@ -13,7 +13,7 @@ import { trustSystemAuthorities } from '../support/system-ca.ts';
 const largestAnswerBytes = 64 * 1024 * 1024;
 
 /** `page`: its address as people type it. */
-export function pageCarrier(page: string): Carrier {
+export function pageCarrier(page: string): Transport {
   if (!URL.canParse(page) || !/^https?:/.test(page)) {
     throw wrongArgument('--url', page, 'https://host:30180/');
   }
@@ -69,7 +69,7 @@ export function pageCarrier(page: string): Carrier {
     },
     async *stream(path, request, caller, signal) {
       try {
-        yield* ask(path, request, caller, signal, usualTimeoutMs);
+        yield* ask(path, request, caller, signal, defaultTimeoutMs);
       } catch (error) {
         if (!signal.aborted) throw error;
       }
@@ -82,9 +82,9 @@ export function pageCarrier(page: string): Carrier {
  * known.
  */
 async function refusalOf(answer: Response, address: string): Promise<SyncerError> {
-  const said = (await answer.json().catch(() => ({}))) as Partial<RemoteFailure>;
-  if (said.code !== undefined && isErrorCode(said.code)) {
-    return new SyncerError(said.code, said.parameters ?? {});
+  const message = (await answer.json().catch(() => ({}))) as Partial<RemoteFailure>;
+  if (message.code !== undefined && isErrorCode(message.code)) {
+    return new SyncerError(message.code, message.parameters ?? {});
   }
   const reason = `HTTP ${answer.status}`;
   return new SyncerError('control.page-away', { address, reason });

@@ -26,8 +26,8 @@ export interface CliIo {
 export const outputClosed = 'output-closed';
 
 /** The size to assume without a terminal. */
-const usualColumns = 80;
-const usualRows = 24;
+const defaultColumns = 80;
+const defaultRows = 24;
 
 /** On Windows, closing the console window is SIGHUP and Ctrl-Break is SIGBREAK. */
 const stopSignals: readonly NodeJS.Signals[] =
@@ -65,10 +65,10 @@ export function processIo(): CliIo {
     isTerminal: process.stdout.isTTY,
     // Some terminals (a serial line, an editor's) report 0.
     get columns() {
-      return (process.stdout.isTTY && process.stdout.columns) || usualColumns;
+      return (process.stdout.isTTY && process.stdout.columns) || defaultColumns;
     },
     get rows() {
-      return (process.stdout.isTTY && process.stdout.rows) || usualRows;
+      return (process.stdout.isTTY && process.stdout.rows) || defaultRows;
     },
     clock: systemClock,
     interrupt: interrupt.signal,

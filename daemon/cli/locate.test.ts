@@ -10,7 +10,7 @@ import { fixtureBackend } from '../api/control/backend.fixture.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
 import { syncStatus } from '../api/control/samples.fixture.ts';
 import { startControlServer } from '../api/control/server.ts';
-import { locateDaemon, type DaemonWish } from './locate.ts';
+import { locateDaemon, type DaemonOptions } from './locate.ts';
 import { pageCarrier } from './http-transport.ts';
 
 let home: string;
@@ -31,8 +31,8 @@ afterEach(async () => {
 
 const environment = () => ({ XDG_STATE_HOME: home, LOCALAPPDATA: home });
 const own = (name: string): string => join(thisMachine(environment()).stateRoot, name);
-const locate = (wish: Partial<DaemonWish> = {}) =>
-  locateDaemon({ ...nobody, ...wish }, environment(), '1', join(home, 'service'));
+const locate = (options: Partial<DaemonOptions> = {}) =>
+  locateDaemon({ ...nobody, ...options }, environment(), '1', join(home, 'service'));
 
 const replicas = {
   view: () => ({

@@ -15,7 +15,7 @@ import { pathMeant } from '../config/load.ts';
 import { thisMachine } from '../config/machine.ts';
 import { knownName } from '../config/site-name.ts';
 
-export interface DaemonWish {
+export interface DaemonOptions {
   readonly socket: string | undefined;
   readonly dataDir: string | undefined;
   /** The address of the page of a daemon on another machine. */
@@ -33,7 +33,7 @@ const replicaTimeoutMs = 3_000;
  * with `control.not-running` or `control.several`.
  */
 export async function locateDaemon(
-  wish: DaemonWish,
+  options: DaemonOptions,
   environment: Environment,
   version: string,
   service = servicePaths(process.platform, environment)?.dataDirectory,
@@ -41,8 +41,8 @@ export async function locateDaemon(
   const { stateRoot, home } = thisMachine(environment);
   // Read like the daemon reads them, so that both mean the same directory.
   const path = (typed = ''): string => pathMeant(typed, { HOME: home, ...environment });
-  if (wish.socket !== undefined) return namedControlAddress(path(wish.socket));
-  if (wish.dataDir !== undefined) return controlAddress(path(wish.dataDir));
+  if (options.socket !== undefined) return namedControlAddress(path(options.socket));
+  if (options.dataDir !== undefined) return controlAddress(path(options.dataDir));
   const { SYNCER_SOCKET, SYNCER_DATA_DIR } = environment;
   if (path(SYNCER_SOCKET) !== '') return namedControlAddress(path(SYNCER_SOCKET));
   if (path(SYNCER_DATA_DIR) !== '') return controlAddress(path(SYNCER_DATA_DIR));
@@ -57,7 +57,7 @@ export async function locateDaemon(
     throw new SyncerError('control.not-running', { address: stateRoot });
   }
   if (found.length === 1) return controlAddress(first);
-  const replica = wish.oneDaemon === true ? undefined : await replicaForSite(found, version);
+  const replica = options.oneDaemon === true ? undefined : await replicaForSite(found, version);
   if (replica !== undefined) return controlAddress(replica);
   const directories = found.join(', ');
   throw new SyncerError('control.several', { count: found.length, directories, first });

@@ -6,16 +6,16 @@ import type { Session } from './session.ts';
 /** Services that the table names; the others are counted. */
 const shownServices = 20;
 
-export function tellLosses(session: Session, losses: readonly RuleLoss[]): void {
-  const { say, words } = session;
-  session.line(say('ui.settings.loses-title'));
+export function printLosses(session: Session, losses: readonly RuleLoss[]): void {
+  const { t, words } = session;
+  session.line(t('ui.settings.loses-title'));
   session.table(losses.slice(0, shownServices), [
-    { title: say('cli.column.service'), cell: ({ service }) => service },
+    { title: t('cli.column.service'), cell: ({ service }) => service },
     {
-      title: say('cli.column.cluster'),
-      cell: ({ cluster }) => (cluster === '' ? say('ui.settings.loses-elsewhere') : cluster),
+      title: t('cli.column.cluster'),
+      cell: ({ cluster }) => (cluster === '' ? t('ui.settings.loses-elsewhere') : cluster),
     },
-    { title: say('cli.column.copies'), align: 'right', cell: ({ count }) => words.count(count) },
+    { title: t('cli.column.copies'), align: 'right', cell: ({ count }) => words.count(count) },
   ]);
   const more = losses.length - shownServices;
   if (more > 0) session.line(`… + ${words.count(more)}`);

@@ -38,14 +38,19 @@ export function numberOption(
 }
 
 /** Prints which part of the list was shown, unless it was complete. */
-export function sayRest(session: Session, page: PageRequest, shown: number, total: number): void {
+export function printRemainder(
+  session: Session,
+  page: PageRequest,
+  shown: number,
+  total: number,
+): void {
   if (shown === total) return;
   const first = page.offset + 1;
   const last = page.offset + shown;
   session.line();
   session.line(
     shown === 0
-      ? session.say('cli.say.page-empty', { total })
-      : session.say('cli.say.page', { first, last, total }),
+      ? session.t('cli.say.page-empty', { total })
+      : session.t('cli.say.page', { first, last, total }),
   );
 }

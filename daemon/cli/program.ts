@@ -38,9 +38,9 @@ const daemonOptions: readonly OptionSpec[] = [
   { flags: '--url <address>', about: 'cli.option.url' },
 ];
 
-export interface ProgramParts {
+export interface ProgramOptions {
   readonly io: CliIo;
-  readonly say: Translate;
+  readonly t: Translate;
   readonly locale: Locale;
   readonly version: string;
 }
@@ -49,14 +49,14 @@ export interface ProgramParts {
 export async function runProgram(
   specs: readonly CommandSpec[],
   argv: readonly string[],
-  parts: ProgramParts,
+  parts: ProgramOptions,
 ): Promise<number> {
   let exitCode = 0;
   const root = dress(new Command('syncer'), parts)
-    .description(parts.say('cli.about.syncer'))
-    .version(parts.version, '-V, --version', parts.say('cli.option.version'))
-    .addOption(optionFrom(langOption, parts.say))
-    .addHelpText('after', () => `\n${parts.say('cli.help.more')}`);
+    .description(parts.t('cli.about.syncer'))
+    .version(parts.version, '-V, --version', parts.t('cli.option.version'))
+    .addOption(optionFrom(langOption, parts.t))
+    .addHelpText('after', () => `\n${parts.t('cli.help.more')}`);
   const done = (code: number): void => void (exitCode = code);
   for (const spec of specs) root.addCommand(build(spec, parts, done));
   refuseHelpOfNothing(root, argv);
@@ -114,8 +114,8 @@ function refuseFlagAsValue(root: Command, argv: readonly string[]): void {
   }
 }
 
-function build(spec: CommandSpec, parts: ProgramParts, done: (code: number) => void): Command {
-  const command = dress(new Command(spec.name), parts).description(parts.say(spec.about));
+function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) => void): Command {
+  const command = dress(new Command(spec.name), parts).description(parts.t(spec.about));
   if (spec.arguments !== undefined) {
     const list = spec.arguments.split(' ').map((name) => new Argument(name));
     if (spec.argumentChoices !== undefined) list[0]?.choices([...spec.argumentChoices]);
@@ -126,8 +126,8 @@ function build(spec: CommandSpec, parts: ProgramParts, done: (code: number) => v
   }
   const { run } = spec;
   if (run === undefined) return command;
-  for (const option of optionsOf(spec)) command.addOption(optionFrom(option, parts.say));
-  command.addHelpText('after', () => helpEnd(spec, parts.say));
+  for (const option of optionsOf(spec)) command.addOption(optionFrom(option, parts.t));
+  command.addHelpText('after', () => helpEnd(spec, parts.t));
   return command.action(async (...received: unknown[]) => {
     // Commander gives the arguments, then the options, then the command.
     const own = command.args;
@@ -164,8 +164,8 @@ export function optionsOf(spec: CommandSpec): readonly OptionSpec[] {
   ];
 }
 
-function optionFrom(spec: OptionSpec, say: Translate): Option {
-  const option = new Option(spec.flags, say(spec.about));
+function optionFrom(spec: OptionSpec, t: Translate): Option {
+  const option = new Option(spec.flags, t(spec.about));
   const { choices } = spec;
   if (choices === undefined) return option;
   const parse = option.choices([...choices]).parseArg;
@@ -181,7 +181,7 @@ function choiceMeant(typed: string, choices: readonly string[]): string {
   return choices.find(isMeant) ?? typed;
 }
 
-function dress(command: Command, { io, say }: ProgramParts): Command {
+function dress(command: Command, { io, t }: ProgramOptions): Command {
   return (
     command
       .exitOverride()
@@ -197,39 +197,37 @@ function dress(command: Command, { io, say }: ProgramParts): Command {
         boxWrap: (text, width) => wrap(text, width).join('\n'),
         // Commander would list `help` even for a command without subcommands.
         visibleCommands: (of) => (of.commands.length === 0 ? [] : new Help().visibleCommands(of)),
-        styleTitle: (title) => titleIn(title, say),
+        styleTitle: (title) => titleIn(title, t),
       })
-      .helpOption('-h, --help', say('cli.option.help'))
-      .helpCommand('help [command]', say('cli.about.help'))
+      .helpOption('-h, --help', t('cli.option.help'))
+      .helpCommand('help [command]', t('cli.about.help'))
       .showSuggestionAfterError(false)
   );
 }
 
 /** Translates commander's headings. There is no other hook for them. */
-function titleIn(title: string, say: Translate): string {
+function titleIn(title: string, t: Translate): string {
   switch (title) {
     case 'Usage:':
-      return say('cli.help.usage');
+      return t('cli.help.usage');
     case 'Arguments:':
-      return say('cli.help.arguments');
+      return t('cli.help.arguments');
     case 'Options:':
-      return say('cli.help.options');
+      return t('cli.help.options');
     case 'Commands:':
-      return say('cli.help.commands');
+      return t('cli.help.commands');
     default:
       return title;
   }
 }
 
-function helpEnd(spec: CommandSpec, say: Translate): string {
+function helpEnd(spec: CommandSpec, t: Translate): string {
   const exits = [...new Set([...commonExits, ...(spec.exits ?? [])])]
-    .map((name) => ({ code: exitCodes[name], text: say(`cli.exit.${name}`) }))
+    .map((name) => ({ code: exitCodes[name], text: t(`cli.exit.${name}`) }))
     .sort((a, b) => a.code - b.code)
     .map(({ code, text: meaning }) => `  ${String(code).padStart(3)}  ${meaning}`);
   const examples = spec.examples.map((example) => `  ${example}`);
-  return ['', say('cli.help.examples'), ...examples, '', say('cli.help.exits'), ...exits].join(
-    '\n',
-  );
+  return ['', t('cli.help.examples'), ...examples, '', t('cli.help.exits'), ...exits].join('\n');
 }
 
 function usageError(error: CommanderError, root: Command, argv: readonly string[]): SyncerError {

@@ -12,6 +12,6 @@ export async function rulesNotes(session: Session, client: ControlClient): Promi
   return (summary?.conditions ?? [])
     .filter(({ code }) => aboutRules.test(code))
     .map(({ text, remedy }) =>
-      [text, remedy].flatMap((one) => (one ? renderText(one, session.say, nowMs) : [])).join(' '),
+      [text, remedy].flatMap((one) => (one ? renderText(one, session.t, nowMs) : [])).join(' '),
     );
 }

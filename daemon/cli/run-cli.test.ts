@@ -91,10 +91,10 @@ it('shows what flags and variables of the running daemon set, and does not chang
   await writeFile(file, 'clusterName: beijing\n');
   const view = backend.config.view();
   const ofFlag = { key: 'clusterName', value: 'kyoto', source: '--cluster-name', locked: true };
-  const usual = { key: 'node', value: 'bj-1', source: 'derived', locked: false };
+  const fallback = { key: 'node', value: 'bj-1', source: 'derived', locked: false };
   const values = [
     { ...ofFlag, live: false },
-    { ...usual, live: false },
+    { ...fallback, live: false },
   ];
   const shown = vi.spyOn(backend.config, 'view').mockReturnValue({ ...view, file, values });
   onTestFinished(() => shown.mockRestore());

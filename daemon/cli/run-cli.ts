@@ -16,17 +16,20 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
   const locale = pickLocale(languageIn(argv), io.environment, io.systemLocale);
   const json = argv.includes('--json');
   const translate = createTranslator(locale);
-  const say: Translate = json
-    ? translate
-    : (key, parameters) => harmless(translate(key, parameters));
+  const t: Translate = json ? translate : (key, parameters) => harmless(translate(key, parameters));
   try {
-    return await runProgram(commands, argv, { io, say, locale, version: productVersion() });
+    return await runProgram(commands, argv, { io, t, locale, version: productVersion() });
   } catch (thrown) {
     const error = asSyncerError(thrown);
     // Not an error: the person pressed Ctrl-C.
     if (error.code === 'request.cancelled' && io.interrupt.aborted) return 0;
     const { code, parameters, cause } = withTypedOption(error, argv);
-    tell(new SyncerError(code, redactValues(parameters, secretsIn(argv)), cause), json, io, say);
+    printError(
+      new SyncerError(code, redactValues(parameters, secretsIn(argv)), cause),
+      json,
+      io,
+      t,
+    );
     return error.exitCode;
   }
 }
@@ -45,12 +48,12 @@ function withTypedOption(error: SyncerError, argv: readonly string[]): SyncerErr
   const typed = argv[at - 1];
   const isTyped = error.code === 'request.wrong-argument' && typed?.startsWith('--') === true;
   if (!isTyped) return error;
-  const said = { argument: typed, value: argv[at] ?? '' };
-  return new SyncerError(error.code, { ...error.parameters, ...said }, error.cause);
+  const message = { argument: typed, value: argv[at] ?? '' };
+  return new SyncerError(error.code, { ...error.parameters, ...message }, error.cause);
 }
 
-function tell(error: SyncerError, json: boolean, io: CliIo, say: Translate): void {
-  const { text, remedy } = describeError(error, say);
+function printError(error: SyncerError, json: boolean, io: CliIo, t: Translate): void {
+  const { text, remedy } = describeError(error, t);
   if (json) {
     const { code, parameters } = error;
     io.error(`${JSON.stringify({ error: { code, text, remedy, parameters } })}\n`);

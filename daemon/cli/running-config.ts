@@ -8,7 +8,7 @@ import type { ControlClient } from '../../proto/control/client.ts';
 import type {
   ConfigChange,
   ConfigEntry,
-  ConfigProblem as ToldProblem,
+  ConfigProblem as RenderedProblem,
   ConfigState,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { parametersOf } from '../../proto/health.ts';
@@ -16,7 +16,7 @@ import type { MessageKey } from '../../proto/translate.ts';
 import { readEnvironment } from '../config/layers.ts';
 import { configFileOf, isFileNamed, type LoadedConfig } from '../config/load.ts';
 import { redacted } from '../../proto/redact.ts';
-import type { ConfigEdit, ConfigMistake, ConfigVerdict } from '../config/live/types.ts';
+import type { ConfigEdit, ConfigError, ConfigValidation } from '../config/live/types.ts';
 import type { OptionValues } from './command.ts';
 import { configInput, orOfService } from './config-options.ts';
 import type { Session } from './session.ts';
@@ -65,11 +65,11 @@ export async function runningConfig(
     if (isOfShell) return alone;
     // Without a file yet, a change creates one in the daemon's data directory.
     const dataDir = JSON.parse(entries.get('dataDir')?.valueJson ?? 'null') as unknown;
-    const place = {
+    const target = {
       ...(existsSync(state.file) ? { config: state.file } : {}),
       ...(typeof dataDir === 'string' ? { dataDir } : {}),
     };
-    return { options: { ...options, ...place }, daemon };
+    return { options: { ...options, ...target }, daemon };
   } catch (error) {
     const isNone = error instanceof SyncerError && error.code === 'control.not-running';
     if (isNamed || isNone) return alone;
@@ -82,10 +82,10 @@ export async function verdictOf(
   session: Session,
   client: ControlClient,
   edits: readonly ConfigEdit[],
-): Promise<ConfigVerdict> {
+): Promise<ConfigValidation> {
   const changes = changesOf(edits);
   const { problems, ...rest } = await client.call('validateConfig', { changes });
-  return { ...rest, problems: mistakesFrom(session, problems) };
+  return { ...rest, problems: errorsFrom(session, problems) };
 }
 
 /** Returns edits as they travel. */
@@ -97,22 +97,22 @@ export function changesOf(edits: readonly ConfigEdit[]): ConfigChange[] {
 }
 
 /** Returns the mistakes that a daemon reports. */
-export function mistakesFrom(
+export function errorsFrom(
   session: Session,
-  problems: readonly ToldProblem[],
-): readonly ConfigMistake[] {
-  const { say } = session;
+  problems: readonly RenderedProblem[],
+): readonly ConfigError[] {
+  const { t } = session;
   const nowMs = session.nowMs();
   return problems.map(({ code, key, arguments: list, expects }) => ({
     // A newer daemon may know more codes.
     ...(isErrorCode(code)
-      ? { code, parameters: parametersOf(list, say, nowMs) }
+      ? { code, parameters: parametersOf(list, t, nowMs) }
       : { code: 'config.invalid' as const, parameters: { count: problems.length } }),
     key,
     ...(expects && {
       expects: {
         key: expects.key as MessageKey,
-        parameters: parametersOf(expects.arguments, say, nowMs),
+        parameters: parametersOf(expects.arguments, t, nowMs),
       },
     }),
   }));

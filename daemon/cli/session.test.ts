@@ -22,7 +22,7 @@ it('leaves the files to the daemon if this user may not open them, like an opera
   const isElsewhere = async (): Promise<boolean> => {
     const session = createSession(
       { environment: {} } as CliIo,
-      { say: createTranslator('en'), locale: 'en' },
+      { t: createTranslator('en'), locale: 'en' },
       { dataDir, socket: undefined, json: false, wide: false },
       '1',
     );

@@ -11,19 +11,19 @@ import { renderText } from '../../proto/health.ts';
 import type { Locale, Translate } from '../../proto/translate.ts';
 import { withoutQuotes } from '../../proto/typed-text.ts';
 import type { CliIo } from './io.ts';
-import { locateDaemon, type DaemonWish } from './locate.ts';
+import { locateDaemon, type DaemonOptions } from './locate.ts';
 import { createStyle, type Style } from './style.ts';
 import { renderTable, type Column } from './table.ts';
 import { wrap } from './width.ts';
-import { createWords, type Words } from './words.ts';
+import { createFormatter, type Formatter } from './format.ts';
 
 export interface Session {
   readonly io: CliIo;
-  readonly say: Translate;
+  readonly t: Translate;
   /** Translates a text. Returns an empty string for `undefined`. */
-  readonly inWords: (text: Text | undefined) => string;
+  readonly renderText: (text: Text | undefined) => string;
   readonly locale: Locale;
-  readonly words: Words;
+  readonly words: Formatter;
   readonly style: Style;
   readonly json: boolean;
   readonly wide: boolean;
@@ -51,26 +51,26 @@ export interface Session {
   close(): void;
 }
 
-export interface SessionWish extends DaemonWish {
+export interface SessionOptions extends DaemonOptions {
   readonly json: boolean;
   readonly wide: boolean;
 }
 
 export function createSession(
   io: CliIo,
-  speech: { readonly say: Translate; readonly locale: Locale },
-  wish: SessionWish,
+  language: { readonly t: Translate; readonly locale: Locale },
+  options: SessionOptions,
   version: string,
 ): Session {
-  const { say, locale } = speech;
+  const { t, locale } = language;
   const style = createStyle(io);
-  const isRemote = pageOf(wish, io.environment) !== '';
+  const isRemote = pageOf(options, io.environment) !== '';
   let isElsewhere = isRemote;
   let client: Promise<ControlClient> | undefined;
   let aheadMs = 0;
   const nowMs = (): number => io.clock.nowMs() + aheadMs;
   const open = async (): Promise<ControlClient> => {
-    const connected = await connect(wish, io.environment, version);
+    const connected = await connect(options, io.environment, version);
     if (isRemote) aheadMs = (await connected.call('getState', {})).nowMs - io.clock.nowMs();
     else isElsewhere = await isClosed(connected.daemon.dataDirectory);
     return connected;
@@ -79,13 +79,13 @@ export function createSession(
   const line = (text = ''): void => out(`${text}\n`);
   return {
     io,
-    say,
-    inWords: (text) => (text === undefined ? '' : renderText(text, say, nowMs())),
+    t,
+    renderText: (text) => (text === undefined ? '' : renderText(text, t, nowMs())),
     locale,
-    words: createWords(say, locale),
+    words: createFormatter(t, locale),
     style,
-    json: wish.json,
-    wide: wish.wide,
+    json: options.json,
+    wide: options.wide,
     version,
     get isElsewhere() {
       return isElsewhere;
@@ -115,11 +115,11 @@ export function createSession(
     table(rows, columns) {
       // Programs that read a pipe need whole names, however long the lines get.
       const width = io.isTerminal ? io.columns : Number.POSITIVE_INFINITY;
-      const layout = { columns: width, wide: wish.wide, style };
+      const layout = { columns: width, wide: options.wide, style };
       for (const text of renderTable(rows, columns, layout)) line(text);
     },
     printJson(value, compact = false) {
-      const plain = plainJson(value, say, nowMs());
+      const plain = plainJson(value, t, nowMs());
       line(compact ? JSON.stringify(plain) : JSON.stringify(plain, undefined, 2));
     },
     close() {
@@ -133,7 +133,7 @@ export function createSession(
 }
 
 /** Returns the address of the daemon's page, or an empty text for a daemon on this machine. */
-function pageOf({ url, socket, dataDir }: DaemonWish, { SYNCER_URL = '' }: Environment): string {
+function pageOf({ url, socket, dataDir }: DaemonOptions, { SYNCER_URL = '' }: Environment): string {
   const isHere = socket !== undefined || dataDir !== undefined;
   return withoutQuotes(url ?? (isHere ? '' : SYNCER_URL));
 }
@@ -142,16 +142,16 @@ type Environment = CliIo['environment'];
 
 /** A token limits what the command may do, even on this machine. */
 async function connect(
-  wish: DaemonWish,
+  options: DaemonOptions,
   environment: Environment,
   version: string,
 ): Promise<ControlClient> {
   // An env file may have left its quotes.
   const token = withoutQuotes(environment.SYNCER_TOKEN ?? '');
-  const url = pageOf(wish, environment);
+  const url = pageOf(options, environment);
   const caller = token === '' ? thisAccount(environment) : { token };
   if (url === '') {
-    return connectControl(await locateDaemon(wish, environment, version), { version, caller });
+    return connectControl(await locateDaemon(options, environment, version), { version, caller });
   }
   if (token === '') throw new SyncerError('access.no-token', { address: url });
   // Loaded here, so that the other commands start without it.
@@ -164,12 +164,12 @@ function isClosed(directory: string): Promise<boolean> {
 }
 
 /** Renders the translatable texts in a value. */
-function plainJson(value: unknown, say: Translate, nowMs: number): unknown {
-  if (Array.isArray(value)) return value.map((item) => plainJson(item, say, nowMs));
+function plainJson(value: unknown, t: Translate, nowMs: number): unknown {
+  if (Array.isArray(value)) return value.map((item) => plainJson(item, t, nowMs));
   if (typeof value !== 'object' || value === null) return value;
-  if (isText(value)) return renderText(value, say, nowMs);
+  if (isText(value)) return renderText(value, t, nowMs);
   return Object.fromEntries(
-    Object.entries(value).map(([name, item]) => [name, plainJson(item, say, nowMs)]),
+    Object.entries(value).map(([name, item]) => [name, plainJson(item, t, nowMs)]),
   );
 }
 

@@ -34,15 +34,15 @@ export function printState(session: Session, state: State): void {
 export function printSentence(session: Session, { summary, nowMs }: State): void {
   if (summary === undefined) return;
   const { mark, tone } = markOf(summary.overall);
-  const text = renderSentence(summary.sentence, session.say, nowMs);
+  const text = renderSentence(summary.sentence, session.t, nowMs);
   session.paragraph(text, '  ', `${session.style.paint(mark, tone)} `);
 }
 
 function printFigures(session: Session, figures: Figures): void {
-  const { say, words } = session;
+  const { t, words } = session;
   session.line();
   session.paragraph(
-    say('cli.status.counts', {
+    t('cli.status.counts', {
       exported: figures.exportedInstances,
       imported: figures.foreignInstances,
       services: figures.foreignServices,
@@ -51,7 +51,7 @@ function printFigures(session: Session, figures: Figures): void {
     '  ',
   );
   session.paragraph(
-    say('cli.status.work', {
+    t('cli.status.work', {
       leases: figures.leasesKept,
       share: words.percent(figures.leasesInTimeShare),
       waiting: figures.queueWaiting + figures.queueInFlight,
@@ -63,14 +63,12 @@ function printFigures(session: Session, figures: Figures): void {
 }
 
 function printRegistry(session: Session, registry: Registry, nowMs: number): void {
-  const { say, words } = session;
+  const { t, words } = session;
   session.paragraph(
-    say('cli.status.registry', {
+    t('cli.status.registry', {
       kind: registry.kind,
       // Drivers say so in English.
-      version: ['', 'unknown'].includes(registry.version)
-        ? say('cli.say.unknown')
-        : registry.version,
+      version: ['', 'unknown'].includes(registry.version) ? t('cli.say.unknown') : registry.version,
       address: registry.address,
       state: words.state(registry.state),
       since: words.duration(nowMs - registry.sinceMs),
@@ -79,17 +77,17 @@ function printRegistry(session: Session, registry: Registry, nowMs: number): voi
   );
   const { driver, 'driver-faults': count, 'driver-last-fault': fault } = registry.findings;
   if (driver !== undefined && fault !== undefined) {
-    const text = say('cli.status.driver-faults', { driver, count: count ?? '', fault });
+    const text = t('cli.status.driver-faults', { driver, count: count ?? '', fault });
     session.paragraph(text, '  ', `${session.style.paint('!', 'warning')} `);
   }
 }
 
 /** Prints who may take part in the pool. An open pool needs a person's attention. */
 function printPool(session: Session, { standing, sites, waiting }: Pool): void {
-  const { say, style } = session;
+  const { t, style } = session;
   const isOpen = standing === 'open' || standing === 'closing';
   const count = standing === 'closing' ? waiting.length : sites.length;
-  const text = say(`cli.pool.${standing}` as MessageKey, { count, names: waiting.join(', ') });
+  const text = t(`cli.pool.${standing}` as MessageKey, { count, names: waiting.join(', ') });
   session.paragraph(text, '  ', isOpen ? `${style.paint('!', 'warning')} ` : '  ');
 }
 
@@ -97,35 +95,35 @@ function printPeers(session: Session, state: State): void {
   const { nowMs } = state;
   const peers = state.peers?.peers ?? [];
   if (peers.length === 0) return;
-  const { say, words } = session;
+  const { t, words } = session;
   session.line();
   session.table(peers, [
-    { title: say('cli.column.cluster'), cell: (peer) => peer.cluster },
+    { title: t('cli.column.cluster'), cell: (peer) => peer.cluster },
     {
-      title: say('cli.column.state'),
+      title: t('cli.column.state'),
       cell: (peer) => stateCell(session, stateOfPeer(peer, state)),
     },
-    { title: say('cli.column.copies'), align: 'right', cell: (peer) => words.count(peer.copies) },
-    { title: say('cli.column.pending'), align: 'right', cell: (peer) => words.count(peer.pending) },
-    { title: say('cli.column.held'), align: 'right', cell: (peer) => words.count(peer.held) },
-    { title: say('cli.column.heard'), cell: (peer) => words.ago(peer.lastHeardMs, nowMs) },
+    { title: t('cli.column.copies'), align: 'right', cell: (peer) => words.count(peer.copies) },
+    { title: t('cli.column.pending'), align: 'right', cell: (peer) => words.count(peer.pending) },
+    { title: t('cli.column.held'), align: 'right', cell: (peer) => words.count(peer.held) },
+    { title: t('cli.column.heard'), cell: (peer) => words.ago(peer.lastHeardMs, nowMs) },
     {
-      title: say('cli.column.gone-in'),
+      title: t('cli.column.gone-in'),
       cell: (peer) => words.left(peer.expiresAtMs, nowMs),
     },
     {
-      title: say('cli.column.instances'),
+      title: t('cli.column.instances'),
       align: 'right',
       wide: true,
       cell: (peer) => words.count(peer.instances),
     },
     {
-      title: say('cli.column.round-trip'),
+      title: t('cli.column.round-trip'),
       wide: true,
       cell: (peer) => words.duration(peer.roundTripMs),
     },
     {
-      title: say('cli.column.clock'),
+      title: t('cli.column.clock'),
       wide: true,
       cell: (peer) => signed(peer.clockOffsetMs, words.duration),
     },
@@ -134,35 +132,35 @@ function printPeers(session: Session, state: State): void {
 
 function printLinks(session: Session, links: readonly Link[], nowMs: number): void {
   if (links.length === 0) return;
-  const { say, words } = session;
+  const { t, words } = session;
   session.line();
   session.table(links, [
-    { title: say('cli.column.link'), cell: (link) => `${link.from} → ${link.to}` },
-    { title: say('cli.column.state'), cell: (link) => stateCell(session, link.state) },
-    { title: say('cli.column.delay'), align: 'right', cell: (link) => delay(session, link, nowMs) },
+    { title: t('cli.column.link'), cell: (link) => `${link.from} → ${link.to}` },
+    { title: t('cli.column.state'), cell: (link) => stateCell(session, link.state) },
+    { title: t('cli.column.delay'), align: 'right', cell: (link) => delay(session, link, nowMs) },
     {
-      title: say('cli.column.p99'),
+      title: t('cli.column.p99'),
       align: 'right',
       wide: true,
       cell: (link) => figure(session, link, 'p99'),
     },
     {
-      title: say('cli.column.worst'),
+      title: t('cli.column.worst'),
       align: 'right',
       cell: (link) => figure(session, link, 'worst'),
     },
     {
-      title: say('cli.column.equal'),
+      title: t('cli.column.equal'),
       cell: (link) => equalCell(session, link, nowMs),
     },
     {
-      title: say('cli.column.acknowledged'),
+      title: t('cli.column.acknowledged'),
       align: 'right',
       wide: true,
       cell: (link) =>
         link.acknowledgedRevision === undefined ? '–' : words.count(link.acknowledgedRevision),
     },
-    { title: say('cli.column.reason'), wide: true, cell: (link) => plainReason(link.reason, say) },
+    { title: t('cli.column.reason'), wide: true, cell: (link) => plainReason(link.reason, t) },
   ]);
 }
 
@@ -171,30 +169,30 @@ function printLinks(session: Session, links: readonly Link[], nowMs: number): vo
  * since" for a broken link, whose figures are outdated.
  */
 function delay(session: Session, link: Link, nowMs: number): Cell | string {
-  const { say } = session;
+  const { t } = session;
   if (link.lag === undefined) return '–';
   if (link.state === 'connected' && link.lag.p50Ms !== undefined) {
     return figure(session, link, 'p50');
   }
   if (link.state === 'connected' || link.state === 'refused') {
-    return { text: say('cli.say.unknown'), tone: 'quiet' };
+    return { text: t('cli.say.unknown'), tone: 'quiet' };
   }
-  const time = timeOfDay(link.sinceMs, say, nowMs, '-second');
-  return { text: say('cli.say.unknown-since', { time }), tone: 'warning' };
+  const time = timeOfDay(link.sinceMs, t, nowMs, '-second');
+  return { text: t('cli.say.unknown-since', { time }), tone: 'warning' };
 }
 
 /** "Equal" only if consumers find the same at both sites. `syncer diff` lists the differences. */
 function equalCell(session: Session, link: Link, nowMs: number): Cell | string {
-  const { say, words } = session;
+  const { t, words } = session;
   const { differences = 0, unreachable = 0, leftOut = 0, provenEqualMs } = link;
   if (differences > 0)
-    return { text: say('cli.say.differ', { count: differences }), tone: 'warning' };
+    return { text: t('cli.say.differ', { count: differences }), tone: 'warning' };
   if (unreachable > 0) {
-    return { text: say('cli.say.unreachable', { count: unreachable }), tone: 'warning' };
+    return { text: t('cli.say.unreachable', { count: unreachable }), tone: 'warning' };
   }
   if (link.lag === undefined && provenEqualMs === undefined) return '–';
   const ago = words.ago(provenEqualMs, nowMs);
-  return leftOut === 0 ? ago : say('cli.say.but-left-out', { ago, count: leftOut });
+  return leftOut === 0 ? ago : t('cli.say.but-left-out', { ago, count: leftOut });
 }
 
 function figure(session: Session, link: Link, name: 'p50' | 'p99' | 'worst'): string {
@@ -205,11 +203,11 @@ function figure(session: Session, link: Link, name: 'p50' | 'p99' | 'worst'): st
 
 /** The objectives for links to this site, and how well they are met. */
 function printObjectives(session: Session, own: string, peers: readonly Peer[]): void {
-  const { say, words } = session;
+  const { t, words } = session;
   for (const { cluster, objective } of peers) {
     if (objective === undefined) continue;
     const { share, withinMs, days, achieved, budgetMs, leftMs } = objective;
-    const text = say('cli.status.objective', {
+    const text = t('cli.status.objective', {
       from: cluster,
       to: own,
       percent: 100 * share,
@@ -232,11 +230,11 @@ function printConditions(session: Session, conditions: readonly Condition[], now
   for (const { severity, text, remedy } of conditions) {
     const { mark, tone } = markOf(severity);
     if (text !== undefined) {
-      const rendered = renderText(text, session.say, nowMs);
+      const rendered = renderText(text, session.t, nowMs);
       session.paragraph(rendered, '  ', `${session.style.paint(mark, tone)} `);
     }
     if (remedy !== undefined)
-      session.paragraph(renderText(remedy, session.say, nowMs), '    ', '  → ');
+      session.paragraph(renderText(remedy, session.t, nowMs), '    ', '  → ');
   }
 }
 

@@ -116,7 +116,7 @@ function formed(text: string, form: TextForm, variables: Reader['variables']): s
     case 'url':
       return withPlainScheme(withPlainSigns(text));
     case 'place':
-      return placeOf(withPlainSigns(text).replaceAll(/\s*:\s*/g, ':'), form);
+      return addressOf(withPlainSigns(text).replaceAll(/\s*:\s*/g, ':'), form);
   }
 }
 
@@ -131,15 +131,15 @@ function pathOf(text: string, variables: Reader['variables']): string {
 }
 
 /** Returns `host:port` for `tcp://host:port/` or only a host, and for `*:port` or `:port` where we listen. */
-function placeOf(text: string, { port, listens }: Extract<TextForm, { kind: 'place' }>): string {
-  let place = text.replace(/^[a-z]+:\/\//i, '').replace(/\/+$/, '');
+function addressOf(text: string, { port, listens }: Extract<TextForm, { kind: 'place' }>): string {
+  let address = text.replace(/^[a-z]+:\/\//i, '').replace(/\/+$/, '');
   if (listens) {
-    if (/^\d{2,5}$/.test(place)) place = `:${place}`;
-    place = place.replace(/^\*?(?=:\d+$)/, '0.0.0.0').replace(/^\*$/, '0.0.0.0');
+    if (/^\d{2,5}$/.test(address)) address = `:${address}`;
+    address = address.replace(/^\*?(?=:\d+$)/, '0.0.0.0').replace(/^\*$/, '0.0.0.0');
   }
   // Nobody can tell whether `::1:30190` ends with a port, so it needs brackets.
-  if (isIPv6(place) && !/:\d{5}$/.test(place)) place = `[${place}]`;
-  if (port === undefined) return place;
-  const isHostAlone = /^[^\s:/@[\]]+$/.test(place) || /^\[[^\]]+\]$/.test(place);
-  return isHostAlone ? `${place}:${port}` : place;
+  if (isIPv6(address) && !/:\d{5}$/.test(address)) address = `[${address}]`;
+  if (port === undefined) return address;
+  const isHostAlone = /^[^\s:/@[\]]+$/.test(address) || /^\[[^\]]+\]$/.test(address);
+  return isHostAlone ? `${address}:${port}` : address;
 }

@@ -50,7 +50,7 @@ export function readFlags(flags: Readonly<Record<string, string | undefined>>): 
       problems.push(unknownKey(`--${name}`, source, nearestFlag(`--${name}`)));
       continue;
     }
-    values.set(key.path, whole(text, source));
+    values.set(key.path, rawValue(text, source));
   }
   return { values, problems };
 }
@@ -65,7 +65,7 @@ export function readEnvironment(environment: Readonly<Record<string, string | un
     const key = configKeys.find((candidate) => candidate.variable === name);
     // A Service named `syncer-cluster` sets SYNCER_CLUSTER_PORT=tcp://10.96.0.7:80.
     if (serviceLink.test(name) && /^(?:tcp|udp|sctp):/.test(text)) continue;
-    if (key !== undefined) values.set(key.path, whole(text, source));
+    if (key !== undefined) values.set(key.path, rawValue(text, source));
     else if (!otherVariables.has(name) && !serviceLink.test(name)) {
       problems.push(unknownKey(name, source, nearestVariable(name)));
     }
@@ -219,6 +219,6 @@ function nearestPath(path: string, parent: readonly string[]): string | undefine
   return nearest(path, siblings) ?? nearest(path, all);
 }
 
-function whole(value: unknown, source: ValueSource): RawValue {
+function rawValue(value: unknown, source: ValueSource): RawValue {
   return { value, source, sourceOf: () => source };
 }

@@ -26,7 +26,7 @@ import type { ConfigProblem, Message, ValueSource } from './problems.ts';
 import { configSchema } from './schema.ts';
 import { isSealed, type Sealing } from './sealing.ts';
 import {
-  fillUsualAddress,
+  fillDefaultAddress,
   noticePorts,
   holdsSecrets,
   valueOf,
@@ -122,7 +122,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   for (const key of wrong) values.delete(key);
   problems.push(...sealedProblems(values));
 
-  fillUsualAddress(values);
+  fillDefaultAddress(values);
   noticePorts(values, notices);
   if (file !== undefined && !isFileNamed(input)) keepDirectory(file, values);
   const { dataDir, record: nodeRecord } = findNode(values, input.machine);
@@ -227,8 +227,8 @@ function findNode(values: ReadonlyMap<string, RawValue>, machine: Machine): Foun
   const isDefault = node === undefined && (given === undefined || given.source.kind === 'derived');
   const renamed = isDefault ? machine.renamedNode?.(facts, registryOf(values)) : undefined;
   const fresh = newNode(facts);
-  const usual = path.join(machine.stateRoot, folderName((node?.value ?? fresh.name) as string));
-  const dataDir = (given?.value ?? renamed?.dataDir ?? usual) as string;
+  const fallback = path.join(machine.stateRoot, folderName((node?.value ?? fresh.name) as string));
+  const dataDir = (given?.value ?? renamed?.dataDir ?? fallback) as string;
   if (dataDir === renamed?.dataDir) return renamed;
   return { dataDir, record: machine.knownNode?.(dataDir, facts) ?? fresh };
 }

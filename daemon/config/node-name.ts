@@ -78,13 +78,13 @@ export function findRenamedNode(
   facts: NodeFacts,
   registry: readonly string[],
 ): FoundNode | undefined {
-  const usual = path.join(stateRoot, folderName(newNode(facts).name));
-  if (readRecord(usual) !== undefined) return undefined;
-  const others = subdirectories(stateRoot).filter((dataDir) => dataDir !== usual);
+  const fallback = path.join(stateRoot, folderName(newNode(facts).name));
+  if (readRecord(fallback) !== undefined) return undefined;
+  const others = subdirectories(stateRoot).filter((dataDir) => dataDir !== fallback);
   const recorded = others.flatMap((dataDir) => recordedNode(dataDir, facts, registry) ?? []);
   // An earlier version may have left a directory under each host name. The recorded one was used last.
   const found =
-    recorded.length > 0 || existsSync(path.join(usual, 'state.db'))
+    recorded.length > 0 || existsSync(path.join(fallback, 'state.db'))
       ? recorded
       : others.flatMap((dataDir) => unrecordedNode(dataDir, facts, registry) ?? []);
   if (found.length === 0) return undefined;

@@ -24,8 +24,8 @@ export function optionReference(translate: Translate, locale: Locale): string {
   const kindsOf = new Map<string, string[]>();
   for (const [kind, { options }] of Object.entries(kinds)) {
     for (const [name, option] of Object.entries(options)) {
-      const usual = option.default === undefined ? '' : `\`${JSON.stringify(option.default)}\``;
-      const row = [`\`${name}\``, usual, describeOption(option, locale)].join(' | ');
+      const fallback = option.default === undefined ? '' : `\`${JSON.stringify(option.default)}\``;
+      const row = [`\`${name}\``, fallback, describeOption(option, locale)].join(' | ');
       kindsOf.set(row, [...(kindsOf.get(row) ?? []), kind]);
     }
   }

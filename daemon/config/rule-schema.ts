@@ -97,13 +97,13 @@ function checkNames(fields: readonly NameField[]) {
     for (const [name, input] of Object.entries(rename)) {
       const report = (params: object): void =>
         context.addIssue({ code: 'custom', path: ['rename', name], params, input });
-      const places = parseNameTemplate(input)?.filter((part) => typeof part !== 'string');
-      if (places?.every(({ field }) => fields.includes(field)) !== true) {
+      const placeholders = parseNameTemplate(input)?.filter((part) => typeof part !== 'string');
+      if (placeholders?.every(({ field }) => fields.includes(field)) !== true) {
         const names = fields.map((field) => `{${field}}`).join(', ');
         report({ expects: 'config.expects.name-template', parameters: { names } });
         continue;
       }
-      const starless = places.find(({ field, star }) => star > countStars(match[field]));
+      const starless = placeholders.find(({ field, star }) => star > countStars(match[field]));
       if (starless === undefined) continue;
       const { field, star } = starless;
       const parameters = { place: `{${field}.${star}}`, star, key: `match.${field}` };
@@ -134,8 +134,10 @@ function checkRewrite(
     if (!isNetwork || !isSameSize) report(['to'], to, 'config.expects.same-network');
     return;
   }
-  const places = Array.from(to.matchAll(/\{(\d)\}/g), ([, star]) => Number(star));
-  const isFilled = places.every((star) => star > 0 && star <= (isNetwork ? 0 : countStars(from)));
+  const placeholders = Array.from(to.matchAll(/\{(\d)\}/g), ([, star]) => Number(star));
+  const isFilled = placeholders.every(
+    (star) => star > 0 && star <= (isNetwork ? 0 : countStars(from)),
+  );
   if (!isFilled || !/^[^\s/?#@]+$/.test(to)) report(['to'], to, 'config.expects.other-host');
 }
 

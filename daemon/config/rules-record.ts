@@ -43,7 +43,7 @@ export type RuleSettings = z.infer<typeof settingsSchema>;
  * another replica has changed the same key.
  */
 const doubt = z.enum(['lost', 'older', 'conflict']);
-export type Doubt = z.infer<typeof doubt>;
+export type ConfirmationReason = z.infer<typeof doubt>;
 
 const recordSchema = z.object({
   values,

@@ -2,7 +2,7 @@
 // typed `Config`, `--help`, the variables and the table in docs/configuration.md all come from it.
 
 import * as z from 'zod';
-import { forms } from '../model/webhook-format.ts';
+import { webhookFormats } from '../model/webhook-format.ts';
 import { exportRule, importRule, unreachablePolicy } from './rule-schema.ts';
 import {
   absencePolicy,
@@ -51,7 +51,7 @@ const sitePeers = z
   .array(z.strictObject({ cluster: poolName, address: peerAddress(30_191) }))
   .max(1000);
 
-const form = z.enum(['auto', ...forms]);
+const form = z.enum(['auto', ...webhookFormats]);
 const receiver = z.strictObject({
   url: webhookUrl,
   form: form.exactOptional(),

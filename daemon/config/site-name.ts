@@ -23,7 +23,7 @@ export interface NameFacts {
   readonly addresses: readonly string[];
 }
 
-const usualPort = '30100';
+const defaultPort = '30100';
 
 /**
  * Returns the default name. If the registry's address means the same machine everywhere, it is the name, and
@@ -34,7 +34,7 @@ const usualPort = '30100';
 export function siteName({ mode, node, hostname, addresses }: NameFacts): string {
   const [address = ''] = [...addresses].sort();
   const { hostname: host, port } = new URL(address);
-  const suffix = port === usualPort || port === '' ? '' : `-${port}`;
+  const suffix = port === defaultPort || port === '' ? '' : `-${port}`;
   const isUnique = !isLoopback(host) && /[.:]/.test(host);
   if (isUnique) return fitted(host.replaceAll(/[[\]]/g, '') + suffix);
   if (mode === 'single') return fitted(speakable(node));

@@ -7,7 +7,7 @@ import {
   withoutQuotes,
   withPlainScheme,
   withPlainSigns,
-  withUsualPort,
+  withDefaultPort,
 } from '../../proto/typed-text.ts';
 import { asMeant } from './coerce.ts';
 import { optionsKey } from './driver-options.ts';
@@ -133,7 +133,7 @@ function builtIn(typed: unknown): DriverName | undefined {
 const etcdPort = 2_379;
 
 /** Adds the default address of the kind of registry if no address is given. */
-export function fillUsualAddress(values: Map<string, RawValue>): void {
+export function fillDefaultAddress(values: Map<string, RawValue>): void {
   const kind = values.get('registry.kind');
   const name = kind === undefined ? undefined : builtIn(kind.value);
   // The default of the key is that of a ServiceCenter.
@@ -149,19 +149,19 @@ export function fillUsualAddress(values: Map<string, RawValue>): void {
  */
 export function noticePorts(values: ReadonlyMap<string, RawValue>, notices: Message[]): void {
   const kind = builtIn(values.get('registry.kind')?.value ?? 'servicecenter');
-  const tell = (key: string, port: number | undefined): void => {
+  const addNotice = (key: string, port: number | undefined): void => {
     const raw = values.get(key);
     if (port === undefined || !Array.isArray(raw?.value)) return;
     for (const address of raw.value.map(String)) {
-      const usual = withUsualPort(address, port);
-      if (usual === address) continue;
-      const parameters = { key, value: address, source: sourceName(raw.source), usual };
+      const fallback = withDefaultPort(address, port);
+      if (fallback === address) continue;
+      const parameters = { key, value: address, source: sourceName(raw.source), usual: fallback };
       notices.push({ key: 'notices.config.no-port', parameters });
     }
   };
-  const usual = kind === undefined ? undefined : new URL(kinds[kind].address.usual);
-  tell('registry.addresses', usual === undefined ? undefined : Number(usual.port));
-  tell('cluster.etcd', etcdPort);
+  const fallback = kind === undefined ? undefined : new URL(kinds[kind].address.usual);
+  addNotice('registry.addresses', fallback === undefined ? undefined : Number(fallback.port));
+  addNotice('cluster.etcd', etcdPort);
 }
 
 /** Options that are also keys of the configuration. */

@@ -94,9 +94,9 @@ export const joinAddress = readAs(
   (text) => {
     // The code of an invitation, which is for `syncer join`.
     if (/^(?:\w{5}-){9}/.test(text)) return undefined;
-    const place = /:\d+$/.test(text) && !/^[^[]*:.*:/.test(text) ? text : `${text}:30190`;
-    const parsed = parseHostPort(place);
-    return parsed === undefined || parsed.port === 0 ? undefined : place;
+    const address = /:\d+$/.test(text) && !/^[^[]*:.*:/.test(text) ? text : `${text}:30190`;
+    const parsed = parseHostPort(address);
+    return parsed === undefined || parsed.port === 0 ? undefined : address;
   },
   { kind: 'place' },
 );

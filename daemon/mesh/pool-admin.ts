@@ -34,14 +34,14 @@ import type { PoolPlace } from './security-mode.ts';
 export interface PoolDesk {
   view(): Pool;
   /** Rejects with `invite.no-address`, or `pool.…` if there is no pool to invite to. */
-  invite(wish: Pick<InviteRequest, 'forMs' | 'addresses'>): Promise<InviteResponse>;
+  invite(request: Pick<InviteRequest, 'forMs' | 'addresses'>): Promise<InviteResponse>;
   /** Joins a pool and restarts the daemon. Rejects with `invite.…` or `pool.in-another`. */
-  join(wish: JoinPoolRequest): Promise<JoinPoolResponse>;
-  expel(wish: ExpelRequest): Promise<ExpelResponse>;
-  secure(wish: SecureRequest): Promise<SecureResponse>;
+  join(request: JoinPoolRequest): Promise<JoinPoolResponse>;
+  expel(request: ExpelRequest): Promise<ExpelResponse>;
+  secure(request: SecureRequest): Promise<SecureResponse>;
 }
 
-export interface DeskParts {
+export interface PoolAdminOptions {
   readonly config: Config;
   readonly place: PoolPlace;
   readonly gossip: GossipPool;
@@ -55,16 +55,16 @@ export interface DeskParts {
   readonly logger: Logger;
 }
 
-const usualLifeMs = 86_400_000;
-const longestLifeMs = 365 * 86_400_000;
+const defaultValidityMs = 86_400_000;
+const maxValidityMs = 365 * 86_400_000;
 /** More would make the code long, and others can usually reach one of the first. */
 const addressesInCode = 3;
 /** How often we check the addresses of all members, and whether each has a certificate. */
-const lookMs = 3_000;
+const pollIntervalMs = 3_000;
 const restartDelayMs = 200;
 
 /** Returns these actions, and a function to stop. */
-export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
+export function openDesk(parts: PoolAdminOptions): PoolDesk & { stop(): void } {
   const { config, place, gossip, clock, logger } = parts;
   const { pool, ring } = place;
   const self = { dataDir: config.dataDir, site: config.clusterName, node: config.node };
@@ -83,19 +83,19 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
     );
     return others().filter((one) => !known.has(`${readTags(one)?.cluster ?? ''} ${one.name}`));
   };
-  const placeOf = ({ address, port, tags }: PoolMember): readonly Neighbour[] => {
+  const neighboursOf = ({ address, port, tags }: PoolMember): readonly Neighbour[] => {
     const told = readTags({ tags });
     if (told === undefined) return [];
     const rpc = hostPort(address, told.rpcPort);
     return [{ site: told.cluster, gossip: hostPort(address, port), rpc }];
   };
-  const neighbours = (): readonly Neighbour[] => others().flatMap(placeOf);
+  const neighbours = (): readonly Neighbour[] => others().flatMap(neighboursOf);
   /** How the others see this member. */
   const own = (): readonly Neighbour[] =>
     gossip
       .members()
       .filter(({ name }) => name === gossip.node)
-      .flatMap(placeOf);
+      .flatMap(neighboursOf);
   /** Names of members without a certificate, also of those that are away. */
   const waitingNames = (): string[] => {
     const present = new Set(neighbours().map(({ site }) => site));
@@ -114,7 +114,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
   let begun: ClosedPool | undefined;
   const restart = (): void => void clock.after(restartDelayMs, () => parts.restart());
 
-  const look = async (): Promise<void> => {
+  const check = async (): Promise<void> => {
     if (pool === undefined || exchange === undefined) return;
     pool.see(neighbours(), own()[0]);
     for (const { name, status, tags } of others()) {
@@ -136,8 +136,10 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
       logger.info({}, 'every member has a certificate: the pool is closed');
     }
   };
-  const keepLooking = (): void => {
-    look().catch((error: unknown) => logger.error({ err: error }, 'the pool could not be checked'));
+  const checkInBackground = (): void => {
+    check().catch((error: unknown) =>
+      logger.error({ err: error }, 'the pool could not be checked'),
+    );
   };
 
   const codeAddresses = async (given: readonly string[]): Promise<readonly string[]> => {
@@ -178,7 +180,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
       acquaintances().flatMap(({ site, address }) => (site === self.site ? [address] : []));
     stops.push(() => exchange?.stop(), keepRing(pool, ring, gossip, parts));
     stops.push(shareTokens(pool, parts.tokens, mates, parts));
-    const carryOut = (news: readonly Statement[]): void => {
+    const applyStatements = (news: readonly Statement[]): void => {
       for (const one of news) {
         if (one.kind !== 'expel') continue;
         const site = pool.siteOfExpelled(one);
@@ -188,28 +190,28 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
         }
       }
     };
-    stops.push(pool.onChange(({ added: news }) => carryOut(news)));
+    stops.push(pool.onChange(({ added: news }) => applyStatements(news)));
     // The port for members has been open for a while.
-    carryOut(pool.sinceStart);
-    timer = every(clock, lookMs, keepLooking);
-    keepLooking();
+    applyStatements(pool.sinceStart);
+    timer = every(clock, pollIntervalMs, checkInBackground);
+    checkInBackground();
   }
 
   return {
     view,
-    async invite({ forMs = usualLifeMs, addresses }) {
-      if (!(forMs >= 60_000 && forMs <= longestLifeMs)) {
+    async invite({ forMs = defaultValidityMs, addresses }) {
+      if (!(forMs >= 60_000 && forMs <= maxValidityMs)) {
         throw wrongArgument('for_ms', String(forMs), '1m … 365d');
       }
-      const places = await codeAddresses(addresses);
-      if (places.length === 0) throw new SyncerError('invite.no-address');
+      const reachable = await codeAddresses(addresses);
+      if (reachable.length === 0) throw new SyncerError('invite.no-address');
       const known = current();
       const open = neighbours().map(({ site }) => site);
       if (known === undefined && open.length > 0) {
         throw new SyncerError('pool.others-are-open', { sites: [...new Set(open)].join(', ') });
       }
-      const { code, expiresMs } = (known ?? found(true)).invite(places, forMs);
-      return { code, expiresMs, addresses: [...places], restarts: known === undefined };
+      const { code, expiresMs } = (known ?? found(true)).invite(reachable, forMs);
+      return { code, expiresMs, addresses: [...reachable], restarts: known === undefined };
     },
     async join({ code }) {
       if (place.standing === 'own') {
@@ -241,7 +243,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
       return { invited: [...invited], ...told };
     },
     async secure({ finish }) {
-      const places = await codeAddresses([]);
+      const reachable = await codeAddresses([]);
       const known = current();
       const now = known ?? found(neighbours().length === 0 && others().length === 0);
       if (finish && !now.roster.isClosed) now.close();
@@ -256,7 +258,7 @@ export function openDesk(parts: DeskParts): PoolDesk & { stop(): void } {
         const isTheirs = now.roster.rootsOf(site).length > 0 || invited.has(site);
         if (site !== self.site && isTheirs) return [];
         invited.add(site);
-        return [{ site, node, code: now.invite(places, usualLifeMs).code }];
+        return [{ site, node, code: now.invite(reachable, defaultValidityMs).code }];
       });
       const standing = now.roster.isClosed ? 'closed' : 'closing';
       const pool = { ...view(), standing, waiting: left.map(({ name }) => name) };

@@ -15,7 +15,7 @@ export function guardConnector(
   const connected = new Set<string>();
   const isLetIn = (site: string): boolean =>
     !pool.roster.isClosed || pool.roster.rootsOf(site).length > 0;
-  const look = (site: string): void => {
+  const check = (site: string): void => {
     const peer = wanted.get(site);
     if (peer !== undefined && isLetIn(site)) {
       connected.add(site);
@@ -26,12 +26,12 @@ export function guardConnector(
     }
   };
   pool.onChange(() => {
-    for (const site of wanted.keys()) look(site);
+    for (const site of wanted.keys()) check(site);
   });
   return {
     connect(peer) {
       wanted.set(peer.cluster, peer);
-      look(peer.cluster);
+      check(peer.cluster);
     },
     disconnect(site, left) {
       wanted.delete(site);

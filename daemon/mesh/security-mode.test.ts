@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { placeWith } from './security-mode.fixture.ts';
+import { setupWith } from './security-mode.fixture.ts';
 
 it.each([
   ['nothing but its registry', 'local', {}, undefined],
@@ -22,7 +22,7 @@ it.each([
     'pool.json',
   ],
 ])('a syncer with %s is %s', async (_, standing, flags, found) => {
-  const place = await placeWith(flags, found);
+  const place = await setupWith(flags, found);
   expect(place.standing).toBe(standing);
   const { host } = place.listen({ host: '0.0.0.0', port: 30_190 });
   expect(host).toBe(standing === 'local' ? '127.0.0.1' : '0.0.0.0');

@@ -28,10 +28,10 @@ import { isLoopbackOnly, onLoopback, snapshotName } from './loopback-only.ts';
  * certificate of the configured authority; `closed`: the pool is closed, or is being closed; `waiting`: the site may only
  * be in a closed pool, and waits for an invitation to one.
  */
-export type Standing = 'local' | 'open' | 'own' | 'closed' | 'waiting';
+export type SecurityMode = 'local' | 'open' | 'own' | 'closed' | 'waiting';
 
 export interface PoolPlace {
-  readonly standing: Standing;
+  readonly standing: SecurityMode;
   readonly pool: ClosedPool | undefined;
   /** The files that say that a `waiting` site was in a closed pool. */
   readonly markers?: readonly string[];
@@ -47,7 +47,7 @@ export interface PoolPlace {
 
 const english = createTranslator('en');
 
-interface PlaceParts {
+interface SecurityModeOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly tokens: TokenList;
@@ -57,7 +57,7 @@ interface PlaceParts {
 export async function findPlace(
   config: Config,
   configAccess: ConfigAccess,
-  parts: PlaceParts,
+  parts: SecurityModeOptions,
 ): Promise<PoolPlace> {
   const { dataDir, gossip, tls } = config;
   const outside = {
@@ -71,12 +71,12 @@ export async function findPlace(
         'nothing outside the data directory is writable, so this site would open if it lost that directory';
       parts.logger.warn({}, `${text}: set pool.closed to true`);
     }
-    return closedPlace(config, parts);
+    return closedSetup(config, parts);
   }
   const markers = [...findMarkers(outside), ...findOrphanedKey(dataDir)];
   const hasOwnCertificates = tls.ca !== undefined || tls.cert !== undefined;
   if ((markers.length > 0 || config.pool.closed) && !hasOwnCertificates) {
-    return waitingPlace(config, markers, parts);
+    return waitingSetup(config, markers, parts);
   }
   const set = configAccess
     .view()
@@ -108,13 +108,13 @@ export async function findPlace(
   };
 }
 
-async function closedPlace(config: Config, parts: PlaceParts): Promise<PoolPlace> {
+async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<PoolPlace> {
   const { clock, logger, tokens } = parts;
   const pool = new ClosedPool(config.dataDir, clock);
-  const mates = pool.neighbours.filter(({ site }) => site === pool.site);
+  const replicas = pool.neighbours.filter(({ site }) => site === pool.site);
   await Promise.all([
     catchUp(pool, logger),
-    ...mates.map(({ rpc: address }) =>
+    ...replicas.map(({ rpc: address }) =>
       compareTokens(pool, tokens, { address, timeoutMs: catchUpTimeoutMs }, logger),
     ),
   ]);
@@ -139,7 +139,11 @@ async function closedPlace(config: Config, parts: PlaceParts): Promise<PoolPlace
 }
 
 /** Its ports are those of a closed pool without other members, which exists only in memory. */
-function waitingPlace(config: Config, markers: readonly string[], parts: PlaceParts): PoolPlace {
+function waitingSetup(
+  config: Config,
+  markers: readonly string[],
+  parts: SecurityModeOptions,
+): PoolPlace {
   const { clock, logger } = parts;
   const self = { site: config.clusterName, node: config.node };
   const alone = new ClosedPool(
@@ -161,7 +165,11 @@ function waitingPlace(config: Config, markers: readonly string[], parts: PlacePa
   };
 }
 
-function certificatesOf(pool: ClosedPool, { mode }: Config, parts: PlaceParts): Certificates {
+function certificatesOf(
+  pool: ClosedPool,
+  { mode }: Config,
+  parts: SecurityModeOptions,
+): Certificates {
   return poolCertificates(pool, createGate(pool, { ...parts, greets: mode === 'cluster' }));
 }
 

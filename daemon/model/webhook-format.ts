@@ -1,5 +1,5 @@
 /** The kinds of receivers that notifications can be formatted for. */
-export const forms = [
+export const webhookFormats = [
   'json',
   'alertmanager',
   'slack',
@@ -8,4 +8,4 @@ export const forms = [
   'dingtalk',
   'wecom',
 ] as const;
-export type Form = (typeof forms)[number];
+export type WebhookFormat = (typeof webhookFormats)[number];

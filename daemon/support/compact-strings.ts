@@ -5,7 +5,7 @@ import { Buffer } from 'node:buffer';
 /** Longer texts are rarely equal. */
 const longestShared = 40;
 /** Afterwards the table starts anew. A higher value finds more equal texts, and takes more memory itself. */
-const sharedAtMost = 10_000;
+const maxShared = 10_000;
 
 const known = new Map<string, string>();
 
@@ -14,7 +14,7 @@ export function sharedText(text: string): string {
   if (text.length > longestShared) return text;
   const same = known.get(text);
   if (same !== undefined) return same;
-  if (known.size >= sharedAtMost) known.clear();
+  if (known.size >= maxShared) known.clear();
   known.set(text, text);
   return text;
 }

@@ -29,23 +29,23 @@ export class FairPlaces {
     const own = this.#held.get(host) ?? new Set();
     if (this.#count >= this.#places) {
       this.refused += 1;
-      const most = [...this.#held.values()].reduce((a, b) => (b.size > a.size ? b : a));
-      const [oldest] = most;
-      if (most.size <= own.size + 1 || oldest === undefined) {
+      const largest = [...this.#held.values()].reduce((a, b) => (b.size > a.size ? b : a));
+      const [oldest] = largest;
+      if (largest.size <= own.size + 1 || oldest === undefined) {
         socket.destroy();
         return false;
       }
-      this.#leave(oldest, most);
+      this.#leave(oldest, largest);
       oldest.destroy();
     }
     own.add(socket);
     this.#held.set(host, own);
     this.#count += 1;
-    const patience = setTimeout(() => {
+    const timeout = setTimeout(() => {
       if (socket.bytesRead === 0) socket.destroy();
     }, firstByteMs).unref();
     socket.once('close', () => {
-      clearTimeout(patience);
+      clearTimeout(timeout);
       this.#leave(socket, own);
       if (own.size === 0 && this.#held.get(host) === own) this.#held.delete(host);
     });

@@ -11,7 +11,7 @@ const youngBytes = 16 * 2 ** 20;
 /** If collections follow each other sooner, the space for new objects is too small for the present work. */
 const crowdedMs = 100;
 /** The part of V8's limit that it keeps for new objects. It is smaller on a small machine. */
-const mostYoung = { bytes: 192 * 2 ** 20, share: 0.25 };
+const maxYoungMb = { bytes: 192 * 2 ** 20, share: 0.25 };
 
 /**
  * Returns the most bytes that lasting objects may take before V8 ends the process. Without a flag, that depends on the
@@ -23,7 +23,7 @@ export function heapLimitBytes(
 ): number {
   const [, megabytes] = /.*--max[-_]old[-_]space[-_]size=([1-9]\d*)/s.exec(flags) ?? [];
   if (megabytes !== undefined) return Number(megabytes) * 2 ** 20;
-  return limit - Math.min(mostYoung.bytes, limit * mostYoung.share);
+  return limit - Math.min(maxYoungMb.bytes, limit * maxYoungMb.share);
 }
 
 /** Applies to all threads of this process. Call it before the program is loaded. */

@@ -27,7 +27,7 @@ function fallbackConnector(
   { connect: options }: InternetOptions,
   resolver: ProxyResolver,
 ): buildConnector.connector {
-  const usual = promised(buildConnector({ ...options }));
+  const direct = promised(buildConnector({ ...options }));
   const brief = promised(buildConnector({ ...options, timeout: directTimeoutMs }));
   const open = async (target: buildConnector.Options): Promise<Socket> => {
     const { protocol, hostname, port } = target;
@@ -35,10 +35,10 @@ function fallbackConnector(
     const host = hostname.includes(':') ? `[${hostname}]` : hostname;
     const authority = `${host}:${port || (isTls ? '443' : '80')}`;
     const proxy = await resolver(`${protocol}//${authority}/`);
-    if (proxy === undefined) return usual(target);
+    if (proxy === undefined) return direct(target);
     return brief(target).catch(async () => {
       const httpSocket = await tunnel(proxy, authority);
-      return isTls ? usual({ ...target, httpSocket }) : httpSocket;
+      return isTls ? direct({ ...target, httpSocket }) : httpSocket;
     });
   };
   return (target, done) =>

@@ -8,9 +8,9 @@
 export function nearest(word: string, candidates: Iterable<string>): string | undefined {
   const wrong = word.slice(0, 100).toLowerCase();
   const all = [...candidates];
-  const rests = all.map((one) => beyond(wrong, one.toLowerCase()));
+  const remainders = all.map((one) => beyond(wrong, one.toLowerCase()));
   for (const continues of [/^[-_.]/, /^./]) {
-    const longer = all.filter((_, index) => continues.test(rests[index] ?? ''));
+    const longer = all.filter((_, index) => continues.test(remainders[index] ?? ''));
     if (longer.length === 1) return longer[0];
   }
   let best: string | undefined;

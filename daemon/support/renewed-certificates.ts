@@ -53,16 +53,16 @@ export function renewed<Given extends TlsTexts>(given: Given): Given {
 }
 
 /** Returns why our certificate is not valid now; `undefined` if it is, or if there is none. */
-export function certificateTrouble(given: TlsTexts, nowMs: number): string | undefined {
+export function certificateProblem(given: TlsTexts, nowMs: number): string | undefined {
   const { cert } = renewed(given);
   if (given.cert === undefined || cert === undefined) return undefined;
   const { validFromDate, validToDate, subject } = new X509Certificate(cert);
-  const place = files.get(given.cert) ?? subject;
+  const source = files.get(given.cert) ?? subject;
   if (nowMs > validToDate.getTime()) {
-    return `our certificate ${place} ended on ${minuteOf(validToDate)}; renew that file, and it is used at once`;
+    return `our certificate ${source} ended on ${minuteOf(validToDate)}; renew that file, and it is used at once`;
   }
   if (nowMs < validFromDate.getTime()) {
-    return `our certificate ${place} begins on ${minuteOf(validFromDate)}; look at the clock of this machine`;
+    return `our certificate ${source} begins on ${minuteOf(validFromDate)}; look at the clock of this machine`;
   }
   return undefined;
 }

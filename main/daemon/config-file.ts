@@ -25,7 +25,7 @@ type ConfigHandlers = Pick<
   'config' | 'validateConfig' | 'applyConfig' | 'rollBackConfig'
 >;
 
-export interface ConfigFileParts {
+export interface ConfigFileOptions {
   readonly file: string;
   readonly dataDirectory: string;
   /** Runs the daemon's command line to its end. */
@@ -79,14 +79,14 @@ const failed = z.object({
 });
 
 /** Returns the handlers of the contract that need no daemon. */
-export function configFileHandlers(parts: ConfigFileParts): ConfigHandlers {
-  const places = ['--config', parts.file, '--data-dir', parts.dataDirectory, '--json'];
+export function configFileHandlers(parts: ConfigFileOptions): ConfigHandlers {
+  const pathFlags = ['--config', parts.file, '--data-dir', parts.dataDirectory, '--json'];
   const ask = async <Answer>(
     schema: z.ZodType<Answer>,
     name: string,
     more: readonly string[] = [],
   ): Promise<Answer> => {
-    const { output, errors } = await parts.run(['config', name, ...places, ...more]);
+    const { output, errors } = await parts.run(['config', name, ...pathFlags, ...more]);
     const answer = schema.safeParse(jsonIn(output));
     if (answer.success) return answer.data;
     throw failureIn(errors);
@@ -180,8 +180,8 @@ function outcomeOf({ version, restartKeys, problems }: z.output<typeof changed>)
 }
 
 function failureIn(errors: string): SyncerError {
-  const said = errors.split('\n').map((line) => failed.safeParse(jsonIn(line)));
-  const found = said.find(({ success }) => success)?.data?.error;
+  const reported = errors.split('\n').map((line) => failed.safeParse(jsonIn(line)));
+  const found = reported.find(({ success }) => success)?.data?.error;
   if (found === undefined) return new SyncerError('internal.bug', { detail: errors.slice(-500) });
   const { code, parameters, text } = found;
   if (isErrorCode(code)) return new SyncerError(code, parameters);

@@ -11,10 +11,10 @@ import { Emitter } from '../../proto/emitter.ts';
 import { SyncerError, type ErrorCode } from '../../proto/errors.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonHandlers } from '../../proto/ipc/contract.ts';
-import type { Look } from './supervisor.ts';
+import type { ProbeState } from './supervisor.ts';
 
 /** How long to wait for a daemon that hangs. If none is running, the connection fails at once. */
-const lookTimeoutMs = 3_000;
+const probeTimeoutMs = 3_000;
 /**
  * The daemon sends its state at least every 10 s. If nothing comes for this long, it hangs, which closes no connection.
  */
@@ -28,7 +28,7 @@ export interface DaemonLink {
   /** As last heard; `undefined` while the daemon does not answer. */
   readonly state: State | undefined;
   /** Looks at every candidate, and from then on speaks to the one that answers. */
-  look(): Promise<Look>;
+  probe(): Promise<ProbeState>;
   /** Reopens the connection, to another address if one is given. */
   watch(other?: ControlAddress): void;
   onState(listener: () => void): () => void;
@@ -49,10 +49,10 @@ export function createDaemonLink(settings: LinkSettings): DaemonLink {
   let state: State | undefined;
   let watching: AbortController | undefined;
   const changes = new Emitter();
-  const control = controlLink(() => connectControl(address, { version }, lookTimeoutMs));
+  const control = controlLink(() => connectControl(address, { version }, probeTimeoutMs));
   const handlers = contractHandlers(control, version);
 
-  const tell = (next: State | undefined): void => {
+  const publish = (next: State | undefined): void => {
     if (next === state) return;
     state = next;
     changes.emit();
@@ -65,25 +65,25 @@ export function createDaemonLink(settings: LinkSettings): DaemonLink {
     for (let isFirst = true; !isOver(); isFirst = false) {
       let heard = false;
       const hung = new AbortController();
-      const patience = setTimeout(() => hung.abort(), silentMs);
+      const timeout = setTimeout(() => hung.abort(), silentMs);
       const ending = AbortSignal.any([signal, hung.signal]);
       try {
         const { daemon } = await control.client();
         for await (const part of handlers.watchState({ minIntervalMs: 500 }, ending)) {
           if (isOver()) return;
-          patience.refresh();
+          timeout.refresh();
           if (!heard) settings.answered(daemon.pid);
-          tell(heard ? merged(state, part) : part);
+          publish(heard ? merged(state, part) : part);
           heard = true;
         }
       } catch {
         // Reported below. The supervisor knows the reason.
       } finally {
-        clearTimeout(patience);
+        clearTimeout(timeout);
       }
       if (isOver()) return;
       control.drop();
-      tell(undefined);
+      publish(undefined);
       if (heard || isFirst) settings.silent();
       await new Promise((resolve) => setTimeout(resolve, retryMs));
     }
@@ -103,9 +103,9 @@ export function createDaemonLink(settings: LinkSettings): DaemonLink {
     get state() {
       return state;
     },
-    async look() {
+    async probe() {
       for (const candidate of settings.candidates()) {
-        const result = await lookAt(candidate, version);
+        const result = await probeDaemon(candidate, version);
         if (result.found === 'nothing') continue;
         address = candidate;
         control.drop();
@@ -131,9 +131,9 @@ const refusals: Partial<Record<ErrorCode, 'hangs' | 'other-version'>> = {
   'control.version': 'other-version',
 };
 
-export async function lookAt(address: ControlAddress, version: string): Promise<Look> {
+export async function probeDaemon(address: ControlAddress, version: string): Promise<ProbeState> {
   try {
-    const client = await connectControl(address, { version }, lookTimeoutMs);
+    const client = await connectControl(address, { version }, probeTimeoutMs);
     client.close();
     return { found: 'daemon', pid: client.daemon.pid };
   } catch (error) {

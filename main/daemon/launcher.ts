@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { utilityProcess } from 'electron';
 import type { ProxyResolver } from '../../proto/system-proxy.ts';
-import type { MessageToDaemon, ProxyQuestion } from './messages.ts';
+import type { MessageToDaemon, ProxyQuery } from './messages.ts';
 import { endOfOutput } from './output-lines.ts';
 
 export interface LaunchedDaemon {
@@ -158,9 +158,9 @@ export function utilityLauncher(program: DaemonProgram, host: string): Launcher 
           errors += text;
           read();
         });
-        const patience = setTimeout(end, runTimeoutMs);
+        const timeout = setTimeout(end, runTimeoutMs);
         child.once('exit', () => {
-          clearTimeout(patience);
+          clearTimeout(timeout);
           const plain = (text: string): string => text.replace(endOfOutput, '');
           resolve({ output: plain(output), errors: plain(errors) });
         });
@@ -169,7 +169,7 @@ export function utilityLauncher(program: DaemonProgram, host: string): Launcher 
 }
 
 function proxyAnswerer(program: DaemonProgram, send: (message: MessageToDaemon) => void) {
-  return ({ id, url }: ProxyQuestion): void =>
+  return ({ id, url }: ProxyQuery): void =>
     void program
       .systemProxy(url)
       .catch(() => undefined)

@@ -7,15 +7,15 @@ import { SyncerError } from '../../proto/errors.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { SystemService } from '../../proto/service/service.ts';
 import { configFileHandlers, configWithOrWithoutDaemon } from './config-file.ts';
-import { createDaemonLink, lookAt, type DaemonLink } from './daemon-link.ts';
+import { createDaemonLink, probeDaemon, type DaemonLink } from './daemon-link.ts';
 import type { Launcher } from './launcher.ts';
-import type { DaemonPlaces } from './paths.ts';
+import type { DaemonPaths } from './paths.ts';
 import { superviseService, type ServiceSupervisor } from './service-supervisor.ts';
 import { createSupervisor, type Supervisor } from './supervisor.ts';
 
-export interface LocalDaemonParts {
+export interface LocalDaemonOptions {
   readonly version: string;
-  readonly places: DaemonPlaces;
+  readonly places: DaemonPaths;
   readonly launcher: Launcher;
   readonly findService: () => Promise<SystemService | undefined>;
 }
@@ -35,7 +35,7 @@ export interface LocalDaemon {
   close(): Promise<void>;
 }
 
-export async function openLocalDaemon(parts: LocalDaemonParts): Promise<LocalDaemon> {
+export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalDaemon> {
   const { version, places, launcher } = parts;
   const changes = new Emitter();
   const changed = (): void => {
@@ -59,7 +59,7 @@ export async function openLocalDaemon(parts: LocalDaemonParts): Promise<LocalDae
     if (service !== undefined && system === undefined) {
       const supervisor = superviseService({
         service,
-        look: () => lookAt(service.address, version),
+        probe: () => probeDaemon(service.address, version),
         askToRestart: () => link.handlers.restart({}),
         onChange: changed,
       });
@@ -78,7 +78,7 @@ export async function openLocalDaemon(parts: LocalDaemonParts): Promise<LocalDae
       const timer = setTimeout(run, delayMs);
       return { cancel: () => clearTimeout(timer) };
     },
-    look: async () => ((await adoptService()) ? { found: 'service' } : link.look()),
+    probe: async () => ((await adoptService()) ? { found: 'service' } : link.probe()),
     watch: () => link.watch(),
     async askToEnd() {
       await (await link.control.client()).call('shutdown', { reason: 'desktop' });

@@ -24,7 +24,7 @@ const running: readonly MachineEvent[] = [
   { type: 'answered', pid: 7 },
 ];
 const crash: MachineEvent = { type: 'exited', code: 1 };
-const again: readonly MachineEvent[] = [
+const restartWanted: readonly MachineEvent[] = [
   { type: 'timeout' },
   { type: 'absent' },
   { type: 'launched', pid: 8 },
@@ -53,13 +53,16 @@ describe('the supervisor', () => {
 
   it.each(['start', 'restart'] as const)(
     'resets the count of crashes after a %s while it stops',
-    (wish) => {
+    (request) => {
       const asked: readonly MachineEvent[] = [
         { type: 'stop' },
-        { type: wish },
+        { type: request },
         { type: 'exited', code: 0 },
       ];
-      const { state } = play([...running, crash, ...again, ...asked, ...running.slice(1)], 100);
+      const { state } = play(
+        [...running, crash, ...restartWanted, ...asked, ...running.slice(1)],
+        100,
+      );
       expect(state).toMatchObject({ phase: 'running', restarts: 0, crashesMs: [] });
     },
   );
@@ -75,7 +78,15 @@ describe('the supervisor', () => {
   });
 
   it('waits longer after each crash, and gives up after the fourth in a minute', () => {
-    const events = [...running, crash, ...again, crash, ...again, crash, ...again];
+    const events = [
+      ...running,
+      crash,
+      ...restartWanted,
+      crash,
+      ...restartWanted,
+      crash,
+      ...restartWanted,
+    ];
     const before = play(events, 100);
     expect(before.state).toMatchObject({ phase: 'running', restarts: 3 });
     const after = play([...events, crash], 100);
@@ -83,13 +94,25 @@ describe('the supervisor', () => {
   });
 
   it('keeps restarting if crashes are further apart', () => {
-    const round = [...again, crash];
+    const round = [...restartWanted, crash];
     const { state } = play([...running, crash, ...round, ...round, ...round, ...round], 6_000);
     expect(state.phase).toBe('backing-off');
   });
 
   it('starts again on request after it has given up', () => {
-    const failed = play([...running, crash, ...again, crash, ...again, crash, ...again, crash], 10);
+    const failed = play(
+      [
+        ...running,
+        crash,
+        ...restartWanted,
+        crash,
+        ...restartWanted,
+        crash,
+        ...restartWanted,
+        crash,
+      ],
+      10,
+    );
     const { state } = play([{ type: 'start' }], 10, failed.state);
     expect(state).toMatchObject({ phase: 'probing', restarts: 0, crashesMs: [] });
   });

@@ -51,7 +51,7 @@ export interface MachineState {
   /** Monotonic times of the crashes that still count. */
   readonly crashesMs: readonly number[];
   /** The person asked for a restart: launch when it has ended. */
-  readonly again: boolean;
+  readonly restartWanted: boolean;
   readonly asleep: boolean;
 }
 
@@ -103,7 +103,7 @@ const stopWithinMs = 15_000;
 /** First wait after a crash; doubled by each one more within the window. */
 const firstBackOffMs = 1_000;
 /** How often we look for a daemon of somebody else that has gone. */
-const lookAgainMs = 3_000;
+const recheckMs = 3_000;
 
 export function initialState(nowMs: number): MachineState {
   return {
@@ -114,7 +114,7 @@ export function initialState(nowMs: number): MachineState {
     reason: 'none',
     answering: false,
     crashesMs: [],
-    again: false,
+    restartWanted: false,
     asleep: false,
   };
 }
@@ -133,7 +133,7 @@ export function step(state: MachineState, event: MachineEvent, times: Times): St
     case 'restart':
       return canStop(state) ? stop(state, true, times) : start(state, times);
     case 'found':
-      return state.phase === 'probing' || looksOut(state) || hangs(state)
+      return state.phase === 'probing' || keepsProbing(state) || hangs(state)
         ? to(state, 'attached', times, { pid: event.pid, answering: true }, { do: 'watch' })
         : stay(state);
     case 'absent':
@@ -148,17 +148,19 @@ export function step(state: MachineState, event: MachineEvent, times: Times): St
         );
       }
       if (hangs(state)) {
-        const wait: Effect = { do: 'wait', ms: lookAgainMs };
+        const wait: Effect = { do: 'wait', ms: recheckMs };
         return to(state, 'stopped', times, { reason: 'attached-ended' }, wait);
       }
-      return looksOut(state) ? { state, effects: [{ do: 'wait', ms: lookAgainMs }] } : stay(state);
+      return keepsProbing(state)
+        ? { state, effects: [{ do: 'wait', ms: recheckMs }] }
+        : stay(state);
     case 'superseded':
-      return state.phase === 'probing' || looksOut(state) || hangs(state)
+      return state.phase === 'probing' || keepsProbing(state) || hangs(state)
         ? to(state, 'stopped', times, {})
         : stay(state);
     case 'refused':
-      if (looksOut(state) || hangs(state)) {
-        return { state, effects: [{ do: 'wait', ms: lookAgainMs }] };
+      if (keepsProbing(state) || hangs(state)) {
+        return { state, effects: [{ do: 'wait', ms: recheckMs }] };
       }
       return state.phase === 'probing' ? fail(state, event.why, times) : stay(state);
     case 'launched':
@@ -189,7 +191,7 @@ function start(state: MachineState, times: Times): Step {
     case 'backing-off':
       return to(state, 'probing', times, { restarts: 0, crashesMs: [] }, { do: 'probe' });
     case 'stopping':
-      return stay({ ...state, again: true });
+      return stay({ ...state, restartWanted: true });
     case 'probing':
     case 'starting':
     case 'running':
@@ -202,10 +204,10 @@ function canStop({ phase }: MachineState): boolean {
   return phase === 'starting' || phase === 'running' || phase === 'attached';
 }
 
-function stop(state: MachineState, again: boolean, times: Times): Step {
-  if (state.phase === 'stopping') return stay({ ...state, again });
+function stop(state: MachineState, restartWanted: boolean, times: Times): Step {
+  if (state.phase === 'stopping') return stay({ ...state, restartWanted });
   if (!canStop(state)) return to(state, 'stopped', times, {});
-  const changed = { pid: state.pid, again, answering: false };
+  const changed = { pid: state.pid, restartWanted, answering: false };
   const wait: Effect = { do: 'wait', ms: stopWithinMs };
   return to(state, 'stopping', times, changed, { do: 'ask-to-end' }, wait);
 }
@@ -233,13 +235,13 @@ function hangs({ phase, answering }: MachineState): boolean {
 }
 
 /** Whether to wait for a daemon that somebody else may start, such as a service that returns. */
-function looksOut({ phase, reason }: MachineState): boolean {
+function keepsProbing({ phase, reason }: MachineState): boolean {
   return phase === 'stopped' && (reason === 'attached-ended' || reason === 'not-set-up');
 }
 
 function exited(state: MachineState, code: number | null, times: Times): Step {
   if (state.phase === 'stopping') {
-    return state.again
+    return state.restartWanted
       ? start({ ...state, phase: 'stopped' }, times)
       : to(state, 'stopped', times, {});
   }
@@ -286,7 +288,9 @@ function timeout(state: MachineState, times: Times): Step {
       return { state, effects: [{ do: 'kill' }] };
     case 'stopped':
     case 'attached':
-      return looksOut(state) || hangs(state) ? { state, effects: [{ do: 'probe' }] } : stay(state);
+      return keepsProbing(state) || hangs(state)
+        ? { state, effects: [{ do: 'probe' }] }
+        : stay(state);
     case 'probing':
     case 'running':
     case 'failed':
@@ -309,7 +313,7 @@ function resumed(state: MachineState): Step {
     case 'stopping':
       return { state, effects: [{ do: 'wait', ms: stopWithinMs }] };
     case 'stopped':
-      return looksOut(state) ? { state, effects: [{ do: 'probe' }] } : stay(state);
+      return keepsProbing(state) ? { state, effects: [{ do: 'probe' }] } : stay(state);
     case 'probing':
     case 'failed':
       return stay(state);
@@ -327,7 +331,12 @@ function to(
   changed: Partial<MachineState>,
   ...effects: readonly Effect[]
 ): Step {
-  const cleared = { pid: undefined, reason: 'none', answering: false, again: false } as const;
+  const cleared = {
+    pid: undefined,
+    reason: 'none',
+    answering: false,
+    restartWanted: false,
+  } as const;
   return { state: { ...state, ...cleared, ...changed, phase, sinceMs: nowMs }, effects };
 }
 

@@ -3,7 +3,7 @@
 import { offerSystemProxy } from '../../proto/system-proxy.ts';
 
 /** From the daemon: which proxy does the system use for this address? */
-export interface ProxyQuestion {
+export interface ProxyQuery {
   readonly id: number;
   readonly url: string;
 }
@@ -14,7 +14,7 @@ export type MessageToDaemon =
 
 /** Runs in the daemon's process. Returns the listener for the messages of the desktop program. */
 export function connectToDesktop(
-  send: (question: ProxyQuestion) => void,
+  send: (question: ProxyQuery) => void,
 ): (message: MessageToDaemon) => void {
   const waiting = new Map<number, (proxy: string | undefined) => void>();
   let lastId = 0;

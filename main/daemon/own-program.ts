@@ -8,14 +8,14 @@ import { systemKeychain } from '../secrets/keychain.ts';
 import { openSealingKey } from '../secrets/sealing-key.ts';
 import { nodeLauncher, utilityLauncher, type DaemonProgram, type Launcher } from './launcher.ts';
 import { proxyUrlOf } from './messages.ts';
-import type { DaemonPlaces } from './paths.ts';
+import type { DaemonPaths } from './paths.ts';
 
-export function ownLauncher(layout: Layout, places: DaemonPlaces, profile: string): Launcher {
+export function ownLauncher(layout: Layout, paths: DaemonPaths, profile: string): Launcher {
   /** Requested again until there is one, because the keychain may be unlocked later. */
   let sealingKey: string | undefined;
   const program: DaemonProgram = {
     entry: layout.daemonEntry,
-    args: ['daemon', '--config', places.configFile, '--data-dir', places.dataDirectory],
+    args: ['daemon', '--config', paths.configFile, '--data-dir', paths.dataDirectory],
     // The proxy is not passed as HTTPS_PROXY, which would also redirect the Kubernetes driver.
     environment: process.env,
     systemProxy: async (url) => proxyUrlOf(await session.defaultSession.resolveProxy(url)),

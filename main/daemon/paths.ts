@@ -9,7 +9,7 @@ import {
 } from '../../proto/control/address.ts';
 import { errorCode } from '../../proto/error-message.ts';
 
-export interface DaemonPlaces {
+export interface DaemonPaths {
   /** Of a daemon that we start. */
   readonly dataDirectory: string;
   /** Its configuration file; the settings page writes it through the daemon. */
@@ -25,11 +25,11 @@ export interface DaemonPlaces {
  * Returns the places below `stateRoot` (proto/control/state-root.ts). SYNCER_SOCKET names the one
  * daemon to attach to (a service's, say), and then no other is looked for.
  */
-export function daemonPlaces(
+export function daemonPaths(
   stateRoot: string,
   profile: string,
   environment: Readonly<Record<string, string | undefined>>,
-): DaemonPlaces {
+): DaemonPaths {
   const dataDirectory = path.join(stateRoot, 'desktop');
   const named = environment.SYNCER_SOCKET ?? '';
   const own = named === '' ? controlAddress(dataDirectory) : namedControlAddress(named);

@@ -1,9 +1,13 @@
 import { expect, it, onTestFinished } from 'vitest';
 import type { ServiceState } from '../../proto/service/manager.ts';
 import { superviseService } from './service-supervisor.ts';
-import type { Look } from './supervisor.ts';
+import type { ProbeState } from './supervisor.ts';
 
-function supervise(state: ServiceState, look: Look, stop = async (): Promise<void> => undefined) {
+function supervise(
+  state: ServiceState,
+  probe: ProbeState,
+  stop = async (): Promise<void> => undefined,
+) {
   const supervisor = superviseService({
     service: {
       name: 'syncer.service',
@@ -13,7 +17,7 @@ function supervise(state: ServiceState, look: Look, stop = async (): Promise<voi
       start: async () => undefined,
       stop,
     },
-    look: async () => look,
+    probe: async () => probe,
     askToRestart: async () => undefined,
     onChange: () => undefined,
   });
@@ -21,16 +25,16 @@ function supervise(state: ServiceState, look: Look, stop = async (): Promise<voi
   return supervisor;
 }
 
-const refused: Look = { found: 'refusal', why: 'refused' };
+const refused: ProbeState = { found: 'refusal', why: 'refused' };
 
-it.each<[ServiceState, Look, string, string]>([
+it.each<[ServiceState, ProbeState, string, string]>([
   ['running', { found: 'daemon', pid: 7 }, 'attached', ''],
   ['running', refused, 'attached', 'service-refused'],
   ['running', { found: 'refusal', why: 'hangs' }, 'attached', 'silent'],
   ['stopped', refused, 'stopped', 'service-stopped'],
   ['unknown', refused, 'attached', 'service-unknown'],
-])('shows a %s service with %j as %s (%s)', async (serviceState, look, state, reason) => {
-  const supervisor = supervise(serviceState, look);
+])('shows a %s service with %j as %s (%s)', async (serviceState, probe, state, reason) => {
+  const supervisor = supervise(serviceState, probe);
   await supervisor.refresh();
   expect(supervisor.process).toMatchObject({ state, reason });
 });

@@ -4,7 +4,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { SystemService } from '../../proto/service/service.ts';
-import type { Look } from './supervisor.ts';
+import type { ProbeState } from './supervisor.ts';
 
 export interface ServicePorts {
   readonly service: Pick<
@@ -12,7 +12,7 @@ export interface ServicePorts {
     'name' | 'configFile' | 'log' | 'status' | 'start' | 'stop'
   >;
   /** Tries its control API. */
-  readonly look: () => Promise<Look>;
+  readonly probe: () => Promise<ProbeState>;
   /** Asks the daemon to restart itself, which needs no elevation. */
   readonly askToRestart: () => Promise<unknown>;
   readonly onChange: () => void;
@@ -31,7 +31,7 @@ export interface ServiceSupervisor {
 
 type Finding = Pick<DaemonProcess, 'state' | 'reason' | 'pid'>;
 
-const lookAgainMs = 3_000;
+const recheckMs = 3_000;
 
 export function superviseService(ports: ServicePorts): ServiceSupervisor {
   const { service } = ports;
@@ -60,10 +60,10 @@ export function superviseService(ports: ServicePorts): ServiceSupervisor {
       return { state, pid, reason: wasStoppedHere ? '' : 'service-stopped' };
     }
     wasStoppedHere = false;
-    const look = await ports.look();
-    if (look.found === 'daemon') return { state: 'attached', reason: '', pid: look.pid };
-    if (look.found === 'refusal' && look.why !== 'hangs' && state === 'running') {
-      return { state: 'attached', reason: `service-${look.why}`, pid };
+    const probe = await ports.probe();
+    if (probe.found === 'daemon') return { state: 'attached', reason: '', pid: probe.pid };
+    if (probe.found === 'refusal' && probe.why !== 'hangs' && state === 'running') {
+      return { state: 'attached', reason: `service-${probe.why}`, pid };
     }
     return { state: 'attached', reason: state === 'running' ? 'silent' : 'service-unknown', pid };
   };
@@ -79,7 +79,7 @@ export function superviseService(ports: ServicePorts): ServiceSupervisor {
     const next = await find();
     if (own !== round) return;
     report(next);
-    if (next.pid === undefined) timer = setTimeout(() => void refresh(), lookAgainMs);
+    if (next.pid === undefined) timer = setTimeout(() => void refresh(), recheckMs);
   };
 
   const command = async (verb: 'start' | 'stop'): Promise<void> => {

@@ -14,7 +14,7 @@ import {
 import { createOutputLines } from './output-lines.ts';
 
 /** What a look for a running daemon gives. */
-export type Look =
+export type ProbeState =
   | { readonly found: 'daemon'; readonly pid: number }
   | { readonly found: 'nothing' }
   /** The system has a daemon of its own, running or not (service-supervisor.ts). */
@@ -28,7 +28,7 @@ export interface SupervisorPorts {
   /** Milliseconds that only grow, and not while the machine sleeps where the system allows that. */
   readonly awakeMs: () => number;
   readonly after: (delayMs: number, run: () => void) => { cancel(): void };
-  look(): Promise<Look>;
+  probe(): Promise<ProbeState>;
   /** Opens or reopens the connection that reports `answered` and `silent`. */
   watch(): void;
   /** Asks the daemon over its control API to end. */
@@ -45,7 +45,7 @@ export interface Supervisor {
   stop(): void;
   restart(): void;
   /** Attaches to a daemon that runs or comes, but starts none. */
-  lookOut(): void;
+  probeForDaemon(): void;
   /** From the connection to the daemon. */
   answered(pid: number): void;
   silent(): void;
@@ -77,7 +77,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
   const run = (effect: Effect): void => {
     switch (effect.do) {
       case 'probe':
-        void look();
+        void probe();
         return;
       case 'launch':
         void launch();
@@ -100,8 +100,8 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     }
   };
 
-  const look = async (): Promise<void> => {
-    const result = await ports.look();
+  const probe = async (): Promise<void> => {
+    const result = await ports.probe();
     switch (result.found) {
       case 'daemon':
         dispatch({ type: 'found', pid: result.pid });
@@ -151,7 +151,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     start: () => dispatch({ type: 'start' }),
     stop: () => dispatch({ type: 'stop' }),
     restart: () => dispatch({ type: 'restart' }),
-    lookOut: () => dispatch({ type: 'look-out' }),
+    probeForDaemon: () => dispatch({ type: 'look-out' }),
     answered: (pid) => dispatch({ type: 'answered', pid }),
     silent() {
       // Of a process that is not our child, silence is all that we hear of its end.
@@ -163,15 +163,15 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     onChange: changes.on,
     end() {
       return new Promise((resolve) => {
-        const look = (): void => {
+        const probe = (): void => {
           if (state.phase !== 'stopped' && state.phase !== 'failed') return;
           unsubscribe();
           timer?.cancel();
           resolve();
         };
-        const unsubscribe = changes.on(look);
+        const unsubscribe = changes.on(probe);
         dispatch({ type: 'stop' });
-        look();
+        probe();
       });
     },
     endNow(withinMs) {

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { clipboard, dialog, shell } from 'electron';
 import type { Translate } from '../../proto/translate.ts';
 
-export interface AboutParts {
+export interface AboutOptions {
   readonly version: string;
   /** Of the daemon that answers; `undefined`: none does. */
   readonly daemonVersion: string | undefined;
@@ -14,20 +14,20 @@ export interface AboutParts {
 }
 
 /** Shows it until it is closed. */
-export async function showAbout(parts: AboutParts, say: Translate): Promise<void> {
+export async function showAbout(parts: AboutOptions, t: Translate): Promise<void> {
   const { electron, chrome, node } = process.versions;
   const detail = [
-    say('desktop.about.daemon', { version: parts.daemonVersion ?? '–' }),
+    t('desktop.about.daemon', { version: parts.daemonVersion ?? '–' }),
     `Electron ${electron}, Chromium ${chrome}, Node ${node}`,
     `${process.platform} ${process.arch}`,
-    say('desktop.about.license'),
+    t('desktop.about.license'),
   ].join('\n');
   const message = `ServiceCenter Syncer ${parts.version}`;
   const { response } = await dialog.showMessageBox({
     type: 'info',
     message,
     detail,
-    buttons: [say('desktop.about.close'), say('desktop.about.licenses'), say('desktop.about.copy')],
+    buttons: [t('desktop.about.close'), t('desktop.about.licenses'), t('desktop.about.copy')],
     defaultId: 0,
     cancelId: 0,
   });

@@ -21,7 +21,7 @@ import type { SettingsStore } from '../settings/settings-store.ts';
 import type { Updater } from '../update/updater.ts';
 import { pushed } from './pushed.ts';
 
-export interface DesktopParts {
+export interface DesktopOptions {
   readonly daemon: LocalDaemon;
   readonly settings: SettingsStore;
   readonly updater: Updater;
@@ -33,13 +33,13 @@ export interface DesktopParts {
   /** The daemon's. */
   readonly configFile: string;
   readonly window: () => BrowserWindow | undefined;
-  readonly say: () => Translate;
+  readonly t: () => Translate;
 }
 
 /** Largest settings file that is taken in. */
 const largestImportBytes = 1024 * 1024;
 
-export function desktopHandlers(parts: DesktopParts): DesktopHandlers {
+export function desktopHandlers(parts: DesktopOptions): DesktopHandlers {
   const { daemon, settings, updater } = parts;
   /** The bundle from the last preview, which is the one that is saved. */
   let previewed: readonly BundleFile[] | undefined;
@@ -127,13 +127,13 @@ async function isServiceSetUp({ process, handlers }: LocalDaemon): Promise<boole
 }
 
 async function askWhereToSave(
-  { window, say }: DesktopParts,
+  { window, t }: DesktopOptions,
   title: 'desktop.bundle.title' | 'desktop.export.title',
   name: string,
 ): Promise<string> {
   // Without a folder, the dialog would open the working directory, on Windows that of the program.
   const defaultPath = join(app.getPath('documents'), name);
-  const options = { title: say()(title), defaultPath };
+  const options = { title: t()(title), defaultPath };
   const parent = window();
   const { canceled, filePath } = await (parent === undefined
     ? dialog.showSaveDialog(options)
@@ -142,10 +142,10 @@ async function askWhereToSave(
   return filePath;
 }
 
-async function askWhatToOpen({ window, say }: DesktopParts): Promise<string> {
+async function askWhatToOpen({ window, t }: DesktopOptions): Promise<string> {
   const options: Electron.OpenDialogOptions = {
-    title: say()('desktop.import.title'),
-    message: say()('desktop.import.confirm'),
+    title: t()('desktop.import.title'),
+    message: t()('desktop.import.confirm'),
     properties: ['openFile'],
     filters: [{ name: 'YAML', extensions: ['yaml', 'yml'] }],
   };

@@ -3,7 +3,7 @@ import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { settingsSchema } from '../../proto/ipc/settings.ts';
 import { textOf } from '../../proto/health.ts';
 import { createTranslator } from '../../proto/translate.ts';
-import { placeOf, titleOf } from './notice-words.ts';
+import { placeOf, titleOf } from './notice-text.ts';
 import { causesOf, createNoticePolicy, type Cause } from './notice-policy.ts';
 
 const wanted = settingsSchema.parse({}).notifications;
@@ -16,14 +16,14 @@ describe('notifications', () => {
     expect(policy.update([peer], wanted, false, 0)).toEqual({
       show: [],
       close: [],
-      againMs: 10_000,
+      retryIntervalMs: 10_000,
     });
-    expect(policy.update([peer], wanted, false, 4_000).againMs).toBe(6_000);
+    expect(policy.update([peer], wanted, false, 4_000).retryIntervalMs).toBe(6_000);
     expect(policy.update([peer], wanted, false, 10_000).show).toEqual([peer]);
     expect(policy.update([peer], wanted, false, 60_000)).toEqual({
       show: [],
       close: [],
-      againMs: undefined,
+      retryIntervalMs: undefined,
     });
   });
 
@@ -33,7 +33,7 @@ describe('notifications', () => {
     expect(policy.update([], wanted, false, 9_000)).toEqual({
       show: [],
       close: [],
-      againMs: undefined,
+      retryIntervalMs: undefined,
     });
     // It counts anew when it comes back.
     expect(policy.update([peer], wanted, false, 11_000).show).toEqual([]);
@@ -125,12 +125,15 @@ describe('causes', () => {
       }),
       state: () => undefined,
     };
-    const say = createTranslator('en');
-    const told = causes.map((cause) => [placeOf(cause), titleOf(cause, known, say, nowMs)]);
-    expect(told[0]).toEqual(['settings', 'The syncer cannot start: Port 1 is taken.']);
-    expect(told[1]?.[0]).toBe('held');
-    expect(told[1]?.[1]).not.toMatch(/[.] ./);
-    expect(told[2]).toEqual(['clusters?cluster=beijing', 'beijing has been silent since 04:55']);
+    const t = createTranslator('en');
+    const notified = causes.map((cause) => [placeOf(cause), titleOf(cause, known, t, nowMs)]);
+    expect(notified[0]).toEqual(['settings', 'The syncer cannot start: Port 1 is taken.']);
+    expect(notified[1]?.[0]).toBe('held');
+    expect(notified[1]?.[1]).not.toMatch(/[.] ./);
+    expect(notified[2]).toEqual([
+      'clusters?cluster=beijing',
+      'beijing has been silent since 04:55',
+    ]);
   });
 
   it('include a daemon that is no longer restarted', () => {

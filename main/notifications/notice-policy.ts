@@ -54,7 +54,7 @@ export interface Notices {
   readonly show: readonly Cause[];
   readonly close: readonly string[];
   /** When to look again, milliseconds from now; `undefined`: at the next change. */
-  readonly againMs: number | undefined;
+  readonly retryIntervalMs: number | undefined;
 }
 
 export interface NoticePolicy {
@@ -69,29 +69,29 @@ export interface NoticePolicy {
 
 export function createNoticePolicy(): NoticePolicy {
   const since = new Map<string, number>();
-  const told = new Set<string>();
+  const notified = new Set<string>();
   return {
     update(causes, wanted, quiet, nowMs) {
       const keys = new Set(causes.map(({ key }) => key));
       for (const key of since.keys()) if (!keys.has(key)) since.delete(key);
-      const close = [...told].filter((key) => !keys.has(key));
-      for (const key of close) told.delete(key);
+      const close = [...notified].filter((key) => !keys.has(key));
+      for (const key of close) notified.delete(key);
       const show: Cause[] = [];
-      let againMs: number | undefined;
+      let retryIntervalMs: number | undefined;
       for (const cause of causes) {
         const { key, category } = cause;
         const startMs = since.get(key) ?? nowMs;
         since.set(key, startMs);
-        if (told.has(key) || !wanted[category]) continue;
+        if (notified.has(key) || !wanted[category]) continue;
         const leftMs = startMs + lastsMs - nowMs;
-        if (leftMs > 0) againMs = Math.min(againMs ?? leftMs, leftMs);
+        if (leftMs > 0) retryIntervalMs = Math.min(retryIntervalMs ?? leftMs, leftMs);
         else {
-          told.add(key);
+          notified.add(key);
           // The person has already seen it in the window.
           if (!quiet) show.push(cause);
         }
       }
-      return { show, close, againMs };
+      return { show, close, retryIntervalMs };
     },
   };
 }

@@ -5,7 +5,7 @@ import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
 import type { Translate } from '../../proto/translate.ts';
-import { placeOf, titleOf } from './notice-words.ts';
+import { placeOf, titleOf } from './notice-text.ts';
 import { causesOf, createNoticePolicy, type Cause } from './notice-policy.ts';
 
 export interface NotifierPorts {
@@ -13,7 +13,7 @@ export interface NotifierPorts {
   readonly state: () => State | undefined;
   readonly wanted: () => Settings['notifications'];
   readonly isLookedAt: () => boolean;
-  readonly say: () => Translate;
+  readonly t: () => Translate;
   readonly open: (page: string) => void;
 }
 
@@ -21,8 +21,8 @@ export interface Notifier {
   /** Looks at what is known now. */
   update(): void;
   /** Says something at once, whatever the settings. */
-  say(title: string, body: string, page?: string): void;
-  /** Like `say`, for the failure of a command: uses a dialog if the system shows no notification. */
+  t(title: string, body: string, page?: string): void;
+  /** Like `t`, for the failure of a command: uses a dialog if the system shows no notification. */
   alert(title: string, body: string): void;
   /** The system refused the last one, as macOS does for programs without a signature. */
   readonly isRefused: boolean;
@@ -66,19 +66,16 @@ export function createNotifier(ports: NotifierPorts): Notifier {
       shown.delete(key);
     }
     for (const cause of notices.show) show(cause, Date.now());
-    if (notices.againMs !== undefined) timer = setTimeout(update, notices.againMs);
+    if (notices.retryIntervalMs !== undefined) timer = setTimeout(update, notices.retryIntervalMs);
   };
 
   const show = (cause: Cause, nowMs: number): void => {
-    shown.set(
-      cause.key,
-      post({ title: titleOf(cause, ports, ports.say(), nowMs) }, placeOf(cause)),
-    );
+    shown.set(cause.key, post({ title: titleOf(cause, ports, ports.t(), nowMs) }, placeOf(cause)));
   };
 
   return {
     update,
-    say: (title, body, page = '') => void post({ title, body }, page),
+    t: (title, body, page = '') => void post({ title, body }, page),
     alert(title, body) {
       post({ title, body }, '', () => {
         void dialog.showMessageBox({ type: 'warning', message: title, detail: body });

@@ -25,7 +25,7 @@ export interface SettingsStore {
   onChange(listener: (settings: Settings) => void): () => void;
 }
 
-export interface SettingsPlaces {
+export interface SettingsPaths {
   readonly file: string;
   /** Without one, nothing is locked. */
   readonly policy?: Policy;
@@ -34,7 +34,7 @@ export interface SettingsPlaces {
 
 const noPolicy: Policy = { file: '', values: {}, updateFeed: undefined, problems: [] };
 
-export function openSettings({ file, policy = noPolicy, nowMs }: SettingsPlaces): SettingsStore {
+export function openSettings({ file, policy = noPolicy, nowMs }: SettingsPaths): SettingsStore {
   const read = readSettings(file, nowMs);
   const locked = Object.fromEntries(Object.keys(policy.values).map((key) => [key, policy.file]));
   const policyProblems = policy.problems.map(remoteFailure);

@@ -3,7 +3,7 @@
 import type { Peer, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderSentence } from '../../proto/health.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
-import { lastWordOf } from '../../proto/ipc/exit-error.ts';
+import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
 import {
   nextUpdateStep,
   updateSentence,
@@ -58,26 +58,26 @@ export const desktopPage = 'settings?section=desktop';
 /** Sites in the menu. If there are more, those that need attention come first, and the rest are counted. */
 const largestPeerCount = 20;
 
-export function trayView(known: Known, say: Translate, nowMs: number): TrayView {
-  const sentence = wholeSentence(known, say, nowMs);
-  return { icon: iconOf(known), tooltip: sentence, menu: menuOf(known, sentence, say) };
+export function trayView(known: Known, t: Translate, nowMs: number): TrayView {
+  const sentence = wholeSentence(known, t, nowMs);
+  return { icon: iconOf(known), tooltip: sentence, menu: menuOf(known, sentence, t) };
 }
 
 /** Returns the daemon's own sentence if it answers, otherwise the state of its process. */
-export function wholeSentence({ process, state }: Known, say: Translate, nowMs: number): string {
+export function wholeSentence({ process, state }: Known, t: Translate, nowMs: number): string {
   const clauses = state?.summary?.sentence ?? [];
   if (isUp(process) && process.state !== 'degraded' && clauses.length > 0) {
-    return renderSentence(clauses, say, nowMs);
+    return renderSentence(clauses, t, nowMs);
   }
   const isService = process.service !== undefined && process.state === 'attached';
   // That it does not answer is the state already.
   const known = process.reason === '' || process.state === 'degraded' ? 'no' : 'yes';
   const reason =
     known === 'yes'
-      ? (lastWordOf(process) ?? say(`desktop.reason.${process.reason}` as MessageKey))
+      ? (exitErrorOf(process) ?? t(`desktop.reason.${process.reason}` as MessageKey))
       : '';
-  return say('desktop.tray.process', {
-    state: say(`desktop.process.${isService ? 'service' : process.state}`),
+  return t('desktop.tray.process', {
+    state: t(`desktop.process.${isService ? 'service' : process.state}`),
     known,
     reason,
   });
@@ -115,7 +115,7 @@ function overallIcon(overall: string | undefined): TrayIcon {
   }
 }
 
-function menuOf(known: Known, sentence: string, say: Translate): readonly TrayEntry[] {
+function menuOf(known: Known, sentence: string, t: Translate): readonly TrayEntry[] {
   const { process, state } = known;
   const item = (label: string, action: TrayAction): TrayEntry => ({ kind: 'item', label, action });
   const line = (label: string): TrayEntry => ({ kind: 'line', label });
@@ -132,53 +132,53 @@ function menuOf(known: Known, sentence: string, say: Translate): readonly TrayEn
   return [
     line(sentence),
     ...peers.map(({ cluster, link, paused: stopped }) =>
-      line(say('desktop.tray.peer', { cluster, state: linkWord(stopped ? 'paused' : link, say) })),
+      line(t('desktop.tray.peer', { cluster, state: linkWord(stopped ? 'paused' : link, t) })),
     ),
     ...(all.length > peers.length
-      ? [line(say('desktop.tray.more', { count: all.length - peers.length }))]
+      ? [line(t('desktop.tray.more', { count: all.length - peers.length }))]
       : []),
     separator,
-    item(say('desktop.tray.open'), { do: 'open', page: '' }),
+    item(t('desktop.tray.open'), { do: 'open', page: '' }),
     ...(held > 0
-      ? [item(say('desktop.tray.held', { count: held }), { do: 'open', page: 'held' })]
+      ? [item(t('desktop.tray.held', { count: held }), { do: 'open', page: 'held' })]
       : []),
     ...(state === undefined
       ? []
       : [
           paused
-            ? item(say('desktop.tray.resume'), { do: 'resume' })
-            : item(say('desktop.tray.pause'), { do: 'pause' }),
+            ? item(t('desktop.tray.resume'), { do: 'resume' })
+            : item(t('desktop.tray.pause'), { do: 'pause' }),
         ]),
     separator,
     ...(isUp(process)
       ? [
-          item(say('desktop.tray.stop'), { do: 'stop' }),
-          item(say('desktop.tray.restart'), { do: 'restart' }),
+          item(t('desktop.tray.stop'), { do: 'stop' }),
+          item(t('desktop.tray.restart'), { do: 'restart' }),
         ]
-      : [item(say('desktop.tray.start'), { do: 'start' })]),
+      : [item(t('desktop.tray.start'), { do: 'start' })]),
     separator,
     ...(known.hasPolicyProblem === true
-      ? [item(say('desktop.tray.policy'), { do: 'open', page: desktopPage })]
+      ? [item(t('desktop.tray.policy'), { do: 'open', page: desktopPage })]
       : []),
-    ...(known.update === undefined ? [] : updateEntries(known.update, say)),
-    item(say('desktop.tray.copy'), { do: 'copy' }),
-    item(say('desktop.tray.settings'), { do: 'open', page: 'settings' }),
-    item(say('desktop.menu.help'), { do: 'help' }),
-    item(say('desktop.menu.about'), { do: 'about' }),
-    item(say(known.goesOn === true ? 'desktop.tray.quit-only' : 'desktop.tray.quit'), {
+    ...(known.update === undefined ? [] : updateEntries(known.update, t)),
+    item(t('desktop.tray.copy'), { do: 'copy' }),
+    item(t('desktop.tray.settings'), { do: 'open', page: 'settings' }),
+    item(t('desktop.menu.help'), { do: 'help' }),
+    item(t('desktop.menu.about'), { do: 'about' }),
+    item(t(known.goesOn === true ? 'desktop.tray.quit-only' : 'desktop.tray.quit'), {
       do: 'quit',
     }),
   ];
 }
 
 /** Returns the state of the update if it is news, and the next step. Also for the Help menu. */
-export function updateEntries(update: UpdateState, say: Translate): readonly TrayEntry[] {
+export function updateEntries(update: UpdateState, t: Translate): readonly TrayEntry[] {
   const step = nextUpdateStep(update);
   const isNews = !['no-feed', 'policy', 'unchecked', 'current'].includes(update.state);
   const entries: TrayEntry[] = [];
-  if (isNews) entries.push({ kind: 'line', label: updateSentence(update, say, 0) });
+  if (isNews) entries.push({ kind: 'line', label: updateSentence(update, t, 0) });
   if (step !== undefined) {
-    const label = say(`desktop.update.menu.${step}`);
+    const label = t(`desktop.update.menu.${step}`);
     entries.push({ kind: 'item', label, action: { do: 'update', step } });
   }
   return entries;
@@ -190,14 +190,14 @@ function isUp({ state }: DaemonProcess): boolean {
   );
 }
 
-function linkWord(link: string, say: Translate): string {
+function linkWord(link: string, t: Translate): string {
   switch (link) {
     case 'connected':
     case 'connecting':
     case 'silent':
     case 'left':
     case 'paused':
-      return say(`desktop.link.${link}`);
+      return t(`desktop.link.${link}`);
     default:
       return link;
   }

@@ -10,7 +10,7 @@ import { chooseFeed } from './feed.ts';
 import type { Installation } from './installation.ts';
 import { createUpdater, type Updater } from './updater.ts';
 
-export interface UpdateParts {
+export interface UpdateOptions {
   readonly profile: string;
   readonly installation: Installation;
   /** The policy's `updateFeed`. */
@@ -27,7 +27,7 @@ type Pending = z.output<typeof pendingSchema>;
 const tickMs = 600_000;
 
 /** Also starts the daemon again if the previous run stopped it for an update. */
-export function startUpdates(parts: UpdateParts): Updater {
+export function startUpdates(parts: UpdateOptions): Updater {
   const { profile, supervisor } = parts;
   const pendingFile = path.join(profile, 'pending-update.json');
   const pending = takePending(pendingFile);

@@ -4,7 +4,7 @@ import { BrowserWindow, nativeTheme } from 'electron';
 import { pageOrigin } from './page-scheme.ts';
 
 /** Pause before a page that has died is loaded again. With a lower value, one that dies at once costs more. */
-const againMs = 5_000;
+const retryIntervalMs = 5_000;
 
 export interface WindowSettings {
   readonly preload: string;
@@ -65,7 +65,7 @@ export function createWindow(settings: WindowSettings): WindowControl {
     made.webContents.on('render-process-gone', () => {
       setTimeout(() => {
         if (!made.isDestroyed()) made.webContents.reload();
-      }, againMs);
+      }, retryIntervalMs);
     });
     void made.loadURL(`${pageOrigin}/${fragment(page)}`);
     return made;

@@ -14,8 +14,8 @@ import {
   type ResponseOf,
   type StreamMethod,
 } from './requests.ts';
-import { usualTimeoutMs, type Carrier } from './transport.ts';
-import { socketCarrier } from './socket-transport.ts';
+import { defaultTimeoutMs, type Transport } from './transport.ts';
+import { socketTransport } from './socket-transport.ts';
 
 type UnaryMethod = Exclude<ControlMethod, StreamMethod>;
 
@@ -39,7 +39,7 @@ export interface ControlClient {
   /** Returns a client on the same connection for another person. */
   as(caller: Caller): ControlClient;
   /** A new connection to the same place. Rejects as `connectControl`. */
-  again(): Promise<ControlClient>;
+  reconnect(): Promise<ControlClient>;
   close(): void;
 }
 
@@ -53,17 +53,17 @@ export async function connectControl(
   timeoutMs?: number,
 ): Promise<ControlClient> {
   const { version, caller = thisAccount() } = own;
-  return connectOver(() => socketCarrier(address), { version, caller }, timeoutMs);
+  return connectOver(() => socketTransport(address), { version, caller }, timeoutMs);
 }
 
 /** Opens a carrier and shakes hands over it. Rejects as `connectControl`. */
 export async function connectOver(
-  open: () => Promise<Carrier>,
+  open: () => Promise<Transport>,
   own: { readonly version: string; readonly caller: Caller },
-  timeoutMs: number = usualTimeoutMs,
+  timeoutMs: number = defaultTimeoutMs,
 ): Promise<ControlClient> {
-  const carrier = await open();
-  const call = callOn(carrier, own.caller);
+  const transport = await open();
+  const call = callOn(transport, own.caller);
   try {
     const daemon = await call(
       'getVersion',
@@ -72,7 +72,7 @@ export async function connectOver(
     );
     if (!daemon.compatible) {
       throw new SyncerError('control.version', {
-        address: carrier.address,
+        address: transport.address,
         daemon: daemon.version,
         daemonRange: rangeText(daemon.apiMin, daemon.apiMax),
         client: own.version,
@@ -81,40 +81,40 @@ export async function connectOver(
     }
     const clientFor = (caller: Caller): ControlClient => ({
       daemon,
-      call: callOn(carrier, caller),
-      stream: streamOn(carrier, caller),
-      relay: (path, request, signal) => carrier.stream(path, request, caller, signal),
+      call: callOn(transport, caller),
+      stream: streamOn(transport, caller),
+      relay: (path, request, signal) => transport.stream(path, request, caller, signal),
       as: clientFor,
-      again: () => connectOver(open, { ...own, caller }, timeoutMs),
-      close: () => carrier.close(),
+      reconnect: () => connectOver(open, { ...own, caller }, timeoutMs),
+      close: () => transport.close(),
     });
     return clientFor(own.caller);
   } catch (error) {
-    carrier.close();
+    transport.close();
     throw error;
   }
 }
 
-function callOn(carrier: Carrier, caller: Caller): ControlClient['call'] {
+function callOn(transport: Transport, caller: Caller): ControlClient['call'] {
   return async <Name extends UnaryMethod>(
     name: Name,
     request: RequestOf<Name>,
-    timeoutMs = (requests[name] as RequestSpec).timeoutMs?.(request) ?? usualTimeoutMs,
+    timeoutMs = (requests[name] as RequestSpec).timeoutMs?.(request) ?? defaultTimeoutMs,
   ) => {
     const { path, requestSerialize, responseDeserialize } = codecOf(name);
-    const answer = await carrier.call(path, requestSerialize(request), caller, timeoutMs);
+    const answer = await transport.call(path, requestSerialize(request), caller, timeoutMs);
     return responseDeserialize(answer);
   };
 }
 
-function streamOn(carrier: Carrier, caller: Caller): ControlClient['stream'] {
+function streamOn(transport: Transport, caller: Caller): ControlClient['stream'] {
   return async function* <Name extends StreamMethod>(
     name: Name,
     request: RequestOf<Name>,
     signal: AbortSignal,
   ) {
     const { path, requestSerialize, responseDeserialize } = codecOf(name);
-    for await (const answer of carrier.stream(path, requestSerialize(request), caller, signal)) {
+    for await (const answer of transport.stream(path, requestSerialize(request), caller, signal)) {
       yield responseDeserialize(answer);
     }
   };

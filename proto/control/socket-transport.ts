@@ -4,7 +4,7 @@ import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import { SyncerError } from '../errors.ts';
 import { grpcTarget, type ControlAddress } from './address.ts';
 import { callerMetadata } from './caller.ts';
-import { usualTimeoutMs, type Carrier } from './transport.ts';
+import { defaultTimeoutMs, type Transport } from './transport.ts';
 import { fromServiceError } from './error-transport.ts';
 import { operatorEndpoint, type Endpoint } from './operator-access.ts';
 import { probeControl } from './probe.ts';
@@ -15,7 +15,7 @@ const largestAnswerBytes = 64 * 1024 * 1024;
 const asIs = (bytes: Buffer): Buffer => bytes;
 
 /** Rejects with `control.not-running` or `control.refused`. */
-export async function socketCarrier(target: ControlAddress): Promise<Carrier> {
+export async function socketTransport(target: ControlAddress): Promise<Transport> {
   const endpoint = await endpointOf(target);
   const address = target.path;
   const client = new Client(endpoint.target, endpoint.credentials, {
@@ -52,7 +52,7 @@ export async function socketCarrier(target: ControlAddress): Promise<Carrier> {
         for await (const message of call as AsyncIterable<Buffer>) yield message;
       } catch (error) {
         if (signal.aborted) return;
-        throw fromServiceError(error as ServiceError, { address, timeoutMs: usualTimeoutMs });
+        throw fromServiceError(error as ServiceError, { address, timeoutMs: defaultTimeoutMs });
       } finally {
         signal.removeEventListener('abort', onAbort);
         call.cancel();

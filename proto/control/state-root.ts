@@ -17,9 +17,10 @@ export function stateRoot(
         'syncer',
       );
     default: {
-      const wish = environment.XDG_STATE_HOME;
+      const request = environment.XDG_STATE_HOME;
       // The XDG specification: a relative path is to be ignored.
-      const base = wish?.startsWith('/') === true ? wish : path.posix.join(home, '.local', 'state');
+      const base =
+        request?.startsWith('/') === true ? request : path.posix.join(home, '.local', 'state');
       return path.posix.join(base, 'syncer');
     }
   }

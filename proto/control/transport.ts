@@ -3,9 +3,9 @@
 import type { Caller } from './caller.ts';
 
 /** How long a daemon may take for one answer. */
-export const usualTimeoutMs = 10_000;
+export const defaultTimeoutMs = 10_000;
 
-export interface Carrier {
+export interface Transport {
   /** Of the daemon, for the texts of failures. */
   readonly address: string;
   /** One answer, in `timeoutMs`. Rejects with `SyncerError`. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { lastWordOf } from './exit-error.ts';
+import { exitErrorOf } from './exit-error.ts';
 
-const said = (...lastLines: readonly string[]) => lastWordOf({ reason: 'exit-78', lastLines });
+const said = (...lastLines: readonly string[]) => exitErrorOf({ reason: 'exit-78', lastLines });
 const line = (level: string, msg: string) => JSON.stringify({ level, time: 1, msg });
 
 it('is the error that was printed, without its remedy', () => {

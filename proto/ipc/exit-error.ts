@@ -3,7 +3,7 @@
 import type { DaemonProcess } from './contract.ts';
 
 /** Returns the printed error, or the last one in the log; `undefined` if there was none. */
-export function lastWordOf({
+export function exitErrorOf({
   reason,
   lastLines,
 }: Pick<DaemonProcess, 'reason' | 'lastLines'>): string | undefined {

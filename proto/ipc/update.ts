@@ -40,10 +40,10 @@ export function nextUpdateStep({ state }: UpdateState): UpdateStep | undefined {
   }
 }
 
-export function updateSentence(update: UpdateState, say: Translate, nowMs: number): string {
-  return say(`desktop.update.${update.state}`, {
+export function updateSentence(update: UpdateState, t: Translate, nowMs: number): string {
+  return t(`desktop.update.${update.state}`, {
     version: update.version,
-    ...(update.state === 'current' ? { time: timeOfDay(update.checkedMs, say, nowMs) } : {}),
+    ...(update.state === 'current' ? { time: timeOfDay(update.checkedMs, t, nowMs) } : {}),
     ...(update.state === 'downloading' ? { percent: update.percent } : {}),
   });
 }

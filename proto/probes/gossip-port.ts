@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { errorMessage } from '../error-message.ts';
 import { askGossipAddress } from './gossip-address.ts';
 
-interface Place {
+interface Target {
   readonly host: string;
   readonly port: number;
 }
@@ -17,7 +17,7 @@ type DirectAnswer =
   | { readonly kind: 'unreachable'; readonly detail: string };
 
 /** `redirect`: the port is an RPC port, and the answer is that of the gossip address that it named. */
-export type PortAnswer = DirectAnswer & { readonly redirect?: Place };
+export type PortAnswer = DirectAnswer & { readonly redirect?: Target };
 
 /** For connecting, and again for each of the two questions. */
 const answerTimeoutMs = 2_000;
@@ -40,19 +40,19 @@ const http2Preface = Buffer.concat([
 ]);
 
 /** Says what a syncer finds that joins through this address. Never rejects. */
-export async function askGossipPort(place: Place): Promise<PortAnswer> {
-  const answer = await askPort(place);
-  const redirect = answer.kind === 'rpc-port' ? await askGossipAddress(place) : undefined;
+export async function askGossipPort(target: Target): Promise<PortAnswer> {
+  const answer = await askPort(target);
+  const redirect = answer.kind === 'rpc-port' ? await askGossipAddress(target) : undefined;
   return redirect === undefined ? answer : { ...(await askPort(redirect)), redirect };
 }
 
 /** Says what answers there, after at most three time-outs of two seconds. */
-async function askPort(place: Place): Promise<DirectAnswer> {
+async function askPort(target: Target): Promise<DirectAnswer> {
   try {
     const startMs = performance.now();
-    const ack = await exchange(place, gossipPing);
+    const ack = await exchange(target, gossipPing);
     if (isAck(ack)) return { kind: 'gossip', tookMs: Math.round(performance.now() - startMs) };
-    const answer = await exchange(place, http2Preface);
+    const answer = await exchange(target, http2Preface);
     // A SETTINGS frame (type 4) opens every HTTP/2 connection.
     if (answer[3] === 4) return { kind: 'rpc-port' };
     return { kind: answer.toString('latin1').startsWith('HTTP/1') ? 'http' : 'silent' };
@@ -67,7 +67,7 @@ function isAck(answer: Buffer): boolean {
 }
 
 /** Sends bytes and gives the first that come back; empty when nothing comes. Rejects without a connection. */
-function exchange({ host, port }: Place, bytes: Buffer): Promise<Buffer> {
+function exchange({ host, port }: Target, bytes: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port });
     let connected = false;

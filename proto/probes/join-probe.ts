@@ -3,31 +3,31 @@
 import type { ProbeResult } from './result.ts';
 import { askGossipPort } from './gossip-port.ts';
 
-const usualGossipPort = 30_190;
+const defaultGossipPort = 30_190;
 
 /** Says what answers at `host` or `host:port`. Never rejects. */
 export async function probeJoin(typed: string): Promise<ProbeResult> {
-  const place = placeOf(typed);
-  if (place === undefined) return { ok: false, found: 'nothing', detail: { address: typed } };
-  const answer = await askGossipPort(place);
+  const target = targetOf(typed);
+  if (target === undefined) return { ok: false, found: 'nothing', detail: { address: typed } };
+  const answer = await askGossipPort(target);
   switch (answer.kind) {
     case 'gossip':
-      return { ok: true, found: 'gossip', detail: { ...place, tookMs: answer.tookMs } };
+      return { ok: true, found: 'gossip', detail: { ...target, tookMs: answer.tookMs } };
     case 'unreachable':
-      return { ok: false, found: 'nothing', detail: { ...place, reason: answer.detail } };
+      return { ok: false, found: 'nothing', detail: { ...target, reason: answer.detail } };
     default:
-      return { ok: false, found: answer.kind, detail: { ...place } };
+      return { ok: false, found: answer.kind, detail: { ...target } };
   }
 }
 
-interface Place {
+interface Target {
   readonly host: string;
   readonly port: number;
 }
 
-function placeOf(typed: string): Place | undefined {
+function targetOf(typed: string): Target | undefined {
   const match = /^(?:\[([0-9a-fA-F:.%\w]+)\]|([^\s:/[\]]+))(?::(\d{1,5}))?$/.exec(typed.trim());
   const host = match?.[1] ?? match?.[2];
-  const port = Number(match?.[3] ?? usualGossipPort);
+  const port = Number(match?.[3] ?? defaultGossipPort);
   return host === undefined || port < 1 || port > 65_535 ? undefined : { host, port };
 }

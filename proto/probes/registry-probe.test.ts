@@ -44,9 +44,9 @@ it.each([
     { version: 'v1.34.2' },
   ],
 ])('trying an address recognises a %s by its answer', async (kind, answers, detail) => {
-  const place = await serving(answers);
+  const target = await serving(answers);
   // As a Chinese keyboard gives it.
-  const typed = ` http：//${place.replaceAll('.', '。')}/`;
+  const typed = ` http：//${target.replaceAll('.', '。')}/`;
   expect(await probeRegistry(typed)).toMatchObject({ ok: true, found: kind, detail });
 });
 

@@ -13,15 +13,15 @@ const longestAnswer = 16_384;
 export function askZooKeeper(address: string): Promise<string | undefined> {
   const { protocol, hostname, port } = new URL(address);
   const host = hostname.replace(/^\[|\]$/g, '');
-  const place = { host, port: Number(port || 2181) };
+  const target = { host, port: Number(port || 2181) };
   return new Promise((resolve) => {
     let answer = '';
     const ask = (): void => void socket.write('srvr');
     // What certificate it has is not the question here.
     const socket =
       protocol === 'https:'
-        ? connectSecure({ ...place, rejectUnauthorized: false }, ask)
-        : connectPlain(place, ask);
+        ? connectSecure({ ...target, rejectUnauthorized: false }, ask)
+        : connectPlain(target, ask);
     const end = (): void => {
       socket.destroy();
       const [, version] = /^Zookeeper version: ([\w.]+)/.exec(answer) ?? [];

@@ -17,7 +17,7 @@ const largestFileLength = 4 * 1024 * 1024;
 const collectTimeoutMs = 60_000;
 
 /** Contents by file name. A string is written as it is, anything else as JSON. */
-export type BundleParts = Readonly<Record<string, () => unknown>>;
+export type BundleOptions = Readonly<Record<string, () => unknown>>;
 
 /**
  * Collects the files from the daemon. `own` adds files or replaces them. If one is unavailable, its content says why.
@@ -25,10 +25,10 @@ export type BundleParts = Readonly<Record<string, () => unknown>>;
 export function collectBundle(
   version: string,
   daemon: () => Promise<ControlClient>,
-  own: BundleParts = {},
+  own: BundleOptions = {},
 ): Promise<readonly BundleFile[]> {
   const signal = AbortSignal.timeout(collectTimeoutMs);
-  const parts: BundleParts = {
+  const parts: BundleOptions = {
     'about.json': () => ({ ...aboutProgram(version), collected: new Date() }),
     'daemon-version.json': async () => (await daemon()).daemon,
     'state.json': async () => (await daemon()).call('getState', {}),

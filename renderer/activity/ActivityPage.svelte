@@ -14,7 +14,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { actionWord } from '../lib/words.ts';
+  import { actionLabel } from '../lib/labels.ts';
   import CopiesThen from './CopiesThen.svelte';
   import Incidents from './Incidents.svelte';
   import { momentOf, toField, toLink } from './moment.ts';
@@ -139,7 +139,7 @@
       value={action}
       options={[
         { value: '', text: t('ui.activity.all-actions') },
-        ...actions.map((name) => ({ value: name, text: actionWord(name) })),
+        ...actions.map((name) => ({ value: name, text: actionLabel(name) })),
       ]}
       onchange={(value: string) => router.refine({ action: value })}
     />

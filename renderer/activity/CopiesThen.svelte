@@ -8,7 +8,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { actionWord, addressOf } from '../lib/words.ts';
+  import { actionLabel, addressOf } from '../lib/labels.ts';
   import { copiesThen } from './copies-then.ts';
 
   interface Props {
@@ -73,7 +73,7 @@
                   >
                 </td>
                 <td>{from}</td>
-                <td>{actionWord(proof.action)} <Time timeMs={proof.timeMs} /></td>
+                <td>{actionLabel(proof.action)} <Time timeMs={proof.timeMs} /></td>
               </tr>
             {/each}
           </tbody>

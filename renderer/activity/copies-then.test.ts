@@ -45,19 +45,19 @@ describe('the copies of then', () => {
       return Promise.resolve({ rows, total: rows.length, nowMs: 0 });
     },
   });
-  const wish = { service: 'orders', cluster: '' };
+  const request = { service: 'orders', cluster: '' };
 
   it('are unknown where the log does not name what is here now, or does not reach so far', async () => {
     const daemon = daemonWith(log);
-    expect((await copiesThen(daemon, { ...wish, atMs: 1_000 }))?.unknown).toBe(1);
-    expect(await copiesThen(daemon, { ...wish, atMs: 99 })).toBeUndefined();
+    expect((await copiesThen(daemon, { ...request, atMs: 1_000 }))?.unknown).toBe(1);
+    expect(await copiesThen(daemon, { ...request, atMs: 99 })).toBeUndefined();
   });
 
   it('are read over many pages, though many were written in one millisecond', async () => {
     const many = Array.from({ length: 2_500 }, (_, at) =>
       entry(5_000 - Math.floor(at / 900), 'created', `i-${at}`),
     );
-    const found = await copiesThen(daemonWith(many), { ...wish, atMs: 6_000 });
+    const found = await copiesThen(daemonWith(many), { ...request, atMs: 6_000 });
     expect(found?.there).toHaveLength(2_500);
   });
 });

@@ -23,7 +23,7 @@ export interface CopiesThen {
 
 /** Entries in one request, and requests for one answer. Raising them reaches further back. */
 const pageSize = 1_000;
-const mostPages = 10;
+const maxPages = 10;
 
 /** Returns the copies, or undefined if the log does not go back far enough. An empty `cluster` means all. */
 export async function copiesThen(
@@ -37,7 +37,7 @@ export async function copiesThen(
     daemon.activity({ ...nothing, service, cluster, limit: pageSize, ...before }),
   );
   const oldestMs = entries.at(-1)?.timeMs ?? 0;
-  if (entries.length >= pageSize * mostPages && oldestMs > atMs) return undefined;
+  if (entries.length >= pageSize * maxPages && oldestMs > atMs) return undefined;
   const page = { offset: 0, limit: 10_000, sortBy: '', descending: false };
   const { rows } = await daemon.instances({ page, text: service, cluster, state: '' });
   const named = new Set(entries.map(({ instance }) => instance));
@@ -51,7 +51,7 @@ async function readAll(
 ): Promise<readonly Activity[]> {
   const all: Activity[] = [];
   let beforeMs: number | undefined;
-  for (let count = 0; count < mostPages; count++) {
+  for (let count = 0; count < maxPages; count++) {
     const { entries } = await read(beforeMs === undefined ? {} : { beforeMs });
     all.push(...entries);
     const oldest = entries.at(-1);

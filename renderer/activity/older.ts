@@ -3,7 +3,7 @@
 import type { Activity } from '../../proto/gen/syncer/control/v1/control.ts';
 
 /** The most entries of one request. */
-const mostAtOnce = 1_000;
+const maxConcurrent = 1_000;
 
 /**
  * Returns up to `count` entries that follow those in `shown`. A page may end in the middle of a millisecond, for example
@@ -19,7 +19,7 @@ export async function readOlder(
 ): Promise<readonly Activity[]> {
   const lastMs = shown.at(-1)?.timeMs ?? 0;
   const repeated = shown.filter(({ timeMs }) => timeMs === lastMs).length;
-  const limit = Math.min(mostAtOnce, repeated + count);
+  const limit = Math.min(maxConcurrent, repeated + count);
   const found = await read({ beforeMs: lastMs + 1, limit });
   const older = found.slice(repeated);
   // All that one request can return is shown already.

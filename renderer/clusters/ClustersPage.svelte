@@ -13,7 +13,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import { passingOf } from '../shell/standing.ts';
   import Conditions from '../overview/Conditions.svelte';
   import Dialog from '../components/Dialog.svelte';
@@ -139,7 +139,7 @@
   <SecurePool />
   {#each failures as { address, reason, detail }, index (index)}
     {@const [text, remedy] = failureText(reason, address, detail)}
-    <Notice tone="bad" word={stateWord('failed')} {text} {remedy} />
+    <Notice tone="bad" word={stateLabel('failed')} {text} {remedy} />
   {/each}
   <Conditions conditions={troubles} />
 
@@ -206,7 +206,7 @@
       shown
     />
     <p>
-      <StateBadge tone="warn" word={stateWord('warning')} compact />
+      <StateBadge tone="warn" word={stateLabel('warning')} compact />
       {t('ui.clusters.leave-copies', { count: state_?.figures?.foreignInstances ?? 0 })}
     </p>
   </Dialog>

@@ -10,7 +10,7 @@
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
 
   const { t } = language;
   const { daemon } = getHost();
@@ -61,7 +61,7 @@
     {#if silent.length > 0}
       <Notice
         tone="unknown"
-        word={stateWord('unknown')}
+        word={stateLabel('unknown')}
         text={t('ui.lookup.silent', { clusters: silent.join(t('ui.app.list-separator')) })}
       />
     {/if}

@@ -7,7 +7,7 @@
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { formatDelay } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateWord, toneOf } from '../lib/words.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
 
   interface Props {
     members: readonly Member[];
@@ -44,7 +44,7 @@
             >{member.self ? t('ui.clusters.self', { name: member.name }) : member.name}</th
           >
           <td>
-            <StateBadge tone={toneOf(status)} word={stateWord(status)} calm />
+            <StateBadge tone={toneOf(status)} word={stateLabel(status)} calm />
             {#if member.status === 'failed'}
               <Button does="forceLeave" kind="danger" onclick={() => onforce(member.name)}
                 >{t('ui.clusters.force')} …<span class="spoken">{member.name}</span></Button

@@ -12,7 +12,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { nextMorningMs, pause, resume } from '../lib/pause.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { stateWord, toneOf } from '../lib/words.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
 
   interface Props {
     peers: readonly Peer[];
@@ -66,7 +66,7 @@
             >
           </th>
           <td title={peer.linkReason}>
-            <StateBadge tone={toneOf(word)} word={stateWord(word)} calm />
+            <StateBadge tone={toneOf(word)} word={stateLabel(word)} calm />
           </td>
           <td class="ample">
             {#if peer.lastHeardMs === undefined}
@@ -78,7 +78,7 @@
           <td class="numeric">
             <a href={formatRoute({ page: 'instances', query: { cluster: peer.cluster } })}
               >{countedHere(peer.copies) === undefined
-                ? stateWord('unknown')
+                ? stateLabel('unknown')
                 : count(peer.copies)}</a
             >
           </td>

@@ -10,7 +10,7 @@
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
 
   const { t } = language;
   const { daemon } = getHost();
@@ -51,7 +51,7 @@
 {#if pool?.standing === 'open' || pool?.standing === 'closing'}
   <Notice
     tone="warn"
-    word={stateWord('warning')}
+    word={stateLabel('warning')}
     text={isClosing
       ? t('ui.pool.closing', { count: waiting.length, names: list(waiting) })
       : t('ui.pool.open')}

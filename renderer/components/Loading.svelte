@@ -1,7 +1,7 @@
 <!-- The text in place of something that is not loaded: it is on its way, or why it cannot come. -->
 <script lang="ts">
   import { language } from '../lib/language.svelte.ts';
-  import { silenceNow } from '../shell/whole.ts';
+  import { silenceNow } from '../shell/overall-state.ts';
 
   interface Props {
     /** While it is on its way. */

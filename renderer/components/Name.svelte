@@ -10,7 +10,7 @@
   const { text: given, after = '' }: Props = $props();
   const text = $derived(harmless(given));
   /** Width of the end that is always shown, in digits: enough for `-01` and a little more. */
-  const endMost = 7;
+  const maxSuffixLength = 7;
   /** Names up to this width, in digits, fit into every column. */
   const short = 12;
 
@@ -21,7 +21,7 @@
     const letters = Array.from(text);
     const last = (count: number): string => letters.slice(-count).join('');
     let kept = 1;
-    while (widthOf(last(kept + 1)) <= endMost) kept++;
+    while (widthOf(last(kept + 1)) <= maxSuffixLength) kept++;
     return last(kept);
   });
 </script>

@@ -3,7 +3,7 @@
   import type { Activity } from '../../proto/gen/syncer/control/v1/control.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { actionWord, addressOf, reasonText } from '../lib/words.ts';
+  import { actionLabel, addressOf, reasonText } from '../lib/labels.ts';
   import Time from './Time.svelte';
 
   interface Props {
@@ -39,7 +39,7 @@
       <span class="time quiet"><Time timeMs={entry.timeMs} /></span>
       <span class="action {entry.action}">
         <span class="sign" aria-hidden="true">{signs[entry.action] ?? '·'}</span>
-        {actionWord(entry.action)}
+        {actionLabel(entry.action)}
       </span>
       <span class="what">
         {#if entry.service !== ''}

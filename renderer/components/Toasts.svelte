@@ -1,7 +1,7 @@
 <!-- Short notes about completed actions, below the page so that they cover nothing. Screen readers read them. -->
 <script lang="ts">
   import { language } from '../lib/language.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
   import Button from './Button.svelte';
   import StateBadge from './StateBadge.svelte';
@@ -14,7 +14,7 @@
     <div class="toast">
       <StateBadge
         tone={toast.tone}
-        word={stateWord(toast.tone === 'good' ? 'ok' : 'failed')}
+        word={stateLabel(toast.tone === 'good' ? 'ok' : 'failed')}
         compact
       />
       <div class="words">

@@ -7,7 +7,7 @@
   import { formatDuration, renderText } from '../../proto/health.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateWord, toneOf } from '../lib/words.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
 
   interface Props {
     result: DiagnosticResult;
@@ -23,7 +23,7 @@
 
 <li>
   <span class="badge"
-    ><StateBadge tone={toneOf(result.status)} word={stateWord(result.status)} calm /></span
+    ><StateBadge tone={toneOf(result.status)} word={stateLabel(result.status)} calm /></span
   >
   <div>
     <h2>{title}</h2>

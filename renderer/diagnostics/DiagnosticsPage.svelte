@@ -13,7 +13,7 @@
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { formatTime } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateWord, toneOf } from '../lib/words.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
   import CheckRow from './CheckRow.svelte';
   import SupportBundle from './SupportBundle.svelte';
 
@@ -71,7 +71,7 @@
     const text = results
       .map(({ id, status, text: found }) => {
         const finding = found === undefined ? '' : renderText(found, t, clock.daemonMs);
-        return `${stateWord(status)}\t${id}\t${finding}`;
+        return `${stateLabel(status)}\t${id}\t${finding}`;
       })
       .join('\n');
     void copyText(text, t);
@@ -85,10 +85,10 @@
         <StateBadge tone="busy" word={t('ui.wizard.asking')} compact />
         {t('ui.diagnostics.running', { done: results.length })}
       {:else if results.length === 0}
-        <StateBadge tone="unknown" word={stateWord('unknown')} compact />
+        <StateBadge tone="unknown" word={stateLabel('unknown')} compact />
         {t('ui.diagnostics.unknown')}
       {:else}
-        <StateBadge tone={toneOf(worst)} word={stateWord(worst)} compact />
+        <StateBadge tone={toneOf(worst)} word={stateLabel(worst)} compact />
         {t('ui.diagnostics.outcome', {
           ok: count('ok'),
           warn: count('warn'),

@@ -6,7 +6,7 @@
   import Time from '../components/Time.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { reasonText, stateWord, toneOf } from '../lib/words.ts';
+  import { reasonText, stateLabel, toneOf } from '../lib/labels.ts';
   import { groupsOf } from './groups.ts';
 
   interface Props {
@@ -86,7 +86,7 @@
             ></a
           >
           {#if removal.decision !== 'waiting'}
-            <StateBadge tone={toneOf(removal.decision)} word={stateWord(removal.decision)} />
+            <StateBadge tone={toneOf(removal.decision)} word={stateLabel(removal.decision)} />
           {/if}
           <span class="quiet"><Time timeMs={removal.heldSinceMs} as="age" brief /></span>
         </li>

@@ -14,7 +14,7 @@
   import { carryOut } from '../lib/order.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { reasonText, stateWord } from '../lib/words.ts';
+  import { reasonText, stateLabel } from '../lib/labels.ts';
   import ApproveDialog from './ApproveDialog.svelte';
   import HeldList from './HeldList.svelte';
   import Loading from '../components/Loading.svelte';
@@ -64,7 +64,7 @@
   }
 
   /** A request has a limit, and a large site may have more copies. */
-  const mostIds = 10_000;
+  const maxIds = 10_000;
 
   /** Decides about all of them, and returns how many were still undecided. */
   async function decide(
@@ -72,8 +72,8 @@
     order: (selection: { ids: string[] }) => Promise<CountResponse>,
   ): Promise<CountResponse> {
     let count = 0;
-    for (let from = 0; from < some.length; from += mostIds) {
-      const ids = some.slice(from, from + mostIds).map(({ id }) => id);
+    for (let from = 0; from < some.length; from += maxIds) {
+      const ids = some.slice(from, from + maxIds).map(({ id }) => id);
       count += (await order({ ids })).count;
     }
     return { count };
@@ -115,12 +115,12 @@
       {:else if waiting.length === 0}
         <StateBadge
           tone={isKnown ? 'good' : 'unknown'}
-          word={stateWord(isKnown ? 'ok' : 'unknown')}
+          word={stateLabel(isKnown ? 'ok' : 'unknown')}
           compact
         />
         {t('ui.held.none')}
       {:else}
-        <StateBadge tone="warn" word={stateWord('held')} compact />
+        <StateBadge tone="warn" word={stateLabel('held')} compact />
         {t('ui.held.waiting', {
           count: waiting.length,
           clusters: [...new Set(waiting.map((removal) => removal.cluster))].join(

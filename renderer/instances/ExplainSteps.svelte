@@ -3,7 +3,7 @@
   import type { ExplainStep } from '../../proto/gen/syncer/control/v1/control.ts';
   import Time from '../components/Time.svelte';
   import { language } from '../lib/language.svelte.ts';
-  import { reasonText, stepWord } from '../lib/words.ts';
+  import { reasonText, stepLabel } from '../lib/labels.ts';
 
   const { steps }: { steps: readonly ExplainStep[] } = $props();
   const { t } = language;
@@ -15,7 +15,7 @@
   <ol>
     {#each steps as { timeMs, code, text }, index (index)}
       <li>
-        <b>{stepWord(code)}</b>
+        <b>{stepLabel(code)}</b>
         {#if timeMs !== undefined}<span class="quiet"><Time {timeMs} /></span>{/if}
         <p>{reasonText(text)}</p>
       </li>

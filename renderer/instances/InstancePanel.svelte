@@ -17,7 +17,7 @@
   import { Resource } from '../lib/resource.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { reasonText, stateWord, toneOf } from '../lib/words.ts';
+  import { reasonText, stateLabel, toneOf } from '../lib/labels.ts';
   import ExplainSteps from './ExplainSteps.svelte';
   import Loading from '../components/Loading.svelte';
   import { hostOf, leaveOut } from './leave-out.ts';
@@ -71,7 +71,7 @@
   {#if row !== undefined}
     <div class="section">
       <div>
-        <StateBadge tone={toneOf(row.state)} word={stateWord(row.state)} />
+        <StateBadge tone={toneOf(row.state)} word={stateLabel(row.state)} />
         {#if row.unreachable !== undefined}
           <StateBadge tone="warn" word={reasonText(row.unreachable)} />
         {/if}

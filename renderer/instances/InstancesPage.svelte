@@ -12,7 +12,7 @@
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { reasonText, stateWord, toneOf } from '../lib/words.ts';
+  import { reasonText, stateLabel, toneOf } from '../lib/labels.ts';
   import InstancePanel from './InstancePanel.svelte';
 
   const { t } = language;
@@ -83,14 +83,14 @@
 {#snippet stateCell(instance: InstanceRow)}
   {@const word = instance.unreachable === undefined ? instance.state : 'unreachable'}
   <span title={reasonText(instance.unreachable)}>
-    <StateBadge tone={toneOf(word)} word={stateWord(word)} calm />
+    <StateBadge tone={toneOf(word)} word={stateLabel(word)} calm />
   </span>
 {/snippet}
 {#snippet serviceCell(instance: InstanceRow)}
   {#if !['native', 'in-sync'].includes(instance.state)}
     <!-- A phone has no column for it. -->
     <span class="sign"
-      ><StateBadge tone={toneOf(instance.state)} word={stateWord(instance.state)} compact /></span
+      ><StateBadge tone={toneOf(instance.state)} word={stateLabel(instance.state)} compact /></span
     >
   {/if}
   <Name text={instance.key?.name ?? ''} after={instance.key?.version ?? ''} />
@@ -135,7 +135,7 @@
       value={state_}
       options={[
         { value: '', text: t('ui.filter.all-states') },
-        ...states.map((name) => ({ value: name, text: stateWord(name) })),
+        ...states.map((name) => ({ value: name, text: stateLabel(name) })),
       ]}
       onchange={(value: string) => router.refine({ state: value })}
     />

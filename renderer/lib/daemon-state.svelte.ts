@@ -28,9 +28,9 @@ const silentAtFirstMs = 3_000;
 /** Shortest time between two messages. A lower value keeps figures fresher, but costs more drawing. */
 const leastIntervalMs = 500;
 /** How long after a change lists are reloaded. */
-const pulseMs = 1_000;
+const heartbeatMs = 1_000;
 /** The same where only measures have changed, as they do with each heartbeat of a peer. */
-const slowPulseMs = 5_000;
+const slowHeartbeatMs = 5_000;
 /** Fields of the state that do not affect lists. */
 const measures: ReadonlySet<string> = new Set([
   'nowMs',
@@ -86,8 +86,8 @@ class DaemonState {
       const sinceMs = connection.state === 'lost' ? connection.sinceMs : Date.now();
       this.connection = { state: 'lost', sinceMs, error };
       clearTimeout(timer);
-      const againMs = isSessionOver(error) ? sessionRetryMs : retryMs;
-      timer = setTimeout(() => this.#listen(daemon, silentMs), againMs);
+      const retryIntervalMs = isSessionOver(error) ? sessionRetryMs : retryMs;
+      timer = setTimeout(() => this.#listen(daemon, silentMs), retryIntervalMs);
     };
     const expectMore = (ms: number): void => {
       clearTimeout(timer);
@@ -118,12 +118,12 @@ class DaemonState {
     // A new object would make everything that depends on the connection ask again.
     if (this.connection.state !== 'connected') this.connection = { state: 'connected' };
     if (part.figures !== undefined) samples.take(part.figures, part.nowMs);
-    const changedMs = differs(before, this.state, measures) ? pulseMs : slowPulseMs;
-    this.#pulseAfter(isBack ? 0 : changedMs);
+    const changedMs = differs(before, this.state, measures) ? heartbeatMs : slowHeartbeatMs;
+    this.#expectHeartbeat(isBack ? 0 : changedMs);
   }
 
   /** Pulses once, after so long or earlier. */
-  #pulseAfter(delayMs: number): void {
+  #expectHeartbeat(delayMs: number): void {
     const dueMs = performance.now() + delayMs;
     if (this.#pulse !== undefined) {
       if (this.#pulse.dueMs <= dueMs) return;

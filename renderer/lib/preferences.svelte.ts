@@ -42,19 +42,19 @@ class Preferences {
   }
 
   setTheme(theme: Theme): void {
-    if (this.#tellShell({ theme })) return;
+    if (this.#notifyShell({ theme })) return;
     this.#showTheme(theme);
     remember('theme', theme);
   }
 
   setLanguage(locale: Locale): void {
-    if (this.#tellShell({ language: locale })) return;
+    if (this.#notifyShell({ language: locale })) return;
     language.set(locale);
     remember('language', locale);
   }
 
   /** Changes the shell's settings, which then update the page. Returns false without a shell. */
-  #tellShell(changes: Partial<Pick<Settings, 'language' | 'theme'>>): boolean {
+  #notifyShell(changes: Partial<Pick<Settings, 'language' | 'theme'>>): boolean {
     const desktop = this.#host?.desktop;
     desktop?.changeSettings({ changes }).catch((error: unknown) => noteFailure(error, language.t));
     return desktop !== undefined;

@@ -16,7 +16,7 @@ export interface Sample {
 }
 
 /** Ten minutes at one sample a second. A higher value costs memory and drawing. */
-const mostKept = 600;
+const maxKept = 600;
 const gapMs = 1_000;
 
 class Samples {
@@ -63,7 +63,7 @@ class Samples {
   }
 
   #add(sample: Sample): void {
-    this.list = [...this.list, sample].slice(-mostKept);
+    this.list = [...this.list, sample].slice(-maxKept);
   }
 }
 

@@ -10,7 +10,7 @@ export interface Toast {
 /** How long a good note is shown. A higher value covers more of the page for longer. */
 const shownMs = 6_000;
 /** More at once would be a wall. The oldest good one goes first. */
-const mostShown = 4;
+const maxShown = 4;
 
 class Toasts {
   list = $state.raw<readonly Toast[]>([]);
@@ -33,7 +33,7 @@ class Toasts {
     const added = { ...toast, id: ++this.#lastId };
     const { list } = this;
     const oldest = list.find(({ tone }) => tone === 'good') ?? list[0];
-    const kept = list.length < mostShown ? list : list.filter((one) => one !== oldest);
+    const kept = list.length < maxShown ? list : list.filter((one) => one !== oldest);
     this.list = [...kept, added];
     return added;
   }

@@ -3,7 +3,7 @@
   import type { Lag } from '../../proto/gen/syncer/control/v1/control.ts';
   import { formatLag } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
 
   interface Props {
     lag: Lag;
@@ -26,7 +26,7 @@
     <dd>
       <span class="bar" style:width={`${((ms ?? 0) / longest) * 100}%`}></span>
       <span class="value"
-        >{ms === undefined ? stateWord('unknown') : formatLag(ms, errorMs, language.locale)}</span
+        >{ms === undefined ? stateLabel('unknown') : formatLag(ms, errorMs, language.locale)}</span
       >
     </dd>
   {/each}

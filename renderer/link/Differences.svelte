@@ -9,7 +9,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { reasonText, stateWord, toneOf } from '../lib/words.ts';
+  import { reasonText, stateLabel, toneOf } from '../lib/labels.ts';
 
   const { cluster }: { cluster: string } = $props();
   const { t } = language;
@@ -51,7 +51,7 @@
             <!-- Ids of instances are only unique within one service. -->
             {#each rows as row, index (index)}
               <tr>
-                <td><StateBadge tone={toneOf(row.kind)} word={stateWord(row.kind)} /></td>
+                <td><StateBadge tone={toneOf(row.kind)} word={stateLabel(row.kind)} /></td>
                 <td>
                   <a
                     href={formatRoute({ page: 'instances', query: { text: row.originInstanceId } })}

@@ -14,7 +14,7 @@
   const { id, medianMs, nowMs }: Props = $props();
   const { t } = language;
   /** Ten minutes at one a second. */
-  const mostKept = 600;
+  const maxKept = 600;
 
   let of = '';
   let points = $state.raw<readonly { readonly at: number; readonly ms: number | null }[]>([]);

@@ -13,11 +13,11 @@
   import { language } from '../lib/language.svelte.ts';
   import { pause } from '../lib/pause.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import Conditions from '../overview/Conditions.svelte';
   import { passingOf } from '../shell/standing.ts';
-  import { linkSentence } from '../topology/link-words.ts';
-  import { lookOf, toneOfLook } from '../topology/view.ts';
+  import { linkSentence } from '../topology/link-labels.ts';
+  import { linkStyleOf, toneOfStyle } from '../topology/view.ts';
   import DelayBars from './DelayBars.svelte';
   import Differences from './Differences.svelte';
   import LinkCourse from './LinkCourse.svelte';
@@ -43,17 +43,17 @@
         subject === other && (to === own ? code.startsWith('peer-') : code.endsWith('-there')),
     ),
   );
-  const look = $derived(link === undefined || stale ? 'unknown' : lookOf(link));
+  const look = $derived(link === undefined || stale ? 'unknown' : linkStyleOf(link));
   const delay = (ms: number | undefined): string =>
-    ms === undefined ? stateWord('unknown') : formatDelay(ms, language.locale);
+    ms === undefined ? stateLabel('unknown') : formatDelay(ms, language.locale);
 </script>
 
 <Page title={t('ui.link.title', { from, to })}>
   {#snippet sentence()}
     <p>
       <StateBadge
-        tone={toneOfLook(look)}
-        word={stateWord(link === undefined || stale ? 'unknown' : link.state)}
+        tone={toneOfStyle(look)}
+        word={stateLabel(link === undefined || stale ? 'unknown' : link.state)}
         compact
       />
       {#if daemonState.state === undefined}
@@ -85,7 +85,7 @@
     {#if link.lag === undefined}
       <Notice
         tone="unknown"
-        word={stateWord('unknown')}
+        word={stateLabel('unknown')}
         text={t('ui.link.measured-there', { cluster: to })}
       />
     {:else}
@@ -166,7 +166,7 @@
           <dt>{t('ui.link.clock')}</dt>
           <dd>
             {peer.clockOffsetMs === undefined
-              ? stateWord('unknown')
+              ? stateLabel('unknown')
               : t('ui.link.clock-value', {
                   offset: formatDuration(Math.abs(peer.clockOffsetMs), t),
                   direction: peer.clockOffsetMs < 0 ? 'behind' : 'ahead',

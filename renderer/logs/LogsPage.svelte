@@ -16,7 +16,7 @@
   import { copyText } from '../lib/copy-text.ts';
   import { carryOut } from '../lib/order.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import { LogTail, type KeptLine } from './log-tail.svelte.ts';
 
   const { t } = language;
@@ -92,13 +92,13 @@
   {#snippet sentence()}
     <p>
       {#if tail.error !== undefined || isAway}
-        <StateBadge tone="unknown" word={stateWord('unknown')} compact />
+        <StateBadge tone="unknown" word={stateLabel('unknown')} compact />
         {t('ui.logs.broken')}
       {:else if paused}
-        <StateBadge tone="paused" word={stateWord('paused')} compact />
+        <StateBadge tone="paused" word={stateLabel('paused')} compact />
         {t('ui.logs.paused', { count: newestId - stillId })}
       {:else}
-        <StateBadge tone="good" word={stateWord('ok')} compact />
+        <StateBadge tone="good" word={stateLabel('ok')} compact />
         {t('ui.logs.live', { count: shown.length })}
       {/if}
     </p>

@@ -12,7 +12,7 @@ export interface KeptLine {
 }
 
 /** A higher value makes searching and drawing slower; the file has the rest. */
-const mostKept = 2_000;
+const maxKept = 2_000;
 const tailLines = 500;
 /** Lines are shown together this often: a burst costs one drawing. */
 const gatherMs = 100;
@@ -83,7 +83,7 @@ export class LogTail {
   #show(): void {
     this.#timer = undefined;
     this.isFresh = this.lines.length === 0;
-    this.lines = [...this.lines, ...this.#gathered].slice(-mostKept);
+    this.lines = [...this.lines, ...this.#gathered].slice(-maxKept);
     const spoken = this.#gathered.map(({ line }) => line.part).filter((part) => part !== '');
     this.#gathered = [];
     if (spoken.some((part) => !this.parts.has(part))) {

@@ -10,7 +10,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { stateWord, toneOf } from '../lib/words.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
 
   const { conditions }: { conditions: readonly Condition[] } = $props();
   const { t } = language;
@@ -27,7 +27,7 @@
 </script>
 
 {#snippet words({ severity, text, incident }: Condition)}
-  <StateBadge tone={toneOf(severity)} word={stateWord(severity)} compact />
+  <StateBadge tone={toneOf(severity)} word={stateLabel(severity)} compact />
   <span class="words">
     {text === undefined ? '' : renderText(text, t, clock.daemonMs)}
     <!-- Its beginning alone is in the text already. -->

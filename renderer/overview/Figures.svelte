@@ -9,7 +9,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
   import { samples } from '../lib/samples.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
 
   const { t } = language;
   const figures = $derived(daemonState.state?.figures);
@@ -75,7 +75,7 @@
       {name}
       {value}
       stale={daemonState.connection.state !== 'connected'}
-      unknown={stateWord('unknown')}
+      unknown={stateLabel('unknown')}
       explanation={`${explanation} ${age}`}
       {...href === undefined ? {} : { href }}
     >

@@ -11,14 +11,14 @@
   import { passingOf } from '../shell/standing.ts';
   import Incidents from '../activity/Incidents.svelte';
   import LatestChanges from '../activity/LatestChanges.svelte';
-  import { roomyMost } from '../topology/layout.ts';
+  import { maxRoomyCount } from '../topology/layout.ts';
   import SiteGrid from '../topology/SiteGrid.svelte';
   import Topology from '../topology/Topology.svelte';
   import TopologyTable from '../topology/TopologyTable.svelte';
   import Conditions from './Conditions.svelte';
   import Figures from './Figures.svelte';
   import PauseAll from './PauseAll.svelte';
-  import WholeSentence from './WholeSentence.svelte';
+  import OverallSentence from './OverallSentence.svelte';
 
   const { t } = language;
   /** Out of what is pushed: nothing has to be asked for. */
@@ -37,7 +37,7 @@
 <svelte:window bind:innerWidth={width} />
 
 <Page title={t('ui.page.overview')}>
-  {#snippet sentence()}<WholeSentence />{/snippet}
+  {#snippet sentence()}<OverallSentence />{/snippet}
   {#snippet actions()}
     <Button
       kind="quiet"
@@ -87,7 +87,7 @@
         >
       </div>
     </div>
-  {:else if topology.clusters.length > roomyMost || width < pictureWidth}
+  {:else if topology.clusters.length > maxRoomyCount || width < pictureWidth}
     <SiteGrid {topology} {stale} />
   {:else}
     <Topology {topology} {stale} />

@@ -12,7 +12,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import { supplyOf } from './supply.ts';
 
   interface Props {
@@ -41,7 +41,7 @@
 
 <DetailPanel title={name} {onclose}>
   {#if supply === 'none'}
-    <Notice tone="bad" word={stateWord('error')} text={t('ui.supply.none-about')} />
+    <Notice tone="bad" word={stateLabel('error')} text={t('ui.supply.none-about')} />
   {:else if supply === 'foreign'}
     <p class="quiet">{t('ui.supply.foreign-about')}</p>
   {/if}

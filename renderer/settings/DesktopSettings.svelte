@@ -12,7 +12,7 @@
   import { carryOut } from '../lib/order.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { updates } from '../lib/update-state.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import Appearance from './Appearance.svelte';
   import UpdateNotice from './UpdateNotice.svelte';
 
@@ -59,14 +59,14 @@
   {#each policyProblems as problem (problem.code)}
     <Notice
       tone="warn"
-      word={stateWord('warning')}
+      word={stateLabel('warning')}
       {...describeFailure(new RemoteError(problem), t)}
     />
   {/each}
   {#if setAside !== ''}
     <Notice
       tone="warn"
-      word={stateWord('warning')}
+      word={stateLabel('warning')}
       text={t('ui.desktop.set-aside', { file: setAside })}
     />
   {/if}
@@ -102,7 +102,7 @@
     {#if settings.startAtLogin && startsAtLogin === false}
       <Notice
         tone="warn"
-        word={stateWord('warning')}
+        word={stateLabel('warning')}
         text={t('desktop.login.inactive')}
         remedy={t('desktop.login.remedy')}
       />
@@ -142,7 +142,7 @@
     {#if refusesNotifications}
       <Notice
         tone="warn"
-        word={stateWord('warning')}
+        word={stateLabel('warning')}
         text={t('ui.desktop.notifications-failed')}
         remedy={t('ui.desktop.notifications-remedy')}
       />

@@ -7,18 +7,18 @@
   import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateWord, toneOf } from '../lib/words.ts';
-  import { wholeNow, type Whole } from '../shell/whole.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
+  import { overallState, type OverallState } from '../shell/overall-state.ts';
   import { changeWatch, goBack, watchedSeconds } from './change-watch.svelte.ts';
 
-  const { before }: { before: Whole } = $props();
+  const { before }: { before: OverallState } = $props();
   const { t } = language;
   const host = getHost();
 
   /** How long a syncer may take after a start to find the others. Until then, no state counts as worse. */
   const settledSeconds = 10;
   const left = $derived(changeWatch.left);
-  const whole = $derived(wholeNow());
+  const whole = $derived(overallState());
   /** Overall states from best to worst. A change that leads to a later one is reported. */
   const ranks = ['in-sync', 'catching-up', 'alone', 'paused', 'starting', 'holding', 'degraded'];
   const rank = (word: string): number => {
@@ -32,7 +32,7 @@
   );
   const reason = $derived.by(() => {
     const text = daemonState.state?.summary?.conditions[0]?.text;
-    return text === undefined ? stateWord(whole) : renderText(text, t, clock.daemonMs);
+    return text === undefined ? stateLabel(whole) : renderText(text, t, clock.daemonMs);
   });
 
   onMount(() => {
@@ -45,14 +45,14 @@
 
 <Notice
   tone={worse ? 'bad' : left > 0 ? toneOf(whole) : 'good'}
-  word={stateWord(whole)}
+  word={stateLabel(whole)}
   text={worse
     ? t('ui.watch.worse', { reason })
     : moving
       ? t('ui.watch.restarting')
       : left > 0
-        ? t('ui.watch.watching', { seconds: left, state: stateWord(whole) })
-        : t('ui.watch.well', { state: stateWord(whole) })}
+        ? t('ui.watch.watching', { seconds: left, state: stateLabel(whole) })
+        : t('ui.watch.well', { state: stateLabel(whole) })}
 >
   {#snippet actions()}
     <Button does="rollBackConfig" onclick={() => void goBack(host)}>{t('ui.watch.go-back')}</Button>

@@ -17,13 +17,13 @@
   import { processState } from '../lib/process-state.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import ApplyDialog from './ApplyDialog.svelte';
   import Appearance from './Appearance.svelte';
   import ConfigField from './ConfigField.svelte';
   import DesktopSettings from './DesktopSettings.svelte';
   import { draftsOf } from './drafts.svelte.ts';
-  import FileTrouble from './FileTrouble.svelte';
+  import FileProblem from './FileProblem.svelte';
   import { changeWatch } from './change-watch.svelte.ts';
   import { isPreset, isSecret, sectionOf, sections } from './keys.ts';
   import { describeProblem } from './problem.ts';
@@ -152,12 +152,12 @@
   {/if}
   {#each elsewhere as problem, index (index)}
     {@const { text, remedy } = describeProblem(problem, t)}
-    <Notice tone="bad" word={stateWord('error')} {text} {remedy} />
+    <Notice tone="bad" word={stateLabel('error')} {text} {remedy} />
   {/each}
-  {#if fileProblems.length > 0}<FileTrouble onended={() => void readFile()} />{/if}
+  {#if fileProblems.length > 0}<FileProblem onended={() => void readFile()} />{/if}
   {#if drafts.error !== undefined}
     {@const { text, remedy } = describeFailure(drafts.error, t)}
-    <Notice tone="bad" word={stateWord('error')} {text} {remedy} />
+    <Notice tone="bad" word={stateLabel('error')} {text} {remedy} />
   {/if}
 
   {#if section === 'desktop' && desktop !== undefined}

@@ -8,7 +8,7 @@
   import { describeFailure, type Failure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import { noteFailure } from '../lib/order.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
 
   const { desktop, update }: { desktop: DesktopClient; update: UpdateState } = $props();
   const { t } = language;
@@ -28,7 +28,7 @@
 
 <Notice
   tone={hasFailed ? 'warn' : update.state === 'current' ? 'good' : 'unknown'}
-  word={stateWord(hasFailed ? 'warning' : 'info')}
+  word={stateLabel(hasFailed ? 'warning' : 'info')}
   {text}
   {remedy}
 >

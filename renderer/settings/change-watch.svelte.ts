@@ -5,7 +5,7 @@ import type { Host } from '../lib/host.ts';
 import { language } from '../lib/language.svelte.ts';
 import { carryOut } from '../lib/order.ts';
 import { processState } from '../lib/process-state.svelte.ts';
-import { wholeNow, type Whole } from '../shell/whole.ts';
+import { overallState, type OverallState } from '../shell/overall-state.ts';
 
 /** How long a change is watched. With a higher value, people wait longer for the confirmation. */
 export const watchedSeconds = 30;
@@ -14,13 +14,13 @@ class ChangeWatch {
   /** Grows with each change, so that pages read the configuration again. */
   made = $state(0);
   /** The overall state before the watched change; undefined if none is watched. */
-  before = $state.raw<Whole | undefined>();
+  before = $state.raw<OverallState | undefined>();
   /** Seconds left to watch it, on whichever page. */
   left = $state(0);
 
   /** A change has come into force, or is about to. */
   begin(): void {
-    this.before = wholeNow();
+    this.before = overallState();
     this.left = watchedSeconds;
     this.made += 1;
   }

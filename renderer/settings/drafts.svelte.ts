@@ -25,7 +25,7 @@ export function draftsOf(daemon: DaemonClient): Drafts {
 /** Pause in typing before the daemon is asked. A higher value makes the answer later. */
 const checkAfterMs = 250;
 /** Pause after a failed check. */
-const checkAgainMs = 2_000;
+const recheckIntervalMs = 2_000;
 
 class Drafts {
   /** Key → the text of its field, if it differs from the current value. */
@@ -110,7 +110,7 @@ class Drafts {
     } catch (error) {
       if (asked !== this.#asked) return;
       this.error = error;
-      this.#timer = setTimeout(() => void this.#ask(asked), checkAgainMs);
+      this.#timer = setTimeout(() => void this.#ask(asked), recheckIntervalMs);
     }
   }
 }

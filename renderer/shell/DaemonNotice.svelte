@@ -1,6 +1,6 @@
 <!-- Explains why the figures are not up to date: no connection, or no daemon. -->
 <script lang="ts">
-  import { lastWordOf } from '../../proto/ipc/exit-error.ts';
+  import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
   import type { MessageKey } from '../../proto/translate.ts';
   import Button from '../components/Button.svelte';
   import Notice from '../components/Notice.svelte';
@@ -13,7 +13,7 @@
   import { processState } from '../lib/process-state.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { changeWatch } from '../settings/change-watch.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import ServiceNotice from './ServiceNotice.svelte';
 
   /** A daemon that restarts is away for two to four seconds, which is no reason for an alarm. */
@@ -59,10 +59,10 @@
 {:else if process !== undefined && isDown}
   <Notice
     tone={process.state === 'failed' ? 'bad' : 'unknown'}
-    word={stateWord(process.state)}
+    word={stateLabel(process.state)}
     text={process.state === 'failed'
       ? t('ui.process.failed', {
-          reason: lastWordOf(process) ?? t(`desktop.reason.${process.reason}` as MessageKey),
+          reason: exitErrorOf(process) ?? t(`desktop.reason.${process.reason}` as MessageKey),
         })
       : t(isOfOthers ? 'ui.process.elsewhere' : 'ui.process.stopped')}
     remedy={t(isOfOthers ? 'ui.process.elsewhere-remedy' : 'ui.process.down-remedy')}
@@ -89,13 +89,13 @@
   </Notice>
 {:else if connection.state === 'lost' && process?.state === 'starting'}
   <!-- Nothing is wrong yet, and the program that starts it is this one. -->
-  <Notice tone="busy" word={stateWord('starting')} text={t('ui.process.started')} />
+  <Notice tone="busy" word={stateLabel('starting')} text={t('ui.process.started')} />
 {:else if connection.state === 'lost' && process?.state !== 'stopped' && !isOrdered}
   {@const failure =
     connection.error === undefined ? undefined : describeFailure(connection.error, t)}
   <Notice
     tone={isBrief && !isSessionOver(connection.error) ? 'unknown' : 'bad'}
-    word={stateWord('unknown')}
+    word={stateLabel('unknown')}
     text={isSessionOver(connection.error) && daemonState.state !== undefined
       ? t('ui.connection.session-ended', {
           time: formatTime(daemonState.heardMs, Date.now(), language.locale),

@@ -5,7 +5,7 @@
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
 
   const { t } = language;
   /** The desktop program brings its own page. */
@@ -14,7 +14,7 @@
 </script>
 
 {#if isServed && version !== undefined && version !== daemonState.firstVersion}
-  <Notice tone="unknown" word={stateWord('info')} text={t('ui.connection.updated', { version })}>
+  <Notice tone="unknown" word={stateLabel('info')} text={t('ui.connection.updated', { version })}>
     {#snippet actions()}
       <Button onclick={() => location.reload()}>{t('ui.connection.reload')}</Button>
     {/snippet}

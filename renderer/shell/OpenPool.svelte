@@ -5,7 +5,7 @@
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
 
   const { t } = language;
   const pool = $derived(
@@ -18,7 +18,7 @@
 {#if pool !== undefined && (isClosing || pool.standing === 'open') && router.route.page !== 'clusters'}
   <Notice
     tone="warn"
-    word={stateWord('warning')}
+    word={stateLabel('warning')}
     text={isClosing
       ? t('ui.pool.closing', {
           count: pool.waiting.length,

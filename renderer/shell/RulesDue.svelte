@@ -9,7 +9,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { Resource } from '../lib/resource.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import { lossRows } from '../settings/losses.ts';
   import { describeProblem } from '../settings/problem.ts';
 
@@ -62,7 +62,7 @@
       <p class="quiet">{t('ui.settings.checking')}</p>
     {:else if problems.length > 0}
       {#each problems as problem, index (index)}
-        <Notice tone="bad" word={stateWord('error')} {...describeProblem(problem, t)} />
+        <Notice tone="bad" word={stateLabel('error')} {...describeProblem(problem, t)} />
       {/each}
     {:else if going > 0}
       <Counts rows={lossRows(losses, t)} />

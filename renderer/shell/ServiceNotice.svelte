@@ -5,7 +5,7 @@
   import Notice from '../components/Notice.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut, noteFailure } from '../lib/order.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
 
   interface Props {
     desktop: DesktopClient;
@@ -28,7 +28,7 @@
 {#if process.state === 'stopped'}
   <Notice
     tone="unknown"
-    word={stateWord('stopped')}
+    word={stateLabel('stopped')}
     text={t('ui.service-notice.stopped', { ...service })}
     remedy={t('ui.service-notice.stopped-remedy', { ...service })}
   >
@@ -43,7 +43,7 @@
 {:else}
   <Notice
     tone="warn"
-    word={stateWord('warning')}
+    word={stateLabel('warning')}
     text={t('ui.service-notice.refused', { ...service })}
     remedy={t(needsLogin ? 'ui.service-notice.log-in-again' : 'ui.service-notice.refused-remedy')}
   >

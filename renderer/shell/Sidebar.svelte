@@ -9,16 +9,16 @@
   import { noteFailure } from '../lib/order.ts';
   import { preferences, themes } from '../lib/preferences.svelte.ts';
   import { formatRoute, pages, router } from '../lib/router.svelte.ts';
-  import { stateWord, toneOf } from '../lib/words.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import PageIcon from './PageIcon.svelte';
-  import { wholeNow } from './whole.ts';
+  import { overallState } from './overall-state.ts';
 
   const { t } = language;
   const { signOut } = getHost();
   /** Only a narrow window folds it. */
   let isOpen = $state(false);
-  const whole = $derived(wholeNow());
+  const whole = $derived(overallState());
   const held = $derived(daemonState.state?.figures?.held ?? 0);
   const other = $derived(language.locale === 'en' ? 'zh-CN' : 'en');
 
@@ -48,7 +48,7 @@
     onclick={() => (isOpen = !isOpen)}><span aria-hidden="true">☰</span></button
   >
   <div class="whole">
-    <StateBadge tone={toneOf(whole)} word={stateWord(whole)} />
+    <StateBadge tone={toneOf(whole)} word={stateLabel(whole)} />
     <span class="cluster" title={daemonState.state?.identity?.node}>
       {daemonState.state?.identity?.cluster ?? t('ui.app.name')}
     </span>

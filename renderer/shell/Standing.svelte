@@ -9,7 +9,7 @@
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { resume } from '../lib/pause.ts';
-  import { stateWord, toneOf } from '../lib/words.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
   import PauseEnd from './PauseEnd.svelte';
   import RestartDue from './RestartDue.svelte';
   import { changeWatch } from '../settings/change-watch.svelte.ts';
@@ -43,7 +43,7 @@
     {@const { code, subject, severity, text, remedy } = condition}
     {@const word = isPause(code) ? 'paused' : severity}
     <div class="line {toneOf(word)}">
-      <StateBadge tone={toneOf(word)} word={stateWord(word)} compact />
+      <StateBadge tone={toneOf(word)} word={stateLabel(word)} compact />
       <p>
         {text === undefined ? '' : renderText(text, t, clock.daemonMs)}
         {#if !hasWay(code) && remedy !== undefined}

@@ -2,35 +2,35 @@
 <script lang="ts">
   import type { TopologyCluster } from '../../proto/gen/syncer/control/v1/control.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { registryWord, stateWord } from '../lib/words.ts';
-  import { clusterBox as box, type Place } from './layout.ts';
+  import { registryLabel, stateLabel } from '../lib/labels.ts';
+  import { clusterBox as box, type Point } from './layout.ts';
   import { fitted } from './fitted.ts';
 
   interface Props {
     cluster: TopologyCluster;
-    place: Place;
+    place: Point;
     stale: boolean;
   }
   const { cluster, place, stale }: Props = $props();
   const { t } = language;
 
   /** More would not fit into the box; the hover text has them all. */
-  const mostDots = 5;
-  const dots = $derived(cluster.replicas.slice(0, mostDots));
+  const maxDots = 5;
+  const dots = $derived(cluster.replicas.slice(0, maxDots));
   const left = -box.width / 2;
-  const kind = $derived(registryWord(cluster.registryKind ?? ''));
+  const kind = $derived(registryLabel(cluster.registryKind ?? ''));
   const words = $derived(
     [
       t('ui.topology.cluster', {
         name: cluster.name,
-        kind: kind === '' ? stateWord('unknown') : kind,
+        kind: kind === '' ? stateLabel('unknown') : kind,
         known: cluster.instances === undefined ? 'no' : 'yes',
         instances: cluster.instances ?? 0,
       }),
       ...cluster.replicas.map(({ node, status, leader }) =>
         t('ui.topology.replica', {
           node,
-          status: stateWord(status),
+          status: stateLabel(status),
           leader: leader === true ? 'yes' : 'no',
         }),
       ),

@@ -4,10 +4,10 @@
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import type { Arrow } from './layout.ts';
-  import { linkSentence } from './link-words.ts';
-  import { lookOf, widthOf } from './view.ts';
+  import { linkSentence } from './link-labels.ts';
+  import { linkStyleOf, widthOf } from './view.ts';
 
   interface Props {
     link: Link;
@@ -23,10 +23,10 @@
     t('ui.topology.link-name', {
       from: link.from,
       to: link.to,
-      state: stateWord(stale ? 'unknown' : link.state),
+      state: stateLabel(stale ? 'unknown' : link.state),
     }),
   );
-  const look = $derived(stale ? 'unknown' : lookOf(link));
+  const look = $derived(stale ? 'unknown' : linkStyleOf(link));
   const length = $derived(Math.hypot(line.to.x - line.from.x, line.to.y - line.from.y) || 1);
   const along = $derived({
     x: (line.to.x - line.from.x) / length,

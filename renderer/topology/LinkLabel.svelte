@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Link } from '../../proto/gen/syncer/control/v1/control.ts';
   import type { Arrow } from './layout.ts';
-  import { linkLabel } from './link-words.ts';
+  import { linkLabel } from './link-labels.ts';
 
   interface Props {
     link: Link;

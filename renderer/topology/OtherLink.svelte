@@ -2,9 +2,9 @@
 <script lang="ts">
   import type { Link } from '../../proto/gen/syncer/control/v1/control.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import type { Arrow } from './layout.ts';
-  import { lookOf } from './view.ts';
+  import { linkStyleOf } from './view.ts';
 
   interface Props {
     link: Link;
@@ -14,7 +14,7 @@
   const { link, line, stale }: Props = $props();
   const { t } = language;
 
-  const look = $derived(stale ? 'unknown' : lookOf(link));
+  const look = $derived(stale ? 'unknown' : linkStyleOf(link));
   /** In a bow, past a site that stands between them; the other direction takes the other side. */
   const path = $derived.by(() => {
     const { from, to, middle } = line;
@@ -28,7 +28,7 @@
     t('ui.topology.link-name', {
       from: link.from,
       to: link.to,
-      state: stateWord(stale ? 'unknown' : link.state),
+      state: stateLabel(stale ? 'unknown' : link.state),
     }),
   );
 </script>

@@ -10,10 +10,10 @@
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
-  import { roomyMost } from './layout.ts';
-  import { linkLabel, linkSentence } from './link-words.ts';
-  import { lookOf, toneOfLook, worstFirst, type SiteLinks } from './view.ts';
+  import { stateLabel } from '../lib/labels.ts';
+  import { maxRoomyCount } from './layout.ts';
+  import { linkLabel, linkSentence } from './link-labels.ts';
+  import { linkStyleOf, toneOfStyle, worstFirst, type SiteLinks } from './view.ts';
 
   interface Props {
     topology: Topology;
@@ -31,7 +31,7 @@
   const shown = $derived(sites.filter(({ name }) => name.toLowerCase().includes(text)));
   const picked = $derived(sites.find(({ name }) => name === router.get('site')));
   const good = $derived(
-    sites.filter(({ worst }) => worst !== undefined && lookOf(worst) === 'measured').length,
+    sites.filter(({ worst }) => worst !== undefined && linkStyleOf(worst) === 'measured').length,
   );
   const isOther = ({ worst }: SiteLinks): boolean => worst !== undefined;
   /** Its delay or its state, and how much of it is here. */
@@ -40,18 +40,19 @@
       self ? t('ui.topology.here') : '',
       stale || worst === undefined
         ? ''
-        : waiting > 0 && lookOf(worst) === 'measured'
+        : waiting > 0 && linkStyleOf(worst) === 'measured'
           ? t('ui.topology.held', { count: waiting })
           : linkLabel(worst, clock.daemonMs),
       instances === undefined ? '' : t('ui.topology.exports', { count: instances }),
     ]
       .filter((fact) => fact !== '')
       .join(' · ');
-  const look = (link: Link | undefined) => (stale || link === undefined ? 'unknown' : lookOf(link));
+  const look = (link: Link | undefined) =>
+    stale || link === undefined ? 'unknown' : linkStyleOf(link);
 </script>
 
 <div class="sites">
-  {#if sites.length > roomyMost}
+  {#if sites.length > maxRoomyCount}
     <div class="tools">
       <FilterBox
         value={router.get('sites')}
@@ -97,8 +98,8 @@
           <span class="name">
             {#if !self}
               <StateBadge
-                tone={waits ? 'warn' : toneOfLook(seen)}
-                word={stateWord(waits ? 'held' : stale ? 'unknown' : (worst?.state ?? 'unknown'))}
+                tone={waits ? 'warn' : toneOfStyle(seen)}
+                word={stateLabel(waits ? 'held' : stale ? 'unknown' : (worst?.state ?? 'unknown'))}
                 compact
               />
             {/if}

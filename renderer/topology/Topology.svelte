@@ -12,7 +12,7 @@
   import LinkArrow from './LinkArrow.svelte';
   import LinkLabel from './LinkLabel.svelte';
   import OtherLink from './OtherLink.svelte';
-  import { arrow, frame, layOut, type Place } from './layout.ts';
+  import { arrow, frame, layOut, type Point } from './layout.ts';
   import { pinned } from './pinned.svelte.ts';
   import { Viewport } from './viewport.svelte.ts';
 
@@ -25,10 +25,10 @@
   const { t } = language;
 
   /** Clusters in one row take no more of the page than that. */
-  const flatMost = 260;
+  const maxFlatHeight = 260;
   const viewport = new Viewport();
   let svg = $state<SVGSVGElement>();
-  let drag: { readonly cluster: string | undefined; moved: boolean; at: Place } | undefined;
+  let drag: { readonly cluster: string | undefined; moved: boolean; at: Point } | undefined;
 
   /** `topology` is a new object with each update, but unchanged parts keep their identity. */
   const clusters = $derived(topology.clusters);
@@ -54,7 +54,7 @@
   const arrows = $derived(placed(links));
   const between = $derived(placed(topology.between?.links ?? []));
 
-  function pointAt(event: PointerEvent): Place {
+  function pointAt(event: PointerEvent): Point {
     const matrix = svg?.getScreenCTM()?.inverse();
     if (matrix === undefined) return { x: 0, y: 0 };
     const point = new DOMPoint(event.clientX, event.clientY).matrixTransform(matrix);
@@ -116,7 +116,7 @@
   }
 </script>
 
-<div class="picture" class:flat={whole.height < flatMost}>
+<div class="picture" class:flat={whole.height < maxFlatHeight}>
   <!-- Keys and pointer only move the picture; everything to be used in it is a link. -->
   <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
   <svg

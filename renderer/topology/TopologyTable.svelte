@@ -7,8 +7,8 @@
   import { formatCount, formatLag } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { registryWord, stateWord } from '../lib/words.ts';
-  import { inOrder, lookOf, toneOfLook } from './view.ts';
+  import { registryLabel, stateLabel } from '../lib/labels.ts';
+  import { inOrder, linkStyleOf, toneOfStyle } from './view.ts';
 
   interface Props {
     topology: Topology;
@@ -24,7 +24,7 @@
   ]);
 
   const count = (value: number | undefined): string =>
-    value === undefined ? stateWord('unknown') : formatCount(value, language.locale);
+    value === undefined ? stateLabel('unknown') : formatCount(value, language.locale);
 </script>
 
 <div class="scroll-x">
@@ -49,15 +49,15 @@
           </th>
           <td class="wide"
             >{cluster.registryKind === undefined
-              ? stateWord('unknown')
-              : registryWord(cluster.registryKind)}</td
+              ? stateLabel('unknown')
+              : registryLabel(cluster.registryKind)}</td
           >
           <td class="words">
             {cluster.replicas
               .map(({ node, status, leader }) =>
                 t('ui.topology.replica', {
                   node,
-                  status: stateWord(stale ? 'unknown' : status),
+                  status: stateLabel(stale ? 'unknown' : status),
                   leader: leader === true ? 'yes' : 'no',
                 }),
               )
@@ -88,7 +88,7 @@
       </thead>
       <tbody>
         {#each rows as { link, isOurs } (`${link.from}>${link.to}`)}
-          {@const look = stale ? 'unknown' : lookOf(link)}
+          {@const look = stale ? 'unknown' : linkStyleOf(link)}
           {@const delay = (ms: number | undefined, errorMs: number | undefined) =>
             ms === undefined || look !== 'measured' ? '–' : formatLag(ms, errorMs, language.locale)}
           <tr>
@@ -103,8 +103,8 @@
             </th>
             <td>
               <StateBadge
-                tone={toneOfLook(look)}
-                word={stateWord(stale ? 'unknown' : link.state)}
+                tone={toneOfStyle(look)}
+                word={stateLabel(stale ? 'unknown' : link.state)}
               />
             </td>
             <td class="numeric">{delay(link.lag?.p50Ms, link.lag?.p50ErrorMs)}</td>

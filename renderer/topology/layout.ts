@@ -3,7 +3,7 @@
 
 import { forceCollide, forceLink, forceManyBody, forceSimulation, forceX, forceY } from 'd3-force';
 
-export interface Place {
+export interface Point {
   readonly x: number;
   readonly y: number;
 }
@@ -11,12 +11,12 @@ export interface Place {
 /** Space that one cluster's box takes, pixels. */
 export const clusterBox = { width: 176, height: 68 };
 /** More clusters than this are shown as a grid (SiteGrid.svelte): their arrows would hide each other. */
-export const roomyMost = 10;
+export const maxRoomyCount = 10;
 
 const rounds = 300;
 
 /** Returns a place for every cluster, around the origin. `own` is kept at the middle. */
-export function layOut(names: readonly string[], own: string): ReadonlyMap<string, Place> {
+export function layOut(names: readonly string[], own: string): ReadonlyMap<string, Point> {
   const sorted = [...names].sort();
   if (sorted.length <= 2) return pair(sorted, own);
   // Boxes are wide and collisions are round: the forces work in a space in which a box with its
@@ -55,7 +55,7 @@ export function layOut(names: readonly string[], own: string): ReadonlyMap<strin
 }
 
 /** One or two clusters read best side by side, ours at the left. */
-function pair(names: readonly string[], own: string): ReadonlyMap<string, Place> {
+function pair(names: readonly string[], own: string): ReadonlyMap<string, Point> {
   if (names.length === 1) return new Map(names.map((name) => [name, { x: 0, y: 0 }]));
   const ordered = [...names].sort((a, b) => Number(b === own) - Number(a === own));
   return new Map(ordered.map((name, index) => [name, { x: index === 0 ? -180 : 180, y: 0 }]));
@@ -65,7 +65,7 @@ function pair(names: readonly string[], own: string): ReadonlyMap<string, Place>
 const leastFrame = { width: 420, height: 210 };
 
 /** Returns the rectangle that holds all boxes, with a margin. */
-export function frame(places: readonly Place[]): {
+export function frame(places: readonly Point[]): {
   readonly x: number;
   readonly y: number;
   readonly width: number;
@@ -95,29 +95,29 @@ function span(middles: readonly number[], size: number, least: number): readonly
 
 /** One arrow: from the border of one box to the border of the other, beside the line of its twin. */
 export interface Arrow {
-  readonly from: Place;
-  readonly to: Place;
-  readonly middle: Place;
+  readonly from: Point;
+  readonly to: Point;
+  readonly middle: Point;
 }
 
 /** Half the distance between the two directions of a pair, pixels. */
 const aside = 9;
 
-export function arrow(from: Place, to: Place): Arrow {
+export function arrow(from: Point, to: Point): Arrow {
   const dx = to.x - from.x;
   const dy = to.y - from.y;
   const length = Math.hypot(dx, dy) || 1;
   const side = { x: (-dy / length) * aside, y: (dx / length) * aside };
-  const start = border(from, to);
-  const end = border(to, from);
-  const moved = ({ x, y }: Place): Place => ({ x: x + side.x, y: y + side.y });
+  const start = edgePoint(from, to);
+  const end = edgePoint(to, from);
+  const moved = ({ x, y }: Point): Point => ({ x: x + side.x, y: y + side.y });
   const a = moved(start);
   const b = moved(end);
   return { from: a, to: b, middle: { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 } };
 }
 
 /** Where the line from the middle of a box towards `other` leaves the box. */
-function border(from: Place, other: Place): Place {
+function edgePoint(from: Point, other: Point): Point {
   const dx = other.x - from.x;
   const dy = other.y - from.y;
   const scale = Math.min(

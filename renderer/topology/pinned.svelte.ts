@@ -1,14 +1,14 @@
 // Where a person has put clusters. Kept in this browser, so that they stay there.
 
 import { recall, remember } from '../lib/remember.ts';
-import type { Place } from './layout.ts';
+import type { Point } from './layout.ts';
 
 class Pinned {
-  places = $state.raw<ReadonlyMap<string, Place>>(read());
+  places = $state.raw<ReadonlyMap<string, Point>>(read());
   /** The same without a drag that still goes on. */
-  kept = $state.raw<ReadonlyMap<string, Place>>(this.places);
+  kept = $state.raw<ReadonlyMap<string, Point>>(this.places);
 
-  put(cluster: string, place: Place): void {
+  put(cluster: string, place: Point): void {
     this.places = new Map([...this.places, [cluster, place]]);
   }
 
@@ -23,7 +23,7 @@ class Pinned {
   }
 }
 
-function read(): ReadonlyMap<string, Place> {
+function read(): ReadonlyMap<string, Point> {
   try {
     const kept = JSON.parse(recall('topology') ?? '[]') as unknown;
     return new Map(Array.isArray(kept) ? kept.filter(isPlaced) : []);
@@ -33,9 +33,9 @@ function read(): ReadonlyMap<string, Place> {
   }
 }
 
-function isPlaced(entry: unknown): entry is [string, Place] {
+function isPlaced(entry: unknown): entry is [string, Point] {
   if (!Array.isArray(entry) || typeof entry[0] !== 'string') return false;
-  const place = entry[1] as Partial<Place> | null | undefined;
+  const place = entry[1] as Partial<Point> | null | undefined;
   return Number.isFinite(place?.x) && Number.isFinite(place?.y);
 }
 

@@ -4,10 +4,10 @@ import type { Link, Topology, TopologyCluster } from '../../proto/gen/syncer/con
 import type { Tone } from '../components/tone.ts';
 
 /** How a link is drawn. */
-export type LinkLook = 'measured' | 'unknown' | 'paused' | 'broken' | 'gone';
+export type LinkStyle = 'measured' | 'unknown' | 'paused' | 'broken' | 'gone';
 
 /** Returns the look of a link: measured only when a figure says so. */
-export function lookOf(link: Link): LinkLook {
+export function linkStyleOf(link: Link): LinkStyle {
   switch (link.state) {
     case 'paused':
       return 'paused';
@@ -23,7 +23,7 @@ export function lookOf(link: Link): LinkLook {
   }
 }
 
-export function toneOfLook(look: LinkLook): Tone {
+export function toneOfStyle(look: LinkStyle): Tone {
   switch (look) {
     case 'measured':
       return 'good';
@@ -55,7 +55,7 @@ export interface SiteLinks {
   readonly held: number;
 }
 
-const looks: readonly LinkLook[] = ['broken', 'unknown', 'paused', 'gone', 'measured'];
+const looks: readonly LinkStyle[] = ['broken', 'unknown', 'paused', 'gone', 'measured'];
 
 /** Returns our own site, then those that need a look, then the rest by name. `held`: removals by site. */
 export function worstFirst(
@@ -63,7 +63,7 @@ export function worstFirst(
   held: ReadonlyMap<string, number>,
 ): readonly SiteLinks[] {
   const rank = (link: Link | undefined): number =>
-    link === undefined ? looks.length : looks.indexOf(lookOf(link));
+    link === undefined ? looks.length : looks.indexOf(linkStyleOf(link));
   const sites = inOrder(clusters).map(({ name, self, instances }) => {
     const own = self ? [] : links.filter(({ from, to }) => from === name || to === name);
     const worst = own.toSorted((a, b) => rank(a) - rank(b))[0];

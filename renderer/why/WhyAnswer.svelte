@@ -8,7 +8,7 @@
   import Timeline from '../components/Timeline.svelte';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateWord, toneOf } from '../lib/words.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
 
   interface Props {
     answer: WhyAnswer;
@@ -53,7 +53,7 @@
     <ul>
       {#each instances as row (`${row.serviceId}/${row.instanceId}/${row.originCluster}`)}
         <li>
-          <StateBadge tone={toneOf(row.state)} word={stateWord(row.state)} />
+          <StateBadge tone={toneOf(row.state)} word={stateLabel(row.state)} />
           <code>{row.endpoints[0]?.split('?')[0] ?? row.hostName}</code>
           <span class="quiet"
             >{row.key?.name} {row.key?.version} · {row.originCluster} · {row.status}</span

@@ -2,13 +2,13 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { formatDuration, renderText } from '../../proto/health.ts';
-  import { lastWordOf } from '../../proto/ipc/exit-error.ts';
+  import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
   import type { MessageKey } from '../../proto/translate.ts';
   import Button from '../components/Button.svelte';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { processState } from '../lib/process-state.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import Checked from './Checked.svelte';
   import { draft } from './draft.svelte.ts';
 
@@ -36,7 +36,7 @@
   const reason = $derived.by(() => {
     const { process } = processState;
     if (process === undefined) return '';
-    return lastWordOf(process) ?? t(`desktop.reason.${process.reason}` as MessageKey);
+    return exitErrorOf(process) ?? t(`desktop.reason.${process.reason}` as MessageKey);
   });
 
   $effect(() => {
@@ -54,7 +54,7 @@
 {#if tookMs !== undefined}
   <Checked
     tone="good"
-    word={stateWord('in-sync')}
+    word={stateLabel('in-sync')}
     text={wereHere
       ? t('ui.wizard.first.still', { count: copies })
       : t('ui.wizard.first.here', { duration: formatDuration(tookMs, t), count: copies })}
@@ -62,7 +62,7 @@
 {:else if failed}
   <Checked
     tone="bad"
-    word={stateWord('failed')}
+    word={stateLabel('failed')}
     text={t('ui.process.failed', {
       reason,
     })}
@@ -73,7 +73,7 @@
 {:else if connected && trouble?.text !== undefined}
   <Checked
     tone="warn"
-    word={stateWord('warning')}
+    word={stateLabel('warning')}
     text={renderText(trouble.text, t, clock.daemonMs)}
     remedy={trouble.remedy === undefined ? '' : renderText(trouble.remedy, t, clock.daemonMs)}
   >
@@ -82,7 +82,7 @@
 {:else}
   <Checked
     tone="busy"
-    word={stateWord('connecting')}
+    word={stateLabel('connecting')}
     text={connected
       ? registry === 'answering'
         ? t('ui.wizard.first.waiting', { duration: formatDuration(nowMs - startedMs, t) })

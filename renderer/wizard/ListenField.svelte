@@ -4,7 +4,7 @@
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { processState } from '../lib/process-state.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import Checked from './Checked.svelte';
   import { draft } from './draft.svelte.ts';
   import Field from './Field.svelte';
@@ -37,7 +37,7 @@
         {#if !result.ok && result.found !== 'nothing'}
           <Checked
             tone="bad"
-            word={stateWord('failed')}
+            word={stateLabel('failed')}
             text={t(`errors.listen.${result.found}.text` as MessageKey, { address, key })}
             remedy={t(`errors.listen.${result.found}.remedy` as MessageKey, { address, key })}
           />
@@ -47,7 +47,7 @@
     {#if isLoopback(value)}
       <Checked
         tone="warn"
-        word={stateWord('warning')}
+        word={stateLabel('warning')}
         text={t('ui.wizard.pool.loopback', { address: value })}
       />
     {/if}

@@ -4,7 +4,7 @@
   import { getHost } from '../lib/context.ts';
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import Checked from './Checked.svelte';
   import { draft } from './draft.svelte.ts';
   import Field from './Field.svelte';
@@ -16,7 +16,7 @@
   const { t } = language;
   const { daemon, desktop } = getHost();
   /** The gossip port of a syncer, unless it was given another. */
-  const usualPort = 30_190;
+  const defaultPort = 30_190;
   const probe = new Probe((address) => (desktop ?? daemon).probeJoin({ address }));
   $effect(() => probe.check(draft.joinAddresses));
 
@@ -27,7 +27,7 @@
   );
 
   const suggested = ({ address, result }: Probed): string =>
-    `${result.detail.host ?? address.replace(/:\d+$/, '')}:${usualPort}`;
+    `${result.detail.host ?? address.replace(/:\d+$/, '')}:${defaultPort}`;
 
   function use(probed: Probed): void {
     draft.join = draft.joinAddresses
@@ -69,20 +69,20 @@
       {#if draft.code !== '' && lengths.found < lengths.wanted}
         <Checked
           tone="bad"
-          word={stateWord('failed')}
+          word={stateLabel('failed')}
           text={t('errors.invite.cut-code.text', lengths)}
           remedy={t('errors.invite.cut-code.remedy')}
         />
       {:else if draft.code !== ''}
-        <Checked tone="good" word={stateWord('ok')} text={t('ui.wizard.pool.invited')} />
+        <Checked tone="good" word={stateLabel('ok')} text={t('ui.wizard.pool.invited')} />
       {:else if draft.joinAddresses.length === 0}
-        <Checked tone="unknown" word={stateWord('unknown')} text={t('ui.wizard.pool.none')} />
+        <Checked tone="unknown" word={stateLabel('unknown')} text={t('ui.wizard.pool.none')} />
       {:else if probe.now.state === 'asking'}
-        <Checked tone="busy" word={stateWord('connecting')} text={t('ui.wizard.asking')} />
+        <Checked tone="busy" word={stateLabel('connecting')} text={t('ui.wizard.asking')} />
       {:else if probe.now.state === 'failed'}
         <Checked
           tone="bad"
-          word={stateWord('failed')}
+          word={stateLabel('failed')}
           text={describeFailure(probe.now.error, t).text}
         />
       {:else if probe.now.state === 'answered'}
@@ -91,13 +91,13 @@
           {#if result.ok}
             <Checked
               tone="good"
-              word={stateWord('ok')}
+              word={stateLabel('ok')}
               text={t('ui.wizard.pool.answers', { address, tookMs: result.detail.tookMs ?? 0 })}
             />
           {:else if result.found === 'rpc-port' || result.found === 'http'}
             <Checked
               tone="bad"
-              word={stateWord('failed')}
+              word={stateLabel('failed')}
               text={result.found === 'http'
                 ? t('errors.join.http-port.text', { address })
                 : t('errors.join.rpc-port.text', { address })}
@@ -109,16 +109,16 @@
           {:else if result.found === 'silent'}
             <Checked
               tone="warn"
-              word={stateWord('warning')}
+              word={stateLabel('warning')}
               text={t('ui.wizard.pool.silent', { address })}
             />
           {:else}
             <Checked
               tone="bad"
-              word={stateWord('failed')}
+              word={stateLabel('failed')}
               text={t('errors.join.unreachable.text', {
                 address,
-                detail: result.detail.reason ?? stateWord('unknown'),
+                detail: result.detail.reason ?? stateLabel('unknown'),
               })}
               remedy={t('errors.join.unreachable.remedy')}
             />
@@ -126,7 +126,11 @@
         {/each}
       {/if}
       {#if !isAnswered && draft.joinAddresses.some(isLoopback)}
-        <Checked tone="warn" word={stateWord('warning')} text={t('ui.wizard.pool.loopback-join')} />
+        <Checked
+          tone="warn"
+          word={stateLabel('warning')}
+          text={t('ui.wizard.pool.loopback-join')}
+        />
       {/if}
     {/snippet}
   </Field>

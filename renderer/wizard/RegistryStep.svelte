@@ -4,7 +4,7 @@
   import { getHost } from '../lib/context.ts';
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { registryWord, stateWord } from '../lib/words.ts';
+  import { registryLabel, stateLabel } from '../lib/labels.ts';
   import Checked from './Checked.svelte';
   import { draft } from './draft.svelte.ts';
   import Field from './Field.svelte';
@@ -41,11 +41,11 @@
 >
   {#snippet check()}
     {#if probe.now.state === 'asking'}
-      <Checked tone="busy" word={stateWord('connecting')} text={t('ui.wizard.asking')} />
+      <Checked tone="busy" word={stateLabel('connecting')} text={t('ui.wizard.asking')} />
     {:else if probe.now.state === 'failed'}
       <Checked
         tone="bad"
-        word={stateWord('failed')}
+        word={stateLabel('failed')}
         text={describeFailure(probe.now.error, t).text}
       />
     {:else if probe.now.state === 'answered'}
@@ -54,10 +54,10 @@
         {#if result.ok}
           <Checked
             tone="good"
-            word={stateWord('ok')}
+            word={stateLabel('ok')}
             text={t('ui.wizard.registry.answers', {
               address,
-              kind: registryWord(found),
+              kind: registryLabel(found),
               version: detail.version ?? '',
               counted: detail.services === undefined ? 'no' : 'yes',
               services: detail.services ?? 0,
@@ -73,20 +73,20 @@
         {:else if found === 'http'}
           <Checked
             tone="bad"
-            word={stateWord('failed')}
+            word={stateLabel('failed')}
             text={t('ui.wizard.registry.other', { address })}
             remedy={t('ui.wizard.registry.other-remedy')}
           />
         {:else if detail.address !== undefined}
           <Checked
             tone="bad"
-            word={stateWord('failed')}
+            word={stateLabel('failed')}
             text={t('ui.wizard.registry.no-address', { address })}
           />
         {:else}
           <Checked
             tone="bad"
-            word={stateWord('failed')}
+            word={stateLabel('failed')}
             text={t('ui.wizard.registry.nothing', {
               address,
               reason: detail.reason ?? detail.status ?? '',

@@ -8,8 +8,8 @@
   import { language } from '../lib/language.svelte.ts';
   import { processState } from '../lib/process-state.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
-  import FileTrouble from '../settings/FileTrouble.svelte';
+  import { stateLabel } from '../lib/labels.ts';
+  import FileProblem from '../settings/FileProblem.svelte';
   import { restart } from '../settings/change-watch.svelte.ts';
   import { describeProblem } from '../settings/problem.ts';
   import Checked from './Checked.svelte';
@@ -21,7 +21,7 @@
   const host = getHost();
   const { daemon, desktop } = host;
   const joinWithinMs = 60_000;
-  const joinAgainMs = 500;
+  const joinRetryMs = 500;
   const command = $derived(toCommand(draft.values));
   const yaml = $derived(toYaml(draft.values));
   let failure = $state.raw<Failure | undefined>();
@@ -76,7 +76,7 @@
         const isAway = error instanceof RemoteError && /^(control\.|unreachable$)/.test(error.code);
         if (!isAway || Date.now() > untilMs) throw error;
       }
-      await new Promise((resolve) => setTimeout(resolve, joinAgainMs));
+      await new Promise((resolve) => setTimeout(resolve, joinRetryMs));
     }
   }
 
@@ -97,13 +97,13 @@
 <div aria-live="polite">
   {#each elsewhere as step (step)}
     {#each draft.problemsOf(step) as problem, index (index)}
-      <Checked tone="bad" word={stateWord('error')} text={describeProblem(problem, t).text}>
+      <Checked tone="bad" word={stateLabel('error')} text={describeProblem(problem, t).text}>
         <a href={formatRoute({ page: 'wizard', query: { step } })}>{t(`ui.wizard.step.${step}`)}</a>
       </Checked>
     {/each}
   {/each}
   {#if failure !== undefined}
-    <Checked tone="bad" word={stateWord('failed')} text={failure.text} remedy={failure.remedy}>
+    <Checked tone="bad" word={stateLabel('failed')} text={failure.text} remedy={failure.remedy}>
       {#if draft.code !== ''}
         <a href={formatRoute({ page: 'wizard', query: { step: 'pool' } })}
           >{t('ui.wizard.step.pool')}</a
@@ -112,7 +112,7 @@
     </Checked>
   {/if}
   {#if draft.problems.some(({ code }) => code.startsWith('config.file-'))}
-    <FileTrouble onended={() => void draft.check(daemon)} />
+    <FileProblem onended={() => void draft.check(daemon)} />
   {/if}
   {#if startedMs !== undefined}
     <FirstInstance {startedMs} onagain={() => (startedMs = undefined)} />

@@ -6,7 +6,7 @@
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
-  import { stateWord } from '../lib/words.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import { describeAnswer, isNoAddress } from '../settings/problem.ts';
   import Checked from './Checked.svelte';
   import { draft, steps, type Step } from './draft.svelte.ts';
@@ -93,7 +93,7 @@
     <div aria-live="polite">
       {#each problems.filter((problem) => !isNoAddress(problem)) as problem, index (index)}
         {@const { text, remedy } = describeAnswer(problem, t)}
-        <Checked tone="bad" word={stateWord('error')} {text} {remedy} />
+        <Checked tone="bad" word={stateLabel('error')} {text} {remedy} />
       {/each}
     </div>
     {#if step !== 'summary'}

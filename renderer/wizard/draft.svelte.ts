@@ -25,7 +25,7 @@ const placeOf: readonly (readonly [string, Step])[] = [
 ];
 
 /** The daemon's own defaults (daemon/config/README.md): what equals them is not written. */
-const usual = {
+const fallback = {
   registry: 'http://127.0.0.1:30100',
   bind: '0.0.0.0:30190',
   rpc: '0.0.0.0:30191',
@@ -35,21 +35,21 @@ const usual = {
 
 /** Fields with their keys, and what stands in them at first. */
 const fields = [
-  ['registryAddress', 'registry.addresses', usual.registry],
+  ['registryAddress', 'registry.addresses', fallback.registry],
   ['registryKind', 'registry.kind', 'servicecenter'],
-  ['bind', 'gossip.bind', usual.bind],
-  ['rpc', 'rpc.bind', usual.rpc],
+  ['bind', 'gossip.bind', fallback.bind],
+  ['rpc', 'rpc.bind', fallback.rpc],
   ['advertise', 'gossip.advertise', ''],
   ['clusterName', 'clusterName', ''],
   ['node', 'node', ''],
-  ['clusterPort', 'cluster.port', usual.clusterPort],
+  ['clusterPort', 'cluster.port', fallback.clusterPort],
   ['etcd', 'cluster.etcd', ''],
-  ['etcdBinary', 'cluster.etcdBinary', usual.etcdBinary],
+  ['etcdBinary', 'cluster.etcdBinary', fallback.etcdBinary],
 ] as const;
 
 /** `undefined` stands for the default. */
-function unless<T>(isUsual: boolean, value: T): T | undefined {
-  return isUsual ? undefined : value;
+function unless<T>(isDefault: boolean, value: T): T | undefined {
+  return isDefault ? undefined : value;
 }
 
 /** Returns the port as a number, or what was typed instead of one, for the daemon to name it. */
@@ -62,20 +62,20 @@ function portIn(text: string): number | string {
 const checkAfterMs = 250;
 
 class Draft {
-  registryAddress = $state<string>(usual.registry);
+  registryAddress = $state<string>(fallback.registry);
   registryKind = $state('servicecenter');
   pool = $state<'new' | 'join'>('new');
   /** As typed or pasted: addresses or an invitation. */
   join = $state('');
-  bind = $state<string>(usual.bind);
-  rpc = $state<string>(usual.rpc);
+  bind = $state<string>(fallback.bind);
+  rpc = $state<string>(fallback.rpc);
   advertise = $state('');
   clusterName = $state('');
   mode = $state<'single' | 'cluster'>('single');
   node = $state('');
-  clusterPort = $state<string>(usual.clusterPort);
+  clusterPort = $state<string>(fallback.clusterPort);
   etcd = $state('');
-  etcdBinary = $state<string>(usual.etcdBinary);
+  etcdBinary = $state<string>(fallback.etcdBinary);
   /** What the daemon finds wrong with the answers so far. */
   problems = $state.raw<readonly ConfigProblem[]>([]);
   /** By key; empty until it is known what is in force. */
@@ -133,20 +133,20 @@ class Draft {
       ['node', trimmed(this.node)],
       ['registry.kind', unless(this.registryKind === 'servicecenter', this.registryKind)],
       ['registry.addresses', readAddresses(this.registryAddress)],
-      ['gossip.bind', unless(this.bind.trim() === usual.bind, this.bind.trim())],
+      ['gossip.bind', unless(this.bind.trim() === fallback.bind, this.bind.trim())],
       ['gossip.advertise', trimmed(this.advertise)],
       ['gossip.join', unless(join.length === 0, join)],
-      ['rpc.bind', unless(this.rpc.trim() === usual.rpc, this.rpc.trim())],
+      ['rpc.bind', unless(this.rpc.trim() === fallback.rpc, this.rpc.trim())],
       ...(isCluster
         ? ([
             [
               'cluster.port',
-              unless(this.clusterPort === usual.clusterPort, portIn(this.clusterPort)),
+              unless(this.clusterPort === fallback.clusterPort, portIn(this.clusterPort)),
             ],
             ['cluster.etcd', unless(etcd.length === 0, etcd)],
             [
               'cluster.etcdBinary',
-              unless(this.etcdBinary.trim() === usual.etcdBinary, trimmed(this.etcdBinary)),
+              unless(this.etcdBinary.trim() === fallback.etcdBinary, trimmed(this.etcdBinary)),
             ],
           ] as const)
         : []),

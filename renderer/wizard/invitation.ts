@@ -6,7 +6,7 @@ import { wordsOf } from '../../proto/typed-text.ts';
 
 const prefix = 'syncer-join:';
 /** More would be no invitation but a mistake. */
-const mostAddresses = 16;
+const maxAddresses = 16;
 /** Shortest code of `syncer invite`, in characters. Shorter texts are host names. */
 const shortestCode = 44;
 
@@ -38,7 +38,7 @@ export function lengthsOf(code: string): { readonly found: number; readonly want
 /** Returns the addresses in what a person has typed or pasted: an invitation, or addresses alone. */
 export function readAddresses(text: string): readonly string[] {
   const words = wordsOf(text.trim().replace(/^syncer-join[:：]/i, ''));
-  return [...new Set(words)].slice(0, mostAddresses);
+  return [...new Set(words)].slice(0, maxAddresses);
 }
 
 /** True for an address that only this machine reaches. */

@@ -143,7 +143,7 @@ describe('a change at one replica', () => {
     await expectHidden(all);
     await all[1].start();
     await expectHidden(all);
-    expect(all[1].running.access.standing().waiting).toBe(120);
+    expect(all[1].running.access.status().waiting).toBe(120);
     await all[1].set();
     await expectHidden(all, 'payments');
   });

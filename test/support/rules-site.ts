@@ -139,7 +139,7 @@ export class RulesMachine {
   }
   /** The codes of its conditions about rules. */
   get conditions(): readonly string[] {
-    const { rules } = this.running.access.standing();
+    const { rules } = this.running.access.status();
     return rules === undefined ? [] : rulesConditions(rules).map(({ code }) => code);
   }
 

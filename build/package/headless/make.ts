@@ -54,7 +54,7 @@ async function makeDeb(input: HeadlessInput): Promise<string> {
   const publisher = publisherFrom(environment);
   const architecture = target.processor === 'x64' ? 'amd64' : 'arm64';
   const file = path.join(output, `${headlessPackage}-${version}-linux-${architecture}.deb`);
-  const say = createTranslator('en');
+  const t = createTranslator('en');
   const fields: Readonly<Record<string, string>> = {
     name: headlessPackage,
     version,
@@ -64,7 +64,7 @@ async function makeDeb(input: HeadlessInput): Promise<string> {
     category: 'net',
     'deb-priority': 'optional',
     'deb-compression': quick ? 'gz' : 'xz',
-    description: `${say('cli.about.syncer').replace(/\.$/, '')} (without a desktop)`,
+    description: `${t('cli.about.syncer').replace(/\.$/, '')} (without a desktop)`,
     depends: [...libraryDepends, 'passwd'].join(', '),
     'config-files': '/etc/syncer/syncer.yaml',
     'after-install': path.join(scripts, 'after-install.sh'),

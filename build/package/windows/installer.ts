@@ -43,9 +43,9 @@ export async function writeInstallerPart(file: string): Promise<void> {
 
 function languageMacro(): readonly string[] {
   const lines = languages.flatMap(([name, locale]) => {
-    const say = createTranslator(locale);
+    const t = createTranslator(locale);
     return Object.entries(texts).map(
-      ([label, key]) => `  LangString ${label} \${LANG_${name}} "${quoted(say(key))}"`,
+      ([label, key]) => `  LangString ${label} \${LANG_${name}} "${quoted(t(key))}"`,
     );
   });
   // After the languages are loaded.

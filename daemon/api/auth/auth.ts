@@ -6,7 +6,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { Lives } from './session-expiry.ts';
+import { StreamRevoker } from './stream-revoker.ts';
 import { Tokens } from './tokens.ts';
 
 /** A known person, for as long as the permission lasts. */
@@ -17,7 +17,7 @@ export interface Access {
 
 export interface People {
   readonly tokens: Tokens;
-  readonly lives: Lives;
+  readonly revoker: StreamRevoker;
   /** Returns who is asking. Throws `access.token` for an invalid token. */
   accessOf(caller: Caller): Access;
   /** Whether the identity from that time is still valid. */
@@ -26,16 +26,16 @@ export interface People {
 
 /** Reads the known people from the data directory. Throws like `Tokens`. */
 export function createPeople(dataDir: string, clock: Clock, logger: Logger): People {
-  const lives = new Lives(clock);
+  const revoker = new StreamRevoker(clock);
   const tokens = new Tokens(join(dataDir, 'tokens.json'), clock, logger);
-  tokens.onChange(lives.look);
+  tokens.onChange(revoker.look);
   const byToken = (id: string): Person | undefined => {
     const token = tokens.get(id);
     return token === undefined ? undefined : { name: token.name, via: 'token', role: token.role };
   };
   return {
     tokens,
-    lives,
+    revoker,
     mayStill: ({ name, via }, sinceMs) =>
       via !== 'token' ||
       tokens.all.some(

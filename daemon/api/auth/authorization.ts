@@ -19,7 +19,7 @@ export type Trial =
   /** The provider shows an error itself, as it must if it does not know the redirect URI. */
   | { readonly outcome: 'error-page'; readonly reason: string };
 
-const usualScopes = ['openid', 'profile', 'email'];
+const defaultScopes = ['openid', 'profile', 'email'];
 /** Claims that never come with the scope `groups`. */
 const withoutGroups = /^(email|hd|sub|oid|preferred_username|upn|(realm|resource)_access\..*)$/;
 
@@ -53,8 +53,12 @@ export async function findScopes(
   redirectUri: string,
   claim: string,
 ): Promise<readonly string[]> {
-  const offered = provider.config.serverMetadata().scopes_supported ?? usualScopes;
-  const wanted = new Set([...usualScopes, ...(withoutGroups.test(claim) ? [] : ['groups']), claim]);
+  const offered = provider.config.serverMetadata().scopes_supported ?? defaultScopes;
+  const wanted = new Set([
+    ...defaultScopes,
+    ...(withoutGroups.test(claim) ? [] : ['groups']),
+    claim,
+  ]);
   const scopes = [...wanted].filter((scope) => offered.includes(scope));
   const isRefused = (tried: readonly string[]): Promise<boolean> =>
     tryAuthorization(provider, redirectUri, tried).then(

@@ -26,10 +26,10 @@ export async function probeSignIn(
   readonly warning: SyncerError | undefined;
 }> {
   const found = await signInOf(ui, clock)?.probe(`${ui.url ?? likelyUrl(ui)}sign-in/done`);
-  const { clockOffsetMs, redirectRefusal, risk } = found ?? {};
+  const { clockOffsetMs, redirectError, risk } = found ?? {};
   // Without `ui.url`, people may use another name for this machine than the one that was tried.
-  if (redirectRefusal !== undefined && ui.url !== undefined) throw redirectRefusal;
-  return { clockOffsetMs, warning: risk ?? redirectRefusal };
+  if (redirectError !== undefined && ui.url !== undefined) throw redirectError;
+  return { clockOffsetMs, warning: risk ?? redirectError };
 }
 
 function likelyUrl({ bind }: Config['ui']): string {

@@ -61,7 +61,7 @@ describe('the client secret', () => {
       const signIn = await at({ authentication, idToken: ops });
       expect(await outcomeAt(signIn)).toBe('administrator');
       await expect(signIn.probe(redirectUri)).resolves.toMatchObject({
-        redirectRefusal: undefined,
+        redirectError: undefined,
       });
     },
   );
@@ -142,8 +142,8 @@ it.each([
     'redirect_uri_mismatch',
   ],
 ])('the check finds an unknown redirect URI at %s', async (_, errorPage, reason) => {
-  const { redirectRefusal } = await (await at({ errorPage })).probe('https://other.test/');
-  expect(redirectRefusal?.parameters).toMatchObject({ reason, redirectUri: 'https://other.test/' });
+  const { redirectError } = await (await at({ errorPage })).probe('https://other.test/');
+  expect(redirectError?.parameters).toMatchObject({ reason, redirectUri: 'https://other.test/' });
 });
 
 it.each([

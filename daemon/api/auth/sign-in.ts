@@ -30,7 +30,7 @@ export interface ProviderFound {
   /** The provider's clock minus ours, from the date of its answer, if it has one. */
   readonly clockOffsetMs: number | undefined;
   /** Set if the provider answered the authorization request with an error page. */
-  readonly redirectRefusal: SyncerError | undefined;
+  readonly redirectError: SyncerError | undefined;
   /** What is unsafe about the settings. */
   readonly risk: SyncerError | undefined;
 }
@@ -117,11 +117,11 @@ export function createSignIn(settings: SignInSettings, clock: Clock): SignIn {
         const asked = await scopesAt(provider, redirectUri);
         const trial = await tryAuthorization(provider, redirectUri, asked);
         if (trial.outcome === 'refused') throw refusal(issuer, trial);
-        const redirectRefusal =
+        const redirectError =
           trial.outcome === 'error-page'
             ? new SyncerError('sign-in.redirect-uri', { issuer, redirectUri, reason: trial.reason })
             : undefined;
-        return { clockOffsetMs: provider.clockOffsetMs, redirectRefusal, risk: riskOf(settings) };
+        return { clockOffsetMs: provider.clockOffsetMs, redirectError, risk: riskOf(settings) };
       }),
   };
 }

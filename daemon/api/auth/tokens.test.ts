@@ -61,9 +61,9 @@ it('a withdrawn token is gone at once, and stays gone', () => {
 it('syncers of one site end with the same tokens, and none brings a withdrawn one back', () => {
   const [here, there, away] = ['here', 'there', 'away'].map((name) => open(join(folder, name)));
   if (here === undefined || there === undefined || away === undefined) throw new Error('three');
-  const wish = { role: 'viewer', forMs: undefined, by };
-  const { secret } = here.create({ name: 'grafana', ...wish });
-  const other = there.create({ name: 'night shift', ...wish });
+  const request = { role: 'viewer', forMs: undefined, by };
+  const { secret } = here.create({ name: 'grafana', ...request });
+  const other = there.create({ name: 'night shift', ...request });
   const share = (...among: readonly Tokens[]): void => {
     for (const from of among) for (const to of among) to.learn(from.list);
   };
@@ -92,11 +92,11 @@ it('syncers of one site end with the same tokens, and none brings a withdrawn on
 
 it('a name is taken as long as its token is valid', () => {
   const tokens = open();
-  const wish = { name: 'night shift', role: 'operator', forMs: dayMs, by };
-  tokens.create(wish);
-  expect(codeOf(() => tokens.create(wish))).toBe('token.exists');
+  const request = { name: 'night shift', role: 'operator', forMs: dayMs, by };
+  tokens.create(request);
+  expect(codeOf(() => tokens.create(request))).toBe('token.exists');
   clock.advance(dayMs);
-  tokens.create(wish);
+  tokens.create(request);
   expect(tokens.all).toHaveLength(1);
 });
 
@@ -106,8 +106,8 @@ it.each([
   ['an unknown role', { role: 'root' }],
   ['a time without length', { forMs: Number.NaN }],
 ])('%s is refused', (_, part) => {
-  const wish = { name: 'a', role: 'viewer', forMs: dayMs, by, ...part };
-  expect(codeOf(() => open().create(wish))).toBe('request.wrong-argument');
+  const request = { name: 'a', role: 'viewer', forMs: dayMs, by, ...part };
+  expect(codeOf(() => open().create(request))).toBe('request.wrong-argument');
 });
 
 it('a damaged file is set aside and lets nobody in; one of a newer version is left alone', () => {

@@ -57,7 +57,7 @@ type Kept = z.output<typeof keptTokens>;
 /** Each takes about 300 bytes. */
 const largestCount = 1_000;
 /** How many withdrawn tokens are remembered. */
-const mostWithdrawn = 10_000;
+const maxWithdrawn = 10_000;
 /** How exactly the last use is known. A lower value writes the file more often. */
 const usedWithinMs = 60_000;
 /** How far the clock may be behind that of the syncer that made a token. */
@@ -121,11 +121,11 @@ export class Tokens {
    * Makes a token and returns its secret, which nobody can read again. Throws `request.wrong-argument`,
    * `token.exists`, `token.too-many` or `store.unwritable`.
    */
-  create(wish: { name: string; role: string; forMs: number | undefined; by: Person }): {
+  create(request: { name: string; role: string; forMs: number | undefined; by: Person }): {
     readonly token: Token;
     readonly secret: string;
   } {
-    const { name, role, forMs, by } = wish;
+    const { name, role, forMs, by } = request;
     if (!/^[\p{L}\p{N}][\p{L}\p{N} ._@-]{0,63}$/u.test(name)) {
       throw wrongArgument('name', name, '1 to 64 letters, digits, blanks and . _ @ -');
     }
@@ -176,11 +176,11 @@ export class Tokens {
 
   /** Takes in the list of another syncer of this site. */
   learn(list: string): void {
-    const told = keptTokens.safeParse(parsed(list));
-    if (!told.success || told.data.format > formatVersion) return;
-    const withdrawn = new Map([...this.#withdrawn, ...byHash(told.data.withdrawn)]);
+    const received = keptTokens.safeParse(parsed(list));
+    if (!received.success || received.data.format > formatVersion) return;
+    const withdrawn = new Map([...this.#withdrawn, ...byHash(received.data.withdrawn)]);
     const tokens = new Map(this.#tokens);
-    for (const [hash, token] of byHash(told.data.tokens)) {
+    for (const [hash, token] of byHash(received.data.tokens)) {
       const own = tokens.get(hash);
       const { usedMs = 0 } = token;
       if (own === undefined && this.counts(token)) tokens.set(hash, token);
@@ -234,7 +234,7 @@ export class Tokens {
   #save(tokens: TokenMap, withdrawn = this.#withdrawn): void {
     this.#tokens = tokens;
     // Not by their expiry: a clock that is ahead would drop them too early.
-    this.#withdrawn = new Map([...withdrawn].slice(-mostWithdrawn));
+    this.#withdrawn = new Map([...withdrawn].slice(-maxWithdrawn));
     this.#file.save(textOf(this.#tokens, this.#withdrawn));
   }
 }

@@ -96,7 +96,7 @@ export function fixtureBackend(
       },
     },
     config: {
-      standing: () => ({ mistakes: [], restartKeys: [], waiting: 0 }),
+      status: () => ({ mistakes: [], restartKeys: [], waiting: 0 }),
       view: (): ConfigView => ({
         version: 'v1',
         file: '',

@@ -13,9 +13,9 @@ import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type { MessageParameters } from '../../../proto/translate.ts';
 import type {
   ConfigEdit,
-  ConfigMistake,
+  ConfigError,
   ConfigOutcome,
-  ConfigVerdict,
+  ConfigValidation,
   ConfigView,
 } from '../../config/live/types.ts';
 
@@ -39,7 +39,7 @@ export function viewConfig(view: ConfigView): ConfigState {
   };
 }
 
-export function viewVerdict(verdict: ConfigVerdict): ValidateConfigResponse {
+export function viewValidation(verdict: ConfigValidation): ValidateConfigResponse {
   return {
     problems: verdict.problems.map(viewProblem),
     restartKeys: [...verdict.restartKeys],
@@ -47,13 +47,13 @@ export function viewVerdict(verdict: ConfigVerdict): ValidateConfigResponse {
   };
 }
 
-export function viewOutcome(outcome: ConfigOutcome): ApplyConfigResponse {
-  const { problems, restartKeys } = viewVerdict(outcome);
+export function viewApplyResult(outcome: ConfigOutcome): ApplyConfigResponse {
+  const { problems, restartKeys } = viewValidation(outcome);
   return { version: outcome.version, problems, restartKeys };
 }
 
-export function viewProblem(mistake: ConfigMistake): ConfigProblem {
-  const { code, parameters, key, expects } = mistake;
+export function viewProblem(configError: ConfigError): ConfigProblem {
+  const { code, parameters, key, expects } = configError;
   return {
     code,
     arguments: argumentsOf(parameters),
@@ -63,7 +63,7 @@ export function viewProblem(mistake: ConfigMistake): ConfigProblem {
 }
 
 /** Returns a mistake as an error. What the key may be stays a message, which each reader gets in their language. */
-export function errorOf({ code, parameters, expects }: ConfigMistake): SyncerError {
+export function errorOf({ code, parameters, expects }: ConfigError): SyncerError {
   const message = expects === undefined ? {} : { expects: JSON.stringify(expects) };
   return new SyncerError(code, { ...parameters, ...message });
 }

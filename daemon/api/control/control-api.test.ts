@@ -249,8 +249,13 @@ it('answers if its user has no name, as in a container that runs as any number',
 it('refuses a restart with a wrong configuration, in the language of the reader', async () => {
   const parameters = { key: 'guard.count', value: 'x', source: 'a.yaml:1', nearest: 'none' };
   const expects = { key: 'config.expects.at-least', parameters: { minimum: 1 } } as const;
-  const mistake = { code: 'config.wrong-value', key: 'guard.count', parameters, expects } as const;
-  backend.config.validate = () => ({ problems: [mistake], restartKeys: [] });
+  const configError = {
+    code: 'config.wrong-value',
+    key: 'guard.count',
+    parameters,
+    expects,
+  } as const;
+  backend.config.validate = () => ({ problems: [configError], restartKeys: [] });
   const error = await client.call('restart', {}).catch((thrown: unknown) => thrown);
   expect(describeError(error as SyncerError, createTranslator('zh-CN')).text).toBe(
     'guard.count 不能为 x（a.yaml:1）：不得小于 1。',

@@ -14,7 +14,7 @@ interface FileOwner {
   upkeep(): void;
 }
 
-export interface StorageParts {
+export interface StorageOptions {
   /** The store on this machine's disk. */
   readonly store: Pick<Store, 'flush' | 'origin' | 'audit' | 'writeError'>;
   /** In cluster mode, an order is durable once etcd has it. */
@@ -25,10 +25,10 @@ export interface StorageParts {
 }
 
 /** How soon a refused write is tried again, and an expiry is stored. */
-const upkeepMs = 3_000;
+const retryIntervalMs = 3_000;
 
 /** Call it before sync starts, which makes an incident of a loss that is recorded here. */
-export function watchStorage(parts: StorageParts): Storage & { stop(): void } {
+export function watchStorage(parts: StorageOptions): Storage & { stop(): void } {
   const { store, sharedOrders, files, markers, clock } = parts;
   const lost = recordLoss(store, clock.nowMs());
   const unsaved = (): string | undefined =>
@@ -36,7 +36,7 @@ export function watchStorage(parts: StorageParts): Storage & { stop(): void } {
   const upkeep = (): void => {
     for (const file of files) file.upkeep();
   };
-  const timer = every(clock, upkeepMs, upkeep);
+  const timer = every(clock, retryIntervalMs, upkeep);
 
   return {
     state: () => ({ unsaved: unsaved(), lost, markers }),
@@ -65,7 +65,10 @@ export function watchStorage(parts: StorageParts): Storage & { stop(): void } {
   };
 }
 
-function recordLoss({ origin, audit }: StorageParts['store'], atMs: number): StorageState['lost'] {
+function recordLoss(
+  { origin, audit }: StorageOptions['store'],
+  atMs: number,
+): StorageState['lost'] {
   if (origin.kind !== 'rebuilt') return undefined;
   const facts = { detail: origin.detail, orders: origin.hasOverrides === true ? 'kept' : 'lost' };
   const reason = because('state-lost', { ...facts, how: `orders_${facts.orders}` });

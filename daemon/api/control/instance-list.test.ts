@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { instanceRow } from './samples.fixture.ts';
-import { findInstance, listInstances, type InstanceListWish } from './instance-list.ts';
+import { findInstance, listInstances, type InstanceListRequest } from './instance-list.ts';
 import { takePage } from './page.ts';
 
 describe('takePage', () => {
@@ -40,7 +40,7 @@ describe('the list of 150,000 instances', () => {
           (state === undefined || row.state === state),
       ),
   };
-  const wish = (more: Partial<InstanceListWish>): InstanceListWish => ({
+  const request = (more: Partial<InstanceListRequest>): InstanceListRequest => ({
     text: '',
     cluster: '',
     state: '',
@@ -49,7 +49,7 @@ describe('the list of 150,000 instances', () => {
   });
 
   it('is filtered and counted, in the order of services and ids', () => {
-    const { rows, total } = listInstances(engine, wish({ cluster: 'beijing', state: 'native' }));
+    const { rows, total } = listInstances(engine, request({ cluster: 'beijing', state: 'native' }));
     expect(total).toBe(50_000);
     expect(rows).toHaveLength(200);
     expect(rows.every((row) => row.key.name === 'svc-000')).toBe(false);
@@ -60,7 +60,7 @@ describe('the list of 150,000 instances', () => {
 
   it('returns a deep page, in descending order', () => {
     const page = { offset: 100_000, limit: 3, sortBy: 'since', descending: true };
-    const { rows, total } = listInstances(engine, wish({ page }));
+    const { rows, total } = listInstances(engine, request({ page }));
     expect(total).toBe(150_000);
     expect(rows.map((row) => row.instance.instanceId)).toEqual([
       'i-049999',
@@ -71,10 +71,10 @@ describe('the list of 150,000 instances', () => {
 
   it('names an unknown column, state or limit in the error', () => {
     const page = { offset: 0, limit: 0, sortBy: 'colour', descending: false };
-    expect(() => listInstances(engine, wish({ page }))).toThrow(/colour/);
-    expect(() => listInstances(engine, wish({ state: 'lost' }))).toThrow(/lost.*native/);
+    expect(() => listInstances(engine, request({ page }))).toThrow(/colour/);
+    expect(() => listInstances(engine, request({ state: 'lost' }))).toThrow(/lost.*native/);
     const large = { ...page, sortBy: '', limit: 10_001 };
-    expect(() => listInstances(engine, wish({ page: large }))).toThrow(/10001/);
+    expect(() => listInstances(engine, request({ page: large }))).toThrow(/10001/);
   });
 
   it('finds an instance by either id, and reports a missing one', () => {

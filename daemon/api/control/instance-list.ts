@@ -3,7 +3,7 @@
 import type { InstanceFilter, InstanceRow, SyncEngine } from '../../sync/types.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type { TakenPage } from './page.ts';
-import { takeSortedPage, type Columns, type PageWish } from './page-request.ts';
+import { takeSortedPage, type Columns, type PageRequest } from './page-request.ts';
 import { compareText } from '../../support/compare-strings.ts';
 
 /** The columns that the list can be sorted by. Unknown times come last. */
@@ -35,26 +35,26 @@ const states: Readonly<Record<NonNullable<InstanceFilter['state']>, true>> = {
 };
 
 /** The request of a client. Empty texts do not filter. */
-export interface InstanceListWish {
+export interface InstanceListRequest {
   readonly text: string;
   readonly cluster: string;
   readonly state: string;
-  readonly page: PageWish | undefined;
+  readonly page: PageRequest | undefined;
 }
 
 /** Returns one page, and the number of all matching rows. */
 export function listInstances(
   engine: Pick<SyncEngine, 'instances'>,
-  wish: InstanceListWish,
+  request: InstanceListRequest,
 ): TakenPage<InstanceRow> {
-  return takeSortedPage(engine.instances(filterOf(wish)), wish.page, columns, byIdentity);
+  return takeSortedPage(engine.instances(filterOf(request)), request.page, columns, byIdentity);
 }
 
-function filterOf(wish: InstanceListWish): InstanceFilter {
+function filterOf(request: InstanceListRequest): InstanceFilter {
   return {
-    ...(wish.text === '' ? {} : { text: wish.text }),
-    ...(wish.cluster === '' ? {} : { cluster: wish.cluster }),
-    ...(wish.state === '' ? {} : { state: stateOf(wish.state) }),
+    ...(request.text === '' ? {} : { text: request.text }),
+    ...(request.cluster === '' ? {} : { cluster: request.cluster }),
+    ...(request.state === '' ? {} : { state: stateOf(request.state) }),
   };
 }
 

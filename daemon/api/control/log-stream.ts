@@ -7,7 +7,7 @@ import type { LogEntry, LogLevel } from '../../monitor/observability/log-ring.ts
 import type { LogSource } from './ports.ts';
 
 const levels: readonly LogLevel[] = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];
-const usualTail = 200;
+const defaultTail = 200;
 /**
  * Lines that may wait for a slow reader. With a higher value, a burst loses fewer lines but takes
  * more memory.
@@ -36,7 +36,7 @@ export async function* streamLogs(
   const onAbort = (): void => wake?.();
   signal.addEventListener('abort', onAbort, { once: true });
   try {
-    const tail = request.tail ?? usualTail;
+    const tail = request.tail ?? defaultTail;
     const kept = source.recent().filter(wanted);
     for (const entry of tail === 0 ? [] : kept.slice(-tail)) yield lineOf(entry, 0);
     while (request.follow && !signal.aborted) {

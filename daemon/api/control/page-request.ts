@@ -3,7 +3,7 @@
 import { wrongArgument } from '../../../proto/errors.ts';
 import { takePage, type Compare, type Page, type TakenPage } from './page.ts';
 
-export interface PageWish {
+export interface PageRequest {
   readonly offset: number;
   /** 0 for the usual number. */
   readonly limit: number;
@@ -11,17 +11,20 @@ export interface PageWish {
   readonly descending: boolean;
 }
 
-const usualLimit = 200;
+const defaultLimit = 200;
 /** The most rows in one answer. Larger answers would hold up all others on the socket. */
 const largestLimit = 10_000;
 
 /** Returns the page with its defaults. Throws `request.wrong-argument`. */
-export function pageOf(wish: PageWish | undefined): Page & Pick<PageWish, 'sortBy' | 'descending'> {
-  if (wish === undefined) return { offset: 0, limit: usualLimit, sortBy: '', descending: false };
-  if (wish.limit > largestLimit) {
-    throw wrongArgument('limit', wish.limit, `1..${largestLimit}`);
+export function pageOf(
+  request: PageRequest | undefined,
+): Page & Pick<PageRequest, 'sortBy' | 'descending'> {
+  if (request === undefined)
+    return { offset: 0, limit: defaultLimit, sortBy: '', descending: false };
+  if (request.limit > largestLimit) {
+    throw wrongArgument('limit', request.limit, `1..${largestLimit}`);
   }
-  return { ...wish, limit: wish.limit === 0 ? usualLimit : wish.limit };
+  return { ...request, limit: request.limit === 0 ? defaultLimit : request.limit };
 }
 
 /** The columns by which a list can be sorted. */
@@ -30,11 +33,11 @@ export type Columns<Row> = Readonly<Record<string, (row: Row) => string | number
 /** Returns the requested page of `rows`. `byIdentity` sorts rows with equal cells. */
 export function takeSortedPage<Row>(
   rows: Iterable<Row>,
-  wish: PageWish | undefined,
+  request: PageRequest | undefined,
   columns: Columns<Row>,
   byIdentity: Compare<Row>,
 ): TakenPage<Row> {
-  const { sortBy, descending, ...page } = pageOf(wish);
+  const { sortBy, descending, ...page } = pageOf(request);
   const column = columns[sortBy === '' ? 'service' : sortBy];
   if (column === undefined) throw wrongArgument('sort_by', sortBy, Object.keys(columns).join(', '));
   /**

@@ -35,14 +35,14 @@ export function lookupSource(engine: SyncEngine, own: string): LookupSource {
 
 /** The most records that one look-up returns. A higher value lets a broad question take more memory. */
 const largestLookup = 5_000;
-const usualTimeoutMs = 10_000;
+const defaultTimeoutMs = 10_000;
 
 /** Asks a peer what it exports, and returns everything in one page for the control API. */
 export async function lookupAtPeer(
   replication: Replication,
   cluster: string,
   request: LookupRequest,
-  timeoutMs = usualTimeoutMs,
+  timeoutMs = defaultTimeoutMs,
 ): Promise<LookupResponse> {
   const { service, instance } = request;
   const { records, total, keptBack } = await replication.lookup(

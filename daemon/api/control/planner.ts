@@ -10,7 +10,7 @@ import type { Rules } from '../../model/rules.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Steps } from '../../support/steps.ts';
 import type { PlanView, SyncEngine } from '../../sync/types.ts';
-import { mistakeOf } from '../../config/live/errors.ts';
+import { configErrorOf } from '../../config/live/errors.ts';
 import { viewProblem } from './config-view.ts';
 import { viewPlan } from './row-view.ts';
 import type { InTurn } from './serve.ts';
@@ -50,7 +50,7 @@ export function createPlanner({
     if (text === undefined) return compute(undefined, inTurn);
     const loaded = await loadRulesInWorker(text, 'rules', signal);
     if (loaded.ok) return compute(loaded.rules, inTurn);
-    const problems = loaded.problems.map(mistakeOf).map(viewProblem);
+    const problems = loaded.problems.map(configErrorOf).map(viewProblem);
     return { items: [], unchanged: 0, leftOut: [], idleRules: [], offers: [], problems };
   };
   let latest: Promise<unknown> = Promise.resolve();

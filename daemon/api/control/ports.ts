@@ -55,7 +55,7 @@ export interface ExportLink {
 }
 
 /** A problem of the pool, and when it last happened. */
-interface RecentTrouble extends PoolProblem {
+interface RecentPoolError extends PoolProblem {
   readonly lastMs: number;
 }
 
@@ -102,7 +102,7 @@ export interface ControlBackend {
   joinState(): JoinState | undefined;
   poolView(): PoolView | undefined;
   /** Problems of the last minutes, one per code and source. */
-  troubles(): readonly RecentTrouble[];
+  troubles(): readonly RecentPoolError[];
   /** Our own certificates, if they could be read. */
   certificates(): readonly CertificateLife[];
   failingWebhooks(): readonly FailingWebhook[];

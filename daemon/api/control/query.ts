@@ -16,7 +16,7 @@ import { grpcReason } from '../../support/grpc-reason.ts';
 import { decodeAnswer, encodeLookup, exportedRecords, hitsOf, lookupQuery } from './lookup.ts';
 import type { ControlBackend } from './ports.ts';
 
-const usualLimit = 100;
+const defaultLimit = 100;
 /** The most records of one cluster. */
 const largestLimit = 5_000;
 /** Records in a page over RPC. */
@@ -31,7 +31,7 @@ export async function runQuery(
   if (request.service === '') {
     throw wrongArgument('service', "''", 'a service name');
   }
-  const limit = Math.min(request.limit === 0 ? usualLimit : request.limit, largestLimit);
+  const limit = Math.min(request.limit === 0 ? defaultLimit : request.limit, largestLimit);
   const members = backend.pool.members();
   const outcome = await backend.pool.query(
     lookupQuery,

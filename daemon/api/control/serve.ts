@@ -97,14 +97,14 @@ export function createServe(
       call.on('cancelled', () => cancelled.abort());
       void (async () => {
         const { isLive, person } = admit(call);
-        const life = people.lives.open(isLive);
-        const signal = AbortSignal.any([cancelled.signal, closing, life.signal]);
+        const watch = people.revoker.open(isLive);
+        const signal = AbortSignal.any([cancelled.signal, closing, watch.signal]);
         try {
           await pump(call, answer(call.request, signal, turnOf(person, signal)), signal);
         } finally {
-          life.end();
+          watch.end();
         }
-        if (life.signal.aborted) throw new SyncerError('access.token');
+        if (watch.signal.aborted) throw new SyncerError('access.token');
       })().then(
         () => call.end(),
         (thrown: unknown) => call.emit('error', failure(thrown)),

@@ -17,7 +17,7 @@ import { closeToOthers, preparePipe, prepareSocket, removeSocket } from './socke
  */
 const largestRequestBytes = 4 * 1024 * 1024;
 /** How long open calls may take when the server stops. */
-const stopPatienceMs = 1_000;
+const stopTimeoutMs = 1_000;
 
 export interface ControlServer {
   readonly address: ControlAddress;
@@ -86,7 +86,7 @@ function shutDown(
 ): Promise<void> {
   closing.abort();
   return new Promise((resolve) => {
-    const timer = clock.after(stopPatienceMs, () => {
+    const timer = clock.after(stopTimeoutMs, () => {
       server.forceShutdown();
       resolve();
     });

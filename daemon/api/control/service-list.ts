@@ -2,7 +2,7 @@
 
 import type { ServiceRow, SyncEngine } from '../../sync/types.ts';
 import type { TakenPage } from './page.ts';
-import { takeSortedPage, type Columns, type PageWish } from './page-request.ts';
+import { takeSortedPage, type Columns, type PageRequest } from './page-request.ts';
 
 const columns: Columns<ServiceRow> = {
   service: (row) => row.name,
@@ -22,14 +22,18 @@ function foreignCount(row: Pick<ServiceRow, 'foreignInstances'>): number {
 /** Returns one page, and the number of all matching rows. */
 export function listServices(
   engine: Pick<SyncEngine, 'services' | 'status'>,
-  wish: { readonly text: string; readonly cluster: string; readonly page: PageWish | undefined },
+  request: {
+    readonly text: string;
+    readonly cluster: string;
+    readonly page: PageRequest | undefined;
+  },
 ): TakenPage<ServiceRow> {
-  const text = wish.text.toLowerCase();
+  const text = request.text.toLowerCase();
   const own = engine.status().cluster;
   const rows = engine
     .services()
-    .filter((row) => matchesText(row, text) && matchesCluster(row, wish.cluster, own));
-  return takeSortedPage(rows, wish.page, columns, byIdentity);
+    .filter((row) => matchesText(row, text) && matchesCluster(row, request.cluster, own));
+  return takeSortedPage(rows, request.page, columns, byIdentity);
 }
 
 function matchesText(row: ServiceRow, text: string): boolean {

@@ -71,7 +71,7 @@ export function conditionsOf(
     poolSite: backend.identity.poolSite,
     troubles: backend.troubles(),
     webhooks: backend.failingWebhooks(),
-    config: backend.config.standing(),
+    config: backend.config.status(),
   });
 }
 

@@ -6,12 +6,12 @@ import type { ControlBackend } from './ports.ts';
 import type { InTurn } from './serve.ts';
 import { viewState } from './state-view.ts';
 
-const usualIntervalMs = 250;
+const defaultIntervalMs = 250;
 /**
  * How long to wait for an event before checking again. A missing heartbeat, for example, is no
  * event.
  */
-const lookAgainMs = 1_000;
+const recheckMs = 1_000;
 
 /**
  * How often the registry's timings are sent if nothing else has changed. They change several times
@@ -38,7 +38,7 @@ export async function* watchState(
   signal: AbortSignal,
   inTurn: InTurn,
 ): AsyncGenerator<State> {
-  const gapMs = minIntervalMs > 0 ? minIntervalMs : usualIntervalMs;
+  const gapMs = minIntervalMs > 0 ? minIntervalMs : defaultIntervalMs;
   const hints = hintsOf(backend);
   const sent = new Map<Section, string>();
   let roundTimesSentMs = -Infinity;
@@ -50,7 +50,7 @@ export async function* watchState(
       if (changed?.registry !== undefined) roundTimesSentMs = nowMs;
       if (changed !== undefined) yield changed;
       if (!(await pause(backend, gapMs, signal))) return;
-      await hints.next(backend, Math.max(0, lookAgainMs - gapMs), signal);
+      await hints.next(backend, Math.max(0, recheckMs - gapMs), signal);
     }
   } catch (error) {
     if (error !== signal.reason) throw error;

@@ -6,14 +6,14 @@ import { addressOf } from '../../monitor/explain/question.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 
 /** The most suggestions. More would hide the right one. */
-const most = 8;
+const maxSuggestions = 8;
 /**
  * How many rows are searched for addresses. The text may also match their names. A higher value
  * makes typing slower.
  */
-const mostRows = 2_000;
+const maxRows = 2_000;
 /** How many names describe a suggestion. */
-const mostNames = 3;
+const maxNames = 3;
 
 export function suggest(
   engine: Pick<SyncEngine, 'knownServices' | 'instances'>,
@@ -37,7 +37,7 @@ export function suggest(
     ...subjectsOf('service', sites, text),
     ...subjectsOf('application', applications, text),
     ...subjectsOf('address', addressesWith(engine, text), text),
-  ].slice(0, most);
+  ].slice(0, maxSuggestions);
 }
 
 function addressesWith(
@@ -54,7 +54,7 @@ function addressesWith(
       if (address.includes(text)) found.set(address, new Set([key.name]));
     }
     rows += 1;
-    if (found.size >= most || rows >= mostRows) break;
+    if (found.size >= maxSuggestions || rows >= maxRows) break;
   }
   return found;
 }
@@ -70,8 +70,8 @@ function subjectsOf(
     .map(([name, about]) => ({
       text: name,
       kind,
-      about: [...about].slice(0, mostNames).join(', '),
+      about: [...about].slice(0, maxNames).join(', '),
     }))
     .sort((a, b) => (rank(a.text) < rank(b.text) ? -1 : 1))
-    .slice(0, most);
+    .slice(0, maxSuggestions);
 }

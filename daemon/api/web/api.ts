@@ -9,7 +9,7 @@ import { daemonContract, type DaemonHandlers } from '../../../proto/ipc/contract
 import { parseRequest, remoteFailure } from '../../../proto/ipc/failure.ts';
 import type { Call, Stream } from '../../../proto/ipc/verbs.ts';
 import type { Person } from '../../model/person.ts';
-import type { Lives } from '../auth/session-expiry.ts';
+import type { StreamRevoker } from '../auth/stream-revoker.ts';
 import type { Access } from '../auth/auth.ts';
 import { every, type Clock } from '../../support/clock.ts';
 import { begin, sendJson } from './responses.ts';
@@ -29,60 +29,60 @@ export interface Api {
     request: IncomingMessage,
     response: ServerResponse,
     name: string,
-    guest: KnownGuest,
+    visitor: Principal,
   ): Promise<void>;
   /** Answers a request from the command line on another machine (relay.ts). */
   relay(
     request: IncomingMessage,
     response: ServerResponse,
     path: string,
-    guest: KnownGuest,
+    visitor: Principal,
   ): Promise<void>;
 }
 
 /** A signed-in person. `name` identifies the session or token, to count its streams. */
-export type KnownGuest = Access & { readonly name: string };
+export type Principal = Access & { readonly name: string };
 
-export interface ApiParts {
+export interface ApiOptions {
   readonly clock: Clock;
-  readonly lives: Lives;
+  readonly revoker: StreamRevoker;
   /** Returns the handlers for a person. They check what this person may do. */
   handlersFor(person: Person): DaemonHandlers;
   clientFor(person: Person): Promise<ControlClient>;
 }
 
-export function createApi(parts: ApiParts, closing: AbortSignal): Api {
-  const { clock, lives } = parts;
+export function createApi(parts: ApiOptions, closing: AbortSignal): Api {
+  const { clock, revoker } = parts;
   /** Number of open streams by the name of the guest. */
   const open = new Map<string, number>();
 
   /** Calls `run` and aborts it when the client disconnects, loses access, or the server stops. */
   const whileOpen = async (
     response: ServerResponse,
-    guest: KnownGuest,
+    visitor: Principal,
     run: (signal: AbortSignal) => Promise<void>,
   ): Promise<void> => {
-    const count = open.get(guest.name) ?? 0;
+    const count = open.get(visitor.name) ?? 0;
     if (count >= maxStreams) {
       throw new SyncerError('request.too-many', { limit: maxStreams });
     }
-    open.set(guest.name, count + 1);
+    open.set(visitor.name, count + 1);
     const disconnected = new AbortController();
     response.once('close', () => disconnected.abort());
-    const life = lives.open(guest.isLive);
+    const watch = revoker.open(visitor.isLive);
     try {
-      await run(AbortSignal.any([disconnected.signal, closing, life.signal]));
+      await run(AbortSignal.any([disconnected.signal, closing, watch.signal]));
     } finally {
-      life.end();
-      const remaining = (open.get(guest.name) ?? 1) - 1;
-      if (remaining === 0) open.delete(guest.name);
-      else open.set(guest.name, remaining);
+      watch.end();
+      const remaining = (open.get(visitor.name) ?? 1) - 1;
+      if (remaining === 0) open.delete(visitor.name);
+      else open.set(visitor.name, remaining);
     }
   };
 
   return {
-    async answer(request, response, name, guest) {
-      const handlers = parts.handlersFor(guest.person);
+    async answer(request, response, name, visitor) {
+      const handlers = parts.handlersFor(visitor.person);
       if (!isMethod(name)) throw new SyncerError('request.not-found', { kind: 'method', name });
       const entry: Call<unknown, unknown> | Stream<unknown, unknown> = daemonContract[name];
       const payload = parseRequest(name, entry.request, await readJson(request));
@@ -92,14 +92,14 @@ export function createApi(parts: ApiParts, closing: AbortSignal): Api {
         return;
       }
       const stream = handlers[name] as (request: unknown, signal: AbortSignal) => Items;
-      await whileOpen(response, guest, (signal) =>
+      await whileOpen(response, visitor, (signal) =>
         sendItems(stream(payload, signal), response, clock, signal),
       );
     },
-    async relay(request, response, path, guest) {
+    async relay(request, response, path, visitor) {
       const body = await readBytes(request, maxBodyBytes);
-      const client = await parts.clientFor(guest.person);
-      await whileOpen(response, guest, (signal) => relay(client, path, body, response, signal));
+      const client = await parts.clientFor(visitor.person);
+      await whileOpen(response, visitor, (signal) => relay(client, path, body, response, signal));
     },
   };
 }

@@ -9,13 +9,13 @@ import { createTranslator, pickLocale } from '../../../proto/translate.ts';
 import type { People } from '../auth/auth.ts';
 import type { SignIn } from '../auth/sign-in.ts';
 import { send, sendJson, statusOf } from './responses.ts';
-import type { KnownGuest } from './api.ts';
+import type { Principal } from './api.ts';
 import { readBody } from './body.ts';
-import { checkOrigin, type Ground } from './origin.ts';
-import type { Guest, OpenedSession, Sessions } from './sessions.ts';
+import { checkOrigin, type AllowedOrigins } from './origin.ts';
+import type { Visitor, OpenedSession, Sessions } from './sessions.ts';
 import { signInPage, signInPolicy, type SignInPage } from './sign-in-page.ts';
 
-export interface EntranceParts {
+export interface LoginRoutesOptions {
   readonly people: People;
   readonly sessions: Sessions;
   readonly signIn: SignIn | undefined;
@@ -29,20 +29,20 @@ const signInSeconds = 600;
 /** Size limit of the token form. */
 const maxFormBytes = 4_096;
 
-export class Entrance {
-  readonly #parts: EntranceParts;
-  readonly #ground: Ground;
+export class LoginRoutes {
+  readonly #parts: LoginRoutesOptions;
+  readonly #origins: AllowedOrigins;
 
-  constructor(parts: EntranceParts, ground: Ground) {
+  constructor(parts: LoginRoutesOptions, origins: AllowedOrigins) {
     this.#parts = parts;
-    this.#ground = ground;
+    this.#origins = origins;
   }
 
   /** Returns who sent the request. Throws `ui.no-session`, or `access.token` for an invalid token. */
-  guestOf(request: IncomingMessage): KnownGuest {
+  visitorOf(request: IncomingMessage): Principal {
     const { headers } = request;
     if (headers.authorization !== undefined) return this.tokenOf(request);
-    for (const secret of cookiesOf(headers.cookie, this.#ground.cookie)) {
+    for (const secret of cookiesOf(headers.cookie, this.#origins.cookie)) {
       const found = this.#parts.sessions.find(secret);
       if (found !== undefined) return found;
     }
@@ -50,7 +50,7 @@ export class Entrance {
   }
 
   /** Returns the owner of the token in the request. Throws `access.token`. */
-  tokenOf({ headers }: IncomingMessage): KnownGuest {
+  tokenOf({ headers }: IncomingMessage): Principal {
     const token = bearerOf(headers.authorization ?? '') ?? '';
     const access = this.#parts.people.accessOf({ token });
     return { ...access, name: `token ${access.person.name}` };
@@ -72,12 +72,12 @@ export class Entrance {
     } else if (path === '/sign-in/done' && method === 'GET') {
       await this.#finishSignIn(request, response);
     } else if (path === '/sign-out' && method === 'POST') {
-      checkOrigin(this.#ground, request);
-      const { person } = this.guestOf(request);
-      const idToken = [...cookiesOf(request.headers.cookie, this.#ground.cookie)]
+      checkOrigin(this.#origins, request);
+      const { person } = this.visitorOf(request);
+      const idToken = [...cookiesOf(request.headers.cookie, this.#origins.cookie)]
         .map((secret) => this.#parts.sessions.end(secret))
         .find((token) => token !== undefined);
-      this.#parts.people.lives.look();
+      this.#parts.people.revoker.look();
       response.setHeader('set-cookie', this.#cookie('', 0));
       const provider = person.via === 'sign-in' ? await this.#providerSignOutUrl(idToken) : null;
       sendJson(response, 200, { provider });
@@ -98,8 +98,8 @@ export class Entrance {
   ): void {
     const language = (request.headers['accept-language'] ?? '').split(',')[0]?.trim();
     const locale = pickLocale(language, {});
-    const say = createTranslator(locale);
-    const { base } = this.#ground;
+    const t = createTranslator(locale);
+    const { base } = this.#origins;
     const issuer = this.#parts.signIn?.issuer;
     const headers = {
       'content-type': 'text/html; charset=utf-8',
@@ -107,39 +107,39 @@ export class Entrance {
       // With `no-referrer`, the browser would send the form with `Origin: null`.
       'referrer-policy': 'same-origin',
     };
-    send(response, status, headers, signInPage({ say, locale, base, issuer, ...content }));
+    send(response, status, headers, signInPage({ t, locale, base, issuer, ...content }));
   }
 
   async #signInWithToken(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    checkOrigin(this.#ground, request);
+    checkOrigin(this.#origins, request);
     const form = new URLSearchParams(await readBody(request, maxFormBytes));
     const { people, sessions } = this.#parts;
     const { person } = people.accessOf({ token: form.get('token')?.trim() ?? '' });
-    this.#sendSession(response, sessions.begin(this.#guest(person)));
+    this.#sendSession(response, sessions.begin(this.#visitor(person)));
     this.#parts.onSignIn(person);
   }
 
   async #redirectToProvider(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { url, pending } = await this.#provider().begin(this.#redirectUri(request));
-    const { cookie, attributes } = this.#ground;
+    const { cookie, attributes } = this.#origins;
     // Lax, because the browser must send it when the provider redirects back.
     const pendingCookie = `${cookie}-way=${pending}; ${attributes(signInSeconds, 'Lax')}`;
     send(response, 302, { location: url, 'set-cookie': pendingCookie }, '');
   }
 
   async #finishSignIn(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const [pending = ''] = cookiesOf(request.headers.cookie, `${this.#ground.cookie}-way`);
+    const [pending = ''] = cookiesOf(request.headers.cookie, `${this.#origins.cookie}-way`);
     const query = new URL(request.url ?? '', 'http://here').searchParams;
     const { name, groups, role, notice, policyId, idToken } = await this.#provider().finish(
       query,
       pending,
     );
     const person = { name, via: 'sign-in', role };
-    const guest = { ...this.#guest(person), groups: [...groups], policyId };
-    const session = this.#parts.sessions.begin(guest, idToken);
+    const visitor = { ...this.#visitor(person), groups: [...groups], policyId };
+    const session = this.#parts.sessions.begin(visitor, idToken);
     if (notice === undefined) this.#sendSession(response, session);
     else {
-      response.setHeader('set-cookie', this.#cookie(session.secret, session.lifeMs / 1_000));
+      response.setHeader('set-cookie', this.#cookie(session.secret, session.validityMs / 1_000));
       this.#sendPage(request, response, 200, { trouble: notice, role });
     }
     this.#parts.onSignIn(person);
@@ -152,7 +152,7 @@ export class Entrance {
   }
 
   #redirectUri({ headers }: IncomingMessage): string {
-    const { publicUrl, scheme } = this.#ground;
+    const { publicUrl, scheme } = this.#origins;
     return new URL('sign-in/done', publicUrl ?? `${scheme}://${headers.host ?? ''}/`).href;
   }
 
@@ -166,7 +166,7 @@ export class Entrance {
     }
   }
 
-  #guest(person: Person): Guest {
+  #visitor(person: Person): Visitor {
     return { person: { ...person }, sinceMs: this.#parts.nowMs() };
   }
 
@@ -175,20 +175,20 @@ export class Entrance {
    * redirect from another site, the browser would not send a `SameSite=Strict` cookie.
    */
   #sendSession(response: ServerResponse, session: OpenedSession): void {
-    const { base } = this.#ground;
+    const { base } = this.#origins;
     send(
       response,
       200,
       {
         'content-type': 'text/html; charset=utf-8',
-        'set-cookie': this.#cookie(session.secret, session.lifeMs / 1_000),
+        'set-cookie': this.#cookie(session.secret, session.validityMs / 1_000),
       },
       `<!doctype html><title>ServiceCenter Syncer</title><meta http-equiv="refresh" content="0;url=${base}">`,
     );
   }
 
   #cookie(secret: string, seconds: number): string {
-    const { cookie, attributes } = this.#ground;
+    const { cookie, attributes } = this.#origins;
     return `${cookie}=${secret}; ${attributes(seconds, 'Strict')}`;
   }
 }

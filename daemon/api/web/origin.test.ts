@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { syncBuiltinESMExports } from 'node:module';
 import os, { type NetworkInterfaceInfo } from 'node:os';
 import { afterEach, expect, it, vi } from 'vitest';
-import { checkHost, groundOf } from './origin.ts';
+import { checkHost, allowedOriginsOf } from './origin.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -13,10 +13,10 @@ it('knows an address that this machine got after the start', () => {
   const interfaces = vi.spyOn(os, 'networkInterfaces').mockReturnValue({});
   syncBuiltinESMExports();
   const place = { host: '0.0.0.0', port: 30_180, certificate: undefined, publicUrl: undefined };
-  const ground = groundOf(place, 'https');
+  const origins = allowedOriginsOf(place, 'https');
   const request = { headers: { host: '10.0.0.7:30180' } } as unknown as IncomingMessage;
-  expect(() => checkHost(ground, request)).toThrow();
+  expect(() => checkHost(origins, request)).toThrow();
   const address = { address: '10.0.0.7' } as NetworkInterfaceInfo;
   interfaces.mockReturnValue({ eth0: [address] });
-  expect(() => checkHost(ground, request)).not.toThrow();
+  expect(() => checkHost(origins, request)).not.toThrow();
 });

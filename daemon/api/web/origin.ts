@@ -7,7 +7,7 @@ import { hostname, networkInterfaces } from 'node:os';
 import { SyncerError } from '../../../proto/errors.ts';
 import { bracketed, hostPort, isLoopback, isWildcard } from '../../support/address.ts';
 
-export interface Place {
+export interface ListenAddress {
   readonly host: string;
   readonly port: number;
   /** The server certificate as PEM. Undefined without TLS. */
@@ -19,7 +19,7 @@ export interface Place {
 type Scheme = 'http' | 'https';
 
 /** What all requests to one listener share. */
-export interface Ground {
+export interface AllowedOrigins {
   /** Whether a value of the `Host` header, in lower case, is accepted. */
   readonly isOwnHost: (host: string) => boolean;
   readonly scheme: Scheme;
@@ -32,7 +32,7 @@ export interface Ground {
   readonly attributes: (seconds: number, sameSite: 'Strict' | 'Lax') => string;
 }
 
-export function groundOf(place: Place, scheme: Scheme): Ground {
+export function allowedOriginsOf(place: ListenAddress, scheme: Scheme): AllowedOrigins {
   const { port, publicUrl } = place;
   const base = publicUrl?.pathname ?? '/';
   const isSecure = (publicUrl?.protocol ?? `${scheme}:`) === 'https:';
@@ -55,20 +55,23 @@ export function groundOf(place: Place, scheme: Scheme): Ground {
 }
 
 /** Returns the path of a request. Removes `base`, which some proxies keep and others strip. */
-export function pathOf({ base }: Ground, { url = '' }: IncomingMessage): string {
+export function pathOf({ base }: AllowedOrigins, { url = '' }: IncomingMessage): string {
   const path = url.split('?')[0] ?? '';
   return path.startsWith(base) ? `/${path.slice(base.length)}` : path;
 }
 
 /** Throws `ui.wrong-origin` if the `Host` header is not one of ours. */
-export function checkHost({ isOwnHost }: Ground, { headers }: IncomingMessage): void {
+export function checkHost({ isOwnHost }: AllowedOrigins, { headers }: IncomingMessage): void {
   const host = headers.host ?? '';
   if (isOwnHost(host.toLowerCase())) return;
   throw new SyncerError('ui.wrong-origin', { header: 'Host', value: host });
 }
 
 /** Throws `ui.wrong-origin` if a POST does not come from our page. Browsers send `Origin` with every POST. */
-export function checkOrigin({ scheme, publicUrl }: Ground, { headers }: IncomingMessage): void {
+export function checkOrigin(
+  { scheme, publicUrl }: AllowedOrigins,
+  { headers }: IncomingMessage,
+): void {
   const { origin = '', host = '' } = headers;
   const from = origin.toLowerCase();
   if (from === `${scheme}://${host.toLowerCase()}` || from === publicUrl?.origin) return;
@@ -76,7 +79,7 @@ export function checkOrigin({ scheme, publicUrl }: Ground, { headers }: Incoming
 }
 
 /** Returns all accepted values of `Host`, such as `localhost:30193`, in lower case. */
-function ownHosts({ host, port, certificate, publicUrl }: Place): ReadonlySet<string> {
+function ownHosts({ host, port, certificate, publicUrl }: ListenAddress): ReadonlySet<string> {
   const names = new Set<string>([host]);
   if (isLoopback(host) || isWildcard(host)) {
     for (const name of ['localhost', '127.0.0.1', '::1']) names.add(name);
@@ -89,16 +92,19 @@ function ownHosts({ host, port, certificate, publicUrl }: Place): ReadonlySet<st
   }
   for (const name of certifiedNames(certificate)) names.add(name);
   // Browsers leave these out. With a certificate both are possible: on loopback the page is also there without TLS.
-  const isUsualPort = port === 80 || port === 443;
+  const isDefaultPort = port === 80 || port === 443;
   const hosts = [...names].flatMap((name) => {
     const written = bracketed(name).toLowerCase();
-    return isUsualPort ? [written, `${written}:${port}`] : [`${written}:${port}`];
+    return isDefaultPort ? [written, `${written}:${port}`] : [`${written}:${port}`];
   });
   return new Set(publicUrl === undefined ? hosts : [...hosts, publicUrl.host]);
 }
 
 /** Returns the address of the page for a link. It ends in `/` and has a real host name, not a wildcard. */
-export function linkBase({ host, port, certificate, publicUrl }: Place, scheme: Scheme): string {
+export function linkBase(
+  { host, port, certificate, publicUrl }: ListenAddress,
+  scheme: Scheme,
+): string {
   if (publicUrl !== undefined) return publicUrl.href;
   const name = isWildcard(host) ? (certifiedNames(certificate)[0] ?? hostname()) : host;
   return `${scheme}://${hostPort(name, port)}/`;

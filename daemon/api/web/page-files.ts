@@ -36,8 +36,8 @@ const types: Readonly<Record<string, string>> = {
  */
 export function findPage(from: string = import.meta.url): string {
   // Relative to `daemon/api/web/`, `dist/daemon/` and its chunks, and `resources/daemon/` in a package.
-  const places = ['../../../dist/renderer/', '../renderer/', '../../renderer/'];
-  const candidates = places.map((place) => fileURLToPath(new URL(place, from)));
+  const folders = ['../../../dist/renderer/', '../renderer/', '../../renderer/'];
+  const candidates = folders.map((address) => fileURLToPath(new URL(address, from)));
   const found = candidates.find((directory) => isBuilt(directory));
   if (found !== undefined) return found;
   throw new SyncerError('ui.not-built', { directory: candidates[0] ?? from });

@@ -11,17 +11,17 @@ it('keeps a session over a restart until it expires, without its secret in the f
   try {
     const file = join(folder, 'page-sessions.json');
     const clock = new VirtualClock();
-    const guest = { person: { name: 'li', via: 'local', role: 'viewer' }, sinceMs: 0 };
+    const visitor = { person: { name: 'li', via: 'local', role: 'viewer' }, sinceMs: 0 };
     const first = createSessions(clock, () => true, file);
-    const { secret = '', lifeMs = 0 } = first.open(first.makeLink(guest).secret) ?? {};
+    const { secret = '', validityMs = 0 } = first.open(first.makeLink(visitor).secret) ?? {};
     const name = first.find(secret)?.name;
     expect(name).toBeDefined();
     expect(readFileSync(file, 'utf8')).not.toContain(secret);
     const [kept = ''] = Object.keys(JSON.parse(readFileSync(file, 'utf8')) as object);
     const restarted = createSessions(clock, () => true, file);
-    expect(restarted.find(secret)).toMatchObject({ name, person: guest.person });
+    expect(restarted.find(secret)).toMatchObject({ name, person: visitor.person });
     expect(restarted.find(kept)).toBeUndefined();
-    clock.advance(lifeMs);
+    clock.advance(validityMs);
     expect(createSessions(clock, () => true, file).find(secret)).toBeUndefined();
   } finally {
     rmSync(folder, { recursive: true });
@@ -33,8 +33,8 @@ function storedSession() {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'page-sessions.json');
   const restart = () => createSessions(new VirtualClock(), () => true, file);
-  const guest = { person: { name: 'li', via: 'sign-in', role: 'viewer' }, sinceMs: 0 };
-  return { file, restart, secret: restart().begin(guest, 'the.id.token').secret };
+  const visitor = { person: { name: 'li', via: 'sign-in', role: 'viewer' }, sinceMs: 0 };
+  return { file, restart, secret: restart().begin(visitor, 'the.id.token').secret };
 }
 
 it('keeps the ID token for the sign-out, encrypted', () => {

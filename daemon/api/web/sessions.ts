@@ -11,14 +11,14 @@ import type { Access } from '../auth/auth.ts';
 import type { Clock } from '../../support/clock.ts';
 
 /** How long a link is valid. Short, because links stay visible in the terminal. */
-const linkLifeMs = 5 * 60_000;
+const linkValidityMs = 5 * 60_000;
 /** How long a session lasts. Limits the risk of a browser that is left open. */
-const sessionLifeMs = 12 * 60 * 60_000;
+const sessionValidityMs = 12 * 60 * 60_000;
 /** Maximum number of links, and of sessions. Then the oldest is removed. Each needs about 300 bytes. */
 const maxCount = 1_000;
 
 const person = z.object({ name: z.string(), via: z.string(), role: z.string() });
-const keptGuest = z.object({
+const sessionVisitor = z.object({
   person,
   sinceMs: z.number(),
   groups: z.array(z.string()).exactOptional(),
@@ -28,28 +28,28 @@ const keptGuest = z.object({
 });
 
 /** The person of a link or session. */
-export type Guest = z.infer<typeof keptGuest>;
+export type Visitor = z.infer<typeof sessionVisitor>;
 
 const unnamed = { name: '', via: 'local', role: 'administrator' };
 const keptSession = z.union([
   // Versions without roles stored only the end. These sessions came from `syncer ui`.
   z.number().transform((endMs) => ({ endMs, sinceMs: 0, person: unnamed })),
-  keptGuest.extend({ endMs: z.number() }),
+  sessionVisitor.extend({ endMs: z.number() }),
 ]);
-type Kept = Guest & { readonly endMs: number };
+type Kept = Visitor & { readonly endMs: number };
 
 export interface OpenedSession {
   readonly secret: string;
-  readonly lifeMs: number;
+  readonly validityMs: number;
 }
 
 export interface Sessions {
   /** Returns a secret that `open` accepts once, until `expiresMs`. */
-  makeLink(guest: Guest): { readonly secret: string; readonly expiresMs: number };
+  makeLink(visitor: Visitor): { readonly secret: string; readonly expiresMs: number };
   /** Starts a session with the secret of a link. Returns undefined if it is used, expired or wrong. */
   open(linkSecret: string): OpenedSession | undefined;
   /** Starts a session for a person whose identity was checked. */
-  begin(guest: Guest, idToken?: string): OpenedSession;
+  begin(visitor: Visitor, idToken?: string): OpenedSession;
   /** Returns the person and a unique name for the session, or undefined if there is no such session. */
   find(secret: string): (Access & { readonly name: string }) | undefined;
   /** Ends a session, and returns the ID token that it began with, if any. */
@@ -62,7 +62,7 @@ export interface Sessions {
  */
 export function createSessions(
   clock: Clock,
-  mayStill: (guest: Guest) => boolean,
+  mayStill: (visitor: Visitor) => boolean,
   file?: string,
 ): Sessions {
   /** Maps the hash of each secret to its link. The oldest is first. */
@@ -70,11 +70,16 @@ export function createSessions(
   const sessions = new Map<string, Kept>(file === undefined ? [] : readSessions(file));
   const save = (): boolean => file === undefined || writeSessions(file, sessions);
 
-  const issue = (kept: Map<string, Kept>, guest: Guest, lifeMs: number, idToken?: string) => {
+  const issue = (
+    kept: Map<string, Kept>,
+    visitor: Visitor,
+    validityMs: number,
+    idToken?: string,
+  ) => {
     const secret = randomBytes(32).toString('base64url');
     const token = idToken === undefined ? {} : { sealedToken: sealingOf(secret).seal(idToken) };
-    const expiresMs = clock.nowMs() + lifeMs;
-    kept.set(hashOf(secret), { ...guest, ...token, endMs: expiresMs });
+    const expiresMs = clock.nowMs() + validityMs;
+    kept.set(hashOf(secret), { ...visitor, ...token, endMs: expiresMs });
     for (const [hash, { endMs }] of kept) {
       if (endMs > clock.nowMs() && kept.size <= maxCount) break;
       kept.delete(hash);
@@ -87,19 +92,19 @@ export function createSessions(
       ? found
       : undefined;
   };
-  const begin = (guest: Guest, idToken?: string): OpenedSession => {
-    const { secret } = issue(sessions, guest, sessionLifeMs, idToken);
+  const begin = (visitor: Visitor, idToken?: string): OpenedSession => {
+    const { secret } = issue(sessions, visitor, sessionValidityMs, idToken);
     save();
-    return { secret, lifeMs: sessionLifeMs };
+    return { secret, validityMs: sessionValidityMs };
   };
 
   return {
-    makeLink: (guest) => issue(links, guest, linkLifeMs),
+    makeLink: (visitor) => issue(links, visitor, linkValidityMs),
     open(linkSecret) {
       const hash = hashOf(linkSecret);
-      const guest = findValid(links, hash);
+      const visitor = findValid(links, hash);
       links.delete(hash);
-      return guest === undefined ? undefined : begin(guest);
+      return visitor === undefined ? undefined : begin(visitor);
     },
     begin,
     find(secret) {

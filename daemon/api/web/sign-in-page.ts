@@ -30,7 +30,7 @@ export const signInPolicy = [
 ].join('; ');
 
 export interface SignInPage {
-  readonly say: Translate;
+  readonly t: Translate;
   readonly locale: string;
   /** Path of the page. Ends in `/`. */
   readonly base: string;
@@ -43,12 +43,12 @@ export interface SignInPage {
 
 /** Returns the page as HTML. */
 export function signInPage(page: SignInPage): string {
-  const { say, locale, base, trouble, role } = page;
-  const { text, remedy } = describeError(trouble, say);
+  const { t, locale, base, trouble, role } = page;
+  const { text, remedy } = describeError(trouble, t);
   const actions =
     role === undefined
       ? waysToSignIn(page)
-      : `<a class="main" href="${base}">${escaped(say('ui.sign-in.continue', { role }))}</a>`;
+      : `<a class="main" href="${base}">${escaped(t('ui.sign-in.continue', { role }))}</a>`;
   return `<!doctype html><html lang="${locale}"><meta charset="utf-8">
 <meta name="viewport" content="width=device-width,initial-scale=1"><title>ServiceCenter Syncer</title>
 <style>${style}</style><main><h1>ServiceCenter Syncer</h1>
@@ -57,13 +57,13 @@ ${actions}
 </main></html>`;
 }
 
-function waysToSignIn({ say, base, issuer }: SignInPage): string {
+function waysToSignIn({ t, base, issuer }: SignInPage): string {
   const form = `<form method="post" action="${base}sign-in">
-<label>${escaped(say('ui.sign-in.token'))}<input name="token" type="password" autocomplete="current-password" required></label>
-<button>${escaped(say('ui.sign-in.do'))}</button></form>`;
+<label>${escaped(t('ui.sign-in.token'))}<input name="token" type="password" autocomplete="current-password" required></label>
+<button>${escaped(t('ui.sign-in.do'))}</button></form>`;
   if (issuer === undefined) return form;
-  return `<a class="main" href="${base}sign-in">${escaped(say('ui.sign-in.with', { provider: new URL(issuer).host }))}</a>
-<details><summary>${escaped(say('ui.sign-in.by-token'))}</summary>${form}</details>`;
+  return `<a class="main" href="${base}sign-in">${escaped(t('ui.sign-in.with', { provider: new URL(issuer).host }))}</a>
+<details><summary>${escaped(t('ui.sign-in.by-token'))}</summary>${form}</details>`;
 }
 
 const entities: Readonly<Record<string, string>> = {

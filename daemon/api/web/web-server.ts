@@ -27,15 +27,15 @@ import type { Logger } from '../../support/logger.ts';
 import { isLoopback, isWildcard, plainAddress } from '../../support/address.ts';
 import { send, sendFailure } from './responses.ts';
 import { createApi, type Api } from './api.ts';
-import { Entrance } from './login-routes.ts';
+import { LoginRoutes } from './login-routes.ts';
 import {
   checkHost,
   checkOrigin,
-  groundOf,
+  allowedOriginsOf,
   linkBase,
   pathOf,
-  type Ground,
-  type Place,
+  type AllowedOrigins,
+  type ListenAddress,
 } from './origin.ts';
 import { findPage, readPage, type PageFiles } from './page-files.ts';
 import { isRelayed } from './relay.ts';
@@ -104,7 +104,7 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
   const api = createApi(
     {
       clock,
-      lives: people.lives,
+      revoker: people.revoker,
       handlersFor: (person) => contractHandlers(controlConnection, version, person),
       clientFor: async (person) => (await controlConnection.client()).as({ person }),
     },
@@ -116,15 +116,15 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
     each.headersTimeout = firstRequestMs;
     each.requestTimeout = 30_000;
   }
-  const places = new FairPlaces(maxConnections);
-  server.prependListener('connection', (socket: Socket) => void places.take(socket));
+  const limiter = new FairPlaces(maxConnections);
+  server.prependListener('connection', (socket: Socket) => void limiter.take(socket));
   const { address, port } = await listenOn(server, bind, '--ui-addr');
-  const place: Place = { host: bind.host, port, certificate: tls?.cert, publicUrl };
+  const place: ListenAddress = { host: bind.host, port, certificate: tls?.cert, publicUrl };
   const nowMs = (): number => clock.nowMs();
-  const serve = (listener: Server, listenerScheme: Ground['scheme']): void => {
-    const ground = groundOf(place, listenerScheme);
-    const entrance = new Entrance({ people, sessions, signIn, nowMs, onSignIn }, ground);
-    const context = { files, entrance, api, ground, logger };
+  const serve = (listener: Server, listenerScheme: AllowedOrigins['scheme']): void => {
+    const origins = allowedOriginsOf(place, listenerScheme);
+    const loginRoutes = new LoginRoutes({ people, sessions, signIn, nowMs, onSignIn }, origins);
+    const context = { files, loginRoutes, api, origins, logger };
     listener.on('request', (request, response) => void answer(context, request, response));
   };
   serve(server, 'http');
@@ -133,8 +133,8 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
     host: address,
     port,
     link(person) {
-      const guest = { person: { ...person }, sinceMs: nowMs() };
-      const { secret, expiresMs } = sessions.makeLink(guest);
+      const visitor = { person: { ...person }, sinceMs: nowMs() };
+      const { secret, expiresMs } = sessions.makeLink(visitor);
       // On loopback, links use HTTP, because browsers warn about private certificates.
       const url = `${linkBase(place, isLoopback(bind.host) ? 'http' : 'https')}open/${secret}`;
       return isWildcard(bind.host) && publicUrl === undefined
@@ -161,33 +161,38 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
 
 interface RequestContext {
   readonly files: PageFiles;
-  readonly entrance: Entrance;
+  readonly loginRoutes: LoginRoutes;
   readonly api: Api;
-  readonly ground: Ground;
+  readonly origins: AllowedOrigins;
   readonly logger: Logger;
 }
 
 async function answer(
-  { entrance, api, ground, files, logger }: RequestContext,
+  { loginRoutes, api, origins, files, logger }: RequestContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const path = pathOf(ground, request);
+  const path = pathOf(origins, request);
   const isApi = path.startsWith('/api/') || isRelayed(path);
   response.on('error', () => undefined);
   try {
-    checkHost(ground, request);
-    if (await entrance.answer(request, response, path)) return;
+    checkHost(origins, request);
+    if (await loginRoutes.answer(request, response, path)) return;
     if (request.method === 'POST' && isRelayed(path)) {
       // Only accepts tokens, because other sites can make a browser send its cookies.
-      await api.relay(request, response, path, entrance.tokenOf(request));
+      await api.relay(request, response, path, loginRoutes.tokenOf(request));
     } else if (request.method === 'POST' && isApi) {
       // Other sites can make a browser send its cookies, but not a token.
-      if (request.headers.authorization === undefined) checkOrigin(ground, request);
-      await api.answer(request, response, path.slice('/api/'.length), entrance.guestOf(request));
+      if (request.headers.authorization === undefined) checkOrigin(origins, request);
+      await api.answer(
+        request,
+        response,
+        path.slice('/api/'.length),
+        loginRoutes.visitorOf(request),
+      );
     } else if (request.method === 'GET' || request.method === 'HEAD') {
       // Throws without a session: even the files of the page need one.
-      entrance.guestOf(request);
+      loginRoutes.visitorOf(request);
       sendFile(files, response, path);
     } else {
       send(response, 405, { allow: 'GET, HEAD, POST' }, '');
@@ -199,7 +204,7 @@ async function answer(
     if (!request.complete) response.setHeader('connection', 'close');
     if (response.headersSent) response.destroy();
     else if (isApi) sendFailure(response, error);
-    else entrance.explain(request, response, error);
+    else loginRoutes.explain(request, response, error);
   }
 }
 

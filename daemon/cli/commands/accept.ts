@@ -11,7 +11,7 @@ export const acceptCommand: CommandSpec = {
   examples: ['syncer accept --dry-run', 'syncer accept'],
   options: [{ flags: '--dry-run', about: 'cli.option.accept-dry-run' }],
   async run(session, _args, options) {
-    const { say } = session;
+    const { t } = session;
     const dryRun = options.dryRun === true;
     const client = await session.connect();
     const { site, registry } = await client.call('accept', { dryRun });
@@ -22,10 +22,10 @@ export const acceptCommand: CommandSpec = {
     if (session.json) session.printJson({ site, registry, accepted });
     else {
       const done = accepted ? 'yes' : 'no';
-      if (site !== '') session.paragraph(say('cli.say.accept-site', { site, done }));
-      if (registry !== '') session.paragraph(say('cli.say.accept-registry', { registry, done }));
-      if (site === '' && registry === '') session.line(say('cli.say.accept-nothing'));
-      if (isMissing) session.paragraph(say('cli.say.accept-not-back'));
+      if (site !== '') session.paragraph(t('cli.say.accept-site', { site, done }));
+      if (registry !== '') session.paragraph(t('cli.say.accept-registry', { registry, done }));
+      if (site === '' && registry === '') session.line(t('cli.say.accept-nothing'));
+      if (isMissing) session.paragraph(t('cli.say.accept-not-back'));
     }
     return isMissing ? exitCodes.unavailable : exitCodes.ok;
   },

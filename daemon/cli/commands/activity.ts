@@ -4,7 +4,7 @@ import { wrongArgument } from '../../../proto/errors.ts';
 import type { Activity, Incident } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { renderSentence } from '../../../proto/health.ts';
 import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
-import { sayEmpty } from '../empty-list.ts';
+import { printEmpty } from '../empty-list.ts';
 import { numberOption } from '../paging.ts';
 import type { Session } from '../session.ts';
 
@@ -41,8 +41,8 @@ export const activityCommand: CommandSpec = {
     });
     if (session.json) session.printJson({ entries });
     else if (entries.length === 0) {
-      await sayEmpty(session, 'cli.empty.activity', options);
-      if (options.action !== undefined) await sayActions(session);
+      await printEmpty(session, 'cli.empty.activity', options);
+      if (options.action !== undefined) await printActions(session);
     } else printActivity(session, entries);
   },
 };
@@ -58,39 +58,41 @@ async function showIncidents(session: Session, options: OptionValues): Promise<v
     limit: numberOption(options, 'limit', 1_000) ?? 0,
     troubles: false,
   });
-  const { say } = session;
-  const inWords = ({ text }: Incident): string => renderSentence(text, say, session.nowMs());
+  const { t } = session;
+  const renderText = ({ text }: Incident): string => renderSentence(text, t, session.nowMs());
   if (session.json) {
-    session.printJson({ incidents: incidents.map((each) => ({ ...each, text: inWords(each) })) });
+    session.printJson({
+      incidents: incidents.map((each) => ({ ...each, text: renderText(each) })),
+    });
     return;
   }
-  if (incidents.length === 0) await sayEmpty(session, 'cli.empty.incidents', options);
+  if (incidents.length === 0) await printEmpty(session, 'cli.empty.incidents', options);
   // What is still going on is marked like a problem.
   for (const incident of incidents) {
     const mark = incident.toMs === undefined ? '● ' : '  ';
-    session.paragraph(inWords(incident), '  ', mark);
+    session.paragraph(renderText(incident), '  ', mark);
   }
 }
 
 /** Prints the words that `--action` can find. */
-async function sayActions(session: Session): Promise<void> {
+async function printActions(session: Session): Promise<void> {
   const all = { cluster: '', service: '', instance: '', action: '', beforeMs: undefined };
   const client = await session.connect();
   const { entries } = await client.call('listActivity', { ...all, limit: 1_000 });
   const names = [...new Set(entries.map(({ action }) => action))].sort().join(', ');
-  if (names !== '') session.paragraph(session.say('cli.say.actions', { names }));
+  if (names !== '') session.paragraph(session.t('cli.say.actions', { names }));
 }
 
 /** Prints entries of the audit log as a table. */
 export function printActivity(session: Session, entries: readonly Activity[]): void {
-  const { say, words } = session;
+  const { t, words } = session;
   session.table(entries, [
-    { title: say('cli.column.time'), cell: (entry) => words.time(entry.timeMs) },
-    { title: say('cli.column.action'), cell: (entry) => entry.action },
-    { title: say('cli.column.cluster'), cell: (entry) => entry.cluster },
-    { title: say('cli.column.service'), cell: (entry) => entry.service },
-    { title: say('cli.column.instance-id'), wide: true, cell: (entry) => entry.instance },
-    { title: say('cli.column.by'), cell: ({ by }) => by?.name ?? '' },
-    { title: say('cli.column.reason'), cell: (entry) => session.inWords(entry.reason) },
+    { title: t('cli.column.time'), cell: (entry) => words.time(entry.timeMs) },
+    { title: t('cli.column.action'), cell: (entry) => entry.action },
+    { title: t('cli.column.cluster'), cell: (entry) => entry.cluster },
+    { title: t('cli.column.service'), cell: (entry) => entry.service },
+    { title: t('cli.column.instance-id'), wide: true, cell: (entry) => entry.instance },
+    { title: t('cli.column.by'), cell: ({ by }) => by?.name ?? '' },
+    { title: t('cli.column.reason'), cell: (entry) => session.renderText(entry.reason) },
   ]);
 }

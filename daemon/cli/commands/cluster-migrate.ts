@@ -33,7 +33,7 @@ export const migrateCommand: CommandSpec = {
     // Loaded here, so that the other commands start without etcd's and SQLite's parts.
     const { openMigrationStores: migrationPlaces } = await import('../../ha/migrate/stores.ts');
     const { migrateMapping } = await import('../../ha/migrate/migration.ts');
-    const { say } = session;
+    const { t } = session;
     const planOnly = options.plan === true;
     const toEtcd = target === 'etcd';
     const places = migrationPlaces(config, toEtcd ? 'etcd' : 'sqlite', session.io.clock);
@@ -49,9 +49,9 @@ export const migrateCommand: CommandSpec = {
         planOnly,
         planned(plan, unreadable) {
           if (session.json) return;
-          session.line(say('cli.say.migrate-plan', { ...plan }));
+          session.line(t('cli.say.migrate-plan', { ...plan }));
           if (unreadable > 0) {
-            session.line(say('cli.say.migrate-unreadable', { count: unreadable }));
+            session.line(t('cli.say.migrate-unreadable', { count: unreadable }));
           }
         },
         progress: (done, total) => bar.show(done, total),
@@ -67,14 +67,12 @@ export const migrateCommand: CommandSpec = {
         const { total, differing } = outcome;
         session.line(
           isEqual
-            ? say('cli.say.migrate-done', { target, total })
-            : say('cli.say.migrate-changing', { count: differing }),
+            ? t('cli.say.migrate-done', { target, total })
+            : t('cli.say.migrate-changing', { count: differing }),
         );
       }
       if (!session.json) {
-        session.paragraph(
-          say(toEtcd ? 'cli.say.migrate-next-etcd' : 'cli.say.migrate-next-sqlite'),
-        );
+        session.paragraph(t(toEtcd ? 'cli.say.migrate-next-etcd' : 'cli.say.migrate-next-sqlite'));
       }
       return planOnly || isEqual ? exitCodes.ok : exitCodes.temporary;
     } finally {
@@ -100,7 +98,7 @@ async function singleOf(dataDir: string, { version }: Session): Promise<string |
 }
 
 /** Writes to standard error, so that programs can read standard output. */
-function progressBar({ io, say, json }: Session): {
+function progressBar({ io, t, json }: Session): {
   show(done: number, total: number): void;
   end(): void;
 } {
@@ -109,7 +107,7 @@ function progressBar({ io, say, json }: Session): {
   return {
     show(done, total) {
       if (json) return;
-      const text = say('cli.say.migrate-progress', { done, total });
+      const text = t('cli.say.migrate-progress', { done, total });
       if (io.isTerminal) {
         shown = true;
         const full = Math.floor((barWidth * done) / total);

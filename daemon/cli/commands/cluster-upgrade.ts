@@ -29,7 +29,7 @@ $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y \\
 const patienceMs = 180_000;
 /** The replicas notice only after a moment that one has restarted, so all must be well for this long. */
 const steadyMs = 3_000;
-const lookMs = 250;
+const pollIntervalMs = 250;
 const handOverMs = 60_000;
 /** Lines of a failed command that are shown. */
 const shownLines = 15;
@@ -49,21 +49,21 @@ export const upgradeCommand: CommandSpec = {
   ],
   exits: ['failure', 'notFound', 'unavailable'],
   async run(session, [file], options) {
-    const { say, json, words, io } = session;
+    const { t, json, words, io } = session;
     const install = await installer(session, file, options);
     const client = await session.connect();
     const daemon: Daemon = { client, state: await client.call('getCluster', {}) };
     const { mode, oneMayFail, oneMayFailText } = daemon.state;
     if (mode === 'single') throw new SyncerError('cluster.single-mode');
     if (oneMayFail !== true) {
-      throw new SyncerError('cluster.not-safe', { reason: session.inWords(oneMayFailText) });
+      throw new SyncerError('cluster.not-safe', { reason: session.renderText(oneMayFailText) });
     }
     const replicas = [];
     try {
       for (const before of inOrder(daemon.state.replicas)) {
         const { node } = before;
         const startMs = io.clock.monotonicMs();
-        if (!json) session.line(say('cli.say.upgrade-begins', { node }));
+        if (!json) session.line(t('cli.say.upgrade-begins', { node }));
         if (daemon.state.leader === node) {
           await daemon.client.call('transferLeader', {}, handOverMs);
         }
@@ -73,7 +73,7 @@ export const upgradeCommand: CommandSpec = {
         const tookMs = io.clock.monotonicMs() - startMs;
         replicas.push({ node, before: before.version, version, tookMs });
         const took = words.duration(tookMs);
-        if (!json) session.line(say('cli.say.upgrade-back', { node, version, took }));
+        if (!json) session.line(t('cli.say.upgrade-back', { node, version, took }));
       }
     } finally {
       daemon.client.close();
@@ -81,7 +81,7 @@ export const upgradeCommand: CommandSpec = {
     if (json) session.printJson({ replicas });
     else {
       const versions = [...new Set(replicas.map(({ version }) => version))].join(', ');
-      session.line(say('cli.say.upgrade-done', { count: replicas.length, versions }));
+      session.line(t('cli.say.upgrade-done', { count: replicas.length, versions }));
     }
   },
 };
@@ -127,9 +127,9 @@ async function installer(
       stdio: [opened?.fd ?? 'ignore', 'pipe', 'pipe'],
       signal: session.io.interrupt,
     });
-    const said: string[] = [];
+    const message: string[] = [];
     for (const stream of [child.stdout, child.stderr]) {
-      stream?.setEncoding('utf8').on('data', (text: string) => said.push(text));
+      stream?.setEncoding('utf8').on('data', (text: string) => message.push(text));
     }
     const [code] = (await once(child, 'close')
       .catch((cause: unknown) => {
@@ -138,7 +138,7 @@ async function installer(
       })
       .finally(() => opened?.close())) as [number | null];
     if (code === 0) return;
-    const reason = said.join('').trim().split('\n').slice(-shownLines).join('\n');
+    const reason = message.join('').trim().split('\n').slice(-shownLines).join('\n');
     throw new SyncerError('cluster.upgrade-stopped', { node, reason: reason || `exit ${code}` });
   };
 }
@@ -156,13 +156,13 @@ async function untilBack(session: Session, daemon: Daemon, node: string): Promis
       const isWell = isBack && state.oneMayFail === true;
       wellSinceMs = isWell ? Math.min(wellSinceMs, clock.monotonicMs()) : Infinity;
       if (clock.monotonicMs() - wellSinceMs >= steadyMs) return;
-      reason = session.inWords(state.oneMayFailText);
+      reason = session.renderText(state.oneMayFailText);
     } catch (error) {
       wellSinceMs = Infinity;
-      reason = describeError(asSyncerError(error), session.say).text;
-      daemon.client = await daemon.client.again().catch(() => daemon.client);
+      reason = describeError(asSyncerError(error), session.t).text;
+      daemon.client = await daemon.client.reconnect().catch(() => daemon.client);
     }
-    await setTimeout(lookMs, undefined, { signal: interrupt });
+    await setTimeout(pollIntervalMs, undefined, { signal: interrupt });
   }
   throw new SyncerError('cluster.upgrade-stopped', { node, reason });
 }

@@ -39,7 +39,7 @@ const transferCommand: CommandSpec = {
     const client = await session.connect();
     const outcome = await client.call('transferLeader', {});
     if (session.json) session.printJson(outcome);
-    else session.line(session.say('cli.say.cluster-transferred', { ...outcome }));
+    else session.line(session.t('cli.say.cluster-transferred', { ...outcome }));
   },
 };
 
@@ -79,9 +79,9 @@ export const clusterCommand: CommandSpec = {
 async function remove(session: Session, node: string, rejoin: boolean): Promise<void> {
   const client = await session.connect();
   await client.call('removeReplica', { node, rejoin });
-  const said = rejoin ? 'cli.say.cluster-replaced' : 'cli.say.cluster-forgotten';
+  const message = rejoin ? 'cli.say.cluster-replaced' : 'cli.say.cluster-forgotten';
   if (session.json) session.printJson({ node });
-  else session.line(session.say(said, { node }));
+  else session.line(session.t(message, { node }));
 }
 
 /**
@@ -89,7 +89,7 @@ async function remove(session: Session, node: string, rejoin: boolean): Promise<
  * single.
  */
 function roleOf(
-  { say }: Session,
+  { t }: Session,
   { trouble }: ClusterState,
   { node, status, leads }: Replica,
 ): string {
@@ -98,48 +98,49 @@ function roleOf(
     trouble.arguments.some(({ value }) => value?.$case === 'text' && value.text === node);
   if (isAwaited) return 'single';
   if (status !== 'alive') return '–';
-  return say('cli.say.cluster-role', { role: leads ? 'leads' : 'follows' });
+  return t('cli.say.cluster-role', { role: leads ? 'leads' : 'follows' });
 }
 
 function print(session: Session, state: ClusterState): void {
-  const { say } = session;
+  const { t } = session;
   const { cluster, node, leader, epoch = 0, etcd, mapping } = state;
   if (state.mode === 'single') {
-    session.line(say('cli.say.cluster-single', { node }));
+    session.line(t('cli.say.cluster-single', { node }));
     return;
   }
   if (leader !== undefined) {
-    session.line(say('cli.say.cluster-leader', { cluster, leader, epoch }));
+    session.line(t('cli.say.cluster-leader', { cluster, leader, epoch }));
   } else if (state.trouble === undefined) {
-    session.line(say('cli.say.cluster-no-leader', { cluster }));
+    session.line(t('cli.say.cluster-no-leader', { cluster }));
   }
-  if (state.trouble !== undefined) session.paragraph(session.inWords(state.trouble));
+  if (state.trouble !== undefined) session.paragraph(session.renderText(state.trouble));
   if (etcd !== undefined) {
     const { encrypted: _, encryptedText, ...facts } = etcd;
-    session.line(say('cli.say.cluster-etcd', facts));
-    if (encryptedText !== undefined) session.paragraph(session.inWords(encryptedText));
+    session.line(t('cli.say.cluster-etcd', facts));
+    if (encryptedText !== undefined) session.paragraph(session.renderText(encryptedText));
   }
-  if (state.oneMayFailText !== undefined) session.paragraph(session.inWords(state.oneMayFailText));
+  if (state.oneMayFailText !== undefined)
+    session.paragraph(session.renderText(state.oneMayFailText));
   if (mapping !== undefined && (mapping.state !== 'following' || mapping.waiting > 0)) {
-    session.line(say('cli.say.cluster-mapping', { ...mapping, unreadable: '' }));
+    session.line(t('cli.say.cluster-mapping', { ...mapping, unreadable: '' }));
   }
   const unreadable = mapping?.unreadable.length ?? 0;
-  if (unreadable > 0) session.line(say('cli.say.cluster-unreadable', { count: unreadable }));
+  if (unreadable > 0) session.line(t('cli.say.cluster-unreadable', { count: unreadable }));
   session.table(state.replicas, [
     {
-      title: say('cli.column.replica'),
-      cell: ({ node: name, self }) => (self ? say('cli.say.own', { name }) : name),
+      title: t('cli.column.replica'),
+      cell: ({ node: name, self }) => (self ? t('cli.say.own', { name }) : name),
     },
-    { title: say('cli.column.address'), cell: ({ address }) => address || '–' },
-    { title: say('cli.column.state'), cell: ({ status }) => stateCell(session, status) },
+    { title: t('cli.column.address'), cell: ({ address }) => address || '–' },
+    { title: t('cli.column.state'), cell: ({ status }) => stateCell(session, status) },
     {
-      title: say('cli.column.role'),
+      title: t('cli.column.role'),
       cell: (replica) => roleOf(session, state, replica),
     },
-    { title: say('cli.column.version'), cell: ({ version }) => version || '–' },
+    { title: t('cli.column.version'), cell: ({ version }) => version || '–' },
     {
-      title: say('cli.column.etcd'),
-      cell: (replica) => say('cli.say.cluster-member', { etcd: replica.etcd }),
+      title: t('cli.column.etcd'),
+      cell: (replica) => t('cli.say.cluster-member', { etcd: replica.etcd }),
     },
   ]);
 }

@@ -16,26 +16,26 @@ export const clustersCommand: CommandSpec = {
       session.printJson(topology);
       return;
     }
-    const { say, words } = session;
+    const { t, words } = session;
     const count = (value: number | undefined): string =>
-      value === undefined ? say('cli.say.unknown') : words.count(value);
+      value === undefined ? t('cli.say.unknown') : words.count(value);
     session.table(topology.clusters, [
       {
-        title: say('cli.column.cluster'),
-        cell: ({ name, self }) => (self ? say('cli.say.own', { name }) : name),
+        title: t('cli.column.cluster'),
+        cell: ({ name, self }) => (self ? t('cli.say.own', { name }) : name),
       },
       {
-        title: say('cli.column.registry'),
-        cell: ({ registryKind }) => registryKind ?? say('cli.say.unknown'),
+        title: t('cli.column.registry'),
+        cell: ({ registryKind }) => registryKind ?? t('cli.say.unknown'),
       },
-      { title: say('cli.column.replicas'), cell: replicas },
+      { title: t('cli.column.replicas'), cell: replicas },
       {
-        title: say('cli.column.services'),
+        title: t('cli.column.services'),
         align: 'right',
         cell: ({ services }) => count(services),
       },
       {
-        title: say('cli.column.instances'),
+        title: t('cli.column.instances'),
         align: 'right',
         cell: ({ instances }) => count(instances),
       },

@@ -12,9 +12,9 @@ export type Shell = keyof typeof shells;
 export function completionScript(
   shell: Shell,
   specs: readonly CommandSpec[],
-  say: Translate,
+  t: Translate,
 ): string {
-  return shells[shell](completionTree(specs, say));
+  return shells[shell](completionTree(specs, t));
 }
 
 /** Returns the command. `all` returns the commands to complete, including this one. */
@@ -31,7 +31,7 @@ export function completionCommand(all: () => readonly CommandSpec[]): CommandSpe
     local: true,
     argumentChoices: Object.keys(shells),
     async run(session, [shell = '']) {
-      session.io.out(completionScript(shell as Shell, all(), session.say));
+      session.io.out(completionScript(shell as Shell, all(), session.t));
       return exitCodes.ok;
     },
   };

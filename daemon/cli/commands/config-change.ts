@@ -12,17 +12,17 @@ import type {
   ConfigAccess,
   ConfigEdit,
   ConfigOutcome,
-  ConfigVerdict,
+  ConfigValidation,
 } from '../../config/live/types.ts';
 import { createConfigAccess } from '../../config/live/access.ts';
-import { lockedMistake } from '../../config/live/errors.ts';
+import { lockedKeyError } from '../../config/live/errors.ts';
 import { textOption, type CommandSpec, type OptionSpec, type OptionValues } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { canAsk, isConfirmed } from '../confirm.ts';
-import { tellLosses } from '../losses.ts';
-import { mistakesJson, sayProblems, tellMistakes } from '../problem-list.ts';
+import { printLosses } from '../losses.ts';
+import { errorsJson, printProblems, printErrors } from '../problem-list.ts';
 import { readGiven } from '../read-file.ts';
-import { changesOf, mistakesFrom, runningConfig, verdictOf } from '../running-config.ts';
+import { changesOf, errorsFrom, runningConfig, verdictOf } from '../running-config.ts';
 import type { Session } from '../session.ts';
 import { loadChecked } from '../../app/load-checked.ts';
 
@@ -63,29 +63,29 @@ export const setCommand: CommandSpec = {
         given.dryRun === true
           ? { ...access.validate(edits), version }
           : await access.apply(expected ?? version, edits);
-      return told(session, file, outcome);
+      return report(session, file, outcome);
     }
     const { client, state, entries } = daemon;
     const { version, file } = state;
     const locked = edits.flatMap(({ key }) => {
       const entry = entries.get(key);
-      return entry?.locked === true ? [lockedMistake(key, entry.source)] : [];
+      return entry?.locked === true ? [lockedKeyError(key, entry.source)] : [];
     });
     const verdict = await verdictOf(session, client, edits);
     const { losses = [] } = verdict;
     const problems = locked.length > 0 ? locked : verdict.problems;
     if (problems.length > 0 || given.dryRun === true) {
-      return told(session, file, { ...verdict, problems, version });
+      return report(session, file, { ...verdict, problems, version });
     }
     const isAgreed = given.yes === true;
     const request = { expectedVersion: expected ?? version, changes: changesOf(edits) };
     if (!session.isElsewhere && !isAgreed && (losses.length === 0 || !canAsk(session))) {
       // The daemon holds back rules that remove too much.
       const count = losses.reduce((sum, loss) => sum + loss.count, 0);
-      if (count > 0) session.io.error(`! ${session.say('cli.say.config-removes', { count })}\n`);
+      if (count > 0) session.io.error(`! ${session.t('cli.say.config-removes', { count })}\n`);
       const access = accessTo(session, options, async () => verdict);
       if (!state.sharesRules || !edits.some(({ key }) => isOfRules(`${key}.`))) {
-        return told(session, file, await access.apply(expected ?? access.view().version, edits));
+        return report(session, file, await access.apply(expected ?? access.view().version, edits));
       }
       const apply = { ...request, unconfirmed: true };
       const outcome = await viaDaemon(client, client.call('applyConfig', apply), async () => {
@@ -100,21 +100,21 @@ export const setCommand: CommandSpec = {
         await access.apply(before.version, edits);
         return apply;
       });
-      return told(session, file, outcomeOf(session, outcome));
+      return report(session, file, outcomeOf(session, outcome));
     }
     if (losses.length > 0 && !isAgreed) {
       if (session.json) {
         session.printJson({ ok: false, version, restartKeys: [], problems: [], losses });
         return exitCodes.failure;
       }
-      tellLosses(session, losses);
+      printLosses(session, losses);
       if (!(await isConfirmed(session))) {
-        session.io.error(`${session.say('cli.say.closing-needs-yes')}\n`);
+        session.io.error(`${session.t('cli.say.closing-needs-yes')}\n`);
         return exitCodes.failure;
       }
     }
     const outcome = await client.call('applyConfig', request);
-    return told(session, file, outcomeOf(session, outcome));
+    return report(session, file, outcomeOf(session, outcome));
   },
 };
 
@@ -129,21 +129,21 @@ export const backCommand: CommandSpec = {
   async run(session, _args, given) {
     const { options, daemon } = await runningConfig(session, given);
     const expected = textOption(given, 'expect');
-    const judge = daemon && ((edits: Edits) => verdictOf(session, daemon.client, edits));
+    const validateRemotely = daemon && ((edits: Edits) => verdictOf(session, daemon.client, edits));
     if (daemon !== undefined && (session.isElsewhere || daemon.state.sharesRules)) {
       const { client, state } = daemon;
       const back = client.call('rollBackConfig', { expectedVersion: expected ?? state.version });
       const outcome = await (session.isElsewhere
         ? back
         : viaDaemon(client, back, async () => {
-            await accessTo(session, options, judge).rollBack(expected ?? state.version);
+            await accessTo(session, options, validateRemotely).rollBack(expected ?? state.version);
             return { changes: [], unconfirmed: true };
           }));
-      return told(session, state.file, outcomeOf(session, outcome));
+      return report(session, state.file, outcomeOf(session, outcome));
     }
-    const access = accessTo(session, options, judge);
+    const access = accessTo(session, options, validateRemotely);
     const { version, file } = access.view();
-    return told(session, file, await access.rollBack(expected ?? version));
+    return report(session, file, await access.rollBack(expected ?? version));
   },
 };
 
@@ -180,7 +180,7 @@ export const applyCommand: CommandSpec = {
     const overwrite = given.overwrite === true;
     const { losses } = await client.call('validateConfig', { changes: [] });
     if (!session.json && losses.length > 0) {
-      tellLosses(session, losses);
+      printLosses(session, losses);
       if (canAsk(session) && !(await isConfirmed(session))) return exitCodes.ok;
     }
     const outcome = await client.call('applyConfig', { expectedVersion, changes: [], overwrite });
@@ -188,11 +188,11 @@ export const applyCommand: CommandSpec = {
     if (session.json)
       session.printJson({ ok: problems.length === 0, version, restartKeys, problems });
     if (problems.length > 0) {
-      if (!session.json) sayProblems(session, problems);
+      if (!session.json) printProblems(session, problems);
       return exitCodes.config;
     }
     const parameters = { file, count: restartKeys.length, keys: restartKeys.join(', ') };
-    if (!session.json) session.line(session.say('cli.say.config-set', parameters));
+    if (!session.json) session.line(session.t('cli.say.config-set', parameters));
     return exitCodes.ok;
   },
 };
@@ -203,19 +203,19 @@ type Edits = readonly ConfigEdit[];
 export function accessTo(
   session: Session,
   options: OptionValues,
-  judge?: (edits: Edits) => Promise<ConfigVerdict>,
+  validateRemotely?: (edits: Edits) => Promise<ConfigValidation>,
 ): ConfigAccess {
   return createConfigAccess({
     load: loadChecked,
     input: configInput(options, session.io),
     loaded: loadFrom(options, session.io),
     onApplied: () => undefined,
-    ...(judge === undefined ? {} : { judge }),
+    ...(validateRemotely === undefined ? {} : { validateRemotely }),
   });
 }
 
 function outcomeOf(session: Session, outcome: ApplyConfigResponse): ConfigOutcome {
-  return { ...outcome, problems: mistakesFrom(session, outcome.problems) };
+  return { ...outcome, problems: errorsFrom(session, outcome.problems) };
 }
 
 /** `key=value`. The value is JSON if it parses as such, else text; `key=` restores the default. */
@@ -251,20 +251,20 @@ function editsIn(options: OptionValues): readonly ConfigEdit[] {
   }));
 }
 
-function told(
+function report(
   session: Session,
   file: string,
   { problems, restartKeys, version }: ConfigOutcome,
 ): number {
   const code = problems.length === 0 ? exitCodes.ok : exitCodes.config;
   if (session.json) {
-    const mistakes = mistakesJson(session, problems);
+    const mistakes = errorsJson(session, problems);
     session.printJson({ ok: code === exitCodes.ok, version, restartKeys, problems: mistakes });
     return code;
   }
-  tellMistakes(session, problems);
+  printErrors(session, problems);
   if (code !== exitCodes.ok) return code;
   const keys = restartKeys.join(', ');
-  session.line(session.say('cli.say.config-set', { file, count: restartKeys.length, keys }));
+  session.line(session.t('cli.say.config-set', { file, count: restartKeys.length, keys }));
   return code;
 }

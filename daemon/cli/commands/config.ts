@@ -16,7 +16,7 @@ import {
 import type { ConfigView } from '../../config/live/types.ts';
 import type { CommandSpec } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
-import { problemsJson, tellNotices, tellProblems } from '../problem-list.ts';
+import { problemsJson, printNotices, printConfigProblems } from '../problem-list.ts';
 import { runningConfig, runningValue, verdictOf, type RunningConfig } from '../running-config.ts';
 import { rulesNotes } from '../rules-notes.ts';
 import type { Session } from '../session.ts';
@@ -45,11 +45,11 @@ const checkCommand: CommandSpec = {
       });
       return code;
     }
-    tellProblems(session, problems);
-    tellNotices(session, loaded.notices);
+    printConfigProblems(session, problems);
+    printNotices(session, loaded.notices);
     for (const notice of notes) session.io.error(`! ${notice}\n`);
     const file = fileOf(session, running);
-    if (code === exitCodes.ok) session.line(session.say('cli.say.config-ok', { file }));
+    if (code === exitCodes.ok) session.line(session.t('cli.say.config-ok', { file }));
     return code;
   },
 };
@@ -86,7 +86,7 @@ async function idleRules(
     const client = daemon?.client ?? (await connectControl(address, { version: session.version }));
     try {
       const plan = await client.call('plan', { rules });
-      return plan.idleRules.map((rule) => session.say('cli.say.idle-rule', { rule }));
+      return plan.idleRules.map((rule) => session.t('cli.say.idle-rule', { rule }));
     } finally {
       client.close();
     }
@@ -116,7 +116,7 @@ const showCommand: CommandSpec = {
       const shown = runningValue(ofDaemon, entry) ?? {
         key: entry.key,
         value: entry.value,
-        source: describeSource(entry.source, session.say),
+        source: describeSource(entry.source, session.t),
         from: entry.source.kind,
       };
       return { ...shown, effective: (ofDaemon ?? entry).effective };
@@ -140,31 +140,31 @@ const showCommand: CommandSpec = {
       });
       return code;
     }
-    const { say } = session;
+    const { t } = session;
     session.table(entries, [
-      { title: say('cli.column.setting'), cell: ({ key }) => key },
+      { title: t('cli.column.setting'), cell: ({ key }) => key },
       {
-        title: say('cli.column.value'),
+        title: t('cli.column.value'),
         cell: ({ value, effective }) => effective ?? (showValue(value) || '–'),
       },
       {
-        title: say('cli.column.source'),
+        title: t('cli.column.source'),
         cell: ({ source, effective }) =>
-          effective === undefined ? sourceInWords(source, say) : say('config.source.loopback-only'),
+          effective === undefined ? sourceLabel(source, t) : t('config.source.loopback-only'),
       },
     ]);
-    tellNotices(session, notices);
+    printNotices(session, notices);
     for (const note of notes) session.io.error(`! ${note}\n`);
-    tellProblems(session, problems);
+    printConfigProblems(session, problems);
     return code;
   },
 };
 
 /** A daemon only sends a word for its defaults. */
-function sourceInWords(source: string, say: Translate): string {
-  if (source === 'derived') return say('config.source.derived', { from: 'unknown' });
-  if (source === 'site') return say('config.source.site');
-  return source === 'default' ? say('config.source.default') : source;
+function sourceLabel(source: string, t: Translate): string {
+  if (source === 'derived') return t('config.source.derived', { from: 'unknown' });
+  if (source === 'site') return t('config.source.site');
+  return source === 'default' ? t('config.source.default') : source;
 }
 
 export const configCommand: CommandSpec = {
@@ -214,5 +214,5 @@ function viewOf(session: Session, { options, daemon }: RunningConfig): ConfigVie
 }
 
 function noticesJson(session: Session, notices: readonly Message[]): readonly string[] {
-  return notices.map(({ key, parameters }) => session.say(key, parameters));
+  return notices.map(({ key, parameters }) => session.t(key, parameters));
 }

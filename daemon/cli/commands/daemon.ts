@@ -4,7 +4,7 @@ import { exitCodes } from '../../../proto/errors.ts';
 import type { CommandSpec } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { outputClosed } from '../io.ts';
-import { problemsJson, tellNotices, tellProblems } from '../problem-list.ts';
+import { problemsJson, printNotices, printConfigProblems } from '../problem-list.ts';
 import { serviceNotices } from '../service-notice.ts';
 
 export const daemonCommand: CommandSpec = {
@@ -23,10 +23,10 @@ export const daemonCommand: CommandSpec = {
     const { config, problems, notices } = loaded;
     if (config === undefined) {
       if (session.json) session.printJson({ problems: problemsJson(session, problems) });
-      else tellProblems(session, problems);
+      else printConfigProblems(session, problems);
       return exitCodes.config;
     }
-    tellNotices(session, [...notices, ...(await serviceNotices(config, session.version))]);
+    printNotices(session, [...notices, ...(await serviceNotices(config, session.version))]);
     // Loaded here, so that the other commands start without the daemon's parts.
     const { runDaemon } = await import('../../app/run-daemon.ts');
     const { interrupt, outliveOutput } = session.io;

@@ -33,7 +33,7 @@ export const demoCommand: CommandSpec = {
   local: true,
   exits: ['failure'],
   async run(session, _args, options) {
-    if (!session.json) session.line(session.say('cli.demo.starting'));
+    if (!session.json) session.line(session.t('cli.demo.starting'));
     // Loaded here, so that the other commands start without the daemon's parts.
     const { startDemoSite } = await import('../demo/site.ts');
     const first = await startDemoSite('beijing', undefined);
@@ -72,13 +72,13 @@ async function once(session: Session, applications: DemoApplications): Promise<n
   for (const kind of onceKinds) {
     const step = await applications.step(kind, session.io.interrupt);
     steps.push(step);
-    if (!session.json) session.line(stepText(step, session.say));
+    if (!session.json) session.line(stepText(step, session.t));
   }
   const { crossed, medianMs, worstMs } = summaryOf(steps);
   if (session.json) session.printJson({ steps, crossed, medianMs, worstMs });
   else {
     session.line();
-    session.line(summaryText(steps, session.say));
+    session.line(summaryText(steps, session.t));
   }
   return crossed === steps.length ? 0 : 1;
 }
@@ -89,7 +89,7 @@ async function endless(
   applications: DemoApplications,
   sites: readonly [DemoSite, DemoSite],
 ): Promise<void> {
-  const { io, say, style } = session;
+  const { io, t, style } = session;
   const steps: StepResult[] = [];
   const show = (): void => {
     const [left, right] = sites.map(({ cluster, url }) => ({
@@ -98,7 +98,7 @@ async function endless(
       native: applications.running(cluster),
     }));
     if (left === undefined || right === undefined) return;
-    screen?.show(demoPicture([left, right], steps, say, style, io));
+    screen?.show(demoPicture([left, right], steps, t, style, io));
   };
   const screen = io.isTerminal ? openScreen(io) : undefined;
   show();
@@ -108,7 +108,7 @@ async function endless(
       const step = await applications.step(applications.nextKind(), io.interrupt);
       steps.push(step);
       if (steps.length > stepsKept) steps.shift();
-      if (screen === undefined) session.line(stepText(step, say));
+      if (screen === undefined) session.line(stepText(step, t));
       else show();
       await sleep(systemClock, pauseMs, io.interrupt);
     } catch (error) {
@@ -118,5 +118,5 @@ async function endless(
     }
   }
   screen?.close();
-  if (screen !== undefined && steps.length > 0) session.line(summaryText(steps, say));
+  if (screen !== undefined && steps.length > 0) session.line(summaryText(steps, t));
 }

@@ -48,61 +48,61 @@ function codeOf({ sites }: DifferencesResponse): number {
 
 function print(session: Session, answer: DifferencesResponse): void {
   const { sites, differences, total, nowMs, proposals } = answer;
-  const { say, words } = session;
+  const { t, words } = session;
   if (sites.length === 0) {
-    session.line(say('cli.empty.diff'));
+    session.line(t('cli.empty.diff'));
     return;
   }
   const count = (value: number | undefined): string =>
-    value === undefined ? say('cli.say.unknown') : words.count(value);
+    value === undefined ? t('cli.say.unknown') : words.count(value);
   session.table<SiteComparison>(sites, [
-    { title: say('cli.column.cluster'), cell: (site) => site.cluster },
-    { title: say('cli.column.state'), cell: (site) => stateCell(session, site.state) },
+    { title: t('cli.column.cluster'), cell: (site) => site.cluster },
+    { title: t('cli.column.state'), cell: (site) => stateCell(session, site.state) },
     {
-      title: say('cli.column.registered'),
+      title: t('cli.column.registered'),
       align: 'right',
       cell: (site) => count(site.registered),
     },
-    { title: say('cli.column.exported'), align: 'right', cell: (site) => count(site.exported) },
-    { title: say('cli.column.copies'), align: 'right', cell: (site) => count(site.copies) },
+    { title: t('cli.column.exported'), align: 'right', cell: (site) => count(site.exported) },
+    { title: t('cli.column.copies'), align: 'right', cell: (site) => count(site.copies) },
     {
-      title: say('cli.column.differences'),
+      title: t('cli.column.differences'),
       align: 'right',
       cell: (site) => count(site.differences),
     },
     {
-      title: say('cli.column.equal'),
+      title: t('cli.column.equal'),
       cell: (site) => (site.state === 'different' ? '–' : words.ago(site.provenEqualMs, nowMs)),
     },
   ]);
   for (const { reason } of sites) {
-    if (reason !== undefined) session.paragraph(session.inWords(reason), '  ', '? ');
+    if (reason !== undefined) session.paragraph(session.renderText(reason), '  ', '? ');
   }
   if (total === 0) return;
   session.line();
   session.table(differences, [
     {
-      title: say('cli.column.difference'),
+      title: t('cli.column.difference'),
       cell: ({ kind }) => ({ text: words.state(kind), tone: 'warning' }),
     },
-    { title: say('cli.column.cluster'), cell: (row) => row.cluster },
+    { title: t('cli.column.cluster'), cell: (row) => row.cluster },
     {
-      title: say('cli.column.service'),
+      title: t('cli.column.service'),
       cell: ({ service }) => `${service?.name ?? ''} ${service?.version ?? ''}`,
     },
-    { title: say('cli.column.endpoint'), cell: (row) => row.endpoints[0] ?? '–' },
-    { title: say('cli.column.since'), cell: (row) => words.ago(row.sinceMs, nowMs) },
-    { title: say('cli.column.reason'), cell: (row) => session.inWords(row.reason) },
-    { title: say('cli.column.instance-id'), wide: true, cell: (row) => row.instanceId || '–' },
-    { title: say('cli.column.origin-id'), wide: true, cell: (row) => row.originInstanceId },
+    { title: t('cli.column.endpoint'), cell: (row) => row.endpoints[0] ?? '–' },
+    { title: t('cli.column.since'), cell: (row) => words.ago(row.sinceMs, nowMs) },
+    { title: t('cli.column.reason'), cell: (row) => session.renderText(row.reason) },
+    { title: t('cli.column.instance-id'), wide: true, cell: (row) => row.instanceId || '–' },
+    { title: t('cli.column.origin-id'), wide: true, cell: (row) => row.originInstanceId },
   ]);
   if (differences.length < total) {
     session.line();
-    session.line(say('cli.say.diff-more', { shown: differences.length, total }));
+    session.line(t('cli.say.diff-more', { shown: differences.length, total }));
   }
   for (const { cluster, rules } of proposals) {
     session.line();
-    session.paragraph(say('cli.say.rewrite', { cluster }));
+    session.paragraph(t('cli.say.rewrite', { cluster }));
     for (const line of rules.trimEnd().split('\n')) session.line(`  ${line}`);
   }
 }

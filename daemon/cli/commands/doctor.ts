@@ -29,7 +29,7 @@ export const doctorCommand: CommandSpec = {
   exits: ['config'],
   async run(session, checks, options) {
     const client = await connectIfRunning(session);
-    if (client === undefined && !session.json) session.line(session.say('cli.say.doctor-alone'));
+    if (client === undefined && !session.json) session.line(session.t('cli.say.doctor-alone'));
     const found = await toArray(
       client?.stream('runDiagnostics', { checks: [...checks] }, session.io.interrupt) ??
         (await localResults(session, checks, options)),
@@ -76,21 +76,20 @@ export async function localResults(
 function printResult(session: Session, { id, status, text, remedy }: DiagnosticResult): void {
   const { mark, tone } = markOf(status);
   const nowMs = session.nowMs();
-  const title = checkTitle(id, session.say);
-  const finding = text === undefined ? '' : renderText(text, session.say, nowMs);
+  const title = checkTitle(id, session.t);
+  const finding = text === undefined ? '' : renderText(text, session.t, nowMs);
   session.paragraph(
-    session.say('cli.say.finding', { title, finding }),
+    session.t('cli.say.finding', { title, finding }),
     '  ',
     `${session.style.paint(mark, tone)} `,
   );
-  if (remedy !== undefined)
-    session.paragraph(renderText(remedy, session.say, nowMs), '    ', '  → ');
+  if (remedy !== undefined) session.paragraph(renderText(remedy, session.t, nowMs), '    ', '  → ');
 }
 
 function summary(session: Session, results: readonly DiagnosticResult[]): string {
   const count = (wanted: string): number =>
     results.filter(({ status }) => status === wanted).length;
-  return session.say('cli.say.doctor', {
+  return session.t('cli.say.doctor', {
     ok: count('ok'),
     warn: count('warn'),
     fail: count('fail'),

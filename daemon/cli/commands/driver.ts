@@ -20,7 +20,7 @@ const newCommand: CommandSpec = {
     if (session.json) session.printJson({ folder, files });
     else {
       const parameters = { folder: shellWord(folder), files: files.join(', ') };
-      session.paragraph(session.say('cli.driver.written', parameters));
+      session.paragraph(session.t('cli.driver.written', parameters));
     }
   },
 };
@@ -41,31 +41,31 @@ const testCommand: CommandSpec = {
   async run(session, [folder = ''], options) {
     const { openProject } = await import('../driver/project.ts');
     const { tryDriver, writeReports } = await import('../driver/try-driver.ts');
-    const { countOutcomes, reportWords } = await import('../driver/report-words.ts');
-    const { say } = session;
+    const { countOutcomes, reportLabels } = await import('../driver/report-labels.ts');
+    const { t } = session;
     const project = openProject(folder);
     const only = textOption(options, 'only') ?? '';
     const trial = await tryDriver(project, only, (result) => {
-      if (!session.json) tell(session, result);
+      if (!session.json) printResult(session, result);
     }).catch((error: unknown) => {
       throw unusable(folder, error);
     });
     const { results } = trial;
     if (results.length === 0) {
-      const expected = say('cli.driver.no-promise');
+      const expected = t('cli.driver.no-promise');
       throw wrongArgument('--only', only, expected);
     }
     const counts = countOutcomes(results);
     const reports = writeReports(
       trial,
       textOption(options, 'report') ?? `${folder}/report`,
-      reportWords(session.words, counts, session.io.clock.nowMs()),
+      reportLabels(session.words, counts, session.io.clock.nowMs()),
     );
     if (session.json) session.printJson({ ...counts, reports, results: results.map(brief) });
     else {
       session.line();
-      session.paragraph(say('cli.driver.counts', counts));
-      session.paragraph(say('cli.driver.reports', reports));
+      session.paragraph(t('cli.driver.counts', counts));
+      session.paragraph(t('cli.driver.reports', reports));
     }
     return counts.broken === 0 ? exitCodes.ok : exitCodes.failure;
   },
@@ -103,21 +103,21 @@ const showCommand: CommandSpec = {
       session.printJson(description);
       return;
     }
-    const { say, locale } = session;
+    const { t, locale } = session;
     const { kind, version, api, title, options, errors } = description;
     const facts = version === '' ? kind : `${kind} ${version}, API ${api}`;
     session.paragraph(`${inLanguage(title, locale)} (${facts})`);
     session.line();
     session.table(Object.entries(options), [
-      { title: say('cli.column.setting'), cell: ([name]) => `registry.options.${name}` },
-      { title: say('cli.column.value'), cell: ([, option]) => shown(option.default) },
-      { title: say('cli.column.meaning'), cell: ([, option]) => describeOption(option, locale) },
+      { title: t('cli.column.setting'), cell: ([name]) => `registry.options.${name}` },
+      { title: t('cli.column.value'), cell: ([, option]) => shown(option.default) },
+      { title: t('cli.column.meaning'), cell: ([, option]) => describeOption(option, locale) },
     ]);
     if (Object.keys(errors).length === 0) return;
     session.line();
     session.table(Object.entries(errors), [
-      { title: say('cli.column.code'), cell: ([code]) => code },
-      { title: say('cli.column.meaning'), cell: ([, text]) => inLanguage(text, locale) },
+      { title: t('cli.column.code'), cell: ([code]) => code },
+      { title: t('cli.column.meaning'), cell: ([, text]) => inLanguage(text, locale) },
     ]);
   },
 };
@@ -129,7 +129,7 @@ export const driverCommand: CommandSpec = {
   subcommands: [newCommand, testCommand, showCommand],
 };
 
-function tell(session: Session, { outcome, group, name, reason }: PromiseResult): void {
+function printResult(session: Session, { outcome, group, name, reason }: PromiseResult): void {
   const marks = {
     kept: ['✓', 'good'],
     broken: ['✗', 'bad'],

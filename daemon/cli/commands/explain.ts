@@ -25,11 +25,11 @@ export const explainCommand: CommandSpec = {
     explanation.steps.forEach((step, index) => {
       const time = step.timeMs === undefined ? '' : `${session.words.time(step.timeMs)}  `;
       const number = `${index + 1}. `.padStart(5);
-      session.paragraph(`${time}${session.inWords(step.text)}`, '     ', number);
+      session.paragraph(`${time}${session.renderText(step.text)}`, '     ', number);
     });
     if (explanation.history.length > 0) {
       session.line();
-      session.line(session.say('cli.say.history'));
+      session.line(session.t('cli.say.history'));
       printActivity(session, explanation.history);
     }
     return code;

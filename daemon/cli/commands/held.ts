@@ -4,7 +4,7 @@ import type { HeldSelection } from '../../../proto/gen/syncer/control/v1/control
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { textOption, type CommandSpec, type OptionSpec, type OptionValues } from '../command.ts';
 import { durationFrom, endOf } from '../duration.ts';
-import { sayEmpty, unknownSite } from '../empty-list.ts';
+import { printEmpty, unknownSite } from '../empty-list.ts';
 import type { Session } from '../session.ts';
 
 const selectionOptions: readonly OptionSpec[] = [
@@ -27,21 +27,21 @@ const listCommand: CommandSpec = {
       session.printJson({ held });
       return;
     }
-    const { say, words } = session;
+    const { t, words } = session;
     if (held.length === 0) {
-      await sayEmpty(session, 'cli.empty.held', options);
+      await printEmpty(session, 'cli.empty.held', options);
       return;
     }
     const nowMs = session.nowMs();
     session.table(held, [
       { title: 'ID', cell: (row) => row.id },
-      { title: say('cli.column.service'), cell: (row) => row.service },
-      { title: say('cli.column.endpoint'), cell: (row) => row.endpoint },
-      { title: say('cli.column.cluster'), cell: (row) => row.cluster },
-      { title: say('cli.column.origin-id'), cell: (row) => row.originInstanceId },
-      { title: say('cli.column.since'), cell: (row) => words.ago(row.heldSinceMs, nowMs) },
-      { title: say('cli.column.decision'), cell: (row) => words.state(row.decision) },
-      { title: say('cli.column.reason'), cell: (row) => session.inWords(row.reason) },
+      { title: t('cli.column.service'), cell: (row) => row.service },
+      { title: t('cli.column.endpoint'), cell: (row) => row.endpoint },
+      { title: t('cli.column.cluster'), cell: (row) => row.cluster },
+      { title: t('cli.column.origin-id'), cell: (row) => row.originInstanceId },
+      { title: t('cli.column.since'), cell: (row) => words.ago(row.heldSinceMs, nowMs) },
+      { title: t('cli.column.decision'), cell: (row) => words.state(row.decision) },
+      { title: t('cli.column.reason'), cell: (row) => session.renderText(row.reason) },
     ]);
   },
 };
@@ -58,7 +58,7 @@ const approveCommand: CommandSpec = {
     const selection = await selectionFrom(session, ids, options);
     const { count } = await client.call('approve', selection);
     if (session.json) session.printJson({ count });
-    else session.line(session.say('cli.say.approved', { count }));
+    else session.line(session.t('cli.say.approved', { count }));
   },
 };
 
@@ -77,7 +77,7 @@ const keepCommand: CommandSpec = {
     const selection = await selectionFrom(session, ids, options);
     const { count } = await client.call('keep', { selection, untilMs });
     if (session.json) session.printJson({ count });
-    else session.line(session.say('cli.say.kept', { count }));
+    else session.line(session.t('cli.say.kept', { count }));
   },
 };
 

@@ -1,8 +1,8 @@
 // `syncer instances`: every instance that is, or should be, in the registry.
 
 import { textOption, type CommandSpec } from '../command.ts';
-import { sayEmpty } from '../empty-list.ts';
-import { pageFrom, pageOptions, sayRest } from '../paging.ts';
+import { printEmpty } from '../empty-list.ts';
+import { pageFrom, pageOptions, printRemainder } from '../paging.ts';
 import { stateCell } from '../status-view.ts';
 
 export const instancesCommand: CommandSpec = {
@@ -41,43 +41,43 @@ export const instancesCommand: CommandSpec = {
       return;
     }
     if (answer.total === 0) {
-      await sayEmpty(session, 'cli.empty.instances', options);
+      await printEmpty(session, 'cli.empty.instances', options);
       return;
     }
-    const { say, words } = session;
+    const { t, words } = session;
     session.table(answer.rows, [
       {
-        title: say('cli.column.state'),
+        title: t('cli.column.state'),
         // Unreachable instances are marked, even if the registry reports them as down.
         cell: (row) =>
           row.unreachable === undefined
             ? stateCell(session, row.state)
-            : { text: `▲ ${session.inWords(row.unreachable)}`, tone: 'warning' },
+            : { text: `▲ ${session.renderText(row.unreachable)}`, tone: 'warning' },
       },
       {
-        title: say('cli.column.service'),
+        title: t('cli.column.service'),
         cell: (row) => `${row.key?.name ?? ''} ${row.key?.version ?? ''}`,
       },
-      { title: say('cli.column.endpoint'), cell: (row) => row.endpoints[0] ?? row.hostName },
+      { title: t('cli.column.endpoint'), cell: (row) => row.endpoints[0] ?? row.hostName },
       {
-        title: say('cli.column.status'),
+        title: t('cli.column.status'),
         cell: (row) => (row.unreachable === undefined ? row.status : '–'),
       },
-      { title: say('cli.column.origin'), cell: (row) => row.originCluster },
+      { title: t('cli.column.origin'), cell: (row) => row.originCluster },
       {
-        title: say('cli.column.lease'),
+        title: t('cli.column.lease'),
         align: 'right',
         cell: (row) => words.left(row.leaseUntilMs, answer.nowMs),
       },
-      { title: say('cli.column.instance-id'), wide: true, cell: (row) => row.instanceId },
-      { title: say('cli.column.origin-id'), wide: true, cell: (row) => row.originInstanceId },
-      { title: say('cli.column.since'), wide: true, cell: (row) => words.time(row.sinceMs) },
+      { title: t('cli.column.instance-id'), wide: true, cell: (row) => row.instanceId },
+      { title: t('cli.column.origin-id'), wide: true, cell: (row) => row.originInstanceId },
+      { title: t('cli.column.since'), wide: true, cell: (row) => words.time(row.sinceMs) },
       {
-        title: say('cli.column.reason'),
+        title: t('cli.column.reason'),
         wide: true,
-        cell: (row) => session.inWords(row.stateReason),
+        cell: (row) => session.renderText(row.stateReason),
       },
     ]);
-    sayRest(session, page, answer.rows.length, answer.total);
+    printRemainder(session, page, answer.rows.length, answer.total);
   },
 };

@@ -55,22 +55,21 @@ async function operate(session: Session, operation: string, key: string): Promis
     session.printJson(outcome);
     return code;
   }
-  const { say } = session;
+  const { t } = session;
   const { asked, answered } = outcome;
-  session.line(say('cli.say.keys-answered', { asked, answered }));
-  for (const [member, detail] of failed)
-    session.line(say('cli.say.keys-failed', { member, detail }));
+  session.line(t('cli.say.keys-answered', { asked, answered }));
+  for (const [member, detail] of failed) session.line(t('cli.say.keys-failed', { member, detail }));
   if (operation === 'list') printKeys(session, outcome);
   return code;
 }
 
 function printKeys(session: Session, { keys, primaryKeys }: KeysResponse): void {
-  const { say, words } = session;
+  const { t, words } = session;
   session.table(Object.entries(keys), [
-    { title: say('cli.column.key'), cell: ([key]) => key },
-    { title: say('cli.column.members'), align: 'right', cell: ([, count]) => words.count(count) },
+    { title: t('cli.column.key'), cell: ([key]) => key },
+    { title: t('cli.column.members'), align: 'right', cell: ([, count]) => words.count(count) },
     {
-      title: say('cli.column.primary'),
+      title: t('cli.column.primary'),
       align: 'right',
       cell: ([key]) => words.count(primaryKeys[key] ?? 0),
     },

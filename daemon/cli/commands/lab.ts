@@ -47,8 +47,8 @@ export const labCommand: CommandSpec = {
 function listenFrom(options: OptionValues): { readonly host: string; readonly port: number } {
   const text = textOption(options, 'listen');
   if (text === undefined) return { host: '127.0.0.1', port: 30_100 };
-  const place = parseHostPort(text);
-  if (place !== undefined) return place;
+  const address = parseHostPort(text);
+  if (address !== undefined) return address;
   throw wrongArgument('--listen', text, '127.0.0.1:30100');
 }
 

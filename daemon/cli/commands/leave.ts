@@ -12,24 +12,24 @@ export const leaveCommand: CommandSpec = {
   async run(session, _args, options) {
     const text = textOption(options, 'for');
     const forMs = text === undefined ? undefined : durationFrom('--for', text);
-    const { say, json } = session;
+    const { t, json } = session;
     const client = await session.connect();
     if (forMs === undefined) {
       await client.call('leave', {});
       if (json) session.printJson({ left: true });
-      else session.line(say('cli.say.left'));
+      else session.line(t('cli.say.left'));
       return;
     }
     const duration = session.words.duration(forMs);
-    if (!json) session.line(say('cli.say.away-lasting', { duration }));
+    if (!json) session.line(t('cli.say.away-lasting', { duration }));
     const { shortLeases } = await client.call('leave', { forMs });
     if (json) {
       const awayUntilMs = session.nowMs() + forMs;
       session.printJson({ left: true, awayUntilMs, shortLeases });
       return;
     }
-    session.line(say('cli.say.away', { duration }));
-    if (shortLeases > 0) session.paragraph(say('cli.say.away-short', { count: shortLeases }));
+    session.line(t('cli.say.away', { duration }));
+    if (shortLeases > 0) session.paragraph(t('cli.say.away-short', { count: shortLeases }));
   },
 };
 
@@ -44,6 +44,6 @@ export const forceLeaveCommand: CommandSpec = {
     const client = await session.connect();
     await client.call('forceLeave', { node, prune: options.prune === true });
     if (session.json) session.printJson({ node });
-    else session.line(session.say('cli.say.force-left', { node }));
+    else session.line(session.t('cli.say.force-left', { node }));
   },
 };

@@ -34,23 +34,24 @@ export const logsCommand: CommandSpec = {
     for await (const line of client.stream('streamLogs', request, session.io.interrupt)) {
       isEmpty = false;
       if (line.dropped > 0) {
-        session.io.error(`${session.say('cli.say.lines-dropped', { count: line.dropped })}\n`);
+        session.io.error(`${session.t('cli.say.lines-dropped', { count: line.dropped })}\n`);
       }
       if (session.json) session.printJson(jsonLine(line), true);
       else printLine(session, line);
     }
     const isFiltered = request.part !== '' || request.level !== '';
-    if (isEmpty && isFiltered && !session.json && !request.follow) await sayParts(session, client);
+    if (isEmpty && isFiltered && !session.json && !request.follow)
+      await printParts(session, client);
   },
 };
 
 /** Says what `--part` can find, because an empty log looks like good news. */
-async function sayParts({ io, say }: Session, client: ControlClient): Promise<void> {
+async function printParts({ io, t }: Session, client: ControlClient): Promise<void> {
   const all = { level: '', part: '', follow: false, tail: 100_000 };
   const parts = new Set<string>();
   for await (const { part } of client.stream('streamLogs', all, io.interrupt)) parts.add(part);
   parts.delete('');
-  io.error(`${say('cli.empty.logs', { parts: [...parts].sort().join(', ') })}\n`);
+  io.error(`${t('cli.empty.logs', { parts: [...parts].sort().join(', ') })}\n`);
 }
 
 const tones: Readonly<Record<string, Tone>> = { warn: 'warning', error: 'bad', fatal: 'bad' };

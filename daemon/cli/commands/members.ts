@@ -2,7 +2,7 @@
 
 import type { CommandSpec } from '../command.ts';
 import { textOption } from '../command.ts';
-import { sayEmpty } from '../empty-list.ts';
+import { printEmpty } from '../empty-list.ts';
 import { stateCell } from '../status-view.ts';
 import { hostPort } from '../../support/address.ts';
 
@@ -30,28 +30,28 @@ export const membersCommand: CommandSpec = {
       return;
     }
     if (members.length === 0) {
-      await sayEmpty(session, 'cli.empty.members', options);
+      await printEmpty(session, 'cli.empty.members', options);
       return;
     }
-    const { say, words } = session;
+    const { t, words } = session;
     const nowMs = session.nowMs();
     session.table(members, [
       {
-        title: say('cli.column.member'),
+        title: t('cli.column.member'),
         cut: 'middle',
-        cell: ({ name, self }) => (self ? say('cli.say.own', { name }) : name),
+        cell: ({ name, self }) => (self ? t('cli.say.own', { name }) : name),
       },
-      { title: say('cli.column.cluster'), cell: ({ cluster }) => cluster || '–' },
-      { title: say('cli.column.address'), cell: ({ address, port }) => hostPort(address, port) },
-      { title: say('cli.column.state'), cell: ({ status }) => stateCell(session, status) },
+      { title: t('cli.column.cluster'), cell: ({ cluster }) => cluster || '–' },
+      { title: t('cli.column.address'), cell: ({ address, port }) => hostPort(address, port) },
+      { title: t('cli.column.state'), cell: ({ status }) => stateCell(session, status) },
       {
-        title: say('cli.column.round-trip'),
+        title: t('cli.column.round-trip'),
         align: 'right',
         cell: ({ self, roundTripMs }) => (self ? '–' : words.duration(roundTripMs)),
       },
-      { title: say('cli.column.since'), cell: ({ sinceMs }) => words.ago(sinceMs, nowMs) },
+      { title: t('cli.column.since'), cell: ({ sinceMs }) => words.ago(sinceMs, nowMs) },
       {
-        title: say('cli.column.tags'),
+        title: t('cli.column.tags'),
         wide: true,
         cell: ({ tags }) =>
           Object.entries(tags)

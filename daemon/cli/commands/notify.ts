@@ -45,8 +45,8 @@ export const notifyCommand: CommandSpec = {
       const { name: host, form, key } = receiver;
       const { mark, tone } = markOf(result.ok ? 'ok' : 'fail');
       const text = result.ok
-        ? session.say('cli.say.notified', { host, form })
-        : session.say('cli.say.not-notified', {
+        ? session.t('cli.say.notified', { host, form })
+        : session.t('cli.say.not-notified', {
             host,
             form,
             // The translator has words for the system's code.
@@ -55,7 +55,7 @@ export const notifyCommand: CommandSpec = {
       session.paragraph(text, '  ', `${session.style.paint(mark, tone)} `);
       if (result.ok) continue;
       const refused = result.retry ? 'no' : 'yes';
-      session.paragraph(session.say('cli.say.notify-remedy', { key, refused }), '  ', '  ');
+      session.paragraph(session.t('cli.say.notify-remedy', { key, refused }), '  ', '  ');
     }
     return results.every(({ result }) => result.ok) ? exitCodes.ok : exitCodes.unavailable;
   },

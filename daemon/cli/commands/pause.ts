@@ -42,13 +42,13 @@ async function change(
     session.printJson({ pausedAll, pausedClusters, ...end });
     return;
   }
-  const { say } = session;
-  if (pausedAll && method === 'resume') session.paragraph(say('cli.say.still-paused', { cluster }));
-  else if (pausedAll) session.line(say('cli.say.paused-all'));
-  else if (pausedClusters.length === 0) session.line(say('cli.say.nothing-paused'));
-  else session.line(say('cli.say.paused', { clusters: pausedClusters.join(', ') }));
+  const { t } = session;
+  if (pausedAll && method === 'resume') session.paragraph(t('cli.say.still-paused', { cluster }));
+  else if (pausedAll) session.line(t('cli.say.paused-all'));
+  else if (pausedClusters.length === 0) session.line(t('cli.say.nothing-paused'));
+  else session.line(t('cli.say.paused', { clusters: pausedClusters.join(', ') }));
   if (untilMs !== undefined) {
-    const time = timeOfDay(untilMs, say, session.nowMs());
-    session.line(say('cli.say.paused-until', { time }));
+    const time = timeOfDay(untilMs, t, session.nowMs());
+    session.line(t('cli.say.paused-until', { time }));
   }
 }

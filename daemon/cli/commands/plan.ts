@@ -4,7 +4,7 @@ import { exitCodes } from '../../../proto/errors.ts';
 import type { Offer, PlanItem } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { textOption, type CommandSpec } from '../command.ts';
-import { sayProblems } from '../problem-list.ts';
+import { printProblems } from '../problem-list.ts';
 import { readGiven } from '../read-file.ts';
 import type { Session } from '../session.ts';
 
@@ -22,59 +22,59 @@ export const planCommand: CommandSpec = {
     const plan = await client.call('plan', { rules });
     if (session.json) session.printJson(plan);
     if (plan.problems.length > 0) {
-      if (!session.json) sayProblems(session, plan.problems);
+      if (!session.json) printProblems(session, plan.problems);
       return exitCodes.config;
     }
     if (session.json) return exitCodes.ok;
-    const { say } = session;
-    if (plan.items.length === 0) session.line(say('cli.empty.plan', { unchanged: plan.unchanged }));
+    const { t } = session;
+    if (plan.items.length === 0) session.line(t('cli.empty.plan', { unchanged: plan.unchanged }));
     else {
       session.line(summary(session, plan.items, plan.unchanged));
       session.line();
       session.table(plan.items, [
-        { title: say('cli.column.action'), cell: actionCell },
-        { title: say('cli.column.cluster'), cell: (item) => item.cluster },
+        { title: t('cli.column.action'), cell: actionCell },
+        { title: t('cli.column.cluster'), cell: (item) => item.cluster },
         {
-          title: say('cli.column.service'),
+          title: t('cli.column.service'),
           cell: (item) => (item.service === undefined ? '' : serviceTitle(item.service)),
         },
-        { title: say('cli.column.instance-id'), cell: (item) => item.instanceId || '–' },
-        { title: say('cli.column.endpoint'), cell: endpointCell },
-        { title: say('cli.column.reason'), cell: (item) => session.inWords(item.reason) },
-        { title: say('cli.column.changes'), wide: true, cell: (item) => item.changes.join(', ') },
+        { title: t('cli.column.instance-id'), cell: (item) => item.instanceId || '–' },
+        { title: t('cli.column.endpoint'), cell: endpointCell },
+        { title: t('cli.column.reason'), cell: (item) => session.renderText(item.reason) },
+        { title: t('cli.column.changes'), wide: true, cell: (item) => item.changes.join(', ') },
       ]);
     }
     if (plan.leftOut.length > 0) session.line();
     for (const { reason, count } of plan.leftOut) {
-      session.paragraph(say('cli.say.left-out', { count, reason: session.inWords(reason) }), '  ');
+      session.paragraph(t('cli.say.left-out', { count, reason: session.renderText(reason) }), '  ');
     }
     for (const rule of plan.idleRules)
-      session.paragraph(say('cli.say.idle-rule', { rule }), '  ', '! ');
-    if (plan.offers.length > 0) sayOffers(session, plan.offers);
+      session.paragraph(t('cli.say.idle-rule', { rule }), '  ', '! ');
+    if (plan.offers.length > 0) printOffers(session, plan.offers);
     session.line();
-    session.line(say('cli.say.nothing-written'));
+    session.line(t('cli.say.nothing-written'));
     return exitCodes.ok;
   },
 };
 
 /** Prints which sites are offered which services. */
-function sayOffers(session: Session, offers: readonly Offer[]): void {
-  const { say } = session;
+function printOffers(session: Session, offers: readonly Offer[]): void {
+  const { t } = session;
   session.line();
   session.table(offers, [
     {
-      title: say('cli.column.offered-to'),
+      title: t('cli.column.offered-to'),
       cell: ({ everybody, clusters }) => {
-        if (everybody) return say('cli.say.offered-to-all');
-        return clusters.join(', ') || { text: say('cli.say.offered-to-none'), tone: 'warning' };
+        if (everybody) return t('cli.say.offered-to-all');
+        return clusters.join(', ') || { text: t('cli.say.offered-to-none'), tone: 'warning' };
       },
     },
-    { title: say('cli.column.instances'), cell: (offer) => `${offer.instances}`, align: 'right' },
+    { title: t('cli.column.instances'), cell: (offer) => `${offer.instances}`, align: 'right' },
     {
-      title: say('cli.column.services'),
+      title: t('cli.column.services'),
       cell: (offer) => offer.services.map(serviceTitle).join(', '),
     },
-    { title: say('cli.column.rule'), cell: (offer) => offer.rule || '–' },
+    { title: t('cli.column.rule'), cell: (offer) => offer.rule || '–' },
   ]);
 }
 
@@ -96,7 +96,7 @@ function endpointCell({
 
 function summary(session: Session, items: readonly PlanItem[], unchanged: number): string {
   const count = (test: (item: PlanItem) => boolean): number => items.filter(test).length;
-  return session.say('cli.say.plan', {
+  return session.t('cli.say.plan', {
     added: count(({ action }) => action === 'add' || action === 'create-service'),
     changed: count(({ action }) => action.startsWith('update') || action === 'release-service'),
     removed: count(({ action, held }) => action.startsWith('remove') && !held),

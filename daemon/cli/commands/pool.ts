@@ -11,14 +11,14 @@ import { afterRestart } from '../after-restart.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { durationFrom } from '../duration.ts';
 import { canAsk, isConfirmed } from '../confirm.ts';
-import { tellLosses } from '../losses.ts';
+import { printLosses } from '../losses.ts';
 import type { Session } from '../session.ts';
 
 /** How long the command waits for the new site to be connected. */
 const connectedWithinMs = 30_000;
-const lookMs = 250;
+const pollIntervalMs = 250;
 /** The most that a page of services can have. */
-const mostServices = 1000;
+const maxServices = 1000;
 
 export const inviteCommand: CommandSpec = {
   name: 'invite',
@@ -30,10 +30,10 @@ export const inviteCommand: CommandSpec = {
     { flags: '--qr', about: 'cli.option.invite-qr' },
   ],
   async run(session, _args, options) {
-    const life = textOption(options, 'for');
+    const validity = textOption(options, 'for');
     const client = await session.connect();
     const invitation = await client.call('invite', {
-      forMs: life === undefined ? undefined : durationFrom('--for', life),
+      forMs: validity === undefined ? undefined : durationFrom('--for', validity),
       addresses: [...wordsOf(textOption(options, 'addr') ?? '')],
     });
     if (invitation.restarts) (await afterRestart(session, client))?.close();
@@ -42,13 +42,13 @@ export const inviteCommand: CommandSpec = {
       session.printJson({ code, expiresMs, addresses });
       return;
     }
-    const { say, words } = session;
-    session.paragraph(say('cli.say.invited', { until: words.time(expiresMs) }));
+    const { t, words } = session;
+    session.paragraph(t('cli.say.invited', { until: words.time(expiresMs) }));
     session.line();
     session.line(`  syncer join ${code}`);
     session.line();
     if (options.qr === true) session.line(renderUnicodeCompact(code));
-    session.paragraph(say('cli.say.invited-at', { addresses: addresses.join(', ') }));
+    session.paragraph(t('cli.say.invited-at', { addresses: addresses.join(', ') }));
   },
 };
 
@@ -60,18 +60,18 @@ export const joinCommand: CommandSpec = {
   examples: ['syncer join 4G51A-0A00A-7ZQY1-…'],
   exits: ['permission', 'config'],
   async run(session, parts) {
-    const { say } = session;
+    const { t } = session;
     const client = await session.connect();
     const { site, sites } = await client.call('joinPool', { code: parts.join(' ') });
-    if (!session.json) session.line(say('cli.say.joined', { site, sites: sites.join(', ') }));
+    if (!session.json) session.line(t('cli.say.joined', { site, sites: sites.join(', ') }));
     const back = await afterRestart(session, client);
     const connected = back === undefined ? [] : await connectedSites(session, back);
     back?.close();
     const isConnected = connected.length > 0;
     if (session.json) session.printJson({ site, sites, connected });
     else if (isConnected)
-      session.line(say('cli.say.join-connected', { sites: connected.join(', ') }));
-    else session.paragraph(say('cli.say.join-waits'));
+      session.line(t('cli.say.join-connected', { sites: connected.join(', ') }));
+    else session.paragraph(t('cli.say.join-waits'));
     return isConnected ? exitCodes.ok : exitCodes.unavailable;
   },
 };
@@ -84,7 +84,7 @@ async function connectedSites(session: Session, client: ControlClient): Promise<
     const connected = (peers?.peers ?? []).filter(({ link }) => link === 'connected');
     const isOver = io.clock.monotonicMs() > untilMs || io.interrupt.aborted;
     if (connected.length > 0 || isOver) return connected.map(({ cluster }) => cluster);
-    await setTimeout(lookMs, undefined, { signal: io.interrupt }).catch(() => undefined);
+    await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
   }
 }
 
@@ -99,12 +99,12 @@ export const expelCommand: CommandSpec = {
   ],
   exits: ['notFound'],
   async run(session, [site = ''], options) {
-    const { say } = session;
+    const { t } = session;
     const client = await session.connect();
     const removeCopies = options.removeCopies === true;
     if (canAsk(session) && options.yes !== true) {
-      if (removeCopies) tellLosses(session, await copiesOf(client, site));
-      if (!(await isConfirmed(session, say('cli.say.expel-ask', { site })))) return;
+      if (removeCopies) printLosses(session, await copiesOf(client, site));
+      if (!(await isConfirmed(session, t('cli.say.expel-ask', { site })))) return;
     }
     const outcome = await client.call('expel', { site, removeCopies });
     if (session.json) {
@@ -112,19 +112,19 @@ export const expelCommand: CommandSpec = {
       return;
     }
     const { told, present, invited } = outcome;
-    session.paragraph(say('cli.say.expelled', { site, told, present }));
+    session.paragraph(t('cli.say.expelled', { site, told, present }));
     if (invited.length > 0) {
-      session.paragraph(say('cli.say.expelled-invited', { site, invited: invited.join(', ') }));
+      session.paragraph(t('cli.say.expelled-invited', { site, invited: invited.join(', ') }));
     }
     if (!removeCopies) {
-      session.paragraph(say('cli.say.expelled-copies', { site: shellWord(site) }));
+      session.paragraph(t('cli.say.expelled-copies', { site: shellWord(site) }));
     }
   },
 };
 
 /** Returns how many copies of a site each service has, most first. */
 async function copiesOf(client: ControlClient, site: string): Promise<readonly RuleLoss[]> {
-  const page = { offset: 0, limit: mostServices, sortBy: 'foreign', descending: true };
+  const page = { offset: 0, limit: maxServices, sortBy: 'foreign', descending: true };
   const { rows } = await client.call('listServices', { page, text: '', cluster: site });
   return rows.map(({ key, foreignInstances }) => ({
     service: key === undefined ? '' : serviceTitle(key),
@@ -139,7 +139,7 @@ export const secureCommand: CommandSpec = {
   examples: ['syncer secure', 'syncer secure --finish'],
   options: [{ flags: '--finish', about: 'cli.option.secure-finish' }],
   async run(session, _args, options) {
-    const { say } = session;
+    const { t } = session;
     const client = await session.connect();
     const outcome = await client.call('secure', { finish: options.finish === true });
     if (outcome.restarts) (await afterRestart(session, client))?.close();
@@ -149,10 +149,10 @@ export const secureCommand: CommandSpec = {
       return;
     }
     if (pool?.standing === 'closed') {
-      session.paragraph(say('cli.say.secured'));
+      session.paragraph(t('cli.say.secured'));
       return;
     }
-    session.paragraph(say('cli.say.securing', { count: invitations.length }));
+    session.paragraph(t('cli.say.securing', { count: invitations.length }));
     for (const { site, node, code } of invitations) {
       session.line();
       session.paragraph(`${site} (${node})`);
@@ -162,7 +162,7 @@ export const secureCommand: CommandSpec = {
     const others = (pool?.waiting ?? []).filter((name) => !invited.has(name));
     session.line();
     if (others.length > 0) {
-      session.paragraph(say('cli.say.securing-others', { names: others.join(', ') }));
+      session.paragraph(t('cli.say.securing-others', { names: others.join(', ') }));
     }
   },
 };

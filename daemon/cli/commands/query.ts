@@ -35,23 +35,23 @@ export const queryCommand: CommandSpec = {
       session.printJson(answer);
       return code;
     }
-    const { say } = session;
-    if (answer.answers.length === 0) session.line(say('cli.empty.query', { service }));
+    const { t } = session;
+    if (answer.answers.length === 0) session.line(t('cli.empty.query', { service }));
     else {
       session.table(answer.answers.flatMap(rowsOf), [
-        { title: say('cli.column.cluster'), cell: (row) => row.cluster },
-        { title: say('cli.column.service'), cell: (row) => row.service },
-        { title: say('cli.column.endpoint'), cell: (row) => row.endpoint },
-        { title: say('cli.column.status'), cell: (row) => row.status },
-        { title: say('cli.column.instance-id'), cell: (row) => row.id },
+        { title: t('cli.column.cluster'), cell: (row) => row.cluster },
+        { title: t('cli.column.service'), cell: (row) => row.service },
+        { title: t('cli.column.endpoint'), cell: (row) => row.endpoint },
+        { title: t('cli.column.status'), cell: (row) => row.status },
+        { title: t('cli.column.instance-id'), cell: (row) => row.id },
       ]);
     }
     for (const { cluster, truncated, error, total } of answer.answers) {
-      if (error !== '') session.paragraph(say('cli.say.query-failed', { cluster, detail: error }));
-      else if (truncated) session.paragraph(say('cli.say.query-more', { cluster, total }));
+      if (error !== '') session.paragraph(t('cli.say.query-failed', { cluster, detail: error }));
+      else if (truncated) session.paragraph(t('cli.say.query-more', { cluster, total }));
     }
     if (answer.silent.length > 0) {
-      session.paragraph(say('cli.say.query-silent', { clusters: answer.silent.join(', ') }));
+      session.paragraph(t('cli.say.query-silent', { clusters: answer.silent.join(', ') }));
     }
     return code;
   },

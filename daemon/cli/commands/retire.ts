@@ -34,21 +34,21 @@ export const withdrawCommand: CommandSpec = {
 
 /** Services that a plan names; `--json` has all. */
 const shownServices = 20;
-const lookMs = 500;
+const pollIntervalMs = 500;
 /** The command gives up after this time without progress. */
 const patienceMs = 30_000;
 
 /** Removes the copies of `site`, or all copies if it is empty. */
 async function close(session: Session, site: string, given: OptionValues): Promise<number> {
-  const { say, json } = session;
-  const what = site === '' ? say('cli.say.closing-all') : site;
+  const { t, json } = session;
+  const what = site === '' ? t('cli.say.closing-all') : site;
   const client = await session.connect();
   const ask = (action: string): Promise<CloseSiteResponse> =>
     client.call('closeSite', { cluster: site, action });
   if (given.undo === true) {
     await ask('reopen');
     if (json) session.printJson({ reopened: true });
-    else session.line(say('cli.say.closing-undone', { what }));
+    else session.line(t('cli.say.closing-undone', { what }));
     return exitCodes.ok;
   }
   const plan = await ask('plan');
@@ -57,16 +57,16 @@ async function close(session: Session, site: string, given: OptionValues): Promi
   const isNothing = plan.services.length === 0 && site !== '';
   if (!isNothing && given.yes !== true && (json || !(await isConfirmed(session)))) {
     if (json) session.printJson({ done: false, ...plan });
-    else session.line(say('cli.say.closing-needs-yes'));
+    else session.line(t('cli.say.closing-needs-yes'));
     return exitCodes.ok;
   }
   await ask('close');
   const left = await watch(session, client, site);
   const isDone = left.services.length === 0;
   if (json) session.printJson({ done: isDone, planned: plan, left });
-  else if (isDone) session.line(say('cli.say.closing-done', { what }));
-  else if (session.io.interrupt.aborted) session.line(say('cli.say.closing-goes-on'));
-  else session.paragraph(say('cli.say.closing-stuck', figures(left)));
+  else if (isDone) session.line(t('cli.say.closing-done', { what }));
+  else if (session.io.interrupt.aborted) session.line(t('cli.say.closing-goes-on'));
+  else session.paragraph(t('cli.say.closing-stuck', figures(left)));
   return isDone ? exitCodes.ok : exitCodes.failure;
 }
 
@@ -75,21 +75,21 @@ function figures({ copies, services }: CloseSiteResponse): { copies: number; ser
 }
 
 function showPlan(session: Session, plan: CloseSiteResponse, what: string): void {
-  const { say, words } = session;
+  const { t, words } = session;
   if (plan.services.length === 0) {
-    session.line(say('cli.say.closing-none', { what }));
+    session.line(t('cli.say.closing-none', { what }));
     return;
   }
   const removed = plan.services.filter((service) => service.removed).length;
-  session.paragraph(say('cli.say.closing-plan', { what, ...figures(plan), removed }));
+  session.paragraph(t('cli.say.closing-plan', { what, ...figures(plan), removed }));
   session.line();
   session.table(plan.services.slice(0, shownServices), [
     {
-      title: say('cli.column.service'),
+      title: t('cli.column.service'),
       cell: ({ key }) => (key === undefined ? '' : serviceTitle(key)),
     },
-    { title: say('cli.column.copies'), align: 'right', cell: ({ copies }) => words.count(copies) },
-    { title: say('cli.column.removed'), cell: (service) => (service.removed ? '✓' : '–') },
+    { title: t('cli.column.copies'), align: 'right', cell: ({ copies }) => words.count(copies) },
+    { title: t('cli.column.removed'), cell: (service) => (service.removed ? '✓' : '–') },
   ]);
   const more = plan.services.length - shownServices;
   if (more > 0) session.line(`… + ${words.count(more)}`);
@@ -102,16 +102,16 @@ async function watch(
   client: ControlClient,
   site: string,
 ): Promise<CloseSiteResponse> {
-  const { io, json, say } = session;
+  const { io, json, t } = session;
   const leftNow = (): Promise<CloseSiteResponse> =>
     client.call('closeSite', { cluster: site, action: 'plan' });
   let left = await leftNow();
   let progressMs = io.clock.monotonicMs();
   while (left.services.length > 0 && !io.interrupt.aborted) {
     if (io.clock.monotonicMs() - progressMs > patienceMs) break;
-    if (!json && io.isTerminal) io.out(`\r\x1b[K${say('cli.say.closing-left', figures(left))}`);
+    if (!json && io.isTerminal) io.out(`\r\x1b[K${t('cli.say.closing-left', figures(left))}`);
     // The clock's timers would not keep the process alive.
-    await setTimeout(lookMs, undefined, { signal: io.interrupt }).catch(() => undefined);
+    await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
     const now = await leftNow();
     if (now.copies < left.copies || now.services.length < left.services.length) {
       progressMs = io.clock.monotonicMs();

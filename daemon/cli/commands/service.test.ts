@@ -19,7 +19,7 @@ async function run(host: Host, line: string, locale: Locale = 'en') {
     clock: systemClock,
     interrupt: new AbortController().signal,
   };
-  const parts = { io, say: createTranslator(locale), locale, version: '1' };
+  const parts = { io, t: createTranslator(locale), locale, version: '1' };
   const code = await runProgram([serviceCommand(() => host)], line.split(' '), parts);
   return { code, out };
 }

@@ -57,7 +57,7 @@ export function serviceCommand(hostOf: (environment: Host['environment']) => Hos
     async run(session, [account = session.io.environment.SUDO_USER ?? accountName()]) {
       const { needsLogin } = await serviceOf(session).allow(account);
       if (session.json) session.printJson({ account, needsLogin });
-      else session.paragraph(session.say('cli.say.service-allowed', { account, needsLogin }));
+      else session.paragraph(session.t('cli.say.service-allowed', { account, needsLogin }));
     },
   };
 
@@ -107,9 +107,9 @@ async function printStatus(session: Session, service: SystemService): Promise<Se
     session.printJson(facts);
     return state;
   }
-  session.paragraph(session.say('cli.say.service-state', { name, state }));
-  if (!registered) session.paragraph(session.say('cli.say.service-disabled'));
-  session.line(session.say('cli.say.service-config', { configFile }));
-  session.line(session.say('cli.say.service-data', { dataDirectory }));
+  session.paragraph(session.t('cli.say.service-state', { name, state }));
+  if (!registered) session.paragraph(session.t('cli.say.service-disabled'));
+  session.line(session.t('cli.say.service-config', { configFile }));
+  session.line(session.t('cli.say.service-data', { dataDirectory }));
   return state;
 }

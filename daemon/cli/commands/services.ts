@@ -1,8 +1,8 @@
 // `syncer services`: services with their native instances and their copies.
 
 import { textOption, type CommandSpec } from '../command.ts';
-import { sayEmpty } from '../empty-list.ts';
-import { pageFrom, pageOptions, sayRest } from '../paging.ts';
+import { printEmpty } from '../empty-list.ts';
+import { pageFrom, pageOptions, printRemainder } from '../paging.ts';
 
 export const servicesCommand: CommandSpec = {
   name: 'services',
@@ -24,17 +24,17 @@ export const servicesCommand: CommandSpec = {
       return;
     }
     if (answer.total === 0) {
-      await sayEmpty(session, 'cli.empty.services', options);
+      await printEmpty(session, 'cli.empty.services', options);
       return;
     }
-    const { say, words } = session;
+    const { t, words } = session;
     session.table(answer.rows, [
-      { title: say('cli.column.service'), cell: (row) => row.key?.name ?? '' },
-      { title: say('cli.column.version'), cell: (row) => row.key?.version ?? '' },
-      { title: say('cli.column.app'), cell: (row) => row.key?.app ?? '' },
-      { title: say('cli.column.environment'), cell: (row) => row.key?.environment ?? '' },
+      { title: t('cli.column.service'), cell: (row) => row.key?.name ?? '' },
+      { title: t('cli.column.version'), cell: (row) => row.key?.version ?? '' },
+      { title: t('cli.column.app'), cell: (row) => row.key?.app ?? '' },
+      { title: t('cli.column.environment'), cell: (row) => row.key?.environment ?? '' },
       {
-        title: say('cli.column.native'),
+        title: t('cli.column.native'),
         align: 'right',
         cell: (row) =>
           // Without a native instance, consumers depend only on copies.
@@ -43,20 +43,20 @@ export const servicesCommand: CommandSpec = {
             : words.count(row.nativeInstances),
       },
       {
-        title: say('cli.column.foreign'),
+        title: t('cli.column.foreign'),
         cell: (row) =>
           Object.entries(row.foreignInstances)
             .map(([cluster, count]) => `${cluster} ${words.count(count)}`)
             .join(', ') || '–',
       },
-      { title: say('cli.column.made-by'), wide: true, cell: (row) => row.madeBy },
-      { title: say('cli.column.service-id'), wide: true, cell: (row) => row.serviceId },
+      { title: t('cli.column.made-by'), wide: true, cell: (row) => row.madeBy },
+      { title: t('cli.column.service-id'), wide: true, cell: (row) => row.serviceId },
       {
-        title: say('cli.column.tenant'),
+        title: t('cli.column.tenant'),
         wide: true,
         cell: (row) => `${row.key?.domain ?? ''}/${row.key?.project ?? ''}`,
       },
     ]);
-    sayRest(session, page, answer.rows.length, answer.total);
+    printRemainder(session, page, answer.rows.length, answer.total);
   },
 };

@@ -25,17 +25,17 @@ it('--watch goes on after a restart of the daemon, and shows no old state in bet
     clock: systemClock,
     interrupt: interrupt.signal,
   });
-  const said = (text: string) => expect.poll(() => out, { timeout: 60_000 }).toContain(text);
-  await said('In sync');
+  const message = (text: string) => expect.poll(() => out, { timeout: 60_000 }).toContain(text);
+  await message('In sync');
   out = '';
   await before.stop();
-  await said('connection to the daemon was lost');
+  await message('connection to the daemon was lost');
   expect(out).not.toContain('In sync');
   const after = await start();
-  await said('In sync');
+  await message('In sync');
   out = '';
   await after.stop();
-  await said('connection to the daemon was lost');
+  await message('connection to the daemon was lost');
   interrupt.abort();
   expect(await running).toBe(0);
 });

@@ -69,13 +69,13 @@ async function watch(session: Session): Promise<void> {
       session.line();
     }
   };
-  let whole: State | undefined;
+  let merged: State | undefined;
   try {
     for (;;) {
       try {
         for await (const update of client.stream('watchState', { minIntervalMs }, io.interrupt)) {
-          const now = whole === undefined ? update : merge(whole, update);
-          whole = now;
+          const now = merged === undefined ? update : merge(merged, update);
+          merged = now;
           if (json) session.printJson(now, true);
           else show(() => printState(session, now));
         }
@@ -84,8 +84,8 @@ async function watch(session: Session): Promise<void> {
       }
       if (io.interrupt.aborted) return;
       // Nobody knows the state until the daemon answers again.
-      whole = undefined;
-      if (!json) show(() => session.paragraph(session.say('cli.say.reconnecting')));
+      merged = undefined;
+      if (!json) show(() => session.paragraph(session.t('cli.say.reconnecting')));
       client.close();
       client = await reconnected(session, client);
     }
@@ -93,7 +93,7 @@ async function watch(session: Session): Promise<void> {
     client.close();
     screen?.close();
     // The last state stays on the terminal.
-    if (screen !== undefined && whole !== undefined) printState(session, whole);
+    if (screen !== undefined && merged !== undefined) printState(session, merged);
   }
 }
 
@@ -103,7 +103,7 @@ async function reconnected({ io }: Session, before: ControlClient): Promise<Cont
   for (;;) {
     await setTimeout(minIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
     try {
-      return await before.again();
+      return await before.reconnect();
     } catch (error) {
       if (io.interrupt.aborted) throw new SyncerError('request.cancelled');
       if (io.clock.monotonicMs() > untilMs) throw error;
@@ -112,16 +112,16 @@ async function reconnected({ io }: Session, before: ControlClient): Promise<Cont
 }
 
 /** Each section in the update replaces the one before (control.proto, WatchState). */
-function merge(whole: State, update: State): State {
+function merge(merged: State, update: State): State {
   return {
     nowMs: update.nowMs,
-    identity: update.identity ?? whole.identity,
-    summary: update.summary ?? whole.summary,
-    registry: update.registry ?? whole.registry,
-    figures: update.figures ?? whole.figures,
-    peers: update.peers ?? whole.peers,
-    links: update.links ?? whole.links,
-    members: update.members ?? whole.members,
-    pool: update.pool ?? whole.pool,
+    identity: update.identity ?? merged.identity,
+    summary: update.summary ?? merged.summary,
+    registry: update.registry ?? merged.registry,
+    figures: update.figures ?? merged.figures,
+    peers: update.peers ?? merged.peers,
+    links: update.links ?? merged.links,
+    members: update.members ?? merged.members,
+    pool: update.pool ?? merged.pool,
   };
 }

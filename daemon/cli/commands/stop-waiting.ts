@@ -10,6 +10,6 @@ export const stopWaitingCommand: CommandSpec = {
     const client = await session.connect();
     const { ended } = await client.call('stopWaiting', {});
     if (session.json) session.printJson({ ended });
-    else session.paragraph(session.say(ended ? 'cli.say.wait-ended' : 'cli.say.no-wait'));
+    else session.paragraph(session.t(ended ? 'cli.say.wait-ended' : 'cli.say.no-wait'));
   },
 };

@@ -44,7 +44,7 @@ export const supportBundleCommand: CommandSpec = {
     if (session.json) session.printJson({ file, files: names, daemon: client !== undefined });
     else
       session.paragraph(
-        session.say('cli.say.support-bundle', { file, daemon: client ? 'yes' : 'no' }),
+        session.t('cli.say.support-bundle', { file, daemon: client ? 'yes' : 'no' }),
       );
   },
 };

@@ -22,20 +22,20 @@ const createCommand: CommandSpec = {
   async run(session, _args, options) {
     const name = required(textOption(options, 'name'), '--name');
     const role = required(textOption(options, 'role'), '--role');
-    const life = textOption(options, 'for');
-    const forMs = life === undefined ? undefined : durationFrom('--for', life);
+    const validity = textOption(options, 'for');
+    const forMs = validity === undefined ? undefined : durationFrom('--for', validity);
     const client = await session.connect();
     const { token, secret } = await client.call('createToken', { name, role, forMs });
     if (session.json) {
       session.printJson({ token, secret });
       return;
     }
-    const { say, io } = session;
+    const { t, io } = session;
     // Only the secret goes to standard output, so that it can be piped.
     session.line(secret);
     const end = token?.expiresMs;
-    const until = end === undefined ? 'none' : timeOfDay(end, say, session.nowMs());
-    io.error(`${say('cli.say.token-made', { name, until })}\n`);
+    const until = end === undefined ? 'none' : timeOfDay(end, t, session.nowMs());
+    io.error(`${t('cli.say.token-made', { name, until })}\n`);
   },
 };
 
@@ -47,27 +47,27 @@ const listCommand: CommandSpec = {
   async run(session) {
     const client = await session.connect();
     const { tokens } = await client.call('listTokens', {});
-    const { say, words } = session;
+    const { t, words } = session;
     if (session.json) session.printJson({ tokens });
-    else if (tokens.length === 0) session.line(say('cli.empty.tokens'));
+    else if (tokens.length === 0) session.line(t('cli.empty.tokens'));
     else {
       const nowMs = session.nowMs();
       const time = (timeMs: number | undefined, none: string): string =>
         timeMs === undefined ? none : words.time(timeMs);
       const end = ({ expiresMs }: Token): string =>
         expiresMs !== undefined && expiresMs <= nowMs
-          ? say('cli.state.token-over')
-          : time(expiresMs, say('cli.state.token-endless'));
+          ? t('cli.state.token-over')
+          : time(expiresMs, t('cli.state.token-endless'));
       session.table(tokens, [
-        { title: say('cli.column.name'), cell: ({ name }) => name },
-        { title: say('cli.column.role'), cell: ({ role }) => role },
-        { title: say('cli.column.ends'), cell: end },
+        { title: t('cli.column.name'), cell: ({ name }) => name },
+        { title: t('cli.column.role'), cell: ({ role }) => role },
+        { title: t('cli.column.ends'), cell: end },
         {
-          title: say('cli.column.used'),
-          cell: ({ usedMs }) => time(usedMs, say('cli.state.token-unused')),
+          title: t('cli.column.used'),
+          cell: ({ usedMs }) => time(usedMs, t('cli.state.token-unused')),
         },
-        { title: say('cli.column.made'), wide: true, cell: ({ createdMs }) => time(createdMs, '') },
-        { title: say('cli.column.by'), wide: true, cell: ({ by }) => by?.name ?? '' },
+        { title: t('cli.column.made'), wide: true, cell: ({ createdMs }) => time(createdMs, '') },
+        { title: t('cli.column.by'), wide: true, cell: ({ by }) => by?.name ?? '' },
       ]);
     }
   },
@@ -83,7 +83,7 @@ const withdrawCommand: CommandSpec = {
     const client = await session.connect();
     await client.call('withdrawToken', { name });
     if (session.json) session.printJson({ withdrawn: name });
-    else session.line(session.say('cli.say.token-withdrawn', { name }));
+    else session.line(session.t('cli.say.token-withdrawn', { name }));
   },
 };
 

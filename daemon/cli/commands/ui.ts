@@ -17,11 +17,11 @@ export const uiCommand: CommandSpec = {
       session.printJson({ url, expiresMs, localUrl });
       return;
     }
-    const { say, io } = session;
+    const { t, io } = session;
     // Only the link goes to standard output, so that it can be piped.
     session.line(url);
-    if (localUrl !== undefined) io.error(`${say('cli.say.ui-local', { url: localUrl })}\n`);
-    const left = formatDuration(expiresMs - session.nowMs(), say);
-    io.error(`${say('cli.say.ui-expires', { left })}\n`);
+    if (localUrl !== undefined) io.error(`${t('cli.say.ui-local', { url: localUrl })}\n`);
+    const left = formatDuration(expiresMs - session.nowMs(), t);
+    io.error(`${t('cli.say.ui-expires', { left })}\n`);
   },
 };

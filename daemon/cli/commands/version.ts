@@ -17,12 +17,12 @@ export const versionCommand: CommandSpec = {
       session.printJson({ client: own, daemon });
       return;
     }
-    const { say } = session;
-    session.line(say('cli.say.version', { version: own.version, runtime: own.runtime }));
+    const { t } = session;
+    session.line(t('cli.say.version', { version: own.version, runtime: own.runtime }));
     session.paragraph(
       daemon === undefined
-        ? say('cli.say.no-daemon')
-        : say('cli.say.daemon-version', {
+        ? t('cli.say.no-daemon')
+        : t('cli.say.daemon-version', {
             version: daemon.version,
             runtime: daemon.runtime,
             pid: String(daemon.pid),

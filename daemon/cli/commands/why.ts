@@ -35,33 +35,33 @@ function exitCodeOf({ code, reachable, total }: WhyAnswer): number {
 
 /** Prints the sentence, and the command that helps. */
 export function printAnswer(session: Session, { sentence, action }: WhyAnswer): void {
-  session.paragraph(session.inWords(sentence));
+  session.paragraph(session.renderText(sentence));
   if (action === undefined) return;
-  const label = session.inWords(action.label);
-  session.paragraph(session.say('cli.say.do', { label, command: action.command }), '  ');
+  const label = session.renderText(action.label);
+  session.paragraph(session.t('cli.say.do', { label, command: action.command }), '  ');
 }
 
 function printFindings(session: Session, { sites, instances, total, history }: WhyAnswer): void {
-  const { say, inWords } = session;
+  const { t, renderText } = session;
   session.line();
   session.table(sites, [
-    { title: say('cli.column.cluster'), cell: ({ cluster }) => cluster || '–' },
-    { title: say('cli.column.status'), cell: ({ text }) => inWords(text) },
+    { title: t('cli.column.cluster'), cell: ({ cluster }) => cluster || '–' },
+    { title: t('cli.column.status'), cell: ({ text }) => renderText(text) },
   ]);
   if (instances.length > 0) {
     session.line();
     session.table(instances, [
-      { title: say('cli.column.state'), cell: (row) => stateCell(session, row.state) },
-      { title: say('cli.column.service'), cell: ({ key }) => `${key?.name} ${key?.version}` },
-      { title: say('cli.column.endpoint'), cell: (row) => row.endpoints[0] ?? row.hostName },
-      { title: say('cli.column.status'), cell: (row) => row.status },
-      { title: say('cli.column.origin'), cell: (row) => row.originCluster },
+      { title: t('cli.column.state'), cell: (row) => stateCell(session, row.state) },
+      { title: t('cli.column.service'), cell: ({ key }) => `${key?.name} ${key?.version}` },
+      { title: t('cli.column.endpoint'), cell: (row) => row.endpoints[0] ?? row.hostName },
+      { title: t('cli.column.status'), cell: (row) => row.status },
+      { title: t('cli.column.origin'), cell: (row) => row.originCluster },
     ]);
     const last = instances.length;
-    if (total > last) session.line(say('cli.say.page', { first: 1, last, total }));
+    if (total > last) session.line(t('cli.say.page', { first: 1, last, total }));
   }
   if (history.length === 0) return;
   session.line();
-  session.line(say('cli.say.history'));
+  session.line(t('cli.say.history'));
   printActivity(session, history);
 }

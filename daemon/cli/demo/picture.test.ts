@@ -20,9 +20,9 @@ it.each(['en', 'zh-CN'] as const)('fits a terminal of 80×24, and cuts nothing, 
     delayMs: 1_234,
   }));
   const style = createStyle({ isTerminal: false, environment: {} });
-  const say = createTranslator(locale);
+  const t = createTranslator(locale);
   const size = { columns: 80, rows: 24 };
-  const lines = demoPicture([site('beijing'), site('shanghai')], steps, say, style, size);
+  const lines = demoPicture([site('beijing'), site('shanghai')], steps, t, style, size);
   expect(lines.length).toBeLessThanOrEqual(24);
   for (const line of lines) {
     expect(stringWidth(line)).toBeLessThan(80);

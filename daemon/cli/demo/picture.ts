@@ -19,7 +19,7 @@ const otherLines = 9;
 export function demoPicture(
   sites: readonly [PictureSite, PictureSite],
   steps: readonly StepResult[],
-  say: Translate,
+  t: Translate,
   style: Style,
   size: { readonly columns: number; readonly rows: number },
 ): readonly string[] {
@@ -29,45 +29,45 @@ export function demoPicture(
   const row = (a: string, b: string): string =>
     fit(`  ${pad(truncate(a, column - 1), column, 'left')}${b}`);
   return [
-    style.paint(say('cli.demo.title'), 'strong'),
+    style.paint(t('cli.demo.title'), 'strong'),
     '',
     style.paint(row(left.cluster, right.cluster), 'strong'),
     row(left.url, right.url),
     row(
-      say('cli.demo.native', { count: left.native }),
-      say('cli.demo.native', { count: right.native }),
+      t('cli.demo.native', { count: left.native }),
+      t('cli.demo.native', { count: right.native }),
     ),
     row(
-      directionText(right.cluster, left.cluster, steps, say),
-      directionText(left.cluster, right.cluster, steps, say),
+      directionText(right.cluster, left.cluster, steps, t),
+      directionText(left.cluster, right.cluster, steps, t),
     ),
     '',
     ...steps
       .slice(-Math.max(1, size.rows - otherLines))
-      .map((step) => fit(`  ${stepRow(step, say)}`)),
+      .map((step) => fit(`  ${stepRow(step, t)}`)),
     '',
-    style.paint(fit(say('cli.demo.ends')), 'quiet'),
+    style.paint(fit(t('cli.demo.ends')), 'quiet'),
   ];
 }
 
 /** Returns one step as a sentence. */
-export function stepText(step: StepResult, say: Translate): string {
+export function stepText(step: StepResult, t: Translate): string {
   const result =
     step.delayMs === undefined
-      ? say('cli.demo.never', { to: step.to })
-      : say('cli.demo.readable', { to: step.to, ms: Math.round(step.delayMs) });
-  return `${timeOf(step)}  ${say('cli.demo.step', { what: whatOf(step, say), result })}`;
+      ? t('cli.demo.never', { to: step.to })
+      : t('cli.demo.readable', { to: step.to, ms: Math.round(step.delayMs) });
+  return `${timeOf(step)}  ${t('cli.demo.step', { what: whatOf(step, t), result })}`;
 }
 
 /** Returns one step as a short line. The delay comes first, so that it is never cut. */
-function stepRow(step: StepResult, say: Translate): string {
-  const delay = step.delayMs === undefined ? '–' : formatDuration(Math.round(step.delayMs), say);
-  return `${timeOf(step)}  ${pad(delay, 8, 'right')}  ${whatOf(step, say)}`;
+function stepRow(step: StepResult, t: Translate): string {
+  const delay = step.delayMs === undefined ? '–' : formatDuration(Math.round(step.delayMs), t);
+  return `${timeOf(step)}  ${pad(delay, 8, 'right')}  ${whatOf(step, t)}`;
 }
 
 const timeOf = ({ timeMs }: StepResult): string => new Date(timeMs).toTimeString().slice(0, 8);
-const whatOf = ({ kind, instance, from }: StepResult, say: Translate): string =>
-  say(`cli.demo.${kind}`, { instance, from });
+const whatOf = ({ kind, instance, from }: StepResult, t: Translate): string =>
+  t(`cli.demo.${kind}`, { instance, from });
 
 /** What became of all steps. */
 export function summaryOf(steps: readonly StepResult[]): {
@@ -85,9 +85,9 @@ export function summaryOf(steps: readonly StepResult[]): {
 }
 
 /** Returns the same as a sentence. */
-export function summaryText(steps: readonly StepResult[], say: Translate): string {
+export function summaryText(steps: readonly StepResult[], t: Translate): string {
   const { crossed, medianMs, worstMs } = summaryOf(steps);
-  return say('cli.demo.summary', {
+  return t('cli.demo.summary', {
     crossed,
     count: steps.length,
     median: Math.round(medianMs ?? 0),
@@ -105,11 +105,11 @@ function directionText(
   from: string,
   to: string,
   steps: readonly StepResult[],
-  say: Translate,
+  t: Translate,
 ): string {
   const delays = steps.filter((step) => step.from === from).map(({ delayMs }) => delayMs);
   const ms = median(delays);
   return ms === undefined
-    ? say('cli.demo.unmeasured', { from, to })
-    : say('cli.demo.measured', { from, to, ms: Math.round(ms) });
+    ? t('cli.demo.unmeasured', { from, to })
+    : t('cli.demo.measured', { from, to, ms: Math.round(ms) });
 }

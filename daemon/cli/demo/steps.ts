@@ -36,7 +36,7 @@ interface Running {
 
 /** How long, and how often, to look for a change in the other registry. */
 const limitMs = 30_000;
-const lookEveryMs = 5;
+const checkIntervalMs = 5;
 
 const services = ['orders', 'payment', 'stock', 'carts', 'users'];
 
@@ -142,7 +142,7 @@ export class DemoApplications {
       const passedMs = this.#clock.monotonicMs() - start;
       if (there) return passedMs;
       if (passedMs > limitMs) return undefined;
-      await sleep(this.#clock, lookEveryMs, signal);
+      await sleep(this.#clock, checkIntervalMs, signal);
     }
   }
 }

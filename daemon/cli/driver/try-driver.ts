@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { DriverFixture } from '../../driver-kit/conformance/fixture.ts';
-import { htmlReport, type ReportWords } from '../../driver-kit/conformance/report.ts';
+import { htmlReport, type ReportLabels } from '../../driver-kit/conformance/report.ts';
 import { tryPromises, type PromiseResult } from '../../driver-kit/conformance/run.ts';
 import type { DriverDescription } from '../../registry/plugin/definition.ts';
 import { describeDriver } from '../../registry/plugin/describe.ts';
@@ -37,12 +37,12 @@ export async function tryDriver(
       const fixture: DriverFixture = await makeFixture();
       return {
         ...fixture,
-        createDriver(wish = {}) {
-          const options = completeOptions(description, fixture.options(wish));
+        createDriver(request = {}) {
+          const options = completeOptions(description, fixture.options(request));
           const environment = { clock: systemClock, random: systemRandom, logger: silentLogger };
           // The deadline of the suite's own fixtures.
           const limits = { callMs: 10_000 };
-          const registry = { ...noRegistry, ...wish, ...fixture.registry };
+          const registry = { ...noRegistry, ...request, ...fixture.registry };
           const given = { location, description, options, registry, limits };
           return createPluginDriver(given, environment);
         },
@@ -56,7 +56,7 @@ export async function tryDriver(
 export function writeReports(
   { description, results }: Trial,
   folder: string,
-  words: ReportWords,
+  words: ReportLabels,
 ): { readonly html: string; readonly json: string } {
   const root = resolve(folder);
   mkdirSync(root, { recursive: true });

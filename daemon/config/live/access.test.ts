@@ -89,11 +89,11 @@ describe('the configuration file', () => {
     writeFileSync(file, `${own}rules: { import: [{ match: { app: lab }, action: exclude }] }\n`);
     expect((await first.config.take()).waiting).toBe(5);
     const second = await start();
-    expect([second.rules, second.config.standing().waiting]).toEqual([[], 5]);
+    expect([second.rules, second.config.status().waiting]).toEqual([[], 5]);
     await second.config.apply(second.config.view().version, []);
     expect(applied.map(({ rules }) => rules.import.length)).toEqual([1]);
     const third = await start();
-    expect([third.rules.length, third.config.standing().waiting]).toEqual([1, 0]);
+    expect([third.rules.length, third.config.status().waiting]).toEqual([1, 0]);
     // Taken back, nothing waits any more, even if the same rules return later.
     const changed = text();
     writeFileSync(file, own);
@@ -102,7 +102,7 @@ describe('the configuration file', () => {
     // Changed while no daemon runs, they are judged after the start.
     writeFileSync(file, changed);
     const last = await start();
-    expect([last.rules, last.isUnjudged, last.config.standing().waiting]).toEqual([[], true, 0]);
+    expect([last.rules, last.isUnjudged, last.config.status().waiting]).toEqual([[], true, 0]);
     expect((await last.config.take()).waiting).toBe(5);
     expect(await start()).toMatchObject({ rules: [], isUnjudged: false });
     // What an export rule hides stays hidden from the start on, and while the others wait.
@@ -296,11 +296,11 @@ describe('the file, read again while the daemon runs', () => {
   it('changes nothing while it is wrong', async () => {
     const config = access(`${own}rules: { absence: keep }`);
     written('guard: { count: many }');
-    const [mistake] = (await config.take()).mistakes;
-    expect(describeProblem(mistake!, createTranslator('en')).text).toContain(
+    const [configError] = (await config.take()).mistakes;
+    expect(describeProblem(configError!, createTranslator('en')).text).toContain(
       'guard.count cannot be many',
     );
-    expect(config.standing().mistakes).toHaveLength(1);
+    expect(config.status().mistakes).toHaveLength(1);
     // `syncer config check` says the same.
     expect(config.validate([]).problems).toHaveLength(1);
     expect(applied).toEqual([]);
@@ -313,7 +313,7 @@ describe('the file, read again while the daemon runs', () => {
     expect(applied).toEqual([]);
     await config.apply(config.view().version, []);
     expect(applied.map(({ rules }) => rules.absence)).toEqual([{ kind: 'drop' }]);
-    expect(config.standing().waiting).toBe(0);
+    expect(config.status().waiting).toBe(0);
     expect(readFileSync(file, 'utf8')).toBe(text);
   });
 

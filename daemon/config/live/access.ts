@@ -21,8 +21,8 @@ import type {
   ConfigAccess,
   ConfigEdit,
   ConfigOutcome,
-  ConfigStanding,
-  ConfigVerdict,
+  ConfigStatus,
+  ConfigValidation,
   ConfigView,
   RuleLoss,
 } from './types.ts';
@@ -30,7 +30,7 @@ import type { LocalText } from '../../registry/plugin/definition.ts';
 import { changedKeys, isLive, isLocked } from './diff.ts';
 import { ConfigFile } from './file.ts';
 import type { FollowedFile } from './watcher.ts';
-import { lockedMistake, mistakeOf, noFile } from './errors.ts';
+import { lockedKeyError, configErrorOf, noFile } from './errors.ts';
 import { versionOf } from './edit.ts';
 import { RulesInForce, ruleSettingsOf, type RuleChange } from './active-rules.ts';
 
@@ -51,7 +51,7 @@ export interface ConfigAccessOptions {
   /** The copies that these rules would remove, by service. */
   readonly losses?: (rules: RuleConfig) => readonly RuleLoss[];
   /** Judges changes in place of `input`: the daemon that reads the file, which has flags and variables of its own. */
-  readonly judge?: (edits: readonly ConfigEdit[]) => Promise<ConfigVerdict>;
+  readonly validateRemotely?: (edits: readonly ConfigEdit[]) => Promise<ConfigValidation>;
   /** Why the start with the present file failed; `loaded` is then the configuration before it. */
   readonly failure?: ConfigProblem;
 }
@@ -60,11 +60,11 @@ export interface ConfigAccessOptions {
 export interface FollowedConfig extends ConfigAccess, FollowedFile {}
 
 /** A change that a person has ordered. */
-interface Order extends ApplyOptions {
+interface ChangeRequest extends ApplyOptions {
   readonly expectedVersion: string;
   readonly edits: readonly ConfigEdit[];
   readonly candidateOf: (text: string) => string;
-  readonly judged: ConfigVerdict | undefined;
+  readonly remoteValidation: ConfigValidation | undefined;
 }
 
 /** Returns access to the configuration of a daemon, whether it is running or not. */
@@ -90,8 +90,8 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   };
   rules.onChange(announce);
 
-  const standing = (): ConfigStanding => {
-    const { waiting, ...rest } = rules.standing();
+  const status = (): ConfigStatus => {
+    const { waiting, ...rest } = rules.status();
     const isUnshared = rules.isUnjudged && unshared !== undefined;
     return { mistakes, restartKeys, waiting, rules: { ...rest, ...(isUnshared && { unshared }) } };
   };
@@ -113,17 +113,17 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     after: LoadedConfig,
     text: string | undefined,
     edits: readonly ConfigEdit[],
-  ): ConfigVerdict => {
+  ): ConfigValidation => {
     const locked = after.entries.filter(
       ({ key, source }) => isLocked(source) && edits.some((edit) => edit.key === key),
     );
-    const problems = [...(file.path === '' ? [noFile] : []), ...after.problems].map(mistakeOf);
+    const problems = [...(file.path === '' ? [noFile] : []), ...after.problems].map(configErrorOf);
     const change = rules.changeOf(settingsOf(after, text), orderedKeys(after, edits));
     const areOthers =
       after.config && Object.keys(change.values).some((key) => key.startsWith('rules.'));
     return {
       problems: [
-        ...locked.map(({ key, source }) => lockedMistake(key, sourceName(source))),
+        ...locked.map(({ key, source }) => lockedKeyError(key, sourceName(source))),
         ...problems,
       ],
       restartKeys: restartKeysOf(after),
@@ -169,8 +169,8 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     }
   };
 
-  const carryOut = async (order: Order): Promise<ConfigOutcome> => {
-    const { expectedVersion, edits, judged } = order;
+  const carryOut = async (order: ChangeRequest): Promise<ConfigOutcome> => {
+    const { expectedVersion, edits, remoteValidation } = order;
     // Before anything is written, so that a change that cannot be shared leaves nothing behind.
     if (edits.some(({ key }) => isOfRules(`${key}.`))) await rules.refresh();
     const text = file.read();
@@ -183,7 +183,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     }
     const candidate = text === undefined ? undefined : file.sealed(order.candidateOf(text));
     const after = file.load(candidate);
-    const verdict = judged ?? verdictOf(after, candidate, edits);
+    const verdict = remoteValidation ?? verdictOf(after, candidate, edits);
     if (text === undefined || candidate === undefined || verdict.problems.length > 0) {
       return { ...verdict, version };
     }
@@ -199,7 +199,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     }
     accept(after);
     const settings = settingsOf(after, candidate);
-    const isRelease = edits.length === 0 && rules.standing().withheld !== undefined;
+    const isRelease = edits.length === 0 && rules.status().withheld !== undefined;
     const changeOf = (): RuleChange => {
       const change = rules.changeOf(settings, [...ordered]);
       const released = isRelease ? pickValues(rules.values, [exportKey]) : {};
@@ -221,7 +221,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     const { entries } = viewed.loaded;
     const previous = file.previous();
     // Rules that wait for a decision about their removals are shown as the file has them.
-    const isJudged = rules.standing().waiting === 0 && !rules.isUnjudged;
+    const isJudged = rules.status().waiting === 0 && !rules.isUnjudged;
     const unused = isJudged ? differingKeys(ruleValuesOf(entries), rules.values) : rules.overridden;
     const isUnread = (key: string): boolean =>
       mistakes.length === 0 && rules.isUnread(entries, key);
@@ -248,7 +248,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   return {
     file: file.path,
     isUntaken: () => rules.isUnjudged,
-    standing,
+    status,
     view,
     mayTake() {
       if (options.knowsLosses?.() !== false) return true;
@@ -261,13 +261,13 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       const after = file.load(text === '' && isFileNamed(input) ? undefined : text);
       if (after.config === undefined) {
         mistakes = after.problems;
-        return standing();
+        return status();
       }
       accept(after);
       const settings = settingsOf(after, text);
       // The status reports a failure, and the follower tries again.
       await acceptRules(() => rules.changeOf(settings), false).catch(() => undefined);
-      return standing();
+      return status();
     },
     validate(edits) {
       const text = file.read();
@@ -275,9 +275,9 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       return verdictOf(file.load(candidate), candidate, edits);
     },
     async apply(expectedVersion, edits, how = {}) {
-      const judged = await options.judge?.(edits);
+      const remoteValidation = await options.validateRemotely?.(edits);
       const candidateOf = (text: string): string => file.edited(text, edits);
-      return carryOut({ ...how, expectedVersion, edits, candidateOf, judged });
+      return carryOut({ ...how, expectedVersion, edits, candidateOf, remoteValidation });
     },
     async rollBack(expectedVersion) {
       const previous = file.previous();
@@ -286,8 +286,8 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
         throw new SyncerError('config.changed-meanwhile', parameters);
       }
       const edits = editsTo(file.load(previous));
-      const judged = await options.judge?.(edits);
-      return carryOut({ expectedVersion, edits, candidateOf: () => previous, judged });
+      const remoteValidation = await options.validateRemotely?.(edits);
+      return carryOut({ expectedVersion, edits, candidateOf: () => previous, remoteValidation });
     },
   };
 }

@@ -22,13 +22,13 @@ import {
 import {
   readRulesRecord,
   rulesRecordFile,
-  type Doubt,
+  type ConfirmationReason,
   type RuleSettings,
   type RulesRecord,
   type SiteRules,
 } from '../rules-record.ts';
 import type { Config } from '../schema.ts';
-import type { RulesStanding } from './types.ts';
+import type { RulesStatus } from './types.ts';
 import { ConfigFile } from './file.ts';
 
 /** What the settings of this syncer would change. */
@@ -37,7 +37,7 @@ export interface RuleChange {
   /** The keys to change, with their new values. */
   readonly values: RuleValues;
   /** Why the other changed keys wait for a person. */
-  readonly doubt: Doubt | undefined;
+  readonly doubt: ConfirmationReason | undefined;
 }
 
 /** The other replicas (ha/site-rules.ts). */
@@ -46,7 +46,7 @@ export interface RuleSharing {
   refresh(): Promise<void>;
   /** Stores them in etcd. Rejects like `refresh`, or if another replica was faster. */
   publish(site: SiteRules): Promise<void>;
-  standing(): Pick<RulesStanding, 'otherFiles' | 'oldReplicas' | 'isUnreadable'>;
+  status(): Pick<RulesStatus, 'otherFiles' | 'oldReplicas' | 'isUnreadable'>;
 }
 
 export interface RulesInForceOptions {
@@ -101,12 +101,12 @@ export class RulesInForce {
     return differingKeys(this.#record.settings.values, this.values);
   }
 
-  standing(): RulesStanding & { readonly waiting: number } {
+  status(): RulesStatus & { readonly waiting: number } {
     const { site } = this.#record;
     const pending = this.#isPending(this.#latest) ? this.#record.pending : undefined;
     const { node = '', withheld = [] } = site?.awaited ?? {};
     return {
-      ...(this.#sharing?.standing() ?? { otherFiles: [], oldReplicas: [], isUnreadable: false }),
+      ...(this.#sharing?.status() ?? { otherFiles: [], oldReplicas: [], isUnreadable: false }),
       waiting: pending?.copies ?? 0,
       doubt: pending?.doubt,
       overridden: this.overridden,
@@ -155,7 +155,7 @@ export class RulesInForce {
   changeOf(settings: RuleSettings, ordered: readonly string[] = []): RuleChange {
     const base = this.#record.settings.values;
     const values = { ...pickValues(settings.values, ordered) };
-    let doubt: Doubt | undefined;
+    let doubt: ConfirmationReason | undefined;
     for (const key of this.editedKeys(settings).filter((one) => !ordered.includes(one))) {
       const merged = mergedList(base[key], settings.values[key], this.values[key]);
       const found =
@@ -214,7 +214,7 @@ export class RulesInForce {
     return pending !== undefined && isDeepStrictEqual(pending.values ?? values, values);
   }
 
-  #doubtOf(settings: RuleSettings, key: string): Doubt | undefined {
+  #doubtOf(settings: RuleSettings, key: string): ConfirmationReason | undefined {
     const { settings: before, pending } = this.#record;
     // Writing the file for another reason confirms nothing.
     const isSame = isDeepStrictEqual(pending?.values?.[key], settings.values[key]);

@@ -22,7 +22,7 @@ export function editedText(text: string, edits: readonly ConfigEdit[]): string {
   // `{}` stands for a file without settings, and should not grow into one long line.
   if (isMap(contents) && contents.items.length === 0) contents.flow = false;
   for (const { key, value } of edits) {
-    const names = placeOf(document.contents, key.split('.'));
+    const names = pathOf(document.contents, key.split('.'));
     if (value === undefined) {
       if (document.hasIn(names)) document.deleteIn(names);
     } else {
@@ -40,7 +40,7 @@ export function sealedText(text: string, secrets: readonly string[], sealing: Se
   if (document.errors.length > 0 || !isMap(document.contents)) return text;
   let changed = false;
   for (const key of secrets) {
-    const names = placeOf(document.contents, key.split('.'));
+    const names = pathOf(document.contents, key.split('.'));
     const node: unknown = document.getIn(names, true);
     if (!isNode(node)) continue;
     // A password of digits is a secret, too.
@@ -63,11 +63,11 @@ export function versionOf(text: string): string {
 }
 
 /** Returns where a key is in the text: people also write `guard.count: 80` in one line. */
-function placeOf(map: unknown, names: readonly string[]): readonly string[] {
+function pathOf(map: unknown, names: readonly string[]): readonly string[] {
   if (!isMap(map)) return names;
   for (let length = names.length; length > 0; length -= 1) {
     const name = names.slice(0, length).join('.');
-    if (map.has(name)) return [name, ...placeOf(map.get(name, true), names.slice(length))];
+    if (map.has(name)) return [name, ...pathOf(map.get(name, true), names.slice(length))];
   }
   return names;
 }

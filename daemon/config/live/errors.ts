@@ -3,12 +3,12 @@
 import { createTranslator } from '../../../proto/translate.ts';
 import { findKey } from '../keys.ts';
 import type { ConfigProblem } from '../problems.ts';
-import type { ConfigMistake } from './types.ts';
+import type { ConfigError } from './types.ts';
 
 const english = createTranslator('en');
 
 /** The mistake of changing a key in the file that a flag or a variable sets. */
-export function lockedMistake(key: string, source: string): ConfigMistake {
+export function lockedKeyError(key: string, source: string): ConfigError {
   const parameters = { key, value: '', source, nearest: 'locked' };
   return { code: 'config.wrong-value', parameters, key };
 }
@@ -21,7 +21,7 @@ export const noFile: ConfigProblem = {
 };
 
 /** Returns a problem with the key that it is about, if it is one. */
-export function mistakeOf(problem: ConfigProblem): ConfigMistake {
+export function configErrorOf(problem: ConfigProblem): ConfigError {
   const key = String(problem.parameters.key ?? '');
   const { expects } = problem;
   const expected =

@@ -3,7 +3,7 @@
 import type { ErrorCode } from '../../../proto/errors.ts';
 import type { MessageKey, MessageParameters } from '../../../proto/translate.ts';
 import type { ConfigProblem } from '../problems.ts';
-import type { Doubt } from '../rules-record.ts';
+import type { ConfirmationReason } from '../rules-record.ts';
 
 interface ConfigValue {
   readonly key: string;
@@ -41,7 +41,7 @@ export interface ConfigEdit {
 }
 
 /** One mistake. Its text and remedy are in the error table. */
-export interface ConfigMistake {
+export interface ConfigError {
   readonly code: ErrorCode;
   /** `expected` is in English. */
   readonly parameters: MessageParameters;
@@ -58,21 +58,21 @@ export interface RuleLoss {
   readonly count: number;
 }
 
-export interface ConfigVerdict {
-  readonly problems: readonly ConfigMistake[];
+export interface ConfigValidation {
+  readonly problems: readonly ConfigError[];
   /** Changed keys that need a restart. */
   readonly restartKeys: readonly string[];
   /** The copies that the change would remove at once, if any. */
   readonly losses?: readonly RuleLoss[];
 }
 
-export interface ConfigOutcome extends ConfigVerdict {
+export interface ConfigOutcome extends ConfigValidation {
   /** The version that applies afterwards. With problems, it is still the old one. */
   readonly version: string;
 }
 
 /** How the configuration file differs from the running configuration. */
-export interface ConfigStanding {
+export interface ConfigStatus {
   /** Why the present file is not used. Empty if it is. */
   readonly mistakes: readonly ConfigProblem[];
   /** Keys that differ and wait for a restart. */
@@ -82,13 +82,13 @@ export interface ConfigStanding {
    * Otherwise 0.
    */
   readonly waiting: number;
-  readonly rules?: RulesStanding;
+  readonly rules?: RulesStatus;
 }
 
 /** How the rules in force relate to the settings of this syncer and of the other replicas. */
-export interface RulesStanding {
+export interface RulesStatus {
   /** Why changed rules that may share more wait for a person. */
-  readonly doubt: Doubt | undefined;
+  readonly doubt: ConfirmationReason | undefined;
   /** Why changed rules are not in etcd yet. */
   readonly unshared?: string | undefined;
   /** Keys whose settings here are overridden by the rules of the site. */
@@ -114,9 +114,9 @@ export interface ApplyOptions {
 
 /** The configuration as the control API reads and changes it. */
 export interface ConfigAccess {
-  standing(): ConfigStanding;
+  status(): ConfigStatus;
   view(): ConfigView;
-  validate(edits: readonly ConfigEdit[]): ConfigVerdict;
+  validate(edits: readonly ConfigEdit[]): ConfigValidation;
   /** Rejects with `config.changed-meanwhile` if `expectedVersion` is not the present one. */
   apply(
     expectedVersion: string,

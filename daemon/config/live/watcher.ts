@@ -5,12 +5,12 @@ import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { createTranslator } from '../../../proto/translate.ts';
 import { describeProblem } from '../problems.ts';
-import type { ConfigStanding } from './types.ts';
+import type { ConfigStatus } from './types.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 
 /** Between looks at the file. Polled, because mounted settings are swapped by links. */
-const lookEveryMs = 2_000;
+const checkIntervalMs = 2_000;
 
 const english = createTranslator('en', 'verbatim');
 
@@ -21,7 +21,7 @@ export interface FollowedFile {
   /** Whether the changes can be judged now. */
   readonly mayTake: () => boolean;
   /** Applies the file as it is now, and returns the result. */
-  readonly take: () => Promise<ConfigStanding>;
+  readonly take: () => Promise<ConfigStatus>;
 }
 
 /** Follows the file. Returns a function that ends this. */
@@ -33,23 +33,23 @@ export function followConfig(
   if (file === '' && !isUntaken()) return () => undefined;
   let taken = stampOf(file);
   let seen = taken;
-  let last: ConfigStanding | undefined;
+  let last: ConfigStatus | undefined;
   let timer: Timer | undefined;
-  const look = async (): Promise<void> => {
+  const check = async (): Promise<void> => {
     const stamp = stampOf(file);
     const isChanged = stamp !== taken;
     const isDue = isChanged || (isUntaken() && (last?.mistakes ?? []).length === 0);
     // Only a file that has stopped changing is read: an editor may still be writing.
     if (isDue && stamp === seen && mayTake()) {
       taken = stamp;
-      const standing = await take();
-      if (isChanged || !isDeepStrictEqual(standing, last)) report(standing, parts.logger, file);
-      last = standing;
+      const status = await take();
+      if (isChanged || !isDeepStrictEqual(status, last)) report(status, parts.logger, file);
+      last = status;
     }
     seen = stamp;
-    if (timer !== undefined) timer = parts.clock.after(lookEveryMs, () => void look());
+    if (timer !== undefined) timer = parts.clock.after(checkIntervalMs, () => void check());
   };
-  timer = parts.clock.after(lookEveryMs, () => void look());
+  timer = parts.clock.after(checkIntervalMs, () => void check());
   return () => {
     timer?.cancel();
     timer = undefined;
@@ -57,12 +57,12 @@ export function followConfig(
 }
 
 function report(
-  { mistakes, restartKeys, waiting, rules }: ConfigStanding,
+  { mistakes, restartKeys, waiting, rules }: ConfigStatus,
   logger: Logger,
   file: string,
 ): void {
   if (mistakes.length > 0) {
-    const texts = mistakes.map((mistake) => describeProblem(mistake, english).text);
+    const texts = mistakes.map((configError) => describeProblem(configError, english).text);
     logger.warn(
       { file, mistakes: texts },
       `the changed configuration is not used: ${texts.join(' ')}`,

@@ -23,7 +23,7 @@ export interface EtcdSeen {
 }
 
 /** What a driver reports after it has read its registry once. */
-export interface RegistryLook {
+export interface RegistryProbe {
   readonly address: string;
   readonly version: string;
   /** Why it is unusable; `undefined` if it answers. */
@@ -60,7 +60,7 @@ export interface CheckContext {
   /**
    * Asks the registry through its driver. `undefined` for a ServiceCenter, which is asked for its version.
    */
-  readonly askDriver: ((signal: AbortSignal) => Promise<RegistryLook>) | undefined;
+  readonly askDriver: ((signal: AbortSignal) => Promise<RegistryProbe>) | undefined;
   /** `undefined` in mode single, which needs no etcd. */
   readonly etcd:
     | {

@@ -7,7 +7,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import { findEtcd } from '../../ha/etcd-member/binary.ts';
 import { isSupportedEtcd } from '../../ha/etcd-member/version.ts';
 import type { Config } from '../../config/schema.ts';
-import type { CheckContext, RegistryLook } from './check.ts';
+import type { CheckContext, RegistryProbe } from './check.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import { createDriver } from '../../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../../registry/same-registry.ts';
@@ -57,7 +57,7 @@ export function checkContextOf(
     askDriver:
       config.registry.kind === 'servicecenter'
         ? undefined
-        : (signal) => lookAt(config, clock, signal),
+        : (signal) => probeRegistryOnce(config, clock, signal),
     etcd: config.mode === 'single' ? undefined : etcdOf(config.cluster),
     ...signInPart(config, clock),
     others: running === undefined ? rememberedSites(config, clock) : undefined,
@@ -92,11 +92,11 @@ function signInPart({ ui }: Config, clock: Clock): Pick<CheckContext, 'signIn'> 
 const answering: ReadonlySet<string> = new Set(['waiting-for-owners', 'suspicious-loss']);
 
 /** Starts a driver, and stops it as soon as it knows the condition of its registry. */
-async function lookAt(
+async function probeRegistryOnce(
   { registry, clusterName: cluster, dataDir }: Config,
   clock: Clock,
   signal: AbortSignal,
-): Promise<RegistryLook> {
+): Promise<RegistryProbe> {
   const bare = createDriver(
     registry.kind,
     { registry: registryAccess(registry, cluster), options: registry.options },
@@ -111,15 +111,15 @@ async function lookAt(
   try {
     const condition = await new Promise<RegistryCondition>((resolve, reject) => {
       signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
-      const told = (now: RegistryCondition): void => {
+      const onCondition = (now: RegistryCondition): void => {
         if (now.state === 'answering' || now.reason !== 'starting') resolve(now);
       };
-      driver.start({ changed: () => undefined, condition: told }, { known: 0 });
+      driver.start({ changed: () => undefined, condition: onCondition }, { known: 0 });
     });
     const { address, version } = driver.facts();
-    const trouble =
+    const problem =
       condition.state === 'answering' || answering.has(condition.reason) ? undefined : condition;
-    return { address, version, trouble, tookMs: clock.monotonicMs() - beganMs };
+    return { address, version, trouble: problem, tookMs: clock.monotonicMs() - beganMs };
   } finally {
     await driver.stop();
   }
@@ -130,9 +130,9 @@ function etcdOf(cluster: Config['cluster']): NonNullable<CheckContext['etcd']> {
   if (endpoints.length === 0) {
     return { place: binary, own: true, probe: async () => (await findEtcd(binary)).version };
   }
-  const place = endpoints.join(', ');
+  const location = endpoints.join(', ');
   return {
-    place,
+    place: location,
     own: false,
     async probe() {
       const access = etcdAccess(cluster);
@@ -143,7 +143,7 @@ function etcdOf(cluster: Config['cluster']): NonNullable<CheckContext['etcd']> {
       try {
         const { version } = await client.status();
         if (!isSupportedEtcd(version)) {
-          throw new SyncerError('etcd.unsupported', { binary: place, version });
+          throw new SyncerError('etcd.unsupported', { binary: location, version });
         }
         return version;
       } finally {

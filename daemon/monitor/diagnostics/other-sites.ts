@@ -31,7 +31,7 @@ type Credentials = (
   cluster: string,
 ) => ReturnType<Certificates['client']>;
 
-export interface SiteWatchParts {
+export interface SiteWatchOptions {
   readonly config: Config;
   readonly pool: Pick<GossipPool, 'members' | 'onEvent' | 'ping'>;
   readonly engine: Pick<SyncEngine, 'status'>;
@@ -50,7 +50,7 @@ export interface SiteWatch {
 const storeAfterMs = 2_000;
 
 /** Stores the addresses of the other sites whenever they change. */
-export function watchOtherSites(parts: SiteWatchParts): SiteWatch {
+export function watchOtherSites(parts: SiteWatchOptions): SiteWatch {
   const { config, pool, engine, clock, logger } = parts;
   let stored = readKnownSites(config.dataDir);
   let timer: Timer | undefined;
@@ -152,13 +152,13 @@ function sitesOf(
   known: KnownSites,
   peers: readonly PeerStatus[],
 ): readonly OtherSite[] {
-  const places = new Map(known);
+  const addresses = new Map(known);
   for (const { cluster, address } of config.peers.static) {
     const rpc = hostPort(address.host, address.port);
-    places.set(cluster, [{ node: '', rpc, tls: config.tls.cert !== undefined }]);
+    addresses.set(cluster, [{ node: '', rpc, tls: config.tls.cert !== undefined }]);
   }
   const statuses = new Map(peers.map((peer) => [peer.cluster, peer]));
-  return [...places].map(([cluster, syncers]) => {
+  return [...addresses].map(([cluster, syncers]) => {
     const peer = statuses.get(cluster);
     if (peer?.link !== 'connected')
       return { cluster, syncers, hasLeft: peer !== undefined && hasLeft(peer) };

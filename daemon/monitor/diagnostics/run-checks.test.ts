@@ -71,11 +71,11 @@ describe('the self-checks', () => {
     for await (const result of runChecks(context(), [], new AbortController().signal)) {
       ids.push(result.id);
       for (const locale of ['en', 'zh-CN'] as const) {
-        const say = createTranslator(locale);
+        const t = createTranslator(locale);
         for (const part of [result.text, ...(result.remedy ? [result.remedy] : [])]) {
-          expect(renderText(part, say, Date.now())).not.toMatch(/[{}]|undefined|NaN|%doctor/);
+          expect(renderText(part, t, Date.now())).not.toMatch(/[{}]|undefined|NaN|%doctor/);
         }
-        expect(say(`doctor.title.${result.id}` as never)).not.toContain('%');
+        expect(t(`doctor.title.${result.id}` as never)).not.toContain('%');
       }
       expect(result.remedy === undefined).toBe(['ok', 'skipped'].includes(result.status));
     }

@@ -34,7 +34,7 @@ export interface SiteFinding extends CheckFinding {
   readonly answers: boolean;
 }
 
-type Trouble =
+type ProbeFailure =
   | 'unreachable'
   | 'silent'
   | 'certificate'
@@ -46,11 +46,11 @@ type Trouble =
   | 'clock';
 
 /** These need a change of the settings. The others may pass by themselves. */
-const failing: ReadonlySet<Trouble> = new Set(['certificate', 'not-syncer', 'other-site']);
+const failing: ReadonlySet<ProbeFailure> = new Set(['certificate', 'not-syncer', 'other-site']);
 
 interface SyncerFinding {
   readonly answers: boolean;
-  readonly troubles: readonly { readonly kind: Trouble; readonly values: Values }[];
+  readonly troubles: readonly { readonly kind: ProbeFailure; readonly values: Values }[];
   readonly clock: ClockOffset | undefined;
 }
 
@@ -82,7 +82,7 @@ export async function probeSite(site: OtherSite, probes: SiteProbes): Promise<Si
   };
 }
 
-const remedies: Readonly<Record<Trouble, MessageKey>> = {
+const remedies: Readonly<Record<ProbeFailure, MessageKey>> = {
   unreachable: 'doctor.remedy.peer-unreachable',
   silent: 'doctor.remedy.peer-unreachable',
   certificate: 'doctor.remedy.peer-certificate',
@@ -100,7 +100,7 @@ async function probeSyncer(
   probes: SiteProbes,
 ): Promise<SyncerFinding> {
   const { rpc: address, tls } = syncer;
-  const [gossipTrouble, answer] = await Promise.all([
+  const [gossipProblem, answer] = await Promise.all([
     probeGossip(syncer, probes),
     connectError(address).then(async (detail) =>
       detail === undefined
@@ -108,10 +108,10 @@ async function probeSyncer(
         : ({ kind: 'unreachable', detail } as const),
     ),
   ]);
-  const failed = (kind: Trouble, detail = ''): SyncerFinding => ({
+  const failed = (kind: ProbeFailure, detail = ''): SyncerFinding => ({
     answers: false,
     clock: undefined,
-    troubles: [{ kind, values: { address, detail } }, ...gossipTrouble],
+    troubles: [{ kind, values: { address, detail } }, ...gossipProblem],
   });
   if (answer.kind === 'unreachable') return failed('unreachable', answer.detail);
   if (answer.kind === 'silent') return failed('silent');
@@ -125,8 +125,8 @@ async function probeSyncer(
     direction: offsetMs > 0 ? 'ahead' : 'behind',
   };
   const isOff = Math.abs(offsetMs) - errorMs > clockToleranceMs;
-  const clockTrouble = isOff ? [{ kind: 'clock', values: skew } as const] : [];
-  return { answers: true, clock, troubles: [...gossipTrouble, ...clockTrouble] };
+  const clockProblem = isOff ? [{ kind: 'clock', values: skew } as const] : [];
+  return { answers: true, clock, troubles: [...gossipProblem, ...clockProblem] };
 }
 
 async function probeGossip(

@@ -106,8 +106,8 @@ describe('conditions', () => {
       { code: 'config.wrong-value', parameters, expects },
       { code: 'config.file-unreadable', parameters: { file: 'a', reason: 'empty' } },
     ];
-    const said = mistakes.map((mistake) => {
-      const config = { mistakes: [mistake], restartKeys: [], waiting: 0 };
+    const said = mistakes.map((configError) => {
+      const config = { mistakes: [configError], restartKeys: [], waiting: 0 };
       return renderText(assess(input({}, { config }))[0]!.text, chinese, nowMs);
     });
     expect(said).toEqual([

@@ -5,7 +5,7 @@ import type { PoolMember, PoolProblem } from '../../mesh/gossip/pool.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import { textOfProblem } from '../../config/problems.ts';
 import type { StorageState } from './storage-conditions.ts';
-import type { ConfigStanding } from '../../config/live/types.ts';
+import type { ConfigStatus } from '../../config/live/types.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { Lack } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
@@ -43,7 +43,7 @@ export interface HealthInput {
   /** Our own certificates, as far as they could be read. */
   readonly certificates: readonly CertificateLife[];
   /** The state of the configuration file, if it has changed since the start. */
-  readonly config?: ConfigStanding;
+  readonly config?: ConfigStatus;
   /** Who may take part in the pool, if known. */
   readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'> & Partial<Pick<Pool, 'sites'>>;
   readonly storage?: StorageState;
@@ -177,18 +177,14 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
   return found;
 }
 
-function configConditions({
-  mistakes,
-  restartKeys,
-  waiting,
-}: ConfigStanding): readonly Condition[] {
+function configConditions({ mistakes, restartKeys, waiting }: ConfigStatus): readonly Condition[] {
   const subject = '';
   // The others are often a consequence of the first.
-  const [mistake] = mistakes;
+  const [configError] = mistakes;
   return [
-    ...(mistake === undefined
+    ...(configError === undefined
       ? []
-      : [condition('config-mistake', { subject, values: { detail: textOfProblem(mistake) } })]),
+      : [condition('config-mistake', { subject, values: { detail: textOfProblem(configError) } })]),
     ...(waiting === 0 ? [] : [condition('config-waits', { subject, values: { count: waiting } })]),
     ...(restartKeys.length === 0
       ? []

@@ -11,7 +11,7 @@ import { condition, type Condition, type ConditionFacts } from './condition.ts';
  */
 export const staleAfterMs = 5_000;
 /** A link that is not up after this is reported. A higher value hides refused connections. */
-const connectingPatienceMs = 10_000;
+const connectTimeoutMs = 10_000;
 /** Clocks further apart than this make times in the two logs incomparable. */
 const skewMs = 2_000;
 
@@ -110,7 +110,7 @@ function linkConditions(
       ];
     case 'connecting':
       if (hasLeft(peer)) return [departure(peer, expelled)];
-      if (nowMs - peer.sinceMs < connectingPatienceMs) return [];
+      if (nowMs - peer.sinceMs < connectTimeoutMs) return [];
       if (peer.wasHeard === false && peer.copies > 0) {
         const facts = { subject, sinceMs: peer.sinceMs, values: { count: peer.copies } };
         return [condition('unknown-copies', facts)];

@@ -1,9 +1,9 @@
 // Conditions of the rules: where the settings of a syncer are not what is in force, and why.
 
-import type { RulesStanding } from '../../config/live/types.ts';
+import type { RulesStatus } from '../../config/live/types.ts';
 import { condition, type Condition } from './condition.ts';
 
-export function rulesConditions(rules: RulesStanding): readonly Condition[] {
+export function rulesConditions(rules: RulesStatus): readonly Condition[] {
   const { doubt, unshared, overridden, otherFiles, oldReplicas, withheld, changedAt } = rules;
   const found: Condition[] = [];
   const subject = '';

@@ -7,7 +7,7 @@ import { assess } from './assess.ts';
 import { anyStatus, chinese, english, input, nowMs, peer } from './input.fixture.ts';
 import { overallOf, probes, sentence } from './summary.ts';
 
-function say(sync: Partial<SyncStatus>, translate = english): string {
+function t(sync: Partial<SyncStatus>, translate = english): string {
   const facts = input(sync);
   return renderSentence(sentence(facts.sync, assess(facts), nowMs), translate, nowMs);
 }
@@ -29,17 +29,17 @@ describe('the whole', () => {
   });
 
   it('says how well, in one sentence', () => {
-    expect(say({})).toBe('In sync with 1 site; median delay 84 ms, worst 310 ms.');
-    expect(say({}, chinese)).toBe('已与 1 个站点同步；延迟中位数 84 毫秒，最差 310 毫秒。');
+    expect(t({})).toBe('In sync with 1 site; median delay 84 ms, worst 310 ms.');
+    expect(t({}, chinese)).toBe('已与 1 个站点同步；延迟中位数 84 毫秒，最差 310 毫秒。');
   });
 
   it('is in sync while changes come and go, but not with one that waits', () => {
-    expect(say({ peers: [peer({ pending: 2, pendingForMs: 60 })] })).toMatch(/^In sync with 1/);
-    expect(say({ peers: [peer({ pending: 2, pendingForMs: 1_500 })] })).toMatch(/^Catching up/);
+    expect(t({ peers: [peer({ pending: 2, pendingForMs: 60 })] })).toMatch(/^In sync with 1/);
+    expect(t({ peers: [peer({ pending: 2, pendingForMs: 1_500 })] })).toMatch(/^Catching up/);
   });
 
   it('is not in sync with a site whose export is still being read', () => {
-    expect(say({ peers: [peer({ isWhole: false })] })).toBe(
+    expect(t({ peers: [peer({ isWhole: false })] })).toBe(
       'Catching up: in sync with 0 of 1 site, the rest is on its way.',
     );
   });
@@ -51,28 +51,28 @@ describe('the whole', () => {
       lastHeardMs: nowMs - 41_000,
       expiresAtMs: nowMs + 559_000,
     });
-    expect(say({ peers: [peer(), silent] })).toBe(
+    expect(t({ peers: [peer(), silent] })).toBe(
       'In sync with 1 of 2 sites; wuhan has been silent for 41 s; its 212 instances are kept for another 9 min 19 s.',
     );
   });
 
   it('does not call a registry that is silent in sync, nor a reason to restart', () => {
     const condition = { state: 'unknown', reason: 'unreachable', detail: 'x' } as const;
-    expect(say({ condition })).toMatch(/^Unknown: /);
+    expect(t({ condition })).toMatch(/^Unknown: /);
     expect(probes(syncStatus({ condition }))).toEqual({ live: true, ready: false });
     expect(probes(syncStatus())).toEqual({ live: true, ready: true });
   });
 
   it('does not call the least that a delay can be the delay', () => {
     const { p50ErrorMs: _, ...lag } = peer().lag;
-    expect(say({ peers: [peer({ lag })] })).toBe(
+    expect(t({ peers: [peer({ lag })] })).toBe(
       'In sync with 1 site; median delay at least 84 ms, worst at least 310 ms.',
     );
   });
 
   it('does not make a delay shorter than it is, nor hides copies that nobody can call', () => {
     const lag = { ...peer().lag, p50Ms: 1_940, worstMs: 12_900 };
-    expect(say({ peers: [peer({ lag, unreachable: 2 })] })).toBe(
+    expect(t({ peers: [peer({ lag, unreachable: 2 })] })).toBe(
       'In sync with 1 site; median delay 1.9 s, worst 12 s; nobody can reach 2 copies from shanghai.',
     );
   });
@@ -80,14 +80,14 @@ describe('the whole', () => {
   it('says that a delay was not measured', () => {
     const none = { windowSeconds: 300, samples: 0, lastSampleMs: undefined };
     const lag = { ...none, p50Ms: undefined, p99Ms: undefined, worstMs: undefined };
-    expect(say({ peers: [peer({ lag })] })).toBe('In sync with 1 site; delay not measured yet.');
+    expect(t({ peers: [peer({ lag })] })).toBe('In sync with 1 site; delay not measured yet.');
   });
 });
 
 describe('a registry that cannot keep up', () => {
   it('is reported with the age of its oldest write', () => {
     const queue = { waiting: 40, inFlight: 8, writesPerSecond: 9, etaMs: 5_000, backlogMs: 25_000 };
-    expect(say({ queue })).toMatch(/^Catching up: .*40 writes are waiting, the oldest for 25 s/);
+    expect(t({ queue })).toMatch(/^Catching up: .*40 writes are waiting, the oldest for 25 s/);
   });
 
   it('keeps the origin of the changes from being in sync', () => {
@@ -105,13 +105,13 @@ describe('a registry that cannot keep up', () => {
 it.each(['waiting-for-owners', 'suspicious-loss', 'differing-nodes'] as const)(
   'does not say of a registry that answers that it does not (%s)',
   (reason) => {
-    const said = say({ condition: { state: 'unknown', reason, detail: '' } });
-    expect(said).toMatch(/^Unknown: the registry answers, but/);
-    expect(said).not.toMatch(/not answer/);
+    const spoken = t({ condition: { state: 'unknown', reason, detail: '' } });
+    expect(spoken).toMatch(/^Unknown: the registry answers, but/);
+    expect(spoken).not.toMatch(/not answer/);
   },
 );
 
 it('is not in sync while a service cannot be read', () => {
   const registry = { ...syncStatus().registry, findings: { 'unreadable-services': 'odd 1' } };
-  expect(say({ registry })).toContain('some services of the registry cannot be read');
+  expect(t({ registry })).toContain('some services of the registry cannot be read');
 });

@@ -79,15 +79,15 @@ export function sentence(
   nowMs: number,
 ): readonly Text[] {
   const overall = overallOf(sync, conditions, nowMs);
-  const said = conditions.flatMap(({ clause }) => (clause === undefined ? [] : [clause]));
+  const spoken = conditions.flatMap(({ clause }) => (clause === undefined ? [] : [clause]));
   const rest = conditions.filter(
     ({ severity, clause }) => severity === 'error' && clause === undefined,
   ).length;
-  const unsaid = Math.max(0, said.length - clauseLimit) + rest;
+  const unsaid = Math.max(0, spoken.length - clauseLimit) + rest;
   return [
     main(overall, sync, conditions, nowMs),
     ...(overall === 'in-sync' ? delay(sync) : []),
-    ...said.slice(0, clauseLimit),
+    ...spoken.slice(0, clauseLimit),
     ...(unsaid > 0 ? [textOf('health.sentence.more', { count: unsaid })] : []),
   ];
 }

@@ -5,14 +5,14 @@ import type { HealthCode } from '../../../proto/health.ts';
 import type { Condition } from '../health/condition.ts';
 
 /** A condition of daemon/monitor/health, as far as a message needs it. */
-export type Matter = Omit<Condition, 'clause'>;
+export type Alert = Omit<Condition, 'clause'>;
 
 /** The content of one message. */
-export interface Bulletin {
-  readonly begun: readonly Matter[];
-  readonly over: readonly Matter[];
+export interface Notification {
+  readonly begun: readonly Alert[];
+  readonly over: readonly Alert[];
   /** Everything that people know about and that still lasts, including what has just begun. */
-  readonly standing: readonly Matter[];
+  readonly standing: readonly Alert[];
   /** When it was written, if it may be sent later. Milliseconds since 1970. */
   readonly atMs?: number;
 }
@@ -27,43 +27,43 @@ const longestGapMs = 15 * 60_000;
 const calmMs = 60 * 60_000;
 
 interface Seen {
-  matter: Matter;
+  alert: Alert;
   /** Since when it has lasted, or been over, without a break. */
   changedMs: number;
   lasts: boolean;
   told: boolean;
 }
 
-export class Bulletins {
+export class AlertTracker {
   readonly #afterMs: number;
   readonly #seen = new Map<string, Seen>();
   #lastMs = Number.NEGATIVE_INFINITY;
   #gapMs = firstGapMs;
 
   /** `afterMs` is how long something lasts, or is over, before people are told. */
-  constructor(afterMs: number, told: readonly Matter[] = []) {
+  constructor(afterMs: number, told: readonly Alert[] = []) {
     this.#afterMs = afterMs;
-    for (const matter of told) {
-      const seen = { matter, changedMs: Number.NEGATIVE_INFINITY, lasts: true, told: true };
-      this.#seen.set(identityOf(matter), seen);
+    for (const alert of told) {
+      const seen = { alert, changedMs: Number.NEGATIVE_INFINITY, lasts: true, told: true };
+      this.#seen.set(identityOf(alert), seen);
     }
   }
 
   /** What has been put into a message and is not over. It is stored, so that a restart repeats nothing. */
-  get told(): readonly Matter[] {
-    return [...this.#seen.values()].filter(({ told }) => told).map(({ matter }) => matter);
+  get told(): readonly Alert[] {
+    return [...this.#seen.values()].filter(({ told }) => told).map(({ alert }) => alert);
   }
 
   /** Takes the conditions of this moment (of a clock that only grows); returns the message that is due. */
-  next(conditions: readonly Matter[], nowMs: number): Bulletin | undefined {
-    this.#look(conditions, nowMs);
+  next(conditions: readonly Alert[], nowMs: number): Notification | undefined {
+    this.#check(conditions, nowMs);
     if (nowMs - this.#lastMs < this.#gapMs) return undefined;
-    const begun: Matter[] = [];
-    const over: Matter[] = [];
+    const begun: Alert[] = [];
+    const over: Alert[] = [];
     for (const [identity, seen] of this.#seen) {
       if (nowMs - seen.changedMs < this.#afterMs || seen.lasts === seen.told) continue;
       seen.told = seen.lasts;
-      (seen.lasts ? begun : over).push(seen.matter);
+      (seen.lasts ? begun : over).push(seen.alert);
       if (!seen.lasts) this.#seen.delete(identity);
     }
     if (begun.length + over.length === 0) return undefined;
@@ -73,18 +73,18 @@ export class Bulletins {
     return { begun, over, standing: this.told };
   }
 
-  #look(conditions: readonly Matter[], nowMs: number): void {
+  #check(conditions: readonly Alert[], nowMs: number): void {
     const present = new Set<string>();
-    for (const matter of conditions) {
-      if (matter.severity === 'info' || needNobody.has(matter.code)) continue;
-      const identity = identityOf(matter);
+    for (const alert of conditions) {
+      if (alert.severity === 'info' || needNobody.has(alert.code)) continue;
+      const identity = identityOf(alert);
       present.add(identity);
       const seen = this.#seen.get(identity);
       if (seen === undefined) {
-        this.#seen.set(identity, { matter, changedMs: nowMs, lasts: true, told: false });
+        this.#seen.set(identity, { alert, changedMs: nowMs, lasts: true, told: false });
         continue;
       }
-      seen.matter = matter;
+      seen.alert = alert;
       if (!seen.lasts) Object.assign(seen, { lasts: true, changedMs: nowMs });
     }
     for (const [identity, seen] of this.#seen) {
@@ -97,6 +97,6 @@ export class Bulletins {
 }
 
 /** Held removals are one matter, whichever clusters they are of. */
-export function identityOf({ code, subject }: Matter): string {
+export function identityOf({ code, subject }: Alert): string {
   return code === 'held-removals' ? code : `${code} ${subject}`;
 }

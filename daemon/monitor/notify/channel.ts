@@ -5,14 +5,14 @@ import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { Delivery } from './responses.ts';
-import type { Bulletin } from './alerts.ts';
-import type { Form } from '../../model/webhook-format.ts';
+import type { Notification } from './alerts.ts';
+import type { WebhookFormat } from '../../model/webhook-format.ts';
 import { Outbox } from './outbox.ts';
 import type { Receiver } from './receivers.ts';
 
-export interface ChannelParts {
+export interface ChannelOptions {
   /** Never rejects. */
-  readonly send: (receiver: Receiver, bulletin: Bulletin) => Promise<Delivery>;
+  readonly send: (receiver: Receiver, notification: Notification) => Promise<Delivery>;
   readonly maySend: () => boolean;
   /** Called when a message has left the outbox. */
   readonly onDone: () => void;
@@ -22,19 +22,19 @@ export interface ChannelParts {
 }
 
 /** DingTalk and WeCom allow 20 messages a minute. The strictest of the others, Slack, allows one a second. */
-function gapMsOf(form: Form): number {
+function gapMsOf(form: WebhookFormat): number {
   return form === 'dingtalk' || form === 'wecom' ? 4_000 : 1_000;
 }
 
 export class Channel {
   readonly receiver: Receiver;
   readonly outbox: Outbox;
-  readonly #parts: ChannelParts;
+  readonly #parts: ChannelOptions;
   #timer: Timer | undefined;
   #isStopped = false;
   #failure: Pick<FailingWebhook, 'why' | 'isRefused' | 'sinceMs'> | undefined;
 
-  constructor(receiver: Receiver, parts: ChannelParts) {
+  constructor(receiver: Receiver, parts: ChannelOptions) {
     this.receiver = receiver;
     this.outbox = new Outbox(gapMsOf(receiver.form), parts.random);
     this.#parts = parts;
@@ -52,8 +52,8 @@ export class Channel {
     const { clock, maySend } = this.#parts;
     this.#timer?.cancel();
     if (this.#isStopped || !maySend()) return;
-    const bulletin = this.outbox.take(clock.monotonicMs());
-    if (bulletin !== undefined) void this.#send(bulletin);
+    const notification = this.outbox.take(clock.monotonicMs());
+    if (notification !== undefined) void this.#send(notification);
     else if (Number.isFinite(this.outbox.dueMs)) {
       this.#timer = clock.after(Math.ceil(this.outbox.dueMs - clock.monotonicMs()), () =>
         this.flush(),
@@ -66,9 +66,9 @@ export class Channel {
     this.#timer?.cancel();
   }
 
-  async #send(bulletin: Bulletin): Promise<void> {
+  async #send(notification: Notification): Promise<void> {
     const { send, onDone, clock, logger } = this.#parts;
-    const result = await send(this.receiver, bulletin);
+    const result = await send(this.receiver, notification);
     if (this.#isStopped) return;
     const sinceMs = this.failure?.sinceMs ?? clock.nowMs();
     const isGivenUp = this.outbox.settle(result, clock.monotonicMs());

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../support/clock.ts';
-import type { Form } from '../../model/webhook-format.ts';
+import type { WebhookFormat } from '../../model/webhook-format.ts';
 import { sendTest } from './notifier.ts';
 import type { NotifySettings } from './receivers.ts';
 
@@ -36,7 +36,7 @@ const send = (settings: Partial<NotifySettings>) =>
 
 const teamsError = 'Webhook message delivery failed with error: Microsoft Teams endpoint returned';
 
-it.each<[Form, number, string, 'delivered' | 'busy' | 'refused']>([
+it.each<[WebhookFormat, number, string, 'delivered' | 'busy' | 'refused']>([
   ['dingtalk', 200, '{"errcode":0,"errmsg":"ok"}', 'delivered'],
   ['dingtalk', 200, '{"errcode":-1}', 'busy'],
   ['dingtalk', 200, '{"errcode":130101}', 'busy'],

@@ -4,7 +4,7 @@ import { request, type Dispatcher } from 'undici';
 import { redact } from '../../../proto/redact.ts';
 import { internetAgent } from '../../support/internet-agent.ts';
 import { trustSystemAuthorities } from '../../support/system-ca.ts';
-import { judge, retryAfterMsOf, type Delivery } from './responses.ts';
+import { interpretResponse, retryAfterMsOf, type Delivery } from './responses.ts';
 import { oneLine, type Message } from './formats.ts';
 import type { Receiver } from './receivers.ts';
 
@@ -44,7 +44,11 @@ async function post(
       dispatcher: agent,
       signal: signal === undefined ? limit : AbortSignal.any([signal, limit]),
     });
-    const result = judge(receiver.form, response.statusCode, await beginningOf(response.body));
+    const result = interpretResponse(
+      receiver.form,
+      response.statusCode,
+      await beginningOf(response.body),
+    );
     // A date counts from the receiver's clock, which may differ from ours.
     const nowMs = Date.parse(String(response.headers.date)) || Date.now();
     const retryAfterMs = retryAfterMsOf(String(response.headers['retry-after']), nowMs);

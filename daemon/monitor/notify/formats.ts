@@ -5,18 +5,18 @@ import { createHmac } from 'node:crypto';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { renderSentence, renderText } from '../../../proto/health.ts';
 import type { Translate } from '../../../proto/translate.ts';
-import type { Bulletin, Matter } from './alerts.ts';
-import type { Form } from '../../model/webhook-format.ts';
+import type { Notification, Alert } from './alerts.ts';
+import type { WebhookFormat } from '../../model/webhook-format.ts';
 
 /** The sender, its language, and its proof of identity. */
 export interface Sender {
   readonly cluster: string;
   readonly node: string;
   readonly version: string;
-  readonly say: Translate;
+  readonly t: Translate;
   readonly secret: string | undefined;
   /** What has happened so far, as parts of a sentence. May be empty. */
-  readonly incident: (matter: Matter) => readonly Text[];
+  readonly incident: (matter: Alert) => readonly Text[];
 }
 
 export interface Message {
@@ -30,12 +30,12 @@ export interface Message {
  * A Chinese character has three.
  */
 const longestBytes = 1_600;
-const mostMatters = 10;
+const maxAlerts = 10;
 /** An alert that is not repeated ends by itself, as Prometheus' own do. */
-const alertLivesMs = 10 * 60_000;
+const alertTtlMs = 10 * 60_000;
 
 /** Returns the form that an address takes, by the host or path of the usual services. */
-export function formOf(url: string): Form {
+export function formatOf(url: string): WebhookFormat {
   const { hostname, pathname, searchParams } = new URL(url);
   const ends = (...hosts: string[]): boolean =>
     hosts.some((host) => hostname === host || hostname.endsWith(`.${host}`));
@@ -53,11 +53,11 @@ export function formOf(url: string): Form {
   return pathname.endsWith('/api/v2/alerts') ? 'alertmanager' : 'json';
 }
 
-/** Returns the request that sends `bulletin`. */
+/** Returns the request that sends `notification`. */
 export function messageOf(
-  form: Form,
+  form: WebhookFormat,
   url: string,
-  bulletin: Bulletin,
+  notification: Notification,
   sender: Sender,
   nowMs: number,
 ): Message {
@@ -67,20 +67,20 @@ export function messageOf(
     body: JSON.stringify(content),
   });
   // A late message describes its own time. Only the signature has to be fresh.
-  const { atMs = nowMs } = bulletin;
-  const text = textOf(bulletin, sender, atMs);
+  const { atMs = nowMs } = notification;
+  const text = textOf(notification, sender, atMs);
   const title = titleOf(sender, atMs);
   const seconds = Math.floor(nowMs / 1000);
   switch (form) {
     case 'json': {
-      const message = send(plainOf(bulletin, sender, atMs));
+      const message = send(plainOf(notification, sender, atMs));
       if (sender.secret === undefined) return message;
       const signature = hmac(sender.secret, `${seconds}.${message.body}`, 'hex');
       const headers = { ...message.headers, 'x-syncer-signature': `t=${seconds},v1=${signature}` };
       return { ...message, headers };
     }
     case 'alertmanager':
-      return send(alertsOf(bulletin, sender, nowMs));
+      return send(alertsOf(notification, sender, nowMs));
     case 'slack':
       // Slack reads <…> as links and mentions, Mattermost also a bare @channel.
       return send({ mrkdwn: false, text: withoutMentions(escapeEntities(`${title}\n${text}`)) });
@@ -114,35 +114,35 @@ export function messageOf(
 }
 
 /** With the time and its zone: a container has another one than the reader of its messages. */
-function titleOf({ say, cluster, node }: Sender, nowMs: number): string {
-  return oneLine(say('notify.title', { cluster, node, at: nowMs }));
+function titleOf({ t, cluster, node }: Sender, nowMs: number): string {
+  return oneLine(t('notify.title', { cluster, node, at: nowMs }));
 }
 
-function textOf({ begun, over, standing }: Bulletin, sender: Sender, nowMs: number): string {
-  const { say } = sender;
+function textOf({ begun, over, standing }: Notification, sender: Sender, nowMs: number): string {
+  const { t } = sender;
   const told = [
     ...begun.map((matter) =>
-      say('notify.begun', {
-        text: oneLine(renderText(matter.text, say, nowMs)),
-        remedy: oneLine(renderText(matter.remedy, say, nowMs)),
+      t('notify.begun', {
+        text: oneLine(renderText(matter.text, t, nowMs)),
+        remedy: oneLine(renderText(matter.remedy, t, nowMs)),
       }),
     ),
     ...over.map((matter) =>
       // For something that is over, only the outcome matters.
-      say('notify.over', {
-        text: oneLine(incidentOf(matter, sender, nowMs) ?? renderText(matter.text, say, nowMs)),
+      t('notify.over', {
+        text: oneLine(incidentOf(matter, sender, nowMs) ?? renderText(matter.text, t, nowMs)),
       }),
     ),
   ];
-  const lines = told.slice(0, mostMatters);
+  const lines = told.slice(0, maxAlerts);
   while (lines.length > 1 && Buffer.byteLength(lines.join('\n')) > longestBytes) lines.pop();
   const unsaid = told.length - lines.length;
   const rest = [
-    ...(unsaid > 0 ? [say('notify.more', { count: unsaid })] : []),
+    ...(unsaid > 0 ? [t('notify.more', { count: unsaid })] : []),
     ...(standing.length > begun.length
-      ? [say('notify.standing', { count: standing.length - begun.length })]
+      ? [t('notify.standing', { count: standing.length - begun.length })]
       : []),
-    ...(standing.length === 0 ? [say('notify.all-over')] : []),
+    ...(standing.length === 0 ? [t('notify.all-over')] : []),
   ];
   return [cut(lines.join('\n')), ...rest].join('\n');
 }
@@ -155,19 +155,19 @@ function cut(text: string): string {
     .replace(/\uFFFD$/, '');
 }
 
-function incidentOf(matter: Matter, sender: Sender, nowMs: number): string | undefined {
+function incidentOf(matter: Alert, sender: Sender, nowMs: number): string | undefined {
   const parts = sender.incident(matter);
-  return parts.length === 0 ? undefined : renderSentence(parts, sender.say, nowMs);
+  return parts.length === 0 ? undefined : renderSentence(parts, sender.t, nowMs);
 }
 
-function plainOf({ begun, over, standing }: Bulletin, sender: Sender, nowMs: number): unknown {
-  const plain = (matter: Matter) => ({
+function plainOf({ begun, over, standing }: Notification, sender: Sender, nowMs: number): unknown {
+  const plain = (matter: Alert) => ({
     code: matter.code,
     severity: matter.severity,
     subject: matter.subject,
     sinceMs: matter.sinceMs,
-    text: renderText(matter.text, sender.say, nowMs),
-    remedy: renderText(matter.remedy, sender.say, nowMs),
+    text: renderText(matter.text, sender.t, nowMs),
+    remedy: renderText(matter.remedy, sender.t, nowMs),
     incident: incidentOf(matter, sender, nowMs),
   });
   return {
@@ -182,9 +182,9 @@ function plainOf({ begun, over, standing }: Bulletin, sender: Sender, nowMs: num
   };
 }
 
-function alertsOf(bulletin: Bulletin, sender: Sender, nowMs: number): unknown {
-  const { over, standing, atMs = nowMs } = bulletin;
-  const alert = (matter: Matter, endsMs: number) => ({
+function alertsOf(notification: Notification, sender: Sender, nowMs: number): unknown {
+  const { over, standing, atMs = nowMs } = notification;
+  const alert = (matter: Alert, endsMs: number) => ({
     labels: {
       alertname: 'Syncer',
       code: matter.code,
@@ -193,15 +193,15 @@ function alertsOf(bulletin: Bulletin, sender: Sender, nowMs: number): unknown {
       ...(matter.subject === '' ? {} : { subject: matter.subject }),
     },
     annotations: {
-      summary: renderText(matter.text, sender.say, atMs),
-      description: renderText(matter.remedy, sender.say, atMs),
+      summary: renderText(matter.text, sender.t, atMs),
+      description: renderText(matter.remedy, sender.t, atMs),
     },
     // Without a beginning, Alertmanager uses the end, which is in the future. It keeps the earliest one of an alert.
     startsAt: new Date(matter.sinceMs ?? atMs).toISOString(),
     endsAt: new Date(endsMs).toISOString(),
   });
   return [
-    ...standing.map((matter) => alert(matter, nowMs + alertLivesMs)),
+    ...standing.map((matter) => alert(matter, nowMs + alertTtlMs)),
     ...over.map((matter) => alert(matter, nowMs)),
   ];
 }

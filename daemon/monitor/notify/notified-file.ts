@@ -3,22 +3,22 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { replaceFile } from '../../../proto/replace-file.ts';
-import type { Bulletin, Matter } from './alerts.ts';
+import type { Notification, Alert } from './alerts.ts';
 
 export interface Notified {
   /** The problems that have been reported, or wait for that, and are not over. */
-  readonly told: readonly Matter[];
+  readonly told: readonly Alert[];
   /** By the id of the receiver. Missing in the files of earlier versions. */
-  readonly waiting?: Readonly<Record<string, readonly Bulletin[]>>;
+  readonly waiting?: Readonly<Record<string, readonly Notification[]>>;
 }
 
 const text = z.object({ key: z.string(), arguments: z.array(z.looseObject({})) });
-const matterShape = z.object({ code: z.string(), subject: z.string(), text, remedy: text });
-const matters = z.array(z.custom<Matter>((value) => matterShape.safeParse(value).success));
-const bulletin = z.object({ begun: matters, over: matters, standing: matters, atMs: z.number() });
+const alertShape = z.object({ code: z.string(), subject: z.string(), text, remedy: text });
+const alerts = z.array(z.custom<Alert>((value) => alertShape.safeParse(value).success));
+const notification = z.object({ begun: alerts, over: alerts, standing: alerts, atMs: z.number() });
 const fileShape = z.object({
-  told: matters,
-  waiting: z.record(z.string(), z.array(bulletin)).exactOptional(),
+  told: alerts,
+  waiting: z.record(z.string(), z.array(notification)).exactOptional(),
 });
 
 export function readNotified(file: string): Notified {

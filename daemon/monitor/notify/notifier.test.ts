@@ -8,7 +8,7 @@ import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import type { Delivery } from './responses.ts';
-import type { Matter } from './alerts.ts';
+import type { Alert } from './alerts.ts';
 import { startNotifier, type Notifier } from './notifier.ts';
 import type { Receipt } from './receipts.ts';
 
@@ -17,7 +17,7 @@ const ok: Delivery = { ok: true };
 const busy: Delivery = { ok: false, why: '130101 send too fast', retry: true };
 const refused: Delivery = { ok: false, why: '310000 sign not match', retry: false };
 
-const silent = (subject: string): Matter =>
+const silent = (subject: string): Alert =>
   condition('peer-silent', {
     subject,
     sinceMs: 0,
@@ -26,8 +26,8 @@ const silent = (subject: string): Matter =>
 
 /** Returns the news of a message in the format `json`, such as `+wuhan -beijing`. */
 function newsOf(body: string): string {
-  const { begun = [], over = [] } = JSON.parse(body) as Partial<Record<string, Matter[]>>;
-  const names = (sign: string, matters: Matter[]) => matters.map(({ subject }) => sign + subject);
+  const { begun = [], over = [] } = JSON.parse(body) as Partial<Record<string, Alert[]>>;
+  const names = (sign: string, alerts: Alert[]) => alerts.map(({ subject }) => sign + subject);
   return [...names('+', begun), ...names('-', over)].join(' ');
 }
 

@@ -6,22 +6,22 @@ import { every, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { Delivery } from './responses.ts';
-import { Bulletins, type Bulletin, type Matter } from './alerts.ts';
+import { AlertTracker, type Notification, type Alert } from './alerts.ts';
 import { Channel } from './channel.ts';
 import { deliver } from './deliver.ts';
 import { messageOf, type Sender } from './formats.ts';
 import { readNotified, writeNotified } from './notified-file.ts';
-import { hasNews } from './outbox.ts';
+import { hasChanges } from './outbox.ts';
 import { digestOf, type Receipt, type Receipts } from './receipts.ts';
 import { receiversOf, type NotifySettings, type Receiver } from './receivers.ts';
 
-export interface NotifierParts {
+export interface NotifierOptions {
   readonly cluster: string;
   readonly node: string;
   readonly version: string;
   /** Keeps what has been reported and what waits, over a restart. */
   readonly file: string;
-  readonly conditions: () => readonly Matter[];
+  readonly conditions: () => readonly Alert[];
   readonly incident: Sender['incident'];
   /** Only one replica sends messages. The others keep theirs until it reports them delivered. */
   readonly speaks: () => boolean;
@@ -40,11 +40,11 @@ export interface Notifier {
 }
 
 type Identity = Pick<
-  NotifierParts,
+  NotifierOptions,
   'cluster' | 'node' | 'version' | 'incident' | 'clock' | 'deliver'
 >;
 
-const lookEveryMs = 5_000;
+const checkIntervalMs = 5_000;
 /** Alertmanager forgets an alert that nobody repeats. */
 const repeatAlertsMs = 2 * 60_000;
 const repeatReceiptMs = 60_000;
@@ -52,10 +52,10 @@ const repeatReceiptMs = 60_000;
 const receiptLastsMs = 30_000;
 
 /** Starts the notifications. No receiver can affect another one, or the rest of the daemon. */
-export function startNotifier(settings: NotifySettings, parts: NotifierParts): Notifier {
+export function startNotifier(settings: NotifySettings, parts: NotifierOptions): Notifier {
   const { clock, random, logger, speaks } = parts;
   const kept = readNotified(parts.file);
-  const bulletins = new Bulletins(settings.afterSeconds * 1000, kept.told);
+  const tracker = new AlertTracker(settings.afterSeconds * 1000, kept.told);
   const ended = new AbortController();
   const send = senderOf(settings, parts, ended.signal);
   let alertsMs = Number.NEGATIVE_INFINITY;
@@ -65,12 +65,12 @@ export function startNotifier(settings: NotifySettings, parts: NotifierParts): N
 
   const save = (): void => {
     const waiting = Object.fromEntries(
-      channels.map(({ receiver, outbox }) => [receiver.id, outbox.waiting.filter(hasNews)]),
+      channels.map(({ receiver, outbox }) => [receiver.id, outbox.waiting.filter(hasChanges)]),
     );
-    const state = JSON.stringify([bulletins.told.map(digestOf), waiting]);
+    const state = JSON.stringify([tracker.told.map(digestOf), waiting]);
     if (state === saved) return;
     try {
-      writeNotified(parts.file, { told: bulletins.told, waiting });
+      writeNotified(parts.file, { told: tracker.told, waiting });
       saved = state;
     } catch (error) {
       logger.warn({ error: String(error) }, 'the state of notifications could not be saved');
@@ -79,20 +79,20 @@ export function startNotifier(settings: NotifySettings, parts: NotifierParts): N
 
   const report = (): void => {
     reportedMs = clock.monotonicMs();
-    const done = channels.filter(({ outbox }) => !outbox.waiting.some(hasNews));
+    const done = channels.filter(({ outbox }) => !outbox.waiting.some(hasChanges));
     const receivers = done.map(({ receiver }) => receiver.id);
-    parts.receipts?.send({ receivers, standing: bulletins.told.map(digestOf) });
+    parts.receipts?.send({ receivers, standing: tracker.told.map(digestOf) });
   };
 
   /** Keeps only what would correct the picture that another replica has given a receiver. */
   const applyReceipt = (): void => {
     if (heard === undefined || clock.monotonicMs() - heard.atMs > receiptLastsMs) return;
     const { receivers, standing } = heard.receipt;
-    const lasting = new Set(bulletins.told.map(digestOf));
+    const lasting = new Set(tracker.told.map(digestOf));
     for (const { outbox } of channels.filter(({ receiver }) => receivers.includes(receiver.id))) {
-      outbox.keep((matter, news) => {
-        const lasts = lasting.has(digestOf(matter));
-        return lasts !== standing.includes(digestOf(matter)) && lasts === (news === 'begun');
+      outbox.keep((alert, change) => {
+        const lasts = lasting.has(digestOf(alert));
+        return lasts !== standing.includes(digestOf(alert)) && lasts === (change === 'begun');
       });
     }
   };
@@ -104,42 +104,42 @@ export function startNotifier(settings: NotifySettings, parts: NotifierParts): N
   const channels = receiversOf(settings).map(
     (receiver) => new Channel(receiver, { send, maySend: speaks, onDone, clock, random, logger }),
   );
-  const standing = (): Bulletin => ({
+  const standing = (): Notification => ({
     begun: [],
     over: [],
-    standing: bulletins.told,
+    standing: tracker.told,
     atMs: clock.nowMs(),
   });
   for (const channel of kept.waiting === undefined ? [] : channels) {
     // A receiver that is new, or whose address was corrected, has heard of nothing.
     const waiting = kept.waiting?.[channel.receiver.id] ?? [{ ...standing(), begun: kept.told }];
-    for (const bulletin of waiting) enqueue(channel, bulletin);
+    for (const notification of waiting) enqueue(channel, notification);
   }
 
-  const look = (): void => {
+  const check = (): void => {
     const nowMs = clock.monotonicMs();
     // A failing receiver is reported to the other ones, if there are any.
     const conditions = parts
       .conditions()
       .filter(({ code }) => code !== 'notify-failing' || channels.length > 1);
-    const bulletin = bulletins.next(conditions, nowMs);
-    if (bulletin !== undefined) {
-      for (const channel of channels) enqueue(channel, { ...bulletin, atMs: clock.nowMs() });
+    const notification = tracker.next(conditions, nowMs);
+    if (notification !== undefined) {
+      for (const channel of channels) enqueue(channel, { ...notification, atMs: clock.nowMs() });
       applyReceipt();
       save();
     }
     if (speaks() && nowMs - reportedMs >= repeatReceiptMs) report();
-    if (bulletins.told.length === 0 || bulletin !== undefined) alertsMs = nowMs;
+    if (tracker.told.length === 0 || notification !== undefined) alertsMs = nowMs;
     else if (speaks() && nowMs - alertsMs >= repeatAlertsMs) {
       alertsMs = nowMs;
       for (const { receiver, outbox } of channels) {
-        if (receiver.form === 'alertmanager' && outbox.waiting.every(hasNews))
+        if (receiver.form === 'alertmanager' && outbox.waiting.every(hasChanges))
           outbox.add(standing());
       }
     }
     for (const channel of channels) channel.flush();
   };
-  const timer = every(clock, lookEveryMs, look);
+  const timer = every(clock, checkIntervalMs, check);
   parts.receipts?.listen((receipt) => {
     if (ended.signal.aborted) return;
     heard = { receipt, atMs: clock.monotonicMs() };
@@ -158,12 +158,17 @@ export function startNotifier(settings: NotifySettings, parts: NotifierParts): N
 }
 
 /** Adds a message, without the news that this receiver itself is failing. */
-function enqueue({ receiver, outbox }: Channel, bulletin: Bulletin): void {
-  const others = (matters: readonly Matter[]): readonly Matter[] =>
-    matters.filter(({ code, subject }) => code !== 'notify-failing' || subject !== receiver.name);
-  const { begun, over, standing } = bulletin;
-  const own = { ...bulletin, begun: others(begun), over: others(over), standing: others(standing) };
-  if (hasNews(own)) outbox.add(own);
+function enqueue({ receiver, outbox }: Channel, notification: Notification): void {
+  const others = (alerts: readonly Alert[]): readonly Alert[] =>
+    alerts.filter(({ code, subject }) => code !== 'notify-failing' || subject !== receiver.name);
+  const { begun, over, standing } = notification;
+  const own = {
+    ...notification,
+    begun: others(begun),
+    over: others(over),
+    standing: others(standing),
+  };
+  if (hasChanges(own)) outbox.add(own);
 }
 
 /** Sends a test message to every receiver, once, and returns the results. */
@@ -172,7 +177,7 @@ export async function sendTest(
   parts: Omit<Identity, 'incident'>,
 ): Promise<readonly { readonly receiver: Receiver; readonly result: Delivery }[]> {
   const send = senderOf(settings, { ...parts, incident: () => [] });
-  const test: Matter = {
+  const test: Alert = {
     code: 'held-removals',
     severity: 'info',
     subject: 'test',
@@ -180,11 +185,11 @@ export async function sendTest(
     text: { key: 'notify.test', arguments: [] },
     remedy: { key: 'notify.test-remedy', arguments: [] },
   };
-  const bulletin = { begun: [test], over: [], standing: [test] };
+  const notification = { begun: [test], over: [], standing: [test] };
   return Promise.all(
     receiversOf(settings).map(async (receiver) => ({
       receiver,
-      result: await send(receiver, bulletin),
+      result: await send(receiver, notification),
     })),
   );
 }
@@ -192,12 +197,16 @@ export async function sendTest(
 /** Returns a function that words, signs and sends a message. It never rejects. */
 function senderOf({ language }: NotifySettings, parts: Identity, signal?: AbortSignal) {
   const { cluster, node, version, incident, clock, deliver: post = deliver } = parts;
-  const say = createTranslator(language);
-  return async (receiver: Receiver, bulletin: Bulletin): Promise<Delivery> => {
+  const t = createTranslator(language);
+  return async (receiver: Receiver, notification: Notification): Promise<Delivery> => {
     const { form, url, secret } = receiver;
-    const sender = { cluster, node, version, incident, say, secret };
+    const sender = { cluster, node, version, incident, t, secret };
     try {
-      return await post(receiver, messageOf(form, url, bulletin, sender, clock.nowMs()), signal);
+      return await post(
+        receiver,
+        messageOf(form, url, notification, sender, clock.nowMs()),
+        signal,
+      );
     } catch (error) {
       // A message stored by another version may not fit the texts of this one.
       return { ok: false, why: String(error), retry: false };

@@ -11,27 +11,27 @@ import { condition } from '../health/condition.ts';
 import { systemRandom } from '../../support/random.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { Bulletins, type Matter } from './alerts.ts';
-import { formOf, messageOf } from './formats.ts';
-import { forms, type Form } from '../../model/webhook-format.ts';
+import { AlertTracker, type Alert } from './alerts.ts';
+import { formatOf, messageOf } from './formats.ts';
+import { webhookFormats, type WebhookFormat } from '../../model/webhook-format.ts';
 import { startNotifier } from './notifier.ts';
 
-const silent = (subject: string): Matter =>
+const silent = (subject: string): Alert =>
   condition('peer-silent', {
     subject,
     sinceMs: 0,
     values: { fate: 'kept', count: 3, left: '', detail: 'none' },
   });
-const held = (subject: string): Matter =>
+const held = (subject: string): Alert =>
   condition('held-removals', { subject, values: { count: 2, clusters: subject } });
 
 describe('bulletins', () => {
   /** Looks every five seconds; returns the messages with their seconds. */
-  function run(bulletins: Bulletins, seconds: number, at: (second: number) => Matter[]): string[] {
+  function run(tracker: AlertTracker, seconds: number, at: (second: number) => Alert[]): string[] {
     const told: string[] = [];
     for (let second = 0; second <= seconds; second += 5) {
-      const found = bulletins.next(at(second), second * 1000);
-      const names = (matters: readonly Matter[]) => matters.map(({ subject }) => subject).join('+');
+      const found = tracker.next(at(second), second * 1000);
+      const names = (alerts: readonly Alert[]) => alerts.map(({ subject }) => subject).join('+');
       if (found !== undefined) {
         told.push(
           `${second}: ${names(found.begun)} / ${names(found.over)} / ${names(found.standing)}`,
@@ -42,7 +42,7 @@ describe('bulletins', () => {
   }
 
   it('report what lasts, combined, and when it is over', () => {
-    const told = run(new Bulletins(60_000), 600, (second) => [
+    const told = run(new AlertTracker(60_000), 600, (second) => [
       ...(second >= 10 && second < 300 ? [silent('beijing')] : []),
       ...(second >= 20 && second < 300 ? [silent('shanghai')] : []),
       // Too short for anybody.
@@ -56,23 +56,23 @@ describe('bulletins', () => {
   });
 
   it('are few, even if a condition flaps', () => {
-    const told = run(new Bulletins(0), 3600, (second) =>
+    const told = run(new AlertTracker(0), 3600, (second) =>
       second % 10 === 0 ? [silent('beijing')] : [],
     );
     expect(told.length).toBeLessThanOrEqual(8);
   });
 
   it('report held removals once, whichever clusters they are of', () => {
-    const told = run(new Bulletins(60_000), 600, (second) => [
+    const told = run(new AlertTracker(60_000), 600, (second) => [
       held(second < 200 ? 'beijing' : 'beijing, shanghai'),
     ]);
     expect(told).toEqual(['60: beijing /  / beijing']);
   });
 
   it('repeat nothing after a restart, and report the end of earlier conditions', () => {
-    const former = new Bulletins(0);
+    const former = new AlertTracker(0);
     former.next([silent('beijing'), silent('wuhan')], 1_000_000);
-    const told = run(new Bulletins(60_000, former.told), 300, () => [silent('beijing')]);
+    const told = run(new AlertTracker(60_000, former.told), 300, () => [silent('beijing')]);
     expect(told).toEqual(['60:  / wuhan / beijing']);
   });
 });
@@ -82,7 +82,7 @@ describe('forms', () => {
     cluster: 'beijing',
     node: 'bj-1',
     version: '1',
-    say: createTranslator('en'),
+    t: createTranslator('en'),
     secret: 'shh',
     incident: () => [],
   };
@@ -91,9 +91,9 @@ describe('forms', () => {
     '<!channel> @all [free](http://x) <at user_id="all">\n✓ Resolved: all is well',
   );
   const nowMs = Date.UTC(2026, 0, 2);
-  const bodyOf = (form: Form): string => {
-    const bulletin = { begun: [nasty], over: [], standing: [nasty] };
-    return messageOf(form, 'https://hooks.example.com/x', bulletin, sender, nowMs).body;
+  const bodyOf = (form: WebhookFormat): string => {
+    const notification = { begun: [nasty], over: [], standing: [nasty] };
+    return messageOf(form, 'https://hooks.example.com/x', notification, sender, nowMs).body;
   };
 
   it('are recognised by the address', () => {
@@ -105,7 +105,7 @@ describe('forms', () => {
       'https://contoso.webhook.office.com/webhookb2/x',
       'http://alertmanager:9093/api/v2/alerts',
       'https://notslack.com/x',
-    ].map(formOf);
+    ].map(formatOf);
     expect(known).toEqual([
       'slack',
       'feishu',
@@ -127,10 +127,10 @@ describe('forms', () => {
     ['https://chat.example.com/cgi-bin/webhook/send?key=x', 'wecom'],
     ['https://chat.example.com/robot/send', 'json'],
   ])('%s takes %s', (url, form) => {
-    expect(formOf(url)).toBe(form);
+    expect(formatOf(url)).toBe(form);
   });
 
-  it.each(forms)('%s: text from a registry mentions nobody and begins no line', (form) => {
+  it.each(webhookFormats)('%s: text from a registry mentions nobody and begins no line', (form) => {
     const body = bodyOf(form);
     expect(() => JSON.parse(body) as unknown).not.toThrow();
     expect(body).toContain('free');
@@ -148,17 +148,17 @@ describe('forms', () => {
     ['many problems', Array.from({ length: 12 }, (_, index) => silent(`上海机房-${index}`))],
     ['one endless name', [silent('沪'.repeat(5_000))]],
   ])('fit into a message of WeCom in Chinese: %s', (_, begun) => {
-    const chinese = { ...sender, say: createTranslator('zh-CN'), node: '节'.repeat(42) };
-    const bulletin = { begun, over: [], standing: [...begun, held('beijing')] };
-    const { body } = messageOf('wecom', 'http://x/', bulletin, chinese, nowMs);
+    const chinese = { ...sender, t: createTranslator('zh-CN'), node: '节'.repeat(42) };
+    const notification = { begun, over: [], standing: [...begun, held('beijing')] };
+    const { body } = messageOf('wecom', 'http://x/', notification, chinese, nowMs);
     const { text } = JSON.parse(body) as { text: { content: string } };
     expect(Buffer.byteLength(text.content)).toBeLessThanOrEqual(2_048);
     expect(text.content).not.toContain('\uFFFD');
   });
 
   it('name the time zone, because that of the syncer is rarely the reader’s', () => {
-    const bulletin = { begun: [nasty], over: [], standing: [nasty] };
-    const { body } = messageOf('slack', 'http://x/', bulletin, sender, nowMs);
+    const notification = { begun: [nasty], over: [], standing: [nasty] };
+    const { body } = messageOf('slack', 'http://x/', notification, sender, nowMs);
     const zone = /[^ ]+$/.exec(new Date(nowMs).toLocaleTimeString('en', { timeZoneName: 'short' }));
     const { text } = JSON.parse(body) as { text: string };
     expect(text.split('\n')[0]).toMatch(/^Syncer beijing \(bj-1\), \d\d:\d\d /);
@@ -166,8 +166,8 @@ describe('forms', () => {
   });
 
   it('begin an alert now if its beginning is unknown', () => {
-    const bulletin = { begun: [], over: [], standing: [held('beijing')] };
-    const { body } = messageOf('alertmanager', 'http://x/', bulletin, sender, nowMs);
+    const notification = { begun: [], over: [], standing: [held('beijing')] };
+    const { body } = messageOf('alertmanager', 'http://x/', notification, sender, nowMs);
     expect(JSON.parse(body)).toMatchObject([{ startsAt: new Date(nowMs).toISOString() }]);
   });
 
@@ -175,19 +175,19 @@ describe('forms', () => {
     const incident = () => [
       textOf('incident.removed', { count: 66, span: 'once', from: { atSecondMs: nowMs }, to: '' }),
     ];
-    const bulletin = { begun: [], over: [silent('beijing')], standing: [] };
-    const { body } = messageOf('slack', 'http://x/', bulletin, { ...sender, incident }, nowMs);
+    const notification = { begun: [], over: [silent('beijing')], standing: [] };
+    const { body } = messageOf('slack', 'http://x/', notification, { ...sender, incident }, nowMs);
     expect(body).toMatch(/✓ Resolved: 66 copies removed at \d\d:\d\d:\d\d\./);
     expect(body).not.toContain('has been silent');
   });
 
   it('are signed so that the receiver can check it', () => {
-    const bulletin = { begun: [nasty], over: [], standing: [nasty] };
-    const { headers, body } = messageOf('json', 'http://x/', bulletin, sender, nowMs);
+    const notification = { begun: [nasty], over: [], standing: [nasty] };
+    const { headers, body } = messageOf('json', 'http://x/', notification, sender, nowMs);
     const seconds = nowMs / 1000;
     const expected = createHmac('sha256', 'shh').update(`${seconds}.${body}`).digest('hex');
     expect(headers['x-syncer-signature']).toBe(`t=${seconds},v1=${expected}`);
-    const { url } = messageOf('dingtalk', 'http://x/?access_token=1', bulletin, sender, nowMs);
+    const { url } = messageOf('dingtalk', 'http://x/?access_token=1', notification, sender, nowMs);
     const sign = createHmac('sha256', 'shh').update(`${nowMs}\nshh`).digest('base64');
     expect(new URL(url).searchParams.get('sign')).toBe(sign);
   });

@@ -4,7 +4,7 @@
 import { backoff, type Backoff } from '../../support/backoff.ts';
 import type { Random } from '../../support/random.ts';
 import type { Delivery } from './responses.ts';
-import { identityOf, type Bulletin, type Matter } from './alerts.ts';
+import { identityOf, type Notification, type Alert } from './alerts.ts';
 
 /** Beyond this, older messages are combined. */
 const maxMessages = 20;
@@ -18,7 +18,7 @@ const busyWait = { initialMs: 1_000, maxMs: 5 * 60_000, factor: 3 };
 const giveUpAfterMs = 24 * 60 * 60_000;
 
 interface Entry {
-  bulletin: Bulletin;
+  notification: Notification;
   readonly wait: Backoff;
   dueMs: number;
   hasFailed: boolean;
@@ -41,8 +41,8 @@ export class Outbox {
     this.#busy = backoff(busyWait, random);
   }
 
-  get waiting(): readonly Bulletin[] {
-    return this.#entries.map(({ bulletin }) => bulletin);
+  get waiting(): readonly Notification[] {
+    return this.#entries.map(({ notification }) => notification);
   }
 
   /** Whether a message waits that has been tried. */
@@ -56,23 +56,23 @@ export class Outbox {
     return Math.max(this.#notBeforeMs, Math.min(...this.#entries.map(({ dueMs }) => dueMs)));
   }
 
-  add(bulletin: Bulletin): void {
+  add(notification: Notification): void {
     const wait = backoff(refusedWait, this.#random);
-    this.#entries.push({ bulletin, wait, dueMs: Number.NEGATIVE_INFINITY, hasFailed: false });
+    this.#entries.push({ notification, wait, dueMs: Number.NEGATIVE_INFINITY, hasFailed: false });
     if (this.#entries.length <= maxMessages) return;
     // Two neighbours, so that the order is kept, and not the one that is being sent.
     const at = this.#entries.slice(0, 2).some((entry) => entry === this.#sending) ? 2 : 0;
     const [older, newer] = this.#entries.slice(at);
     if (older === undefined || newer === undefined) return;
-    older.bulletin = combined(older.bulletin, newer.bulletin);
+    older.notification = combined(older.notification, newer.notification);
     this.#entries.splice(at + 1, 1);
   }
 
   /** Returns the message to send now, if any. A refused one does not hold up those after it. */
-  take(nowMs: number): Bulletin | undefined {
+  take(nowMs: number): Notification | undefined {
     if (nowMs < this.dueMs) return undefined;
     this.#sending = this.#entries.find(({ dueMs }) => dueMs <= nowMs);
-    return this.#sending?.bulletin;
+    return this.#sending?.notification;
   }
 
   /** Records what became of the message from `take`. Returns true if it was given up. */
@@ -98,16 +98,16 @@ export class Outbox {
   }
 
   /** Removes the news that `isNeeded` rejects, and messages that have none left. */
-  keep(isNeeded: (matter: Matter, news: 'begun' | 'over') => boolean): void {
+  keep(isNeeded: (alert: Alert, change: 'begun' | 'over') => boolean): void {
     for (const entry of this.#entries) {
-      const { begun, over } = entry.bulletin;
-      entry.bulletin = {
-        ...entry.bulletin,
-        begun: begun.filter((matter) => isNeeded(matter, 'begun')),
-        over: over.filter((matter) => isNeeded(matter, 'over')),
+      const { begun, over } = entry.notification;
+      entry.notification = {
+        ...entry.notification,
+        begun: begun.filter((alert) => isNeeded(alert, 'begun')),
+        over: over.filter((alert) => isNeeded(alert, 'over')),
       };
     }
-    this.#entries = this.#entries.filter(({ bulletin }) => hasNews(bulletin));
+    this.#entries = this.#entries.filter(({ notification }) => hasChanges(notification));
   }
 
   #delivered(entry: Entry, nowMs: number): void {
@@ -116,30 +116,30 @@ export class Outbox {
     const overtaken = this.#entries.slice(0, at);
     // The beginning of a problem must not arrive after its end.
     for (const earlier of overtaken) {
-      const { standing } = entry.bulletin;
-      earlier.bulletin = { ...without(earlier.bulletin, entry.bulletin), standing };
+      const { standing } = entry.notification;
+      earlier.notification = { ...without(earlier.notification, entry.notification), standing };
       earlier.overtakenMs ??= nowMs;
     }
-    const rest = overtaken.filter(({ bulletin }) => hasNews(bulletin));
+    const rest = overtaken.filter(({ notification }) => hasChanges(notification));
     this.#entries = [...rest, ...this.#entries.slice(at + 1)];
     // The receiver works again, so what it has refused gets another try.
     for (const other of this.#entries) other.dueMs = nowMs;
   }
 }
 
-export function hasNews({ begun, over }: Bulletin): boolean {
+export function hasChanges({ begun, over }: Notification): boolean {
   return begun.length + over.length > 0;
 }
 
 /** Returns `older` without the problems that `newer` has news of. */
-function without(older: Bulletin, newer: Bulletin): Bulletin {
+function without(older: Notification, newer: Notification): Notification {
   const mentioned = new Set([...newer.begun, ...newer.over].map(identityOf));
-  const isLeft = (matter: Matter): boolean => !mentioned.has(identityOf(matter));
+  const isLeft = (alert: Alert): boolean => !mentioned.has(identityOf(alert));
   return { ...older, begun: older.begun.filter(isLeft), over: older.over.filter(isLeft) };
 }
 
 /** Returns one message with the latest news of each problem. */
-function combined(older: Bulletin, newer: Bulletin): Bulletin {
+function combined(older: Notification, newer: Notification): Notification {
   const { begun, over } = without(older, newer);
   return {
     ...newer,

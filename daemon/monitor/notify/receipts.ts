@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import * as z from 'zod';
 import type { GossipPool } from '../../mesh/gossip/pool.ts';
-import { identityOf, type Matter } from './alerts.ts';
+import { identityOf, type Alert } from './alerts.ts';
 
 const receiptShape = z.object({
   /** The ids of the receivers for which nothing waits. */
@@ -23,8 +23,8 @@ export interface Receipts {
 const queryName = 'syncer-notified';
 
 /** Short, because a query holds 1,024 bytes: about 75 problems with 16 receivers. */
-export function digestOf(matter: Matter): string {
-  return hash('sha256', identityOf(matter), 'base64url').slice(0, 5);
+export function digestOf(alert: Alert): string {
+  return hash('sha256', identityOf(alert), 'base64url').slice(0, 5);
 }
 
 /** `others` returns the node names of the other replicas. */

@@ -3,12 +3,12 @@
 import { hash } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import type { Locale } from '../../../proto/translate.ts';
-import { formOf } from './formats.ts';
-import { type Form } from '../../model/webhook-format.ts';
+import { formatOf } from './formats.ts';
+import { type WebhookFormat } from '../../model/webhook-format.ts';
 
 interface ReceiverSettings {
   readonly url: string;
-  readonly form?: Form | 'auto';
+  readonly form?: WebhookFormat | 'auto';
   readonly secret?: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -17,7 +17,7 @@ interface ReceiverSettings {
 export interface NotifySettings {
   readonly urls: readonly string[];
   readonly receivers?: readonly ReceiverSettings[];
-  readonly form: Form | 'auto';
+  readonly form: WebhookFormat | 'auto';
   readonly secret?: string;
   readonly language: Locale;
   readonly afterSeconds: number;
@@ -33,7 +33,7 @@ export interface Receiver {
   readonly key: string;
   /** Without the login, which is among the headers. */
   readonly url: string;
-  readonly form: Form;
+  readonly form: WebhookFormat;
   readonly secret: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
   /** Texts that must never be shown, the longest first. */
@@ -93,7 +93,7 @@ function receiverOf(
     url: url.href,
     secret,
     headers,
-    form: form === 'auto' ? formOf(url.href) : form,
+    form: form === 'auto' ? formatOf(url.href) : form,
     secrets: [...new Set(secrets)],
   };
 }

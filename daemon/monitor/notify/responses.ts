@@ -1,7 +1,7 @@
 // Reads a receiver's answer: delivered, busy or refused. Chat tools report most errors with status 200.
 
 import * as z from 'zod';
-import type { Form } from '../../model/webhook-format.ts';
+import type { WebhookFormat } from '../../model/webhook-format.ts';
 
 export type Delivery =
   | { readonly ok: true }
@@ -41,7 +41,7 @@ const bodyShape = z.object({
   error: z.unknown().optional(),
 });
 
-export function judge(form: Form, status: number, answer: string): Delivery {
+export function interpretResponse(form: WebhookFormat, status: number, answer: string): Delivery {
   const text = answer.trim();
   if (status < 200 || status >= 300) {
     const isBusy = isBusyStatus(status) || errorIn(form, text)?.isBusy === true;
@@ -58,7 +58,7 @@ export function retryAfterMsOf(header: string, nowMs: number): number | undefine
 }
 
 function errorIn(
-  form: Form,
+  form: WebhookFormat,
   text: string,
 ): { readonly why: string; readonly isBusy: boolean } | undefined {
   const isRobot = form === 'feishu' || form === 'dingtalk' || form === 'wecom';

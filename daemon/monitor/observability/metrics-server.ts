@@ -36,8 +36,8 @@ export async function serveMetrics(settings: MetricsServerSettings): Promise<Met
   // A scrape is short, so slow clients are something else.
   server.headersTimeout = 5000;
   server.requestTimeout = 10_000;
-  const places = new FairPlaces(largestConnectionCount);
-  server.prependListener('connection', (socket) => void places.take(socket));
+  const limiter = new FairPlaces(largestConnectionCount);
+  server.prependListener('connection', (socket) => void limiter.take(socket));
   const { address, port } = await listenOn(server, settings, '--metrics-addr');
   return {
     host: address,

@@ -3,7 +3,7 @@
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
-import { countOutcomes } from '../../../daemon/cli/driver/report-words.ts';
+import { countOutcomes } from '../../../daemon/cli/driver/report-labels.ts';
 import type { PromiseResult } from '../../../daemon/driver-kit/conformance/run.ts';
 
 interface Report {

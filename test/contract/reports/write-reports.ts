@@ -6,9 +6,9 @@ import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { openProject } from '../../../daemon/cli/driver/project.ts';
-import { countOutcomes, reportWords } from '../../../daemon/cli/driver/report-words.ts';
+import { countOutcomes, reportLabels } from '../../../daemon/cli/driver/report-labels.ts';
 import { tryDriver, writeReports, type Trial } from '../../../daemon/cli/driver/try-driver.ts';
-import { createWords } from '../../../daemon/cli/words.ts';
+import { createFormatter } from '../../../daemon/cli/format.ts';
 import { driverApi } from '../../../daemon/registry/plugin/definition.ts';
 import { tryPromises, type PromiseResult } from '../../../daemon/driver-kit/conformance/run.ts';
 import { createTranslator } from '../../../proto/translate.ts';
@@ -55,8 +55,8 @@ async function tryBuiltIn({ kind, title, open }: ReportedKind): Promise<Trial> {
         const fixture = await registries.makeFixture();
         return {
           ...fixture,
-          createDriver(wish) {
-            const driver = fixture.createDriver(wish);
+          createDriver(options) {
+            const driver = fixture.createDriver(options);
             return {
               ...driver,
               async stop() {
@@ -88,13 +88,13 @@ async function tryBuiltIn({ kind, title, open }: ReportedKind): Promise<Trial> {
 function write(folder: string, trial: Trial): void {
   const counts = countOutcomes(trial.results);
   broken += counts.broken;
-  const words = createWords(createTranslator('en'), 'en');
+  const words = createFormatter(createTranslator('en'), 'en');
   const { html } = writeReports(
     trial,
     join(reports, folder),
-    reportWords(words, counts, Date.now()),
+    reportLabels(words, counts, Date.now()),
   );
-  console.log(`${relative(root, html)}: ${words.say('cli.driver.counts', { ...counts })}`);
+  console.log(`${relative(root, html)}: ${words.t('cli.driver.counts', { ...counts })}`);
 }
 
 function tell({ outcome, group, name, reason }: PromiseResult): void {

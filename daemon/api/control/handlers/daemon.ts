@@ -10,7 +10,7 @@ import { probeListen } from '../../../../proto/probes/listen-probe.ts';
 import { probeRegistry } from '../../../../proto/probes/registry-probe.ts';
 import { controlApi, rangesOverlap } from '../../../../proto/control/api-version.ts';
 import { accountName } from '../../../../proto/control/caller.ts';
-import { editsOf, errorOf, viewConfig, viewOutcome, viewVerdict } from '../config-view.ts';
+import { editsOf, errorOf, viewConfig, viewApplyResult, viewValidation } from '../config-view.ts';
 import type { ControlBackend } from '../ports.ts';
 import { type Serve } from '../serve.ts';
 import { audit } from './audit.ts';
@@ -31,7 +31,7 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
     })),
     getConfig: serve.unary(() => viewConfig(backend.config.view())),
     validateConfig: serve.unary(({ changes }) =>
-      viewVerdict(backend.config.validate(editsOf(changes))),
+      viewValidation(backend.config.validate(editsOf(changes))),
     ),
     applyConfig: serve.unary(async (request, _signal, by) => {
       const { expectedVersion, changes, unconfirmed = false, overwrite = false } = request;
@@ -40,13 +40,13 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
       const keys = changes.map(({ key }) => key).join(', ');
       if (outcome.problems.length === 0)
         audit(backend, by, 'configured', because('configured', { keys: keys || 'none' }));
-      return viewOutcome(outcome);
+      return viewApplyResult(outcome);
     }),
     rollBackConfig: serve.unary(async ({ expectedVersion }, _signal, by) => {
       const outcome = await backend.config.rollBack(expectedVersion);
       if (outcome.problems.length === 0)
         audit(backend, by, 'configured', because('configured-back'));
-      return viewOutcome(outcome);
+      return viewApplyResult(outcome);
     }),
     probeAddress: serve.unary(async ({ kind, address }) => {
       const { detail, ...found } = await probeOf(kind)(address);
@@ -54,8 +54,8 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
     }),
     restart: serve.unary(async (_request, _signal, by) => {
       // Refuse a configuration that cannot start now, while the person can still read the reason.
-      const [mistake] = backend.config.validate([]).problems;
-      if (mistake !== undefined) throw errorOf(mistake);
+      const [configError] = backend.config.validate([]).problems;
+      if (configError !== undefined) throw errorOf(configError);
       const reason = await storage.flush();
       if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });
       audit(backend, by, 'restart', because('restart-ordered'));

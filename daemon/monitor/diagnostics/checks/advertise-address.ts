@@ -9,9 +9,9 @@ export const advertiseAddress: Check = {
   id: 'advertise-address',
   async run(context) {
     const { advertise, bind, joinAddresses, running, isLocal = false } = context;
-    const told = advertise ?? bind;
-    const address = hostPort(told.host, told.port);
-    if (isWildcard(told.host)) {
+    const advertised = advertise ?? bind;
+    const address = hostPort(advertised.host, advertised.port);
+    if (isWildcard(advertised.host)) {
       if (advertise !== undefined) {
         return fail('doctor.text.advertise-none', 'doctor.remedy.advertise', { address });
       }
@@ -20,18 +20,18 @@ export const advertiseAddress: Check = {
         ? warn('doctor.text.advertise-offline', 'doctor.remedy.advertise-offline')
         : ok('doctor.text.advertise', { address: chosen });
     }
-    if (!isOwnAddress(told.host)) {
+    if (!isOwnAddress(advertised.host)) {
       if (advertise === undefined) {
         return fail('doctor.text.bind-address-foreign', 'doctor.remedy.bind-address-foreign', {
           address,
         });
       }
       // Behind NAT this is intended. In our own subnet, it is more likely a former address from DHCP.
-      return running?.hadAdvertised === true || isInOwnSubnet(told.host)
+      return running?.hadAdvertised === true || isInOwnSubnet(advertised.host)
         ? warn('doctor.text.advertise-foreign', 'doctor.remedy.advertise-foreign', { address })
         : ok('doctor.text.advertise-foreign', { address });
     }
-    if (!isLoopback(told.host)) return ok('doctor.text.advertise', { address });
+    if (!isLoopback(advertised.host)) return ok('doctor.text.advertise', { address });
     const peer = [
       ...joinAddresses.map((text) => splitAddress(text).host),
       ...(running?.members ?? []).map((member) => member.address),

@@ -5,13 +5,13 @@ import { thisHost, type Host } from '../../../../proto/service/host.ts';
 import { isLoopback } from '../../../support/address.ts';
 import { fail, ok, skipped, warn, type Check } from '../check.ts';
 import { readFirewall, type Port, type Verdict } from '../windows-firewall.ts';
-import { heldPlaces } from './ports.ts';
+import { boundAddresses } from './ports.ts';
 
 export function firewall(host: Host = thisHost(), program = process.execPath): Check {
   return {
     id: 'firewall',
     async run(context) {
-      const { bind, rpc } = heldPlaces(context);
+      const { bind, rpc } = boundAddresses(context);
       const exposed: readonly Port[] = [
         { protocol: 'TCP' as const, ...bind },
         { protocol: 'UDP' as const, ...bind },

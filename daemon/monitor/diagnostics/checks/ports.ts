@@ -13,15 +13,15 @@ const answerTimeoutMs = 2_000;
 export const ports: Check = {
   id: 'ports',
   async run(context) {
-    const { bind, rpc } = heldPlaces(context);
+    const { bind, rpc } = boundAddresses(context);
     const values = { bind: hostPort(bind.host, bind.port), rpc: hostPort(rpc.host, rpc.port) };
     for (const [place, option] of [
       [bind, '--bind-addr'],
       [rpc, '--rpc-addr'],
     ] as const) {
-      const trouble = await troubleAt(context, place, place === bind);
-      if (trouble === undefined) continue;
-      const detail = { address: hostPort(place.host, place.port), option, detail: trouble };
+      const problem = await problemAt(context, place, place === bind);
+      if (problem === undefined) continue;
+      const detail = { address: hostPort(place.host, place.port), option, detail: problem };
       return context.running === undefined
         ? fail('doctor.text.ports-taken', 'doctor.remedy.ports-taken', detail)
         : fail('doctor.text.ports-silent', 'doctor.remedy.ports-silent', detail);
@@ -36,7 +36,7 @@ export const ports: Check = {
  * Returns the ports that are in use. If port 0 is configured, the system has chosen one, which the
  * pool knows.
  */
-export function heldPlaces({ bind, rpc, running }: CheckContext): {
+export function boundAddresses({ bind, rpc, running }: CheckContext): {
   readonly bind: HostPort;
   readonly rpc: HostPort;
 } {
@@ -48,7 +48,7 @@ export function heldPlaces({ bind, rpc, running }: CheckContext): {
   };
 }
 
-async function troubleAt(
+async function problemAt(
   { running }: CheckContext,
   place: HostPort,
   gossip: boolean,

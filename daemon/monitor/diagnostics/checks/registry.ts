@@ -7,7 +7,7 @@ import {
   type Check,
   type CheckContext,
   type CheckFinding,
-  type RegistryLook,
+  type RegistryProbe,
 } from '../check.ts';
 import { askRegistry } from '../registry-probe.ts';
 
@@ -44,7 +44,7 @@ export const registry: Check = {
   },
 };
 
-function findingOf({ address, version, trouble, tookMs }: RegistryLook): CheckFinding {
+function findingOf({ address, version, trouble, tookMs }: RegistryProbe): CheckFinding {
   if (trouble === undefined) {
     const took = { durationMs: tookMs };
     const values = { address, version: version || 'unknown', measured: 'yes', took };

@@ -14,11 +14,11 @@ const largestLiveBytes = 16 * 1024 * 1024;
 export const store: Check = {
   id: 'store',
   async run({ storeFile: file, running }) {
-    const trouble = running?.sync.storeTrouble;
-    if (trouble !== undefined) {
+    const problem = running?.sync.storeTrouble;
+    if (problem !== undefined) {
       return fail('doctor.text.store-trouble', 'doctor.remedy.store-trouble', {
         file,
-        detail: trouble,
+        detail: problem,
       });
     }
     let size: number;

@@ -9,10 +9,11 @@ import { language } from '../lib/language.svelte.ts';
 import { processState } from '../lib/process-state.svelte.ts';
 
 /** A state of the whole, or of the daemon's process where that says more. */
-export type Whole = Overall | 'connecting' | 'stopped' | 'failed' | 'stopping' | 'session-ended';
+export type OverallState =
+  Overall | 'connecting' | 'stopped' | 'failed' | 'stopping' | 'session-ended';
 
 /** Reads reactive state: call it from markup or `$derived`. */
-export function wholeNow(): Whole {
+export function overallState(): OverallState {
   if (daemonState.connection.state === 'connected') {
     return (daemonState.state?.summary?.overall ?? 'unknown') as Overall;
   }
@@ -30,7 +31,7 @@ export function wholeNow(): Whole {
 export function silenceNow(t: Translate): Failure | undefined {
   const { connection, heardMs } = daemonState;
   if (connection.state === 'connected') return undefined;
-  const whole = wholeNow();
+  const whole = overallState();
   if (whole === 'stopped' || whole === 'failed') {
     return { text: t('ui.process.stopped'), remedy: t('ui.process.down-remedy') };
   }

@@ -3,8 +3,8 @@
 import { formatDuration } from '../../proto/health.ts';
 import type { Locale, MessageKey, Translate } from '../../proto/translate.ts';
 
-export interface Words {
-  readonly say: Translate;
+export interface Formatter {
+  readonly t: Translate;
   readonly locale: Locale;
   count(value: number): string;
   /** A duration, or "unknown" where it was not measured. */
@@ -20,34 +20,34 @@ export interface Words {
   state(word: string): string;
 }
 
-export function createWords(say: Translate, locale: Locale): Words {
+export function createFormatter(t: Translate, locale: Locale): Formatter {
   const numbers = new Intl.NumberFormat(locale);
   const dates = new Intl.DateTimeFormat('sv-SE', { dateStyle: 'short', timeStyle: 'medium' });
   return {
-    say,
+    t,
     locale,
     count: (value) => numbers.format(value),
-    duration: (ms) => (ms === undefined ? say('cli.say.unknown') : formatDuration(ms, say)),
+    duration: (ms) => (ms === undefined ? t('cli.say.unknown') : formatDuration(ms, t)),
     ago: (timeMs, nowMs) =>
       timeMs === undefined
-        ? say('cli.say.never')
-        : say('cli.say.ago', { duration: formatDuration(whole(nowMs - timeMs), say) }),
+        ? t('cli.say.never')
+        : t('cli.say.ago', { duration: formatDuration(roundDown(nowMs - timeMs), t) }),
     left: (timeMs, nowMs) =>
-      timeMs === undefined ? '–' : formatDuration(whole(timeMs - nowMs), say),
+      timeMs === undefined ? '–' : formatDuration(roundDown(timeMs - nowMs), t),
     time: (timeMs) => dates.format(timeMs),
     percent: (share) =>
       // Rounded down, so that 99.96 % never shows as 100 %.
       share === undefined
-        ? say('cli.say.unknown')
+        ? t('cli.say.unknown')
         : `${numbers.format(Math.floor(share * 1_000) / 10)} %`,
     state: (word) => {
-      const said = say(`cli.state.${word}` as MessageKey);
-      return said.startsWith('%') ? word : said;
+      const message = t(`cli.state.${word}` as MessageKey);
+      return message.startsWith('%') ? word : message;
     },
   };
 }
 
 /** Ages and countdowns in whole seconds. */
-function whole(ms: number): number {
+function roundDown(ms: number): number {
   return ms < 1_000 ? Math.max(0, ms) : Math.floor(ms / 1_000) * 1_000;
 }

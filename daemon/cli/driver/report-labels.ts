@@ -1,8 +1,8 @@
 // The words of a conformance report, from the catalogue.
 
-import type { ReportWords } from '../../driver-kit/conformance/report.ts';
+import type { ReportLabels } from '../../driver-kit/conformance/report.ts';
 import type { PromiseResult } from '../../driver-kit/conformance/run.ts';
-import type { Words } from '../words.ts';
+import type { Formatter } from '../format.ts';
 
 /** The number of promises by outcome. */
 export type OutcomeCounts = Readonly<Record<PromiseResult['outcome'], number>>;
@@ -15,18 +15,18 @@ export function countOutcomes(results: readonly PromiseResult[]): OutcomeCounts 
 }
 
 /** Returns the words of a report that is made now. */
-export function reportWords(words: Words, counts: OutcomeCounts, nowMs: number): ReportWords {
-  const { say, locale } = words;
+export function reportLabels(words: Formatter, counts: OutcomeCounts, nowMs: number): ReportLabels {
+  const { t, locale } = words;
   return {
     language: locale,
-    title: say('cli.driver.report.title'),
-    kept: say('cli.driver.report.kept'),
-    broken: say('cli.driver.report.broken'),
-    inapplicable: say('cli.driver.report.inapplicable'),
-    transcript: say('cli.driver.report.transcript'),
-    noTranscript: say('cli.driver.report.no-transcript'),
+    title: t('cli.driver.report.title'),
+    kept: t('cli.driver.report.kept'),
+    broken: t('cli.driver.report.broken'),
+    inapplicable: t('cli.driver.report.inapplicable'),
+    transcript: t('cli.driver.report.transcript'),
+    noTranscript: t('cli.driver.report.no-transcript'),
     took: words.duration,
     made: words.time(nowMs),
-    summary: say('cli.driver.counts', counts),
+    summary: t('cli.driver.counts', counts),
   };
 }

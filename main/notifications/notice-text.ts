@@ -13,22 +13,22 @@ interface Known {
 }
 
 /** Returns the sentence without a countdown, because a notification is not updated. */
-export function titleOf({ condition }: Cause, known: Known, say: Translate, nowMs: number): string {
+export function titleOf({ condition }: Cause, known: Known, t: Translate, nowMs: number): string {
   if (condition?.text === undefined) {
-    return wholeSentence({ process: known.process(), state: known.state() }, say, nowMs);
+    return wholeSentence({ process: known.process(), state: known.state() }, t, nowMs);
   }
   const { code, subject, sinceMs = nowMs, text } = condition;
-  const time = timeOfDay(sinceMs, say, nowMs);
+  const time = timeOfDay(sinceMs, t, nowMs);
   if (code === 'peer-silent' || code === 'peer-connecting') {
-    return say('desktop.notice.silent', { subject, time });
+    return t('desktop.notice.silent', { subject, time });
   }
-  if (code.startsWith('registry-')) return say('desktop.notice.registry', { time });
-  const [first = ''] = renderText(text, say, nowMs).split(/(?<=[.。])\s*(?=\p{Lu}|\p{Lo})/u);
+  if (code.startsWith('registry-')) return t('desktop.notice.registry', { time });
+  const [first = ''] = renderText(text, t, nowMs).split(/(?<=[.。])\s*(?=\p{Lu}|\p{Lo})/u);
   return first;
 }
 
 /** Returns the page that explains the problem and offers a solution. */
-export function placeOf({ category, condition }: Cause): string {
+export function routeOf({ category, condition }: Cause): string {
   switch (category) {
     case 'held':
       return 'held';

@@ -62,22 +62,22 @@ export function toneOf(word: string): Tone {
 }
 
 /** The word of a state, in the reader's language. */
-export function stateWord(word: string): string {
+export function stateLabel(word: string): string {
   return known(`ui.state.${word}` as MessageKey) ?? word;
 }
 
 /** A kind of registry by its product's name; a driver from outside by its own. */
-export function registryWord(kind: string): string {
+export function registryLabel(kind: string): string {
   return known(`ui.registry-kind.${kind}` as MessageKey) ?? kind;
 }
 
 /** What was done, of the audit log or a plan. */
-export function actionWord(action: string): string {
+export function actionLabel(action: string): string {
   return known(`ui.action.${action}` as MessageKey) ?? action;
 }
 
 /** The step of an explanation. */
-export function stepWord(code: string): string {
+export function stepLabel(code: string): string {
   return known(`ui.step.${code}` as MessageKey) ?? known(`ui.state.${code}` as MessageKey) ?? code;
 }
 

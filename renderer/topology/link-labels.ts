@@ -5,13 +5,13 @@ import { formatDuration } from '../../proto/health.ts';
 import { formatBriefly, formatCount, formatLag } from '../lib/format.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { language } from '../lib/language.svelte.ts';
-import { stateWord } from '../lib/words.ts';
-import { lookOf } from './view.ts';
+import { stateLabel } from '../lib/labels.ts';
+import { linkStyleOf } from './view.ts';
 
 /** The median where it was measured, else the state with its age; empty: nothing to be said here. */
 export function linkLabel(link: Link, nowMs: number): string {
   const { t, locale } = language;
-  if (lookOf(link) === 'measured') {
+  if (linkStyleOf(link) === 'measured') {
     const { p50Ms, p50ErrorMs } = link.lag ?? {};
     // There is no room for the error, except for the `≥` of an incomplete measurement.
     return p50Ms === undefined
@@ -19,9 +19,9 @@ export function linkLabel(link: Link, nowMs: number): string {
       : formatLag(p50Ms, p50ErrorMs === undefined ? undefined : 0, locale);
   }
   // The details and the remedy stand above the picture.
-  if (link.state === 'paused' || link.state === 'refused') return stateWord(link.state);
+  if (link.state === 'paused' || link.state === 'refused') return stateLabel(link.state);
   return t('ui.topology.state-for', {
-    state: stateWord(link.state),
+    state: stateLabel(link.state),
     duration: formatBriefly(nowMs - link.sinceMs, t),
   });
 }
@@ -35,7 +35,7 @@ export function linkSentence(link: Link, nowMs: number): string {
     t('ui.topology.link', {
       from: link.from,
       to: link.to,
-      state: stateWord(isKnown ? link.state : 'unknown'),
+      state: stateLabel(isKnown ? link.state : 'unknown'),
       duration: secondsOf(nowMs - (isKnown ? link.sinceMs : heardMs + offsetMs)),
     }),
   ];
@@ -53,7 +53,7 @@ export function linkSentence(link: Link, nowMs: number): string {
         p50: formatLag(link.lag.p50Ms, link.lag.p50ErrorMs, locale),
         p99:
           link.lag.p99Ms === undefined
-            ? stateWord('unknown')
+            ? stateLabel('unknown')
             : formatLag(link.lag.p99Ms, link.lag.p99ErrorMs, locale),
         samples: formatCount(link.lag.samples, locale),
         window: formatDuration(link.lag.windowSeconds * 1_000, t),

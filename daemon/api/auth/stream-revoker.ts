@@ -3,9 +3,9 @@
 import type { Clock } from '../../support/clock.ts';
 
 /** How late an expiry is noticed. A lower value checks more often while something is open. */
-const lookEveryMs = 5_000;
+const checkIntervalMs = 5_000;
 
-export class Lives {
+export class StreamRevoker {
   readonly #clock: Clock;
   readonly #open = new Map<AbortController, () => boolean>();
   #isWaiting = false;
@@ -34,7 +34,7 @@ export class Lives {
   #wait(): void {
     if (this.#isWaiting) return;
     this.#isWaiting = true;
-    this.#clock.after(lookEveryMs, () => {
+    this.#clock.after(checkIntervalMs, () => {
       this.#isWaiting = false;
       this.look();
       if (this.#open.size > 0) this.#wait();

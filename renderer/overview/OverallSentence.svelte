@@ -5,12 +5,12 @@
   import StateBadge from '../components/StateBadge.svelte';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateWord, toneOf } from '../lib/words.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
   import { passingOf } from '../shell/standing.ts';
-  import { wholeNow } from '../shell/whole.ts';
+  import { overallState } from '../shell/overall-state.ts';
 
   const { t } = language;
-  const whole = $derived(wholeNow());
+  const whole = $derived(overallState());
   const summary = $derived(daemonState.state?.summary);
   /** What is wrong stands below, each with its way out: here it would be said twice. */
   const sentence = $derived(
@@ -22,7 +22,7 @@
 </script>
 
 <p>
-  <StateBadge tone={toneOf(whole)} word={stateWord(whole)} compact />
+  <StateBadge tone={toneOf(whole)} word={stateLabel(whole)} compact />
   {#if connected && summary !== undefined}
     {renderSentence(sentence, t, clock.daemonMs)}
   {:else}
