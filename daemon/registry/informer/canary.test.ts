@@ -103,7 +103,7 @@ describe('a feed of complete readings', () => {
 it('the guard of an external driver does not hold a canary, and lets a person end the wait', () => {
   const guard = createRemovalGuard();
   const nothing = { removedInstances: [], removedServices: [], seenAtMs: 0 };
-  const start = { nowMs: 0, whole: true, unknownSinceMs: 0 };
+  const start = { nowMs: 0, complete: true, unknownSinceMs: 0 };
   const services = [orders, canaryService];
   guard.take({ ...nothing, services, instances: [...natives(2), ...canaries] }, start);
   guard.take({ ...nothing, services: [orders], instances: natives(1) }, start);

@@ -4,6 +4,7 @@
 import type { Instance, ServiceKey } from '../../model/service.ts';
 import { isCanary } from '../../model/canary.ts';
 import type { Clock } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
 import { instanceKey } from '../codec/instance-fields.ts';
 import type {
   DriverEnvironment,
@@ -71,7 +72,7 @@ export class Informer<Data = undefined> {
       read: (read) => this.#read(read),
       crashed: (detail) => this.#fail(badAnswer(detail)),
     });
-    this.context = this.#createContext(cache);
+    this.context = this.#createContext(cache, logger);
     this.source = createSource(this.context);
     const address = (): string => this.source.status().address;
     const { traits = {} } = this.source;
@@ -318,7 +319,7 @@ export class Informer<Data = undefined> {
     return reporter.answering && !interrupted && readTimes.polledMs > cutMs + settleMs;
   }
 
-  #createContext(cache: Cache<Data>): InformerContext<Data> {
+  #createContext(cache: Cache<Data>, logger: Logger): InformerContext<Data> {
     const isSynced = (): boolean => this.#store.reporter.whole;
     const isCurrent = (): boolean => isSynced() && !this.#hasFailed;
     const isAnswering = (): boolean => this.#store.reporter.answering;
@@ -343,7 +344,10 @@ export class Informer<Data = undefined> {
         return isSettled();
       },
       answered: () => this.#store.reporter.answered(),
-      interrupted: () => this.#interrupt(),
+      interrupted: (detail) => {
+        logger.debug({ detail }, 'a connection to the registry was interrupted');
+        this.#interrupt();
+      },
       hint: (group) => (group === undefined ? this.#schedule.wake() : this.#schedule.hint(group)),
       notified: (blindMs) => this.#store.reporter.times.told(blindMs),
       requestAll: () => this.#schedule.requestAll(),

@@ -249,7 +249,7 @@ export interface InformerContext<Data = undefined> {
   /** The registry answered a read. */
   answered(): void;
   /** A connection was refused or cut, or another server answers now. The next poll reads `all`. */
-  interrupted(): void;
+  interrupted(detail?: string): void;
   /** Something may have changed, in this group or anywhere. A lost hint costs time, never truth. */
   hint(group?: Group): void;
   /** The registry itself has announced a change, which dates it. It could not have done so for `blindMs` before. */

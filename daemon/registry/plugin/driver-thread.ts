@@ -34,7 +34,7 @@ export interface DriverFault {
 export interface ThreadEvents {
   created(): void;
   /** A complete change has arrived. Throws for an impossible one. */
-  changed(change: RegistryChange, whole: boolean): void;
+  changed(change: RegistryChange, complete: boolean): void;
   condition(condition: RegistryCondition): void;
   /** `witnesses` is `undefined` if the driver has none. */
   facts(facts: RegistryFacts, witnesses: readonly string[] | undefined): void;

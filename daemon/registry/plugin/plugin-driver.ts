@@ -129,9 +129,9 @@ export function createPluginDriver(
       secrets: secretsOf(description, settings),
       events: {
         created: () => undefined,
-        changed(change, whole) {
+        changed(change, complete) {
           const nowMs = clock.monotonicMs();
-          reportChange(guard.take(change, { nowMs, whole, unknownSinceMs }));
+          reportChange(guard.take(change, { nowMs, complete, unknownSinceMs }));
           updateCondition();
         },
         condition: setDriverCondition,

@@ -37,16 +37,16 @@ const removalOf = (gone: readonly number[], proof: 'tombstone' | 'absence' = 'to
   changeOf({ removedInstances: gone.map((id) => ({ ...refOf(id), proof })) });
 const at = (nowMs: number, more: Partial<ChangeContext> = {}): ChangeContext => ({
   nowMs,
-  whole: false,
+  complete: false,
   unknownSinceMs: undefined,
   ...more,
 });
-const whole = (named: readonly number[]): RegistryChange =>
+const complete = (named: readonly number[]): RegistryChange =>
   changeOf({ services: [service], instances: named.map(instanceOf) });
 
 function guardOf(count: number): RemovalGuard {
   const guard = createRemovalGuard();
-  guard.take(whole(ids(count)), at(0, { whole: true }));
+  guard.take(complete(ids(count)), at(0, { complete: true }));
   return guard;
 }
 
@@ -114,7 +114,7 @@ describe('what a driver may remove', () => {
 
   it('nothing by not naming it after a restart', () => {
     const guard = guardOf(20);
-    const passed = guard.take(whole(ids(10)), at(5_000, { whole: true }));
+    const passed = guard.take(complete(ids(10)), at(5_000, { complete: true }));
     expect(passed.removedInstances).toEqual([]);
     expect(guard.held()).toMatchObject({ reason: 'waiting-for-owners', instances: 10 });
     // Named again, it is held no longer.

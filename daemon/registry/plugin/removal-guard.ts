@@ -26,7 +26,7 @@ interface Reported extends Leaver {
 export interface ChangeContext {
   readonly nowMs: number;
   /** The change contains everything, because the driver has just started. */
-  readonly whole: boolean;
+  readonly complete: boolean;
   /** When the driver's condition became `unknown`. `undefined` while it is `answering`. */
   readonly unknownSinceMs: number | undefined;
 }
@@ -176,7 +176,7 @@ export function createRemovalGuard(): RemovalGuard {
         heldServices.delete(serviceId);
       }
       for (const instance of change.instances) put(instance);
-      if (around.whole && hadInstances) holdOmitted(change, around.nowMs);
+      if (around.complete && hadInstances) holdOmitted(change, around.nowMs);
       const removedInstances = [
         ...guardInstances(change.removedInstances, around),
         ...change.removedInstances.filter((ref) => canaries.delete(instanceKey(ref))),

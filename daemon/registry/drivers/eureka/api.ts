@@ -1,4 +1,4 @@
-// Eureka's calls that the driver uses (eureka.md), with parsed answers.
+// Eureka's calls that the driver uses (docs/protocols/eureka.md), with parsed answers.
 
 import type { EurekaAddress, EurekaSettings } from './options.ts';
 import { decoded } from '../../http/json.ts';
@@ -171,7 +171,7 @@ export function createApi(
 }
 
 /**
- * Returns true for an id that Eureka registers and lists, but refuses in later calls (eureka.md,
+ * Returns true for an id that Eureka registers and lists, but refuses in later calls (docs/protocols/eureka.md,
  * "API").
  */
 export function isUnreachableId(id: string): boolean {
@@ -211,6 +211,6 @@ function selfPreservationIn(page: string): ServerState['selfPreservation'] {
 
 /** Spring Cloud writes the number as its language does: `1,020`. */
 function fewestRenewalsIn(page: string): number | undefined {
-  const said = /Renews threshold(?:\s*<\/td>\s*<td>|:)\s*(\d[^<R]*)/i.exec(page)?.[1];
-  return said === undefined ? undefined : Number(said.replace(/\D/g, ''));
+  const threshold = /Renews threshold(?:\s*<\/td>\s*<td>|:)\s*(\d[^<R]*)/i.exec(page)?.[1];
+  return threshold === undefined ? undefined : Number(threshold.replace(/\D/g, ''));
 }

@@ -1,7 +1,6 @@
 // A copy that is written to Eureka and read again keeps what field-table.ts promises, whatever its
 // content is.
 
-import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Service } from '../../../model/service.ts';
@@ -10,7 +9,7 @@ import { anyInstance, anyKey } from '../../codec/instances.fixture.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import { contentTextOf, serviceFrom as serviceOfKey } from '../../codec/service-content.ts';
 import { decodeInstance, encodeInstance, normaliseInstance } from './codec.ts';
-import { fieldTable, instanceRows, serviceRows } from './field-table.ts';
+import { instanceRows, serviceRows } from './field-table.ts';
 import { metadataToProperties } from './metadata-keys.ts';
 import {
   identityFor,
@@ -259,11 +258,3 @@ const parsedKey = {
   name: 'orders',
   version: '0.0.1',
 };
-
-it('the table in README.md matches the code', async () => {
-  const readme = readFileSync(new URL('README.md', import.meta.url), 'utf8');
-  const { format } = await import('prettier');
-  const table = await format(fieldTable(), { parser: 'markdown', printWidth: 100 });
-  // If this fails, the message contains the new table.
-  expect(readme).toContain(table);
-});

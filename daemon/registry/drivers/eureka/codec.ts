@@ -1,4 +1,4 @@
-// Converts instances between Eureka and the common model (README.md, "What becomes of each field").
+// Converts instances between Eureka and the common model (registry/fields.md).
 
 import type {
   DataCenterInfo,
@@ -31,7 +31,7 @@ import type { EurekaInstance, EurekaStatus } from './wire.ts';
 
 /** Returns the service that an instance belongs to. */
 export function identityIn({ app, metadata, vip }: EurekaInstance): Identity {
-  // The metadata of a copy contains the name of its service, unless that is the usual one. So `vip`
+  // The metadata of a copy contains the name of its service, unless that is the default. So `vip`
   // only counts for natives.
   return identityOf(app, metadata, metadata[contentKeys.model] === undefined ? vip : '');
 }
@@ -87,11 +87,11 @@ function visibleFieldsOf(
   instance: Instance,
   identity: Identity,
 ): Address & ReturnType<typeof nativeFieldsFrom> & Pick<EurekaInstance, 'status'> {
-  const place = addressOf(instance);
+  const address = addressOf(instance);
   // Consumers call every instance that is UP, so one without an address must not be UP.
-  const isHidden = place === undefined && instance.status === 'UP';
+  const isHidden = address === undefined && instance.status === 'UP';
   return {
-    ...(place ?? noAddress),
+    ...(address ?? noAddress),
     ...nativeFieldsFrom(instance.properties, identity.key.name),
     status: isHidden ? 'OUT_OF_SERVICE' : statusTo(instance.status),
   };
@@ -128,7 +128,7 @@ export function encodeInstance(
     value === undefined ? {} : { [key]: value };
   const sameList = sameEndpoints(endpointsOf(visible), instance.endpoints);
   // False for a status that Eureka lacks. The metadata then contains it.
-  const isSaid = statusFrom(visible.status, undefined) === instance.status;
+  const isExact = statusFrom(visible.status, undefined) === instance.status;
   const metadata: StringMap = {
     ...kept,
     ...identityMetadata(identity, kept),
@@ -139,7 +139,7 @@ export function encodeInstance(
       contentKeys.hostName,
       instance.hostName === visible.hostName ? undefined : instance.hostName,
     ),
-    ...optional(contentKeys.status, isSaid ? undefined : instance.status),
+    ...optional(contentKeys.status, isExact ? undefined : instance.status),
     [contentKeys.health]: healthText(instance.healthCheck ?? defaultHealthCheck),
     ...optional(
       contentKeys.dataCenter,
@@ -179,13 +179,13 @@ function isCopy({ metadata }: EurekaInstance): boolean {
 }
 
 /**
- * `said` is the status in the metadata, for those that Eureka lacks. It is ignored if somebody has
+ * `stored` is the status in the metadata, for those that Eureka lacks. It is ignored if somebody has
  * changed Eureka's own status since.
  */
-function statusFrom(status: EurekaStatus, said: string | undefined): InstanceStatus {
+function statusFrom(status: EurekaStatus, stored: string | undefined): InstanceStatus {
   switch (status) {
     case 'OUT_OF_SERVICE':
-      return said === 'TESTING' || said === 'UP' ? said : 'OUTOFSERVICE';
+      return stored === 'TESTING' || stored === 'UP' ? stored : 'OUTOFSERVICE';
     case 'UNKNOWN':
       return 'DOWN';
     case 'UP':

@@ -10,7 +10,7 @@ import type { EurekaInstance, EurekaPort } from './wire.ts';
 export type Address = Pick<EurekaInstance, 'ipAddr' | 'hostName' | 'port' | 'securePort'>;
 
 /** This property contains a native's address and ports, if its endpoints do not contain them. */
-const placeKey = 'eureka-address';
+const addressKey = 'eureka-address';
 /** Spring Cloud writes these numbers for ports that an application does not use. */
 const unused = { plain: 80, secure: 443 } as const;
 
@@ -39,11 +39,11 @@ export function endpointsOf({ port, securePort, ...names }: Address): readonly s
  * Returns a property with the whole address if the endpoints do not contain all of it, so that a
  * copy gets the same address.
  */
-export function addressProperty(place: Address): Readonly<Record<string, string>> {
-  const { ipAddr, port, securePort } = place;
-  const implied = placeAt(dialsOf(endpointsOf(place)));
-  if (implied !== undefined && sameAddress(implied, place)) return {};
-  return { [placeKey]: [ipAddr, portText(port), portText(securePort)].join(' ') };
+export function addressProperty(address: Address): Readonly<Record<string, string>> {
+  const { ipAddr, port, securePort } = address;
+  const implied = addressAt(dialsOf(endpointsOf(address)));
+  if (implied !== undefined && sameAddress(implied, address)) return {};
+  return { [addressKey]: [ipAddr, portText(port), portText(securePort)].join(' ') };
 }
 
 /**
@@ -54,11 +54,11 @@ export function addressOf(
   instance: Pick<Instance, 'endpoints' | 'hostName' | 'properties'>,
 ): Address | undefined {
   const { endpoints, hostName, properties } = instance;
-  const match = /^(\S+) (-?\d{1,5}) (-?\d{1,5})$/.exec(properties[placeKey] ?? '');
+  const match = /^(\S+) (-?\d{1,5}) (-?\d{1,5})$/.exec(properties[addressKey] ?? '');
   const [, ipAddr = '', port = '', securePort = ''] = match ?? [];
-  const said = { ipAddr, hostName, port: portIn(port), securePort: portIn(securePort) };
-  const isSaid = match !== null && hostName !== '' && sameEndpoints(endpointsOf(said), endpoints);
-  return isSaid ? said : placeAt(dialsOf(endpoints));
+  const kept = { ipAddr, hostName, port: portIn(port), securePort: portIn(securePort) };
+  const isKept = match !== null && hostName !== '' && sameEndpoints(endpointsOf(kept), endpoints);
+  return isKept ? kept : addressAt(dialsOf(endpoints));
 }
 
 /** Returns true if consumers call the same ports of the same host. */
@@ -71,7 +71,7 @@ export function sameAddress(left: Address, right: Address): boolean {
 }
 
 /** Returns the first address, with the other port of the same host. */
-function placeAt(dials: readonly Dial[]): Address | undefined {
+function addressAt(dials: readonly Dial[]): Address | undefined {
   const [first] = dials;
   if (first === undefined) return undefined;
   const { host } = first;

@@ -1,7 +1,7 @@
-// How Eureka stores each field of the common model. README.md contains this table, and the property
+// How Eureka stores each field of the common model. registry/fields.md is printed from these rows, and the property
 // tests check the codec against it.
 
-import { fieldTableOf, serviceRowsOf, type FieldRows } from '../../codec/field-rows.ts';
+import { serviceRowsOf, type FieldRows } from '../../codec/field-rows.ts';
 
 export const instanceRows: FieldRows['instanceRows'] = [
   {
@@ -45,8 +45,3 @@ export const serviceRows = serviceRowsOf({
   survival: 'bounded',
   where: '`syncer-service-content` of each copy',
 });
-
-/** Returns the table as Markdown. */
-export function fieldTable(): string {
-  return fieldTableOf('Eureka', { instanceRows, serviceRows });
-}

@@ -33,13 +33,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
   const { clock, logger } = environment;
   const assembly = { ...settings, kind: eureka.kind };
   return assembleDriver<EurekaInstance, App>(environment, assembly, ({ informer }) => {
-    const client = createClient(settings, {
-      answered: () => informer.answered(),
-      interrupted(detail) {
-        logger.debug({ detail }, 'a connection to the registry was interrupted');
-        informer.interrupted();
-      },
-    });
+    const client = createClient(settings, informer);
     const api = createApi(client, settings);
     const monitor = createServerMonitor(api, settings, clock, logger);
     return {

@@ -28,14 +28,16 @@ const nativeFields: readonly (readonly [property: string, field: NativeField])[]
   ['eureka-asg', 'asg'],
 ];
 
-/** Returns the properties for the fields of a native instance. Usual values are left out. */
+/** Returns the properties for the fields of a native instance. Defaults are left out. */
 export function nativeProperties(instance: EurekaInstance, serviceName: string): StringMap {
-  const usual: Partial<Record<NativeField, string>> = {
+  const defaults: Partial<Record<NativeField, string>> = {
     countryId: '1',
     vip: serviceName,
     secureVip: serviceName,
   };
-  const entries = nativeFields.filter(([, field]) => !['', usual[field]].includes(instance[field]));
+  const entries = nativeFields.filter(
+    ([, field]) => !['', defaults[field]].includes(instance[field]),
+  );
   return {
     ...addressProperty(instance),
     ...Object.fromEntries(entries.map(([property, field]) => [property, instance[field]])),
@@ -50,14 +52,14 @@ export function nativeFieldsFrom(
   properties: StringMap,
   serviceName: string,
 ): Pick<EurekaInstance, NativeField> {
-  const said = Object.fromEntries(
+  const fields = Object.fromEntries(
     nativeFields.map(([property, field]) => [field, properties[property] ?? '']),
   ) as unknown as Record<NativeField, string>;
   const origin = parseServiceId(readInstanceStamp(properties)?.originService ?? '');
   const isRenamed = origin !== undefined && origin.key.name !== serviceName;
   return {
-    ...said,
-    vip: isRenamed || said.vip === '' ? serviceName : said.vip,
-    secureVip: isRenamed || said.secureVip === '' ? serviceName : said.secureVip,
+    ...fields,
+    vip: isRenamed || fields.vip === '' ? serviceName : fields.vip,
+    secureVip: isRenamed || fields.secureVip === '' ? serviceName : fields.secureVip,
   };
 }

@@ -30,8 +30,11 @@ export const { identityMetadata, serviceIdOf, parseServiceId, locate } = ids;
  * address of a native, which is the name that consumers ask for.
  */
 export function identityOf(app: string, metadata: StringMap, vip = ''): Identity {
-  const usual = usualKeyAt({ app });
-  return ids.identityOf({ app }, metadata, { ...usual, name: nameIn(vip, app) ?? usual.name });
+  const defaults = usualKeyAt({ app });
+  return ids.identityOf({ app }, metadata, {
+    ...defaults,
+    name: nameIn(vip, app) ?? defaults.name,
+  });
 }
 
 /**
@@ -43,11 +46,11 @@ function nameIn(vip: string, app: string): string | undefined {
   const [first = ''] = vip.split(',', 1);
   const name = first.trim();
   const isName = /^[\p{L}\p{N}]([\p{L}\p{N}._-]*[\p{L}\p{N}])?$/u.test(name);
-  return isName && name !== app && name !== unsaid ? name : undefined;
+  return isName && name !== app && name !== unnamed ? name : undefined;
 }
 
 /** Spring Cloud writes this for an application without a name. */
-const unsaid = 'unknown';
+const unnamed = 'unknown';
 
 /**
  * Returns the identity of a service that does not exist yet. Its application has the name of the

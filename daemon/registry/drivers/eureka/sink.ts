@@ -131,6 +131,7 @@ export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink
       validate: validateName,
       idOf: (service) => serviceIdOf(identityFor(service, service.serviceId)),
       keyOf: (serviceId) => parseServiceId(serviceId)?.key,
+      carries: ({ metadata }, { text }) => metadata[contentKeys.service] === text,
       async list(serviceId, signal) {
         const list = await api.application(locate(serviceId).app, { signal });
         if (!list.ok) return list;

@@ -1,4 +1,4 @@
-// Parses Eureka's JSON (eureka.md, "API"). Missing fields get defaults. A wrong format throws an
+// Parses Eureka's JSON (docs/protocols/eureka.md, "API"). Missing fields get defaults. A wrong format throws an
 // `AnswerError` that names the place.
 
 import type { StringMap } from '../../../model/service.ts';
@@ -101,11 +101,11 @@ function decodeInstance(value: unknown): EurekaInstance {
   const app = text(json, 'app').toUpperCase();
   const hostName = text(json, 'hostName');
   const lease = json.leaseInfo === undefined ? {} : objectOf(json.leaseInfo, 'leaseInfo');
-  const place =
+  const dataCenterInfo =
     json.dataCenterInfo === undefined ? {} : objectOf(json.dataCenterInfo, 'dataCenterInfo');
   const dataCenter = {
-    name: text(place, 'name'),
-    metadata: mapOf(place.metadata, 'dataCenterInfo.metadata'),
+    name: text(dataCenterInfo, 'name'),
+    metadata: mapOf(dataCenterInfo.metadata, 'dataCenterInfo.metadata'),
   };
   // Like `InstanceInfo.getId`: an instance at Amazon without an id has the id of its machine.
   const machine = dataCenter.name === 'Amazon' ? dataCenter.metadata['instance-id'] : undefined;
