@@ -318,6 +318,6 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   if (!commandLine.hidden && !atLogin && !request().startHidden)
     window.show(hasWizard ? 'wizard' : '');
   // Start no daemon before the wizard has been answered.
-  if (isFirstRun) supervisor.lookOut();
+  if (isFirstRun) supervisor.probeForDaemon();
   else if (request().startDaemon) supervisor.start();
 }

@@ -176,10 +176,10 @@ export function openDesk(parts: PoolAdminOptions): PoolDesk & { stop(): void } {
 
   if (pool !== undefined && ring !== undefined) {
     exchange = startExchange(pool, acquaintances, parts);
-    const mates = (): readonly string[] =>
+    const otherSites = (): readonly string[] =>
       acquaintances().flatMap(({ site, address }) => (site === self.site ? [address] : []));
     stops.push(() => exchange?.stop(), keepRing(pool, ring, gossip, parts));
-    stops.push(shareTokens(pool, parts.tokens, mates, parts));
+    stops.push(shareTokens(pool, parts.tokens, otherSites, parts));
     const applyStatements = (news: readonly Statement[]): void => {
       for (const one of news) {
         if (one.kind !== 'expel') continue;
@@ -217,13 +217,15 @@ export function openDesk(parts: PoolAdminOptions): PoolDesk & { stop(): void } {
       if (place.standing === 'own') {
         throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
       }
-      const mates = pool?.roster.sites.map(({ name }) => name).filter((name) => name !== self.site);
+      const otherSites = pool?.roster.sites
+        .map(({ name }) => name)
+        .filter((name) => name !== self.site);
       // It may have been expelled a moment ago.
       await exchange?.broadcast();
       // Otherwise it was expelled or renamed, or an earlier join was interrupted.
       const isMember = pool?.roster.siteOf(pool.root) === self.site;
-      if (mates !== undefined && mates.length > 0 && isMember) {
-        throw new SyncerError('pool.in-another', { sites: mates.join(', ') });
+      if (otherSites !== undefined && otherSites.length > 0 && isMember) {
+        throw new SyncerError('pool.in-another', { sites: otherSites.join(', ') });
       }
       const isReplica = config.mode === 'cluster';
       const { site, sites } = await joinPool(code, { ...self, isReplica }, clock.nowMs());

@@ -22,7 +22,7 @@ export const tokens: TokenList = {
 };
 
 /** Returns the place of a daemon with these flags, and with this file in its data directory. */
-export async function placeWith(
+export async function setupWith(
   flags: Readonly<Record<string, string>>,
   found?: string,
 ): Promise<PoolPlace & { readonly config: Config }> {

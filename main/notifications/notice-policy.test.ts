@@ -3,7 +3,7 @@ import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { settingsSchema } from '../../proto/ipc/settings.ts';
 import { textOf } from '../../proto/health.ts';
 import { createTranslator } from '../../proto/translate.ts';
-import { placeOf, titleOf } from './notice-text.ts';
+import { routeOf, titleOf } from './notice-text.ts';
 import { causesOf, createNoticePolicy, type Cause } from './notice-policy.ts';
 
 const wanted = settingsSchema.parse({}).notifications;
@@ -126,7 +126,7 @@ describe('causes', () => {
       state: () => undefined,
     };
     const t = createTranslator('en');
-    const notified = causes.map((cause) => [placeOf(cause), titleOf(cause, known, t, nowMs)]);
+    const notified = causes.map((cause) => [routeOf(cause), titleOf(cause, known, t, nowMs)]);
     expect(notified[0]).toEqual(['settings', 'The syncer cannot start: Port 1 is taken.']);
     expect(notified[1]?.[0]).toBe('held');
     expect(notified[1]?.[1]).not.toMatch(/[.] ./);

@@ -16,11 +16,11 @@
   const { t } = language;
   const { daemon } = getHost();
   const dayMs = 86_400_000;
-  const revoker = ['7', '90', '365', 'endless'] as const;
+  const validities = ['7', '90', '365', 'endless'] as const;
   const tokens = new Resource(() => daemon.tokens({}));
   let name = $state('');
   let role = $state<Role>('viewer');
-  let days = $state<(typeof revoker)[number]>('90');
+  let days = $state<(typeof validities)[number]>('90');
   let made = $state<{ readonly name: string; readonly secret: string } | undefined>();
   let leaving = $state<string | undefined>();
   void tokens.refresh();
@@ -119,11 +119,11 @@
       label={t('ui.tokens.ends')}
       shown
       value={days}
-      options={revoker.map((value) => ({
+      options={validities.map((value) => ({
         value,
         text: value === 'endless' ? t('ui.tokens.endless') : t('ui.tokens.days', { days: value }),
       }))}
-      onchange={(value: (typeof revoker)[number]) => (days = value)}
+      onchange={(value: (typeof validities)[number]) => (days = value)}
     />
     <Button does="createToken" disabled={name.trim() === ''} onclick={() => void create()}
       >{t('ui.tokens.make')}</Button

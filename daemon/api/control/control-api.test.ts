@@ -240,10 +240,10 @@ it('answers if its user has no name, as in a container that runs as any number',
     unnamed.mockRestore();
     syncBuiltinESMExports();
   });
-  const again = await client.again();
-  expect(again.daemon.user).toBe(String(process.getuid?.() ?? ''));
+  const reconnect = await client.reconnect();
+  expect(reconnect.daemon.user).toBe(String(process.getuid?.() ?? ''));
   expect(unnamed).toHaveBeenCalled();
-  again.close();
+  reconnect.close();
 });
 
 it('refuses a restart with a wrong configuration, in the language of the reader', async () => {

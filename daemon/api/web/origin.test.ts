@@ -12,8 +12,13 @@ afterEach(() => {
 it('knows an address that this machine got after the start', () => {
   const interfaces = vi.spyOn(os, 'networkInterfaces').mockReturnValue({});
   syncBuiltinESMExports();
-  const place = { host: '0.0.0.0', port: 30_180, certificate: undefined, publicUrl: undefined };
-  const origins = allowedOriginsOf(place, 'https');
+  const listenAddress = {
+    host: '0.0.0.0',
+    port: 30_180,
+    certificate: undefined,
+    publicUrl: undefined,
+  };
+  const origins = allowedOriginsOf(listenAddress, 'https');
   const request = { headers: { host: '10.0.0.7:30180' } } as unknown as IncomingMessage;
   expect(() => checkHost(origins, request)).toThrow();
   const address = { address: '10.0.0.7' } as NetworkInterfaceInfo;

@@ -32,17 +32,17 @@ export interface AllowedOrigins {
   readonly attributes: (seconds: number, sameSite: 'Strict' | 'Lax') => string;
 }
 
-export function allowedOriginsOf(place: ListenAddress, scheme: Scheme): AllowedOrigins {
-  const { port, publicUrl } = place;
+export function allowedOriginsOf(listenAddress: ListenAddress, scheme: Scheme): AllowedOrigins {
+  const { port, publicUrl } = listenAddress;
   const base = publicUrl?.pathname ?? '/';
   const isSecure = (publicUrl?.protocol ?? `${scheme}:`) === 'https:';
   // Browsers accept `__Host-` only with the path `/` (RFC 6265bis, 4.1.3).
   const prefix = base === '/' ? '__Host-' : '__Secure-';
-  let hosts = ownHosts(place);
+  let hosts = ownHosts(listenAddress);
   return {
     isOwnHost(host) {
       // This machine may have got another address, for example because its network came after the start.
-      if (!hosts.has(host)) hosts = ownHosts(place);
+      if (!hosts.has(host)) hosts = ownHosts(listenAddress);
       return hosts.has(host);
     },
     scheme,

@@ -119,10 +119,10 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
   const limiter = new FairPlaces(maxConnections);
   server.prependListener('connection', (socket: Socket) => void limiter.take(socket));
   const { address, port } = await listenOn(server, bind, '--ui-addr');
-  const place: ListenAddress = { host: bind.host, port, certificate: tls?.cert, publicUrl };
+  const listenAddress: ListenAddress = { host: bind.host, port, certificate: tls?.cert, publicUrl };
   const nowMs = (): number => clock.nowMs();
   const serve = (listener: Server, listenerScheme: AllowedOrigins['scheme']): void => {
-    const origins = allowedOriginsOf(place, listenerScheme);
+    const origins = allowedOriginsOf(listenAddress, listenerScheme);
     const loginRoutes = new LoginRoutes({ people, sessions, signIn, nowMs, onSignIn }, origins);
     const context = { files, loginRoutes, api, origins, logger };
     listener.on('request', (request, response) => void answer(context, request, response));
@@ -136,7 +136,7 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
       const visitor = { person: { ...person }, sinceMs: nowMs() };
       const { secret, expiresMs } = sessions.makeLink(visitor);
       // On loopback, links use HTTP, because browsers warn about private certificates.
-      const url = `${linkBase(place, isLoopback(bind.host) ? 'http' : 'https')}open/${secret}`;
+      const url = `${linkBase(listenAddress, isLoopback(bind.host) ? 'http' : 'https')}open/${secret}`;
       return isWildcard(bind.host) && publicUrl === undefined
         ? { url, expiresMs, localUrl: `http://127.0.0.1:${port}/open/${secret}` }
         : { url, expiresMs };

@@ -1,6 +1,6 @@
 // The words of a conformance report, from the catalogue.
 
-import type { ReportLabels } from '../../driver-kit/conformance/report.ts';
+import type { ReportWords } from '../../driver-kit/conformance/report.ts';
 import type { PromiseResult } from '../../driver-kit/conformance/run.ts';
 import type { Formatter } from '../format.ts';
 
@@ -15,7 +15,7 @@ export function countOutcomes(results: readonly PromiseResult[]): OutcomeCounts 
 }
 
 /** Returns the words of a report that is made now. */
-export function reportLabels(words: Formatter, counts: OutcomeCounts, nowMs: number): ReportLabels {
+export function reportLabels(words: Formatter, counts: OutcomeCounts, nowMs: number): ReportWords {
   const { t, locale } = words;
   return {
     language: locale,

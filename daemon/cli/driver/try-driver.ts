@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { DriverFixture } from '../../driver-kit/conformance/fixture.ts';
-import { htmlReport, type ReportLabels } from '../../driver-kit/conformance/report.ts';
+import { htmlReport, type ReportWords } from '../../driver-kit/conformance/report.ts';
 import { tryPromises, type PromiseResult } from '../../driver-kit/conformance/run.ts';
 import type { DriverDescription } from '../../registry/plugin/definition.ts';
 import { describeDriver } from '../../registry/plugin/describe.ts';
@@ -56,7 +56,7 @@ export async function tryDriver(
 export function writeReports(
   { description, results }: Trial,
   folder: string,
-  words: ReportLabels,
+  words: ReportWords,
 ): { readonly html: string; readonly json: string } {
   const root = resolve(folder);
   mkdirSync(root, { recursive: true });

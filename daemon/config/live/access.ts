@@ -169,8 +169,8 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     }
   };
 
-  const carryOut = async (order: ChangeRequest): Promise<ConfigOutcome> => {
-    const { expectedVersion, edits, remoteValidation } = order;
+  const carryOut = async (requested: ChangeRequest): Promise<ConfigOutcome> => {
+    const { expectedVersion, edits, remoteValidation } = requested;
     // Before anything is written, so that a change that cannot be shared leaves nothing behind.
     if (edits.some(({ key }) => isOfRules(`${key}.`))) await rules.refresh();
     const text = file.read();
@@ -181,13 +181,13 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       const parameters = { expected: expectedVersion, found: version };
       throw new SyncerError('config.changed-meanwhile', parameters);
     }
-    const candidate = text === undefined ? undefined : file.sealed(order.candidateOf(text));
+    const candidate = text === undefined ? undefined : file.sealed(requested.candidateOf(text));
     const after = file.load(candidate);
     const verdict = remoteValidation ?? verdictOf(after, candidate, edits);
     if (text === undefined || candidate === undefined || verdict.problems.length > 0) {
       return { ...verdict, version };
     }
-    const ordered = new Set(order.overwrites === true ? ruleKeys : orderedKeys(after, edits));
+    const ordered = new Set(requested.overwrites === true ? ruleKeys : orderedKeys(after, edits));
     if (
       candidate !== text ||
       (edits.length > 0 && rules.overridden.some((key) => ordered.has(key)))
@@ -205,7 +205,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       const released = isRelease ? pickValues(rules.values, [exportKey]) : {};
       return { ...change, values: { ...released, ...change.values } };
     };
-    await acceptRules(changeOf, order.isUnconfirmed !== true).catch((error: unknown) => {
+    await acceptRules(changeOf, requested.isUnconfirmed !== true).catch((error: unknown) => {
       // Otherwise the order was about other keys, and the status reports the rules.
       if (ordered.size > 0 || isRelease) throw error;
     });

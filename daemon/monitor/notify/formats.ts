@@ -16,7 +16,7 @@ export interface Sender {
   readonly t: Translate;
   readonly secret: string | undefined;
   /** What has happened so far, as parts of a sentence. May be empty. */
-  readonly incident: (matter: Alert) => readonly Text[];
+  readonly incident: (alert: Alert) => readonly Text[];
 }
 
 export interface Message {
@@ -121,16 +121,16 @@ function titleOf({ t, cluster, node }: Sender, nowMs: number): string {
 function textOf({ begun, over, standing }: Notification, sender: Sender, nowMs: number): string {
   const { t } = sender;
   const told = [
-    ...begun.map((matter) =>
+    ...begun.map((alert) =>
       t('notify.begun', {
-        text: oneLine(renderText(matter.text, t, nowMs)),
-        remedy: oneLine(renderText(matter.remedy, t, nowMs)),
+        text: oneLine(renderText(alert.text, t, nowMs)),
+        remedy: oneLine(renderText(alert.remedy, t, nowMs)),
       }),
     ),
-    ...over.map((matter) =>
+    ...over.map((alert) =>
       // For something that is over, only the outcome matters.
       t('notify.over', {
-        text: oneLine(incidentOf(matter, sender, nowMs) ?? renderText(matter.text, t, nowMs)),
+        text: oneLine(incidentOf(alert, sender, nowMs) ?? renderText(alert.text, t, nowMs)),
       }),
     ),
   ];
@@ -155,20 +155,20 @@ function cut(text: string): string {
     .replace(/\uFFFD$/, '');
 }
 
-function incidentOf(matter: Alert, sender: Sender, nowMs: number): string | undefined {
-  const parts = sender.incident(matter);
+function incidentOf(alert: Alert, sender: Sender, nowMs: number): string | undefined {
+  const parts = sender.incident(alert);
   return parts.length === 0 ? undefined : renderSentence(parts, sender.t, nowMs);
 }
 
 function plainOf({ begun, over, standing }: Notification, sender: Sender, nowMs: number): unknown {
-  const plain = (matter: Alert) => ({
-    code: matter.code,
-    severity: matter.severity,
-    subject: matter.subject,
-    sinceMs: matter.sinceMs,
-    text: renderText(matter.text, sender.t, nowMs),
-    remedy: renderText(matter.remedy, sender.t, nowMs),
-    incident: incidentOf(matter, sender, nowMs),
+  const plain = (alert: Alert) => ({
+    code: alert.code,
+    severity: alert.severity,
+    subject: alert.subject,
+    sinceMs: alert.sinceMs,
+    text: renderText(alert.text, sender.t, nowMs),
+    remedy: renderText(alert.remedy, sender.t, nowMs),
+    incident: incidentOf(alert, sender, nowMs),
   });
   return {
     version: 1,
@@ -184,25 +184,25 @@ function plainOf({ begun, over, standing }: Notification, sender: Sender, nowMs:
 
 function alertsOf(notification: Notification, sender: Sender, nowMs: number): unknown {
   const { over, standing, atMs = nowMs } = notification;
-  const alert = (matter: Alert, endsMs: number) => ({
+  const alertmanagerAlert = (alert: Alert, endsMs: number) => ({
     labels: {
       alertname: 'Syncer',
-      code: matter.code,
-      severity: matter.severity === 'error' ? 'critical' : 'warning',
+      code: alert.code,
+      severity: alert.severity === 'error' ? 'critical' : 'warning',
       cluster: sender.cluster,
-      ...(matter.subject === '' ? {} : { subject: matter.subject }),
+      ...(alert.subject === '' ? {} : { subject: alert.subject }),
     },
     annotations: {
-      summary: renderText(matter.text, sender.t, atMs),
-      description: renderText(matter.remedy, sender.t, atMs),
+      summary: renderText(alert.text, sender.t, atMs),
+      description: renderText(alert.remedy, sender.t, atMs),
     },
     // Without a beginning, Alertmanager uses the end, which is in the future. It keeps the earliest one of an alert.
-    startsAt: new Date(matter.sinceMs ?? atMs).toISOString(),
+    startsAt: new Date(alert.sinceMs ?? atMs).toISOString(),
     endsAt: new Date(endsMs).toISOString(),
   });
   return [
-    ...standing.map((matter) => alert(matter, nowMs + alertTtlMs)),
-    ...over.map((matter) => alert(matter, nowMs)),
+    ...standing.map((alert) => alertmanagerAlert(alert, nowMs + alertTtlMs)),
+    ...over.map((alert) => alertmanagerAlert(alert, nowMs)),
   ];
 }
 

@@ -1,7 +1,7 @@
 // Keep-alive connection pools for the addresses of one registry, one for each use.
 
 import { buildConnector, Pool } from 'undici';
-import { certificateTrouble, renewed, type TlsTexts } from '../../support/renewed-certificates.ts';
+import { certificateProblem, renewed, type TlsTexts } from '../../support/renewed-certificates.ts';
 import { trustSystemAuthorities } from '../../support/system-ca.ts';
 import { classifyError, isCut, type CallFailure } from './call-failure.ts';
 import { maxAnswerBytes } from './exchange.ts';
@@ -73,7 +73,7 @@ export function createHttpPools<Use extends string>(
       const failure = classifyError(error);
       // If nobody listens, the certificate is not the cause.
       const isOfTls = failure.code === 'unreachable' && (failure.sent || !failure.interrupts);
-      const problem = isOfTls ? certificateTrouble(options.tls ?? {}, Date.now()) : undefined;
+      const problem = isOfTls ? certificateProblem(options.tls ?? {}, Date.now()) : undefined;
       return problem === undefined ? failure : { ...failure, detail: problem };
     },
     async close() {

@@ -4,7 +4,7 @@
 import { createRequire } from 'node:module';
 import type * as Grpc from '@grpc/grpc-js';
 import { Etcd3, EtcdInvalidAuthTokenError, type IOptions } from 'etcd3';
-import { certificateTrouble, renewed, type TlsTexts } from '../renewed-certificates.ts';
+import { certificateProblem, renewed, type TlsTexts } from '../renewed-certificates.ts';
 
 /**
  * The grpc-js that etcd3 loads. The built program has a second copy in its bundle, and each copy refuses the
@@ -53,7 +53,7 @@ export class EtcdConnection extends Etcd3 {
   /** Returns the error, or what is wrong with our certificate if that explains it. */
   #explained(error: unknown): unknown {
     if (this.#tls === undefined || !cutWords.test(String(error))) return error;
-    const trouble = certificateTrouble(this.#tls, Date.now());
+    const trouble = certificateProblem(this.#tls, Date.now());
     return trouble === undefined ? error : new Error(trouble, { cause: error });
   }
 
