@@ -1,57 +1,20 @@
 // Gives the control API access to the parts of this daemon.
 
-import type { Config } from '../config/schema.ts';
-import type {
-  ControlBackend,
-  DaemonIdentity,
-  LogSource,
-  Storage,
-  UiLink,
-} from '../api/control/ports.ts';
-import type { PoolDesk } from '../mesh/pool-admin.ts';
-import type { ConfigAccess } from '../config/live/types.ts';
-import type { ClusterOperations } from '../ha/operations.ts';
-import type { GossipPool } from '../mesh/gossip/pool.ts';
-import type { JoinState } from '../mesh/membership/join-loop.ts';
-import type { Membership } from '../mesh/membership/membership.ts';
-import type { Person } from '../model/person.ts';
-import type { People } from '../api/auth/auth.ts';
-import type { Replication } from '../mesh/replication/replication.ts';
-import type { Store } from '../store/ports.ts';
-import type { Clock } from '../support/clock.ts';
-import { isOwnAddress } from '../support/host-addresses.ts';
-import type { Logger } from '../support/logger.ts';
-import type { SyncEngine } from '../sync/types.ts';
-import { certificateLives } from './certificates.ts';
-import { checkContextOf } from '../monitor/diagnostics/context.ts';
 import { exportLinks } from '../api/control/export-links.ts';
 import { lookupAtPeer } from '../api/control/peer-lookup.ts';
-import type { SiteWatch } from '../monitor/diagnostics/other-sites.ts';
+import type { ControlBackend } from '../api/control/ports.ts';
+import type { ClusterOperations } from '../ha/operations.ts';
+import type { JoinState } from '../mesh/membership/join-loop.ts';
+import { checkContextOf } from '../monitor/diagnostics/context.ts';
+import { isOwnAddress } from '../support/host-addresses.ts';
+import { accept } from './accept.ts';
+import { certificateLives } from './certificates.ts';
+import type { StartContext } from './start-context.ts';
+import type { AdminParts, MeshParts } from './start-mesh.ts';
+import type { Stores } from './start-site.ts';
 
-export interface ControlParts {
-  readonly identity: DaemonIdentity;
-  readonly config: Config;
-  readonly engine: SyncEngine;
-  readonly pool: GossipPool;
-  readonly membership: Membership;
-  readonly replication: Replication;
-  readonly store: Store;
+export interface ControlParts extends MeshParts, AdminParts, Stores {
   readonly replicas: ClusterOperations | undefined;
-  readonly poolDesk: PoolDesk;
-  readonly otherSites: SiteWatch;
-  readonly storage: Storage;
-  readonly logs: LogSource;
-  readonly configAccess: ConfigAccess;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly people: People;
-  uiLink(person: Person): UiLink;
-  shutdown(reason: string): void;
-  restart(): void;
-  accept: ControlBackend['accept'];
-  closeSite: ControlBackend['closeSite'];
-  failingWebhooks: ControlBackend['failingWebhooks'];
-  leave(forMs: number | undefined): Promise<number>;
 }
 
 /** A name may stand for several machines, and none of them answers. Readers expect one failure for it. */
@@ -63,40 +26,53 @@ export function onePerAddress({ failures, ...join }: JoinState): JoinState {
   };
 }
 
-/** Returns the backend of the control API. */
-export function controlBackend(parts: ControlParts): ControlBackend {
-  const { identity, config, engine, pool, membership, replication } = parts;
+export function controlBackend(
+  context: StartContext,
+  parts: ControlParts,
+  listeners: Pick<ControlBackend, 'uiLink' | 'failingWebhooks'>,
+): ControlBackend {
+  const { config, clock, requestExit } = context;
+  const { site, engine, pool, membership, replication, claim, sameRegistry } = parts;
+  const { cluster, node, claimStore } = site;
   const { advertise } = config.gossip;
   const hadAdvertised = advertise !== undefined && isOwnAddress(advertise.host);
   return {
-    identity,
+    ...listeners,
+    identity: {
+      cluster,
+      node,
+      version: context.version,
+      startedMs: clock.nowMs(),
+      dataDirectory: config.dataDir,
+      poolSite: site.security.pool?.site,
+    },
     engine,
     pool,
-    poolDesk: parts.poolDesk,
+    poolDesk: parts.poolAdmin,
     storage: parts.storage,
-    audit: parts.store.audit,
-    logs: parts.logs,
-    config: parts.configAccess,
-    clock: parts.clock,
+    audit: parts.coordinator.store.audit,
+    logs: context.logs,
+    config: context.configAccess,
+    clock,
     replicas: parts.replicas,
-    logger: parts.logger,
+    logger: context.loggerOf('control'),
     joinState: () => onePerAddress(membership.join),
     poolView: () => membership.view,
     troubles: () => membership.problems(),
-    certificates: certificateLives(config, parts.clock),
-    failingWebhooks: parts.failingWebhooks,
-    exportLinks: () => exportLinks(identity.cluster, replication.links()),
+    certificates: certificateLives(config, clock),
+
+    exportLinks: () => exportLinks(cluster, replication.links()),
     peerRegistryKinds: () =>
       new Map(
         replication
           .links()
           .filter(({ registryKind }) => registryKind !== '')
-          .map(({ cluster, registryKind }) => [cluster, registryKind]),
+          .map((link) => [link.cluster, link.registryKind]),
       ),
     checkContext: () => ({
-      ...checkContextOf(config, parts.clock, {
-        node: identity.node,
-        standing: parts.poolDesk.view().standing,
+      ...checkContextOf(config, clock, {
+        node,
+        standing: parts.poolAdmin.view().standing,
         hadAdvertised,
         sync: engine.status(),
         members: pool.members(),
@@ -105,23 +81,22 @@ export function controlBackend(parts: ControlParts): ControlBackend {
       }),
       others: parts.otherSites.current(),
       closedMarkers:
-        parts.poolDesk.view().standing === 'waiting'
+        parts.poolAdmin.view().standing === 'waiting'
           ? (parts.storage.state().markers ?? [])
           : undefined,
     }),
-    lookup: (cluster, request, timeoutMs) => lookupAtPeer(replication, cluster, request, timeoutMs),
+    lookup: (peer, request, timeoutMs) => lookupAtPeer(replication, peer, request, timeoutMs),
     onChange(listener) {
       const stops = [membership.onChange(listener), replication.onChange(listener)];
       return () => {
         for (const stop of stops) stop();
       };
     },
-    people: parts.people,
-    uiLink: (person) => parts.uiLink(person),
-    shutdown: (reason) => parts.shutdown(reason),
-    restart: () => parts.restart(),
-    accept: parts.accept,
-    closeSite: (cluster, isOpen, by) => parts.closeSite(cluster, isOpen, by),
-    leave: (forMs) => parts.leave(forMs),
+    people: site.auth,
+    shutdown: () => requestExit('shutdown'),
+    restart: () => requestExit('restart'),
+    accept: (dryRun) => accept({ cluster, claim, claimStore, sameRegistry }, dryRun),
+    closeSite: parts.closeSite,
+    leave: parts.leave,
   };
 }

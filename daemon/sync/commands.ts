@@ -1,5 +1,5 @@
-// Orders from people: new rules, pauses, decisions about held removals, closing a site. Orders that were given to
-// another replica arrive here as well.
+// Commands from people: new rules, pauses, decisions about held removals, closing a site. Commands that another replica
+// received arrive here as overrides.
 
 import type { Person } from '../model/person.ts';
 import { because } from '../model/reason.ts';
@@ -12,6 +12,7 @@ import type { DecisionLog } from './history/decision-log.ts';
 import type { Canary } from './measure/canary.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
 import type { SyncState } from './plan/state.ts';
+import { RecoveryWait, type RecoveryWaitDependencies } from './recovery-wait.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
 import type { Commands } from './types.ts';
 
@@ -20,7 +21,7 @@ const extensionMarginMs = 600_000;
 /** If no lease has been extended for this long, the registry allows no more. */
 const extensionTimeoutMs = 10_000;
 
-interface CommandDependencies {
+interface CommandDependencies extends RecoveryWaitDependencies {
   readonly state: SyncState;
   readonly dirty: DirtySet;
   readonly held: HeldRemovals;
@@ -33,19 +34,22 @@ interface CommandDependencies {
   readonly changed: () => void;
 }
 
-/** Orders, and reactions to orders and decisions at other replicas. */
-export interface EngineCommands extends Commands {
+/** What follows from commands later, or from those at other replicas. */
+export interface CommandHooks {
   /** Another replica has set an override or, without a `value`, ended it. */
   readonly overrideChanged: (key: string, value: string | undefined) => void;
   /** Somebody has decided about held removals of these clusters, here or at another replica. */
   readonly heldChanged: (clusters: ReadonlySet<string>) => void;
-  /** Ends pauses whose time is over. */
-  readonly endPauses: () => void;
+  readonly endDuePauses: () => void;
 }
 
-export function createCommands(deps: CommandDependencies): EngineCommands {
+export function createCommands(deps: CommandDependencies): {
+  readonly commands: Commands;
+  readonly hooks: CommandHooks;
+} {
   const { state, dirty, held, queue, leases, clock, changed } = deps;
   const { peers } = state;
+  const recoveryWait = new RecoveryWait(deps);
 
   const stopPaused = (): void => queue.cancelWhere((job) => isStopped(job, peers));
 
@@ -67,8 +71,8 @@ export function createCommands(deps: CommandDependencies): EngineCommands {
     changed();
   };
 
-  return {
-    heldChanged,
+  const commands: Commands = {
+    stopWaiting: (by) => recoveryWait.stop(by),
 
     setRules(rules, limits) {
       state.setRules(rules, limits);
@@ -86,11 +90,6 @@ export function createCommands(deps: CommandDependencies): EngineCommands {
       peers.pauses.resume(cluster);
       dirty.markAll();
       note('resumed', cluster, by);
-    },
-    endPauses() {
-      const ended = peers.pauses.endDue();
-      if (ended.length > 0) dirty.markAll();
-      for (const cluster of ended) note('resumed', cluster, undefined, because('pause-over'));
     },
 
     async approve(selection, by) {
@@ -132,7 +131,15 @@ export function createCommands(deps: CommandDependencies): EngineCommands {
       }
       return short;
     },
+  };
 
+  const hooks: CommandHooks = {
+    heldChanged,
+    endDuePauses() {
+      const ended = peers.pauses.endDue();
+      if (ended.length > 0) dirty.markAll();
+      for (const cluster of ended) note('resumed', cluster, undefined, because('pause-over'));
+    },
     overrideChanged(key, value) {
       const closure = peers.applyOverride(key, value);
       stopPaused();
@@ -145,9 +152,12 @@ export function createCommands(deps: CommandDependencies): EngineCommands {
           undefined,
         );
       }
+      recoveryWait.overrideChanged(key, value);
       changed();
     },
   };
+
+  return { commands, hooks };
 }
 
 function closeAction(cluster: string | undefined): 'withdrawn' | 'retired' {

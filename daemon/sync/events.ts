@@ -19,10 +19,8 @@ import type { WriteVerifier } from './apply/write-verifier.ts';
 import type { ExportLog } from './export/export-log.ts';
 import type { Exporter } from './export/exporter.ts';
 import type { DecisionLog } from './history/decision-log.ts';
-import type { Leading } from './leadership.ts';
 import { mayHaveLost } from './local/condition.ts';
 import { refOf } from './local/local-view.ts';
-import type { WriterEpoch } from './local/writer-epoch.ts';
 import type { Canary } from './measure/canary.ts';
 import type { DetectionLag } from './measure/detection-lag.ts';
 import type { PeerService } from './peers/peer-records.ts';
@@ -30,6 +28,7 @@ import type { PeerState } from './peers/peer-state.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
 import type { SyncState } from './plan/state.ts';
 import type { Reconciler } from './reconciler.ts';
+import type { Role } from './role.ts';
 
 /** How many links we report to other sites at most. More cannot be drawn (renderer/topology). */
 const maxReportedLinks = 10;
@@ -42,7 +41,7 @@ interface EventDependencies {
   readonly logger: Logger;
   readonly log: ExportLog;
   readonly exporter: Exporter;
-  readonly epoch: WriterEpoch;
+  readonly role: Role;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
   readonly verifier: WriteVerifier;
@@ -50,7 +49,7 @@ interface EventDependencies {
   readonly canary: Canary;
   readonly tamperDetector: TamperDetector;
   readonly decisions: DecisionLog;
-  readonly leading: Leading;
+
   readonly reconciler: Reconciler;
   readonly changed: () => void;
 }
@@ -98,6 +97,21 @@ export class Events implements RegistryObserver {
       queue.retryNow();
       dirty.markAll();
     }
+    this.#deps.changed();
+  }
+
+  /** Only the leader writes to the registry, and only once it has read the registry. */
+  roleChanged(): void {
+    const { role, state, dirty, queue, leases, clock } = this.#deps;
+    const leads = state.viewed && role.name === 'leader';
+    if (leads !== state.leads) {
+      state.leads = leads;
+      state.ledSinceMs = clock.nowMs();
+      role.leadChanged(leads);
+    }
+    queue.setOpen(leads);
+    leases.setRunning(leads);
+    if (leads) dirty.markAll();
     this.#deps.changed();
   }
 
@@ -161,16 +175,16 @@ export class Events implements RegistryObserver {
 
   /** The registry was read for the first time: planning and writing can begin. */
   #firstView(): void {
-    const { state, driver, epoch, reconciler, leading } = this.#deps;
+    const { state, driver, reconciler } = this.#deps;
     state.viewed = true;
-    epoch.passBy(state.view.newestEpoch);
+
     // There may be copies of peers that have not connected yet: their absence policies start counting.
     for (const cluster of state.view.clusters()) {
       if (cluster !== state.cluster) state.peers.get(cluster);
     }
     driver.awaited?.(state.peers.all.size > 0);
     reconciler.start();
-    leading.apply();
+    this.roleChanged();
   }
 
   #keepLease({ serviceId, instanceId }: Instance): void {

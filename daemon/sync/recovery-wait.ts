@@ -4,22 +4,22 @@
 import { SyncerError } from '../../proto/errors.ts';
 import type { Person } from '../model/person.ts';
 import { because } from '../model/reason.ts';
-import { isWaitForOwners } from '../registry/informer/trust.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
+import { isWaitForOwners } from '../registry/informer/trust.ts';
 import { overrideKeys, type OverrideStore } from '../store/overrides.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import type { DecisionLog } from './history/decision-log.ts';
 import type { SyncState } from './plan/state.ts';
 
-/** The order for the other replicas, whose drivers wait too. Its value is when it was given. */
-const orderKey = overrideKeys.waitEnded;
+/** The override for the other replicas, whose drivers wait too. Its value is when it was given. */
+const overrideKey = overrideKeys.waitEnded;
 /** How long the driver may take to read what is missing once more. */
 const timeoutMs = 5_000;
 
-interface RecoveryWaitDependencies {
+export interface RecoveryWaitDependencies {
   readonly state: SyncState;
   readonly driver: Pick<RegistryDriver, 'stopWaiting' | 'wake'>;
-  readonly orderStore: OverrideStore;
+  readonly overrides: OverrideStore;
   readonly decisions: DecisionLog;
   readonly clock: Clock;
 }
@@ -32,9 +32,9 @@ export class RecoveryWait {
   }
 
   async stop(by?: Person): Promise<boolean> {
-    const { orderStore, decisions, clock } = this.#deps;
+    const { overrides, decisions, clock } = this.#deps;
     if (!this.#isWaiting()) return false;
-    orderStore.putState(orderKey, String(clock.nowMs()));
+    overrides.putState(overrideKey, String(clock.nowMs()));
     this.#end();
     const about = { cluster: '', service: '', instance: '', ...(by && { by }) };
     decisions.add({ action: 'wait-ended', ...about, reason: because('person-ended-wait') });
@@ -46,10 +46,10 @@ export class RecoveryWait {
     return true;
   }
 
-  /** Follows an order that another replica received, unless it was meant for an earlier wait. */
-  ordered(key: string, value: string | undefined): void {
+  /** Follows a command that another replica received, unless it was meant for an earlier wait. */
+  overrideChanged(key: string, value: string | undefined): void {
     const isCurrent = Number(value) >= this.#deps.state.conditionSinceMs;
-    if (key === orderKey && isCurrent && this.#isWaiting()) this.#end();
+    if (key === overrideKey && isCurrent && this.#isWaiting()) this.#end();
   }
 
   #isWaiting(): boolean {

@@ -370,6 +370,11 @@ export interface Commands {
    * policy. Returns how many will still end too early, because the registry allows no longer lease.
    */
   outlast(durationMs: number): Promise<number>;
+  /**
+   * Ends the wait for applications to register again: what is missing is exported as absent. Returns false if there was
+   * no such wait. Rejects with `registry.still-waiting`.
+   */
+  stopWaiting(by?: Person): Promise<boolean>;
 }
 
 export interface SyncEngine extends Queries, Commands {
@@ -380,11 +385,7 @@ export interface SyncEngine extends Queries, Commands {
   start(): Promise<void>;
   /** Drains the write queue for up to `drainMs`, then stops. Removes nothing. */
   stop(drainMs: number): Promise<void>;
-  /**
-   * Ends the wait for applications to register again: what is missing is exported as absent. Returns false if there was
-   * no such wait. Rejects with `registry.still-waiting`.
-   */
-  stopWaiting(by?: Person): Promise<boolean>;
+
   /** Returns the sink for a peer's export; created on first use. */
   peer(cluster: string): ImportSink;
   onChange(listener: () => void): () => void;

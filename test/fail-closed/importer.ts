@@ -2,18 +2,19 @@
 
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { watchStorage } from '../../daemon/api/control/durability-check.ts';
 import type { Storage } from '../../daemon/api/control/ports.ts';
-import { storageConditions } from '../../daemon/monitor/health/storage-conditions.ts';
+import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
+import { storageConditions } from '../../daemon/monitor/health/storage-conditions.ts';
 import type { Store } from '../../daemon/store/ports.ts';
 import { openSqliteStore } from '../../daemon/store/sqlite/store.ts';
 import { silentLogger as logger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import type { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import type { SyncEngine } from '../../daemon/sync/types.ts';
-import { incidentText } from '../../daemon/sync/history/incident-text.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
-import { watchStorage } from '../../daemon/api/control/durability-check.ts';
+import { incidentText } from '../../daemon/sync/history/incident-text.ts';
+import type { SyncEngine } from '../../daemon/sync/types.ts';
 import { renderSentence, renderText } from '../../proto/health.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import { ModelDriver } from '../simulation/model-driver.ts';
@@ -50,7 +51,7 @@ export async function startImporter(dataDir = newDataDir(), world = setUp()): Pr
   const engine = createSyncEngine({
     cluster: 'a',
     driver,
-    store,
+    coordinator: createStandalone(store),
     rules: defaultRules,
     limits: defaultGuardLimits,
     ...parts,

@@ -20,8 +20,10 @@ it('takes what was exported after the last witnesses for absent, not for seen le
 });
 
 it('proves nothing after a change of the leader', async () => {
-  const role = { role: 'leader', epoch: 2, onChange: () => () => undefined } as const;
-  const { engine, read, proven } = await startReading(await killedAfterNewInstances(), { role });
+  const election = { isLeader: true, epoch: 2, onChange: () => () => undefined } as const;
+  const { engine, read, proven } = await startReading(await killedAfterNewInstances(), {
+    election,
+  });
   await read(range(2, 10), 20_000);
   expect([engine.exportSource.size, proven()]).toEqual([10, []]);
 });

@@ -1,6 +1,7 @@
 // The canary measures a quiet site, and nobody sees anything of it except the delay.
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import type { Instance } from '../../daemon/model/service.ts';
 import * as consul from '../../daemon/registry/drivers/consul/codec.ts';
@@ -13,9 +14,9 @@ import * as nacosId from '../../daemon/registry/drivers/nacos/service-id.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { canaryOf, canaryService } from '../../daemon/sync/measure/canary.ts';
 import { copyHash } from '../../daemon/sync/rules/copy.ts';
-import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { Application } from './application.ts';
 import { MemoryLink } from './memory-link.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
@@ -48,7 +49,7 @@ async function startSites(canaryMs: Record<string, number>): Promise<void> {
       limits: defaultGuardLimits,
       canaryMs: quietMs,
       driver: new ModelDriver({ registry, clock, writer: 1, windowMs: 500 }),
-      store: new MemoryStore(new MemoryDisk(), clock),
+      coordinator: createStandalone(new MemoryStore(new MemoryDisk(), clock)),
       random: seededRandom(1),
       logger: silentLogger,
     });

@@ -6,8 +6,8 @@ import { defaultRules, type Rules } from '../../daemon/model/rules.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { Exporter } from '../../daemon/sync/export/exporter.ts';
-import { LocalView } from '../../daemon/sync/local/local-view.ts';
 import { OfferingLog } from '../../daemon/sync/export/offers.ts';
+import { LocalView } from '../../daemon/sync/local/local-view.ts';
 import { compileRules } from '../../daemon/sync/rules/rules.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { instanceRecord, service } from './one-engine.ts';
@@ -22,7 +22,7 @@ function site() {
     const rules = compileRules(ruled);
     const store = new MemoryStore(disk, clock);
     const log = new OfferingLog('a', store);
-    await log.load(await store.loadState(), seededRandom(1));
+    if (await log.load(await store.loadState())) log.skipRevisions(seededRandom(1));
     const view = new LocalView();
     const change = {
       services: [service],

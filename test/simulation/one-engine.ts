@@ -1,5 +1,6 @@
 // One engine with a simulated registry and a simulated peer.
 
+import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
 import { encodeInstance, encodeService } from '../../daemon/model/record-codec.ts';
 import type { ExportRecord } from '../../daemon/model/records.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
@@ -10,8 +11,9 @@ import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
-import type { SyncRole } from '../../daemon/sync/local/writer-epoch.ts';
 import type { Connect } from '../../daemon/sync/peers/prober.ts';
+import { ElectedRole, type Election } from '../../daemon/sync/role-elected.ts';
+import type { EngineCoordinator } from '../../daemon/sync/role.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelDriver } from './model-driver.ts';
 import { ModelRegistry } from './model-registry.ts';
@@ -58,6 +60,14 @@ export function instanceRecord(index: number, more: Partial<Instance> = {}): Exp
   return record(`i/s/${instance.instanceId}`, encodeInstance(instance), index + 2);
 }
 
+/** With an `election`, the engine is a replica whose store nobody shares. */
+export function coordinatorOf(store: MemoryStore, election?: Election): EngineCoordinator {
+  const standalone = createStandalone(store);
+  return election === undefined
+    ? standalone
+    : { ...standalone, createRole: (deps) => new ElectedRole(election, deps) };
+}
+
 export function setUp(
   disk = new MemoryDisk(),
   clock = new VirtualClock(),
@@ -67,18 +77,18 @@ export function setUp(
   own: Clock = clock,
 ) {
   const registry = new ModelRegistry(clock);
-  const start = async (writer = 1, kept = disk, ruled = rules, role?: SyncRole) => {
+  const start = async (writer = 1, kept = disk, ruled = rules, election?: Election) => {
     const driver = new ModelDriver({ registry, clock: own, writer, windowMs: 500 });
     const engine = createSyncEngine({
       cluster: 'a',
       driver,
-      store: new MemoryStore(kept, own),
+      coordinator: coordinatorOf(new MemoryStore(kept, own), election),
       rules: ruled,
       limits: defaultGuardLimits,
       clock: own,
       random: seededRandom(1),
       logger: silentLogger,
-      ...(role === undefined ? {} : { role }),
+
       connect,
     });
     await engine.start();

@@ -2,14 +2,16 @@
 
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import type { Instance } from '../../daemon/model/service.ts';
-import { createSnapshotFeed } from '../../daemon/registry/informer/snapshot-feed.ts';
 import type { RegistryDriver } from '../../daemon/registry/driver.ts';
+import { createSnapshotFeed } from '../../daemon/registry/informer/snapshot-feed.ts';
+import type { OverrideStore } from '../../daemon/store/overrides.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import { createSyncEngine, type SyncEngineOptions } from '../../daemon/sync/engine.ts';
+import { createSyncEngine } from '../../daemon/sync/engine.ts';
+import type { Election } from '../../daemon/sync/role-elected.ts';
 import { MemoryStore, type MemoryDisk } from './memory-store.ts';
-import { service } from './one-engine.ts';
+import { coordinatorOf, service } from './one-engine.ts';
 
 /** Returns instances whose ids are also the order of their registration. */
 export const range = (first: number, last: number): Instance[] =>
@@ -26,7 +28,10 @@ export const range = (first: number, last: number): Instance[] =>
   }));
 
 /** Starts a process with a clock of its own, so that it is killed when that is no longer advanced. */
-export async function startReading(disk: MemoryDisk, more: Partial<SyncEngineOptions> = {}) {
+export async function startReading(
+  disk: MemoryDisk,
+  shared: { readonly election?: Election; readonly overrides?: OverrideStore } = {},
+) {
   const clock = new VirtualClock();
   const logger = silentLogger;
   const feed = createSnapshotFeed({
@@ -43,16 +48,16 @@ export async function startReading(disk: MemoryDisk, more: Partial<SyncEngineOpt
     stop: async () => feed.stop(),
   } as unknown as RegistryDriver;
   const store = new MemoryStore(disk, clock);
+  const coordinator = coordinatorOf(store, shared.election);
   const engine = createSyncEngine({
     cluster: 'a',
     driver,
-    store,
+    coordinator: { ...coordinator, overrides: shared.overrides ?? coordinator.overrides },
     clock,
     logger,
     random: seededRandom(1),
     rules: defaultRules,
     limits: defaultGuardLimits,
-    ...more,
   });
   await engine.start();
   const read = async (instances: readonly Instance[], thenMs: number): Promise<void> => {

@@ -7,7 +7,7 @@ import { range, startReading } from './reading-engine.ts';
 it('exports what has not come back as absent, at every replica', async () => {
   const listeners = new Set<(key: string, value: string) => void>();
   const given: [string, string][] = [];
-  const orders = {
+  const overrides = {
     putState: (key: string, value: string) => void given.push([key, value]),
     deleteState: () => undefined,
     onChange(listener: (key: string, value: string) => void) {
@@ -15,8 +15,8 @@ it('exports what has not come back as absent, at every replica', async () => {
       return () => undefined;
     },
   };
-  const here = await startReading(new MemoryDisk(), { orders });
-  const there = await startReading(new MemoryDisk(), { orders });
+  const here = await startReading(new MemoryDisk(), { overrides });
+  const there = await startReading(new MemoryDisk(), { overrides });
   const lose = async ({ read, feed }: typeof here, before: number, after: number) => {
     await read(range(1, before), 1_000);
     feed.failed({ reason: 'unreachable', detail: '', interrupts: true });

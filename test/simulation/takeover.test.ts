@@ -1,11 +1,17 @@
-// A replica begins to lead, and its view of the registry is older than some copies.
+// The engine as one of several replicas.
 
 import { expect, it } from 'vitest';
-import { defaultRules } from '../../daemon/model/rules.ts';
-import { MemoryDisk } from './memory-store.ts';
-import { setUp } from './one-engine.ts';
+import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
+import type { OverrideListener } from '../../daemon/store/overrides.ts';
+import { silentLogger } from '../../daemon/support/logger.ts';
+import { seededRandom } from '../../daemon/support/random.ts';
+import { createSyncEngine } from '../../daemon/sync/engine.ts';
+import { Emitter } from '../../proto/emitter.ts';
+import { MemoryDisk, MemoryStore } from './memory-store.ts';
+import { ModelDriver } from './model-driver.ts';
+import { coordinatorOf, setUp } from './one-engine.ts';
 
-it('keeps the decisions about copies that it has not seen yet, and drops those about copies that are gone', async () => {
+it('as a new leader, keeps the decisions about copies that it has not seen yet, and drops those about copies that are gone', async () => {
   const disk = new MemoryDisk();
   const { clock, registry, start, snapshot } = setUp(disk);
   const first = await start();
@@ -22,17 +28,17 @@ it('keeps the decisions about copies that it has not seen yet, and drops those a
   const copy = instances.get(unseen)!.instance;
   for (const id of [unseen, gone]) registry.unregister(service.serviceId, id);
   const listeners: (() => void)[] = [];
-  const role = {
-    role: 'follower' as 'follower' | 'leader',
+  const election = {
+    isLeader: false,
     epoch: 2,
     onChange(listener: () => void) {
       listeners.push(listener);
       return () => undefined;
     },
   };
-  const second = await start(2, disk, defaultRules, role);
+  const second = await start(2, disk, defaultRules, election);
   snapshot(second, 2, 'e2');
-  role.role = 'leader';
+  election.isLeader = true;
   for (const listener of listeners) listener();
   await clock.advanceAsync(1_000);
   // Its next reading shows the copy.
@@ -42,4 +48,34 @@ it('keeps the decisions about copies that it has not seen yet, and drops those a
   const kept = second.held().filter(({ decision }) => decision === 'keep');
   expect(kept.map(({ id }) => id)).toEqual([unseen]);
   expect(instances.has(unseen)).toBe(true);
+});
+
+it('records that another replica has retired a site, and removes the copies', async () => {
+  const { clock, registry, snapshot, copies } = setUp();
+  const overridden = new Emitter<Parameters<OverrideListener>>();
+  const standalone = coordinatorOf(new MemoryStore(new MemoryDisk(), clock));
+  const engine = createSyncEngine({
+    cluster: 'a',
+    driver: new ModelDriver({ registry, clock, writer: 1, windowMs: 500 }),
+    coordinator: { ...standalone, overrides: { ...standalone.overrides, onChange: overridden.on } },
+    rules: defaultRules,
+    limits: defaultGuardLimits,
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
+  });
+  await engine.start();
+  snapshot(engine, 3);
+  await clock.advanceAsync(35_000);
+  engine.peer('b').link('left', '');
+  const closures = () => engine.incidents.filter(({ kind }) => kind === 'closed');
+
+  overridden.emit('paused/c', '{}');
+  expect([copies(), closures()]).toEqual([3, []]);
+  overridden.emit('retired/b', 'true');
+  await clock.advanceAsync(1_000);
+  expect(copies()).toBe(0);
+  expect(closures()).toMatchObject([{ cluster: 'b', deeds: { removed: { count: 3 } } }]);
+  overridden.emit('retired/b', undefined);
+  expect(closures()[0]?.toMs).toBe(clock.nowMs());
 });

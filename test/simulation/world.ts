@@ -1,16 +1,17 @@
 // Runs the sites of a story: registries, applications, engines and the links between them, on one virtual clock.
 
-import { stampKeys } from '../../daemon/model/stamp.ts';
+import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
 import { defaultGuardLimits, type Rules } from '../../daemon/model/rules.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
+import { stampKeys } from '../../daemon/model/stamp.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { randomInt, seededRandom, type Random } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import type { SyncEngine } from '../../daemon/sync/types.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
+import type { SyncEngine } from '../../daemon/sync/types.ts';
 import { Application } from './application.ts';
-import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { MemoryLink } from './memory-link.ts';
+import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { ModelDriver } from './model-driver.ts';
 import { ModelRegistry } from './model-registry.ts';
 import { SiteClock } from './site-clock.ts';
@@ -165,7 +166,7 @@ export class World {
         windowMs,
         removing: (instance) => this.#judgeRemoval(site, instance),
       }),
-      store: site.store,
+      coordinator: createStandalone(site.store),
       rules: this.#rules,
       limits: this.story.guarded ? defaultGuardLimits : noLimits,
       clock: site.clock,

@@ -9,7 +9,6 @@ import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
 import type { Clock } from '../../support/clock.ts';
 import { refOf, type LocalCopy, type LocalService } from '../local/local-view.ts';
 import type { LostCopy } from '../local/lost-copies.ts';
-import type { WriterEpoch } from '../local/writer-epoch.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { isFromSnapshot, type Contribution, type DesiredInstance } from '../plan/desired.ts';
@@ -26,7 +25,7 @@ import type { WriteJob } from './write-queue.ts';
 export interface WriterOptions extends ServiceWriterOptions {
   readonly clock: Pick<Clock, 'monotonicMs' | 'nowMs'>;
 
-  readonly epoch: WriterEpoch;
+  readonly role: { readonly epoch: number };
   readonly held: HeldRemovals;
   readonly plans: Plans;
   readonly readBack: Pick<ReadBack, 'isThere'>;
@@ -119,12 +118,12 @@ export class Writer {
       contentKey: restoring,
       work: 'put',
       run: async (signal) => {
-        const { driver, state, epoch, dirty } = this.#options;
+        const { driver, state, role, dirty } = this.#options;
         if (!state.lost.of(keyText).includes(lost)) return undefined;
         const maker = { keyText, service, peer: { cluster: madeBy ?? cluster } };
         const ensured = await this.services.ensure(maker, signal);
         if (!ensured.ok) return ensured;
-        const properties = { ...copy.instance.properties, [stampKeys.epoch]: String(epoch.value) };
+        const properties = { ...copy.instance.properties, [stampKeys.epoch]: String(role.epoch) };
         const instance = { ...copy.instance, serviceId: ensured.value, properties };
         const result = await driver.putInstance(service, instance, signal);
         if (!result.ok) {
@@ -146,7 +145,7 @@ export class Writer {
     isNew: boolean,
     signal: AbortSignal,
   ): Promise<WriteResult<unknown> | undefined> {
-    const { driver, state, dirty, epoch, readBack } = this.#options;
+    const { driver, state, dirty, role, readBack } = this.#options;
     const { contribution } = planned;
     const { peer, source, keyText } = contribution;
     // Write the present data of the peer, which may be newer than the plan.
@@ -157,7 +156,7 @@ export class Writer {
     const ensured = await this.services.ensure(contribution, signal);
     if (!ensured.ok) return ensured;
     const serviceId = ensured.value;
-    const copy = state.desired.build({ ...planned, source: current }, epoch.value, serviceId);
+    const copy = state.desired.build({ ...planned, source: current }, role.epoch, serviceId);
     // The planned hash is still right, unless the peer has changed the instance since.
     const hash = current === planned.source ? planned.hash : copyHash(copy);
     const { domain, project } = contribution.service;

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { DigestTable } from '../../model/digest.ts';
 import type { LogEntry } from '../../model/records.ts';
+import { defaultRules } from '../../model/rules.ts';
 import type { ExportedKey, ExportStateStore, StateStore, Tombstone } from '../../store/ports.ts';
 import { seededRandom } from '../../support/random.ts';
-import { DigestTable } from '../../model/digest.ts';
-import { defaultRules } from '../../model/rules.ts';
-import { ExportLog } from './export-log.ts';
-import { Exporter } from './exporter.ts';
 import { LocalView } from '../local/local-view.ts';
 import { compileRules } from '../rules/rules.ts';
+import { ExportLog } from './export-log.ts';
+import { Exporter } from './exporter.ts';
 
 /** Keeps the state from one log to the next, like a store. */
 function keptExport(): ExportStateStore & StateStore {
@@ -53,7 +53,7 @@ function keptExport(): ExportStateStore & StateStore {
 
 async function openLog(store: ExportStateStore & StateStore): Promise<ExportLog> {
   const log = new ExportLog('a', store);
-  await log.load(await store.loadState(), seededRandom(1));
+  if (await log.load(await store.loadState())) log.skipRevisions(seededRandom(1));
   return log;
 }
 
@@ -164,7 +164,7 @@ describe('ExportLog', () => {
     follower.mirrorSnapshotEnd(new Set([key(1)]), 4_000_000);
 
     const log = new ExportLog('a', store);
-    await log.load(await store.loadState(), seededRandom(1), true);
+    await log.load(await store.loadState());
     log.takeOver(seededRandom(1));
     expect(log.since({ epoch: 'e', revision: log.revision }, 10)).toEqual([]);
   });

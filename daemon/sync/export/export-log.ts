@@ -2,6 +2,7 @@
 // each from its own position. Removals stay as tombstones until there are too many.
 
 import { randomUUID } from 'node:crypto';
+import { bucketOf, DigestTable } from '../../model/digest.ts';
 import {
   copyBytes,
   type ExportHealth,
@@ -16,7 +17,6 @@ import {
 import type { ExportStateStore, StateStore } from '../../store/ports.ts';
 import { hash52 } from '../../support/hash.ts';
 import { randomInt, type Random } from '../../support/random.ts';
-import { bucketOf, DigestTable } from '../../model/digest.ts';
 
 /**
  * How many removals are remembered. A peer that missed more needs a snapshot, and for it what has gone is merely
@@ -120,22 +120,19 @@ export class ExportLog implements ExportSource {
     return this.#services;
   }
 
-  /**
-   * Continues the log of the last run, or starts a new epoch. `state` is the result of `loadState`. One of several
-   * replicas skips revisions only when it takes over the log from the leader, not here.
-   */
-  async load(state: ReadonlyMap<string, string>, random: Random, replica = false): Promise<void> {
+  /** Loads the log of the last run. Returns false if there is none, and a new epoch has begun. */
+  async load(state: ReadonlyMap<string, string>): Promise<boolean> {
     const kept = await this.#store.loadExport();
     if (kept === undefined) {
       this.#epoch = randomUUID();
       this.#store.startEpoch(this.#epoch);
-      return;
+      return false;
     }
     this.#epoch = kept.epoch;
     this.#floor = Number(state.get(floorKey) ?? '0');
     // A follower's log is complete after the leader's last revision, which may be later than all records.
     this.#revision = Math.max(kept.revision, this.#floor);
-    if (!replica) this.#skip(random);
+
     const isForAll = state.get(forAllKey) === 'true';
     this.#isForAll = isForAll;
     for (const { key, ...stored } of kept.keys) this.#unconfirmed.set(key, { ...stored, isForAll });
@@ -144,6 +141,7 @@ export class ExportLog implements ExportSource {
     this.#order = [...kept.keys, ...tombstones]
       .map(({ revision, key }) => ({ revision, key }))
       .sort((left, right) => left.revision - right.revision);
+    return true;
   }
 
   /** Returns the keys of an earlier process that the registry has not shown since. */
@@ -231,7 +229,7 @@ export class ExportLog implements ExportSource {
    */
   takeOver(random: Random, newest: ReadonlySet<string> = new Set()): void {
     this.markUnconfirmed([...this.#records.keys()].filter((key) => !newest.has(key)));
-    this.#skip(random);
+    this.skipRevisions(random);
   }
 
   /** From now on, these records count as remembered from earlier, until the registry shows them again. */
@@ -407,7 +405,7 @@ export class ExportLog implements ExportSource {
     this.#store.putState(forAllKey, String(isForAll));
   }
 
-  #skip(random: Random): void {
+  skipRevisions(random: Random): void {
     const after = this.#revision;
     this.#revision += restartGap + randomInt(random, restartGap);
     this.#gap = { after, before: this.#revision };

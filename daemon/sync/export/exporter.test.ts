@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest';
 import { defaultRules, type Rule } from '../../model/rules.ts';
 import type { Instance, Service } from '../../model/service.ts';
-import { seededRandom } from '../../support/random.ts';
-import { Exporter } from './exporter.ts';
 import { LocalView } from '../local/local-view.ts';
-import { nullStore, OfferingLog } from './offers.ts';
-import { compileRules } from '../rules/rules.ts';
 import { canaryService } from '../measure/canary.ts';
+import { compileRules } from '../rules/rules.ts';
+import { Exporter } from './exporter.ts';
+import { nullStore, OfferingLog } from './offers.ts';
 
 const service: Service = { ...canaryService, serviceId: 's', name: 'orders' };
 const instance: Instance = {
@@ -23,7 +22,7 @@ const instance: Instance = {
 
 async function setUp(rules: readonly Rule[]) {
   const log = new OfferingLog('a', nullStore);
-  await log.load(new Map(), seededRandom(1));
+  await log.load(new Map());
   const view = new LocalView();
   const exporter = new Exporter(log, view, compileRules({ ...defaultRules, export: rules }));
   exporter.condition({ state: 'answering' }, 1);

@@ -22,13 +22,12 @@ export class Exporter {
   /** Records whose absence proves nothing nevertheless, because a restored backup may lack them. */
   readonly #doubted = new Set<string>();
   /** False in a follower: its log is the leader's (`follower-log.ts`). */
-  #writes: boolean;
+  #writes = true;
 
-  constructor(log: ExportLog, view: LocalView, rules: CompiledRules, writes = true) {
+  constructor(log: ExportLog, view: LocalView, rules: CompiledRules) {
     this.#log = log;
     this.#view = view;
     this.#rules = rules;
-    this.#writes = writes;
   }
 
   /** Call it after loading the log, with the revision that it had when the witnesses were last stored. */

@@ -7,19 +7,19 @@ import type { LogEntry, Position } from '../../model/records.ts';
 import { defaultRules } from '../../model/rules.ts';
 import { seededRandom } from '../../support/random.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { ExportLog } from './export-log.ts';
-import { FollowerLog, viewedWithinMs } from './follower-log.ts';
-import { Exporter } from './exporter.ts';
 import { LocalView } from '../local/local-view.ts';
-import { nullStore, OfferingLog } from './offers.ts';
 import { compileRules } from '../rules/rules.ts';
+import { ExportLog } from './export-log.ts';
+import { Exporter } from './exporter.ts';
+import { FollowerLog, viewedWithinMs } from './follower-log.ts';
+import { nullStore, OfferingLog } from './offers.ts';
 
 const random = seededRandom(1);
 const healthy = { state: 'healthy', reason: '' } as const;
 
 async function freshLog(): Promise<ExportLog> {
   const log = new ExportLog('west', nullStore);
-  await log.load(new Map(), random);
+  await log.load(new Map());
   return log;
 }
 
@@ -70,7 +70,7 @@ const steps = fc.array(
 describe('a follower’s export log', () => {
   it('knows to whom something was offered that has just left', async () => {
     const log = new OfferingLog('west', nullStore);
-    await log.load(new Map(), random);
+    await log.load(new Map());
     const mirror = new FollowerLog(log, () => true, new VirtualClock());
     const at = { epoch: 'e', revision: 1 };
     const head = { kind: 'instance', key: 'i/s/1', originTimeMs: 1 } as const;
@@ -85,7 +85,8 @@ describe('a follower’s export log', () => {
 
   it('keeps what the leader exported last when it takes over, until its own view must show it', async () => {
     const { leader, follower, mirror, stream, clock } = await place();
-    const exporter = new Exporter(follower, new LocalView(), compileRules(defaultRules), false);
+    const exporter = new Exporter(follower, new LocalView(), compileRules(defaultRules));
+    exporter.follow();
     exporter.condition({ state: 'answering' }, 0);
     leader.upsert('instance', 'i/s/old', Buffer.from('1'), 1);
     stream();

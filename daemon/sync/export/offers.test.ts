@@ -3,7 +3,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ExportSource, Position } from '../../model/records.ts';
-import { seededRandom } from '../../support/random.ts';
 import { nullStore, OfferingLog } from './offers.ts';
 
 const clusters = ['b', 'c-1', 'c-2'] as const;
@@ -11,7 +10,7 @@ const audiences = [undefined, ['b'], ['c-*'], ['b', 'c-2'], ['nobody']] as const
 
 async function freshLog(): Promise<OfferingLog> {
   const log = new OfferingLog('a', nullStore);
-  await log.load(new Map(), seededRandom(1));
+  await log.load(new Map());
   log.markReady();
   return log;
 }

@@ -12,7 +12,6 @@ import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { ExportLog } from '../export/export-log.ts';
 import { refOf } from '../local/local-view.ts';
-import type { WriterEpoch } from '../local/writer-epoch.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { SyncState } from '../plan/state.ts';
 import { copyHash, copyInstanceId, leaseCheck } from '../rules/copy.ts';
@@ -38,7 +37,7 @@ interface CanaryDependencies {
   readonly log: ExportLog;
   readonly readBack: ReadBack;
   readonly leases: { keepCanary(ref: InstanceRef): void; forget(ref: InstanceRef): void };
-  readonly epoch: Pick<WriterEpoch, 'value'>;
+  readonly role: { readonly epoch: number };
 }
 
 /** A canary that the registry has shown. */
@@ -252,7 +251,7 @@ export class Canary {
     origin: string,
     text: string,
   ): Promise<{ readonly ref: InstanceRef; readonly hash: number } | undefined> {
-    const { driver, state, epoch, logger } = this.#deps;
+    const { driver, state, role, logger } = this.#deps;
     const { cluster } = state;
     const { signal } = this.#abort;
     const service = { ...canaryService, ...this.#tenantOf(undefined) };
@@ -266,7 +265,7 @@ export class Canary {
         this.#serviceId = ensured.value.serviceId;
       }
       const serviceId = this.#serviceId;
-      const copy = canaryOf({ origin, writer: cluster, epoch: epoch.value, text, serviceId });
+      const copy = canaryOf({ origin, writer: cluster, epoch: role.epoch, text, serviceId });
       const written = await driver.putInstance(service, copy, signal);
       if (written.ok) {
         const ref = { ...refOf({ ...service, serviceId }), instanceId: copy.instanceId };

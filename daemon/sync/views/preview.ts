@@ -3,24 +3,23 @@
 import type { Rules } from '../../model/rules.ts';
 import type { Steps } from '../../support/steps.ts';
 import type { DesiredState } from '../plan/desired.ts';
-import type { PlanView } from '../types.ts';
-import type { HeldRemovals } from '../removal/held-removals.ts';
-import type { SyncState } from '../plan/state.ts';
 import { planOf, type ServicePlan } from '../plan/plan.ts';
+import type { SyncState } from '../plan/state.ts';
+import type { HeldRemovals } from '../removal/held-removals.ts';
+import { compileRules, type CompiledRules } from '../rules/rules.ts';
+import type { PlanView } from '../types.ts';
 import { planView } from './plan-view.ts';
 import { idleRules, offersUnder, withdrawn } from './rule-effects.ts';
-import { compileRules, type CompiledRules } from '../rules/rules.ts';
-import type { WriterEpoch } from '../local/writer-epoch.ts';
 
 interface PreviewDependencies {
   readonly state: SyncState;
   readonly held: HeldRemovals;
-  readonly epoch: WriterEpoch;
+  readonly role: { readonly epoch: number };
 }
 
 /** Takes one step per service. The state may change between steps, so each service is shown as it is at its step. */
 export function* previewPlan(
-  { state, held, epoch }: PreviewDependencies,
+  { state, held, role }: PreviewDependencies,
   rules: Rules | undefined,
 ): Steps<PlanView> {
   const { view, peers } = state;
@@ -35,7 +34,7 @@ export function* previewPlan(
     plans: plans(),
     local: (keyText) => view.byKey(keyText),
     isHeld: ({ copy }) => held.holding(copy.instance.instanceId) !== undefined,
-    build: (wanted) => desired.build(wanted, epoch.value, ''),
+    build: (wanted) => desired.build(wanted, role.epoch, ''),
   });
   const clusters = [...peers.all.keys()];
   // If there is no other site yet, show what the first one would lose.

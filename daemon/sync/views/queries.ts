@@ -12,7 +12,6 @@ import type { WriteQueue } from '../apply/write-queue.ts';
 import type { ExportLog } from '../export/export-log.ts';
 import { lookupExport, lookupOffered } from '../export/lookup.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
-import type { SyncRole, WriterEpoch } from '../local/writer-epoch.ts';
 import type { Objectives } from '../measure/objectives.ts';
 import type { Reachability } from '../measure/reachability.ts';
 import type { ReadBack } from '../measure/read-back.ts';
@@ -21,7 +20,7 @@ import { differenceFigures } from '../plan/plan-counts.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
-import type { Queries } from '../types.ts';
+import type { Queries, SyncStatus } from '../types.ts';
 import { backlogOf } from './backlog.ts';
 import { listDifferences } from './differences.ts';
 import { explain } from './explain.ts';
@@ -38,7 +37,7 @@ export interface QueryDependencies {
   readonly driver: Pick<RegistryDriver, 'facts' | 'losses'>;
   readonly store: Pick<Store, 'audit' | 'writeError'>;
   readonly clock: Clock;
-  readonly role: SyncRole | undefined;
+  readonly role: { readonly name: SyncStatus['role']; readonly epoch: number };
   readonly log: ExportLog;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
@@ -47,7 +46,7 @@ export interface QueryDependencies {
   readonly objectives: Objectives;
   readonly tamperDetector: TamperDetector;
   readonly decisions: DecisionLog;
-  readonly epoch: WriterEpoch;
+
   readonly reachability: Reachability;
 }
 
@@ -64,7 +63,7 @@ export function createQueries(deps: QueryDependencies): Queries {
     status: () =>
       syncStatus({
         ...deps,
-        role: deps.role?.role ?? 'leader',
+        role: deps.role.name,
         facts: driver.facts(),
         differences: (peer) => figuresOf(deps, peer),
       }),

@@ -1,0 +1,34 @@
+// The last steps of a start: what people and monitoring talk to.
+
+import { controlAddress } from '../../proto/control/address.ts';
+import { SyncerError } from '../../proto/errors.ts';
+import { startControlServer } from '../api/control/server.ts';
+import type { WebServer } from '../api/web/web-server.ts';
+import type { Notifier } from '../monitor/notify/notifier.ts';
+import { controlBackend, type ControlParts } from './control-backend.ts';
+import { servePage, servePrometheus } from './listeners.ts';
+import { notifyPeople } from './notifications.ts';
+import type { StartContext } from './start-context.ts';
+
+/** Starts the control API, the page, the metrics and the notifications. */
+export async function startApi(context: StartContext, parts: ControlParts) {
+  const { config, random, loggerOf, onStop } = context;
+  // These need the backend, which in turn asks them for links and failed deliveries.
+  const started: { web?: WebServer | undefined; notifier?: Notifier | undefined } = {};
+  const backend = controlBackend(context, parts, {
+    uiLink(person) {
+      if (started.web === undefined) throw new SyncerError('ui.not-served');
+      return started.web.link(person);
+    },
+    failingWebhooks: () => started.notifier?.failures() ?? [],
+  });
+  const control = await startControlServer(controlAddress(config.dataDir), backend);
+  onStop('control', () => control.stop());
+  started.web = await servePage(config, backend, control.address, loggerOf('web'));
+  onStop('web', () => started.web?.stop());
+  const metrics = await servePrometheus(config, backend);
+  onStop('metrics', () => metrics?.close());
+  started.notifier = notifyPeople(config, backend, { random, logger: loggerOf('notify') });
+  onStop('notifications', () => started.notifier?.stop());
+  return { control, web: started.web, metrics };
+}

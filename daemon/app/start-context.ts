@@ -1,0 +1,32 @@
+// What every step of a syncer's start is given.
+
+import type { LogSource } from '../api/control/ports.ts';
+import type { RulesInForce } from '../config/live/active-rules.ts';
+import type { ConfigAccess } from '../config/live/types.ts';
+import type { Config } from '../config/schema.ts';
+import type { Clock } from '../support/clock.ts';
+import type { Logger } from '../support/logger.ts';
+import type { Random } from '../support/random.ts';
+
+/** What a syncer needs in addition to its configuration. */
+export interface SyncerDependencies {
+  readonly version: string;
+  readonly logger: Logger;
+  readonly logs: LogSource;
+  readonly configAccess: ConfigAccess;
+  /** A replica shares them with the others. */
+  readonly rules?: RulesInForce;
+}
+
+/** Why a syncer ends by itself. `refused`: a replica cannot continue. */
+export type ExitReason = 'shutdown' | 'restart' | 'leave' | 'evicted' | 'refused';
+
+export interface StartContext extends SyncerDependencies {
+  readonly config: Config;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly loggerOf: (part: string) => Logger;
+  /** Adds a step to the shutdown, which runs its steps in reverse order, also after a failed start. */
+  readonly onStop: (name: string, stop: () => void | Promise<void>) => void;
+  readonly requestExit: (reason: ExitReason) => void;
+}

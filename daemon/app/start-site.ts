@@ -1,0 +1,136 @@
+// The first steps of a start: who this syncer is, where it keeps its state, and its engine.
+
+import { hostname } from 'node:os';
+import { createPeople } from '../api/auth/auth.ts';
+import { watchStorage } from '../api/control/durability-check.ts';
+import { holdDataDir } from '../config/data-dir.ts';
+import { etcdAccess, registryAccess } from '../config/registry-access.ts';
+import type { Config } from '../config/schema.ts';
+import { keptIdentity, rememberName } from '../config/site-name.ts';
+import { createStandalone } from '../ha/coordinator-standalone.ts';
+import type { Coordinator } from '../ha/coordinator.ts';
+import { openClaimFile } from '../mesh/membership/claim-file.ts';
+import { registryIdentity } from '../mesh/membership/tags.ts';
+import { findPlace } from '../mesh/security-mode.ts';
+import { createDriver } from '../registry/catalog/drivers.ts';
+import { requireSameRegistry } from '../registry/same-registry.ts';
+import type { Store } from '../store/ports.ts';
+import { openSqliteStore } from '../store/sqlite/store.ts';
+import { isWildcard } from '../support/address.ts';
+import { heapLimitBytes } from '../support/heap.ts';
+import { knock } from '../support/tcp-probe.ts';
+import { createSyncEngine } from '../sync/engine.ts';
+import { capacityOf } from '../sync/peers/capacity.ts';
+import { mayTry } from '../sync/rules/address-scope.ts';
+import type { StartContext } from './start-context.ts';
+
+export type Site = Awaited<ReturnType<typeof openSite>>;
+export type Stores = Awaited<ReturnType<typeof openStores>>;
+export type Sync = ReturnType<typeof createSync>;
+
+/** Locks the data directory, and reads from it the names of this syncer and its security mode. */
+export async function openSite({ config, configAccess, clock, loggerOf, onStop }: StartContext) {
+  const { dataDir, clusterName: cluster } = config;
+  const lock = holdDataDir(dataDir, clock.nowMs());
+  onStop('data directory', () => lock.release());
+  const auth = createPeople(dataDir, clock, loggerOf('people'));
+  const security = await findPlace(config, configAccess, {
+    clock,
+    logger: loggerOf('pool'),
+    tokens: auth.tokens,
+  });
+  const claimStore = openClaimFile(dataDir, {
+    cluster,
+    node: security.pool?.nodeName(config.node) ?? config.node,
+    hostname: hostname(),
+  });
+  rememberName(dataDir, cluster);
+  const { addresses } = config.registry;
+  const registry = keptIdentity(dataDir, addresses, registryIdentity(addresses, ownHost(config)));
+  const isRelay = config.peers.through.includes(cluster);
+  return { cluster, node: claimStore.nodeName, registry, isRelay, auth, security, claimStore };
+}
+
+/** The name of this machine, for a registry that is addressed by loopback. */
+function ownHost(config: Config): string {
+  const { host } = config.gossip.advertise ?? config.gossip.bind;
+  return isWildcard(host) ? hostname() : host;
+}
+
+export async function openStores(context: StartContext, site: Site) {
+  const { config, clock, random, loggerOf, onStop } = context;
+  const sqlite = await openSqliteStore(
+    { directory: config.dataDir },
+    { clock, random, logger: loggerOf('store') },
+  );
+  const coordinator = await createCoordinator(context, site, sqlite);
+  onStop('store', () => coordinator.store.close());
+  const { pool, markers } = site.security;
+  const storage = watchStorage({
+    store: sqlite,
+    sharedOrders: { flush: () => coordinator.flushOverrides() },
+    markers,
+    clock,
+    files: pool === undefined ? [site.auth.tokens] : [pool, site.auth.tokens],
+  });
+  onStop('storage', () => storage.stop());
+  return { coordinator, storage };
+}
+
+async function createCoordinator(
+  { config, clock, random, loggerOf, requestExit }: StartContext,
+  { cluster, node, registry, security }: Site,
+  sqlite: Store,
+): Promise<Coordinator> {
+  if (config.mode === 'single') return createStandalone(sqlite);
+  // Loaded only for a cluster: the client for etcd is large.
+  const { createReplica } = await import('../ha/replica.ts');
+  return createReplica(sqlite, {
+    cluster,
+    node,
+    registry,
+    dataDir: config.dataDir,
+    clusterPort: config.cluster.port,
+    etcd: etcdAccess(config.cluster),
+    etcdBinary: config.cluster.etcdBinary,
+    listenHost: config.gossip.bind.host,
+    closedPool: security.pool,
+    refused: () => requestExit('refused'),
+    clock,
+    random,
+    logger: loggerOf('cluster'),
+  });
+}
+
+/** Returns the driver and the engine, not started. `syncerHostsOf` returns the addresses of a peer's syncers. */
+export function createSync(
+  { config, clock, random, logger, loggerOf }: StartContext,
+  { cluster, isRelay }: Site,
+  coordinator: Coordinator,
+  syncerHostsOf: (peer: string) => readonly string[],
+) {
+  const { registry, dataDir } = config;
+  const settings = { registry: registryAccess(registry, cluster), options: registry.options };
+  const sameRegistry = requireSameRegistry(
+    createDriver(registry.kind, settings, { clock, random, logger }),
+    registry,
+    { dataDir, logger: loggerOf('registry') },
+  );
+  const driver = coordinator.fence(sameRegistry.driver);
+  const engine = createSyncEngine({
+    cluster,
+    driver,
+    coordinator,
+    rules: config.rules,
+    limits: config.guard,
+    capacity: capacityOf(heapLimitBytes(), isRelay),
+    objectives: config.objectives,
+    canaryMs: config.canary.everySeconds * 1_000,
+    connect: knock,
+    mayProbe: (peer, host) => mayTry(host, config.reach.try, syncerHostsOf(peer)),
+    clock,
+    random,
+    logger: loggerOf('sync'),
+  });
+  return { engine, registryKind: driver.kind, sameRegistry };
+}

@@ -1,0 +1,32 @@
+// The coordinator of a single syncer: it always leads, and keeps everything in its own store.
+
+import { forgetEtcd } from '../store/etcd/store.ts';
+import { openHeldList } from '../store/held-list.ts';
+import { localOverrides } from '../store/overrides.ts';
+import type { Store } from '../store/ports.ts';
+import { StandaloneRole } from '../sync/role-standalone.ts';
+import type { Coordinator } from './coordinator.ts';
+import { serveOverrides } from './standalone-overrides.ts';
+
+export function createStandalone(store: Store): Coordinator {
+  forgetEtcd(store);
+  return {
+    store,
+    overrides: localOverrides(store),
+    openHeldList: () => openHeldList(store),
+    createRole: (deps) => new StandaloneRole(deps),
+    tags: { clusterPort: 0, etcdTls: false },
+    preferredHost: undefined,
+    alwaysRejoins: false,
+    flushOverrides: () => Promise.resolve(),
+    fence: (driver) => driver,
+    start({ pool, membership }) {
+      // Replicas that are about to replace this syncer take over its overrides.
+      const isReplica = (node: string): boolean =>
+        membership.view.replicas.some(({ name }) => name === node);
+      serveOverrides(pool, () => store.loadState(), isReplica);
+      return undefined;
+    },
+    stop: () => Promise.resolve(),
+  };
+}

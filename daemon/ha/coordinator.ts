@@ -1,0 +1,41 @@
+// All that differs between a single syncer (coordinator-standalone.ts) and one of several replicas (replica.ts). No
+// other part asks in which mode it runs.
+
+import type { RulesInForce } from '../config/live/active-rules.ts';
+import type { GossipPool } from '../mesh/gossip/pool.ts';
+import type { Membership } from '../mesh/membership/membership.ts';
+import type { SyncerTags } from '../mesh/membership/tags.ts';
+import type { Replication } from '../mesh/replication/replication.ts';
+import type { RegistryDriver } from '../registry/driver.ts';
+import type { ReplicaEngine } from '../sync/engine.ts';
+import type { EngineCoordinator } from '../sync/role.ts';
+import type { ClusterOperations } from './operations.ts';
+
+export interface Coordinator extends EngineCoordinator {
+  /** What it publishes in the pool. A `clusterPort` of 0 says that it runs alone, and replicas wait for it. */
+  readonly tags: Pick<SyncerTags, 'clusterPort' | 'etcd' | 'etcdTls'>;
+  /** The address to advertise, if the other replicas expect one. */
+  readonly preferredHost: string | undefined;
+  /** Whether it rejoins the pool after a restart even though it had left. */
+  readonly alwaysRejoins: boolean;
+  /** Resolves when every other replica can read the overrides that were set here. */
+  flushOverrides(): Promise<void>;
+  /** Returns a driver that writes only while this syncer may. */
+  fence(driver: RegistryDriver): RegistryDriver;
+  /** Returns the operations of `syncer cluster …`; `undefined` if it takes part in no election. */
+  start(context: CoordinatorContext): ClusterOperations | undefined;
+  /** Hands the lead over and stops etcd. The store stays open. */
+  stop(): Promise<void>;
+}
+
+/** The parts of the daemon that run before the coordinator starts. */
+export interface CoordinatorContext {
+  readonly pool: GossipPool;
+  readonly membership: Membership;
+  readonly replication: Replication;
+  readonly engine: ReplicaEngine;
+  /** Replicas share them. Missing if they cannot change. */
+  readonly rules: RulesInForce | undefined;
+  /** No other site talks to this syncer: it is a duplicate, or waits for an invitation. */
+  readonly isIsolated: boolean;
+}

@@ -1,0 +1,150 @@
+// Connects the election to what influences it: the failure detector, the health of the registry, and a syncer in
+// single mode, which no replica may lead beside.
+
+import type { RegistryCondition } from '../registry/driver.ts';
+import type { Clock } from '../support/clock.ts';
+import type { EtcdClient } from '../support/etcd/client.ts';
+import type { Logger } from '../support/logger.ts';
+import type { CoordinatorContext } from './coordinator.ts';
+import type { LeaderEntry } from './election/election.ts';
+import { Leadership } from './election/leadership.ts';
+import { isServed, watchRegistryHealth, type RegistryHealth } from './election/registry-health.ts';
+import { createConfirmation } from './failure-detector/confirmation.ts';
+import { watchLiveness, type LivenessWatch } from './failure-detector/liveness.ts';
+import { isStandalone, type ReplicaPeers } from './replica-peers.ts';
+import { watchStandalone, type StandaloneWatch } from './standalone.ts';
+
+interface ElectionDependencies extends Pick<
+  CoordinatorContext,
+  'pool' | 'membership' | 'replication' | 'engine'
+> {
+  readonly node: string;
+  readonly etcd: EtcdClient;
+  readonly peers: ReplicaPeers;
+  /** Whether this replica has read the state that the replicas share. */
+  readonly isCurrent: () => boolean;
+  /** Resolves when etcd has what the next leader needs. */
+  readonly flushed: () => Promise<unknown>;
+  readonly leaderChanged: (leader: LeaderEntry | undefined) => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export interface ReplicaElection {
+  readonly leadership: Leadership;
+  readonly standalone: StandaloneWatch;
+  readonly registryHealth: RegistryHealth;
+  /** Begins to campaign. */
+  start(): void;
+}
+
+/** Its watchers run until `signal` aborts. */
+export function createElection(deps: ElectionDependencies, signal: AbortSignal): ReplicaElection {
+  const { node, etcd, peers, engine, clock, logger } = deps;
+  const { probe } = peers;
+
+  const suspects = ({ node: leader }: LeaderEntry): boolean =>
+    leader !== node &&
+    (peers.seemsLost(leader) || (liveness.of(leader) ?? 'answers') !== 'answers');
+
+  const leadership: Leadership = new Leadership({
+    node,
+    etcd,
+    suspects,
+    changed: deps.leaderChanged,
+    clock,
+    logger,
+    probe: createConfirmation({
+      etcd,
+      probe,
+      node,
+      clock,
+      isSilent: (name) => liveness.of(name) === 'silent',
+      leader: () => leadership.leader,
+      revisionBefore: () => leadership.revisionBefore,
+      // Including those that gossip reports as failed: a replica that answers is alive.
+      replicas: () => peers.all.map(({ name }) => name),
+    }),
+    isEligible: () =>
+      engine.viewed &&
+      isReachable(engine.condition) &&
+      standalone.node === undefined &&
+      deps.isCurrent(),
+    newestEpoch: () => engine.newestEpoch,
+    flushed: deps.flushed,
+  });
+  const liveness: LivenessWatch = watchLiveness(
+    {
+      leader: () => (leadership.leader?.node === node ? undefined : leadership.leader?.node),
+      lost: (name) => leadership.suspect(name),
+      probe,
+      clock,
+    },
+    signal,
+  );
+  const standalone = watchStandalone(
+    {
+      etcd,
+      clock,
+      logger,
+      pool: () =>
+        peers.all.map((member) => ({
+          name: member.name,
+          status: member.status,
+          isSingle: isStandalone(member),
+        })),
+      changed: () => poolChanged(),
+    },
+    signal,
+  );
+  const registryHealth = watchRegistryHealth(
+    {
+      pool: deps.pool,
+      clock,
+      logger,
+      reaches: () => isServed(engine.condition),
+      leads: () => leadership.leads,
+      nobodyLeads: () => leadership.leader === undefined,
+      others: () => peers.aliveReplicas.flatMap(({ name }) => (name === node ? [] : [name])),
+      handOver: () => leadership.handOver(),
+    },
+    signal,
+  );
+
+  let logged = '';
+  const poolChanged = (): void => {
+    const single = standalone.node ?? '';
+    standalone.check();
+    if (single !== logged) {
+      logger.info(
+        { single },
+        single === ''
+          ? `${logged} no longer runs in mode single: the replicas may lead`
+          : `${single} of this cluster runs in mode single: the replicas write nothing while it does`,
+      );
+      logged = single;
+    }
+    if (single !== '' && leadership.leads) void leadership.handOver();
+    peers.follow(leadership.leader?.node);
+    leadership.reconsider();
+  };
+
+  return {
+    leadership,
+    standalone,
+    registryHealth,
+    start() {
+      deps.membership.onChange(poolChanged);
+      deps.replication.onChange(() => {
+        const { leader } = leadership;
+        if (leader !== undefined && suspects(leader)) leadership.suspect(leader.node);
+      });
+      poolChanged();
+      leadership.start();
+    },
+  };
+}
+
+export function isReachable(condition: RegistryCondition): boolean {
+  return condition.state !== 'unknown' || condition.reason !== 'unreachable';
+}

@@ -1,0 +1,53 @@
+// Stores the driver's continuity markers: registrations by which the next run sees whether the registry has kept its
+// content in between.
+
+import type { RegistryDriver, RegistryMemory } from '../../registry/driver.ts';
+import type { StateStore } from '../../store/ports.ts';
+
+const markersKey = 'registry/witnesses';
+/** The revision of the export when the markers were last stored. They prove nothing about later records. */
+const revisionKey = 'export/witnessed';
+
+export class ContinuityMarkers {
+  readonly #driver: Pick<RegistryDriver, 'witnesses'>;
+  readonly #store: Pick<StateStore, 'putState'>;
+  readonly #stored = new Map<string, string>();
+
+  constructor(driver: Pick<RegistryDriver, 'witnesses'>, store: Pick<StateStore, 'putState'>) {
+    this.#driver = driver;
+    this.#store = store;
+  }
+
+  /** Returns what the last run knew of the registry, from the keys of its export log and its number of copies. */
+  recall(
+    saved: ReadonlyMap<string, string>,
+    exportedKeys: readonly string[],
+    copies: number,
+  ): RegistryMemory {
+    const witnesses = saved.get(markersKey)?.split('\n');
+    return {
+      known: exportedKeys.length + copies,
+      ...(witnesses === undefined ? {} : { witnesses }),
+      exported: exportedKeys.flatMap((key) => (key.startsWith('i/') ? [key.slice(2)] : [])),
+    };
+  }
+
+  /** Returns the revision of the export up to which the markers of the last run count. */
+  revisionOf(saved: ReadonlyMap<string, string>): number {
+    return Number(saved.get(revisionKey) ?? 0);
+  }
+
+  /** Stores the present markers and the revision that they cover, if these have changed. */
+  save(exportRevision: number | undefined): void {
+    const markers = this.#driver.witnesses?.();
+    if (markers === undefined) return;
+    this.#put(markersKey, markers.join('\n'));
+    if (exportRevision !== undefined) this.#put(revisionKey, String(exportRevision));
+  }
+
+  #put(key: string, value: string): void {
+    if (this.#stored.get(key) === value) return;
+    this.#stored.set(key, value);
+    this.#store.putState(key, value);
+  }
+}

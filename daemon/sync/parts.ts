@@ -1,0 +1,194 @@
+// Builds the parts of an engine, layer by layer. Each layer takes what it needs from those before it. The only way
+// back up is through `Events`.
+
+import type { Objective } from '../model/objective.ts';
+import type { GuardLimits, Rules } from '../model/rules.ts';
+import type { RegistryDriver } from '../registry/driver.ts';
+import type { Clock } from '../support/clock.ts';
+import type { Logger } from '../support/logger.ts';
+import type { Random } from '../support/random.ts';
+import { LeaseKeeper } from './apply/lease-keeper.ts';
+import { mapWrite } from './apply/mappings.ts';
+import { TamperDetector } from './apply/tamper-detector.ts';
+import { WriteQueue } from './apply/write-queue.ts';
+import { auditWrite, measureDelay, recordFailure } from './apply/write-records.ts';
+import { WriteVerifier } from './apply/write-verifier.ts';
+import { Writer } from './apply/writer.ts';
+import { Events } from './events.ts';
+import { Exporter } from './export/exporter.ts';
+import { FollowerLog } from './export/follower-log.ts';
+import { OfferingLog } from './export/offers.ts';
+import { DecisionLog } from './history/decision-log.ts';
+import { Canary } from './measure/canary.ts';
+import { DetectionLag } from './measure/detection-lag.ts';
+import { Objectives } from './measure/objectives.ts';
+import { Reachability } from './measure/reachability.ts';
+import { ReadBack } from './measure/read-back.ts';
+import { roomFor } from './peers/capacity.ts';
+import { PeerRegistry } from './peers/peer-registry.ts';
+import type { PeerObserver } from './peers/peer-state.ts';
+import { Prober, type ProbeOptions } from './peers/prober.ts';
+import { AbsenceWatch } from './plan/absence-watch.ts';
+import { DirtySet } from './plan/dirty-set.ts';
+import { isOrphanedCopy } from './plan/orphaned-copies.ts';
+import { Plans } from './plan/plans.ts';
+import { SyncState } from './plan/state.ts';
+import { Reconciler } from './reconciler.ts';
+import { HeldRemovals } from './removal/held-removals.ts';
+import type { EngineCoordinator } from './role.ts';
+import { importReport } from './views/queries.ts';
+
+export interface SyncEngineOptions extends ProbeOptions {
+  /** This cluster's name. */
+  readonly cluster: string;
+  readonly driver: RegistryDriver;
+  readonly coordinator: EngineCoordinator;
+  readonly rules: Rules;
+  readonly limits: GuardLimits;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** How fast changes should arrive here, by cluster, with `*` for all others. */
+  readonly objectives?: Readonly<Record<string, Objective>>;
+  /** A site without measurements for this long is measured with the canary. 0, or a missing value, turns that off. */
+  readonly canaryMs?: number;
+  /** How many records there is memory for (peers/capacity.ts). Default: any number. */
+  readonly capacity?: number;
+}
+
+type Planning = ReturnType<typeof createPlanning>;
+type Exporting = ReturnType<typeof addExport>;
+type Writing = ReturnType<typeof addWriting>;
+export type EngineParts = ReturnType<typeof createParts>;
+
+/** `changed` runs whenever the status may have changed. */
+export function createParts(options: SyncEngineOptions, changed: () => void) {
+  const { coordinator, capacity = Infinity } = options;
+  const planning: Planning = createPlanning(options, changed, {
+    serviceChanged: (peer, service) => events.peerServiceChanged(peer, service),
+    peerChanged: (peer) => events.peerChanged(peer),
+    canaryChanged: (peer, change) => void parts.canary.follow(peer, change),
+    reportTo: (peer) => importReport(parts, peer),
+    roomFor: (peer) => roomFor(peer, parts.state.peers.all, parts.log.size, capacity),
+    isAnswering: () => parts.state.isAnswering,
+  });
+  const exporting = addExport(planning, coordinator);
+  const writing: Writing = addWriting(exporting, options.canaryMs ?? 0, () => events);
+  const parts = {
+    ...writing,
+    objectives: new Objectives(options.objectives ?? {}, coordinator.store, options.clock),
+    reconciler: new Reconciler(writing),
+  };
+  const events = new Events(parts);
+  return { ...parts, events };
+}
+
+/** What is known, what should be here, and which services have to be planned again. */
+function createPlanning(options: SyncEngineOptions, changed: () => void, observer: PeerObserver) {
+  const { cluster, driver, rules, limits, clock, random, logger } = options;
+  const { store, overrides } = options.coordinator;
+  const state: SyncState = new SyncState({
+    cluster,
+    peers: new PeerRegistry(store, overrides, clock, observer),
+    driver,
+    clock,
+    rules,
+    limits,
+    whyUnreachable: (copy) => reachability.provenOf(copy),
+  });
+  const plans: Plans = new Plans(
+    state.view,
+    clock,
+    (copy) => reachability.findingOf(copy) !== undefined,
+  );
+  const dirty = new DirtySet(state, plans, clock);
+  const prober = new Prober(clock, options);
+  const reachability = new Reachability({
+    clock,
+    prober,
+    clusters: () => state.view.clusters(),
+    servicesOf: (peer) => state.view.keysWithCopiesOf(peer),
+    planOf: (keyText) => plans.of(keyText)?.plan,
+    isLeader: () => state.leads,
+    changed: (keyText) => dirty.mark(keyText),
+  });
+  const decisions = new DecisionLog(store, clock);
+  const held = new HeldRemovals(clock, decisions.add, state.view);
+  const absenceWatch = new AbsenceWatch(state, dirty, clock);
+  const environment = { driver, store, overrides, clock, random, logger, changed };
+  return {
+    ...environment,
+    state,
+    plans,
+    dirty,
+    prober,
+    reachability,
+    decisions,
+    held,
+    absenceWatch,
+  };
+}
+
+/** The export log, and the role that decides who writes it. */
+function addExport(parts: Planning, coordinator: EngineCoordinator) {
+  const { state, store, clock } = parts;
+  const log = new OfferingLog(state.cluster, store);
+  const exporter = new Exporter(log, state.view, state.rules);
+  const followerLog = new FollowerLog(log, () => !state.leads, clock);
+  const exporting = { ...parts, log, exporter, followerLog };
+  return { ...exporting, role: coordinator.createRole(exporting) };
+}
+
+/** The writers of copies and canaries, and the subscribers to their writes. */
+function addWriting(parts: Exporting, quietMs: number, events: () => Events) {
+  const { state, plans, decisions, driver, store, clock, random, logger } = parts;
+  const queue = new WriteQueue({
+    clock,
+    random,
+    writesPerCall: driver.writesPerCall,
+    progressed: parts.changed,
+    failed(job, failure) {
+      recordFailure(parts, job, failure);
+      logger.debug({ key: job.key, ...failure }, 'a write failed');
+    },
+  });
+  const leases = new LeaseKeeper({
+    driver,
+    clock,
+    random,
+    isOrphaned: (ref) => isOrphanedCopy(state, ref),
+    missing: (refs) => events().copiesLost(refs),
+  });
+  const detectionLag = new DetectionLag(clock);
+  const verifier = new WriteVerifier({
+    driver,
+    clock,
+    answering: () => state.isAnswering,
+    isAlone: () => queue.inFlight + queue.waiting <= 1,
+    detected: (lagMs) => detectionLag.add(lagMs),
+    missing: (refs) => events().copiesLost(refs),
+    found: (copy, leftFrom) => events().copyFound(copy, leftFrom),
+  });
+  const tamperDetector = new TamperDetector(clock, (id) => state.view.byId(id)?.service.name);
+  const readBack = new ReadBack(driver, clock, quietMs);
+  const canary = new Canary({ ...parts, readBack, leases, quietMs });
+
+  const writer = new Writer({ ...parts, readBack });
+  writer.onWrite((event) => leases.onWrite(event));
+  writer.onWrite((event) => verifier.onWrite(event));
+  writer.onWrite((event) => tamperDetector.onWrite(event));
+  writer.onWrite((event) => mapWrite(store, event));
+  writer.onWrite((event) => auditWrite(decisions, event));
+  writer.onWrite((event) => measureDelay({ state, plans, readBack }, event));
+  return {
+    ...parts,
+    queue,
+    leases,
+    detectionLag,
+    verifier,
+    tamperDetector,
+    readBack,
+    canary,
+    writer,
+  };
+}
