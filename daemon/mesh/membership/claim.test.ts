@@ -126,7 +126,7 @@ describe('a syncer becomes a duplicate', () => {
   });
 });
 
-describe('a syncer speaks for its site', () => {
+describe('a syncer represents its site', () => {
   it('after a restore, although gossip still listed the machine that crashed', async () => {
     const { world, claim, pass } = syncer({ others: [holder()], sample: test, answers: false });
     await pass(20);

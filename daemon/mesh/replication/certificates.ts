@@ -92,7 +92,7 @@ export function watchCertificates(
 ): Certificates {
   let material = load(files);
   let loadedAtMs = clock.nowMs();
-  let trouble = '';
+  let loadError = '';
   const server =
     material.cert === undefined
       ? undefined
@@ -102,7 +102,7 @@ export function watchCertificates(
     timer = clock.after(intervalMs, reload);
     try {
       const next = load(files);
-      trouble = '';
+      loadError = '';
       if (next.fingerprint === material.fingerprint) return;
       material = next;
       loadedAtMs = clock.nowMs();
@@ -110,8 +110,8 @@ export function watchCertificates(
       logger.info({ subject: next.subject, validUntil: next.validTo }, 'certificates reloaded');
     } catch (error) {
       const text = errorMessage(error);
-      if (text !== trouble) logger.warn({}, `certificates not reloaded: ${text}`);
-      trouble = text;
+      if (text !== loadError) logger.warn({}, `certificates not reloaded: ${text}`);
+      loadError = text;
     }
   };
   timer = clock.after(intervalMs, reload);
@@ -121,7 +121,7 @@ export function watchCertificates(
     get facts() {
       const { subject, validTo } = material;
       const validUntilMs = validTo === undefined ? undefined : Date.parse(validTo);
-      return { subject, validUntilMs, loadedAtMs, trouble };
+      return { subject, validUntilMs, loadedAtMs, loadError };
     },
     close: () => timer?.cancel(),
   };

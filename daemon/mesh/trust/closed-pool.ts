@@ -174,10 +174,10 @@ export class ClosedPool {
 
   /** Takes in what another member knows. */
   learn({ statements, keys }: Pick<Knowledge, 'statements' | 'keys'>): void {
-    const news = this.roster.merge(statements);
+    const added = this.roster.merge(statements);
     const before = JSON.stringify(this.#keys);
     this.#keys = newestOf([...this.#keys, ...keys]);
-    if (news.length > 0 || JSON.stringify(this.#keys) !== before) this.#changed(news, false);
+    if (added.length > 0 || JSON.stringify(this.#keys) !== before) this.#changed(added, false);
   }
 
   /**
@@ -328,15 +328,15 @@ export class ClosedPool {
     this.#changed(this.roster.merge(statements.map(({ signed }) => signed)), true);
   }
 
-  #changed(news: readonly Statement[], isOurs: boolean): void {
-    for (const one of news) {
+  #changed(added: readonly Statement[], isOurs: boolean): void {
+    for (const one of added) {
       if (one.kind !== 'admit' || one.by !== this.root) continue;
       const { invitation = '', site, admits } = one;
       this.#invitations.kept = this.#invitations.usedBy(invitation, site, admits?.id ?? '');
     }
     this.#save();
-    this.sinceStart.push(...news);
-    for (const listener of this.#listeners) listener({ added: news, isOurs });
+    this.sinceStart.push(...added);
+    for (const listener of this.#listeners) listener({ added, isOurs });
   }
 
   /** This syncer has joined another pool: the files are no longer ours. */

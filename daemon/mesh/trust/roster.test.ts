@@ -77,7 +77,7 @@ it('nobody can give a root another name, or take its name away', () => {
   expect(roster.siteOf(d.id)).toBe('c');
 });
 
-it('accepts nothing that its speaker has not signed', () => {
+it('accepts nothing that its signer has not signed', () => {
   const [text] = texts([admit(a, d, 'd')]);
   const signed = { text: text?.text ?? '', signature: admit(b, d, 'd').signed.signature };
   expect(names(founding)).toEqual(['a', 'b', 'c']);
