@@ -2,7 +2,7 @@
 // the data has changed. This includes "not modified" and "does not exist" (servicecenter.md §12).
 
 import type { Clock } from '../support/clock.ts';
-import { putNewest } from '../support/newest.ts';
+import { boundedMap } from '../support/expiring-map.ts';
 import type { Instance } from './content.ts';
 
 /** The result of a find. */
@@ -13,7 +13,7 @@ export interface Found {
 }
 
 const cacheMs = 120_000;
-/** Maximum number of kept answers. Then the oldest is dropped. Limits memory. */
+/** Limits the memory of the cache. */
 const maxResults = 100_000;
 
 interface CachedResult {
@@ -25,19 +25,19 @@ interface CachedResult {
 
 export class Frozen {
   readonly #clock: Clock;
-  readonly #results = new Map<string, CachedResult>();
+  readonly #results = boundedMap<string, CachedResult>(maxResults);
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** Returns the kept answer for `key`. If there is none, reads and keeps one. */
+  /** Returns the cached result for `key`. If there is none, reads and caches one. */
   answer(key: string, rev: string, read: () => Found): Found {
     const nowMs = this.#clock.monotonicMs();
     let cached = this.#results.get(key);
     if (cached === undefined || cached.untilMs <= nowMs) {
       cached = { found: read(), untilMs: nowMs + cacheMs, refreshed: false };
-      putNewest(this.#results, key, cached, maxResults);
+      this.#results.set(key, cached);
     }
     if (rev !== '' && rev !== cached.found.rev && !cached.refreshed) {
       cached.refreshed = true;

@@ -1,5 +1,6 @@
 // An in-memory registry that behaves like ServiceCenter, without the network part.
 
+import { Emitter } from '../../proto/emitter.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Instance, Service } from './content.ts';
 import type { Context, Dialect, InstanceEvent } from './context.ts';
@@ -53,7 +54,7 @@ export class Registry {
   readonly context: Context;
   readonly frozen: Frozen;
   readonly history: History;
-  readonly #listeners = new Set<(event: InstanceEvent) => void>();
+  readonly #instanceEvents = new Emitter<[InstanceEvent]>();
 
   constructor(options: RegistryOptions) {
     const { clock } = options;
@@ -73,18 +74,13 @@ export class Registry {
       cache: { visibleShare: 1 },
       name: options.name,
       schemaEditable: options.schemaEditable,
-      events: {
-        instance: (event) => {
-          for (const listener of this.#listeners) listener(event);
-        },
-      },
+      events: { instance: this.#instanceEvents.emit },
     };
   }
 
   /** Calls `listener` for every change to an instance. Returns a function that unsubscribes. */
   onInstance(listener: (event: InstanceEvent) => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    return this.#instanceEvents.on(listener);
   }
 
   /** Removes everything without events, like a start with an empty data directory. */
@@ -147,7 +143,7 @@ export class Registry {
   }
 
   close(): void {
-    this.#listeners.clear();
+    this.#instanceEvents.clear();
     this.context.leases.close();
   }
 }

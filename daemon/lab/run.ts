@@ -1,6 +1,6 @@
 // Runs `syncer lab`: several registries on consecutive ports, with simulated load.
 
-import { systemClock, type Clock } from '../support/clock.ts';
+import { every, systemClock, type Clock, type Timer } from '../support/clock.ts';
 import { hostPort } from '../support/address.ts';
 import { listenError } from '../support/listen-error.ts';
 import { systemRandom, type Random } from '../support/random.ts';
@@ -40,9 +40,9 @@ export async function runLab(options: RunLabOptions, ports: RunLabPorts): Promis
   const { onLine, clock = systemClock, random = systemRandom } = ports;
   const registries: LabRegistry[] = [];
   const loads: Load[] = [];
-  const stop = new AbortController();
+  let reporter: Timer | undefined;
   const close = async (): Promise<void> => {
-    stop.abort();
+    reporter?.cancel();
     await Promise.all(loads.map((load) => load.stop()));
     await Promise.all(registries.map((lab) => lab.close()));
   };
@@ -78,11 +78,9 @@ export async function runLab(options: RunLabOptions, ports: RunLabPorts): Promis
   }
   const intervalMs = (options.reportSeconds ?? 10) * 1000;
   const report = (): void => {
-    if (stop.signal.aborted) return;
     for (const [index, load] of loads.entries()) onLine(`sc-${String(index)}: ${describe(load)}`);
-    clock.after(intervalMs, report);
   };
-  if (intervalMs > 0 && loads.length > 0) clock.after(intervalMs, report);
+  if (intervalMs > 0 && loads.length > 0) reporter = every(clock, intervalMs, report);
   return { registries, loads, close };
 }
 

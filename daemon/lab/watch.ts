@@ -4,7 +4,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
-import type { Clock, Timer } from '../support/clock.ts';
+import { every, type Clock, type Timer } from '../support/clock.ts';
 import { keyOf, withoutEmpty, type ServiceKey } from './content.ts';
 import type { InstanceEvent } from './context.ts';
 import { dependsOn, providersOf } from './dependencies.ts';
@@ -114,9 +114,7 @@ export class Watches {
 
   /** Pings the client until it sends pings itself. Then only checks that they continue. */
   #keepAlive(watch: Watch): () => void {
-    let timer: Timer;
     const checkClient = (): void => {
-      timer = this.#clock.after(pingMs, checkClient);
       if (this.#paused || watch.socket.readyState !== watch.socket.OPEN) return;
       const { consumer, clientPingMs } = watch;
       if (clientPingMs !== undefined) {
@@ -128,7 +126,7 @@ export class Watches {
         watch.socket.send('Service does not exit.');
       }
     };
-    timer = this.#clock.after(pingMs, checkClient);
+    const timer = every(this.#clock, pingMs, checkClient);
     return () => timer.cancel();
   }
 

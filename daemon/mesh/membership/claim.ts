@@ -5,7 +5,7 @@
 import type { GossipPool, PoolEvent, PoolMember } from '../gossip/pool.ts';
 import { hashesIn, likenessOf } from '../../model/registry-sample.ts';
 import { hostPort } from '../../support/address.ts';
-import type { Clock, Timer } from '../../support/clock.ts';
+import { every, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { readTags, type ClaimTag, type SyncerTags } from './tags.ts';
 
@@ -119,7 +119,6 @@ export class Claim {
     this.#pool = pool;
     this.#hasMoved = store.hasMoved(ownAddress(pool));
     const check = (): void => {
-      this.#timer = clock.after(checkIntervalMs, check);
       this.#check(pool);
       changed();
     };
@@ -130,6 +129,7 @@ export class Claim {
         member !== undefined && readTags(member)?.cluster === this.#options.own.cluster;
       if (event.type === 'namesake' || isOurSite) this.#findRivals();
     });
+    this.#timer = every(clock, checkIntervalMs, check);
     check();
   }
 

@@ -1,12 +1,13 @@
 // Turns the members of the pool into the clusters to replicate with: joins, announces, and tells replication where to
 // connect.
 
+import { Emitter } from '../../../proto/emitter.ts';
 import type { GossipPool, PoolEvent, PoolProblem } from '../gossip/pool.ts';
 import type { ExportSource } from '../../model/records.ts';
 import { hasDrifted, hashesIn } from '../../model/registry-sample.ts';
-import type { Clock, Timer } from '../../support/clock.ts';
+import { every, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { putNewest } from '../../support/newest.ts';
+import { boundedMap } from '../../support/expiring-map.ts';
 import type { Random } from '../../support/random.ts';
 import { createAnnouncer } from './announcer.ts';
 import type { Claim } from './claim.ts';
@@ -71,10 +72,10 @@ const sampleIntervalMs = 5_000;
 export function createMembership(options: MembershipOptions): Membership {
   const { pool, own, claim, connector, clock, logger } = options;
   const pins = new Map<string, string>();
-  const listeners = new Set<() => void>();
+  const changes = new Emitter();
   /** The clusters that replication connects to, with the names of their syncers. */
   const connected = new Map<string, readonly string[]>();
-  const problems = new Map<string, RecentProblem>();
+  const problems = boundedMap<string, RecentProblem>(maxProblems);
   const named = new Set<string>();
   const likeness = new RegistryComparer(clock);
   const self = { cluster: own.cluster, registry: own.registry, node: pool.node };
@@ -87,9 +88,7 @@ export function createMembership(options: MembershipOptions): Membership {
   let view: PoolView = { peers: [], conflicts: [], replicas: [] };
   let stopListening: (() => void) | undefined;
 
-  const changed = (): void => {
-    for (const listener of listeners) listener();
-  };
+  const changed = changes.emit;
   const joinLoop = createJoinLoop(pool, options.joinAddresses, { ...options, changed });
   const announcer = createAnnouncer(pool, options.source, options);
 
@@ -163,7 +162,6 @@ export function createMembership(options: MembershipOptions): Membership {
 
   /** Publishes the sample of our registry, and compares again once the others' samples have settled. */
   const sample = (): void => {
-    sampleTimer = clock.after(sampleIntervalMs, sample);
     const now = options.registrySample();
     // While our registry is unknown, an outdated sample would look like that of another registry.
     if (hasDrifted(holds, now)) holds = now;
@@ -207,7 +205,7 @@ export function createMembership(options: MembershipOptions): Membership {
   const remember = (problem: PoolProblem): void => {
     const key = `${problem.code} ${problem.source}`;
     const count = problem.count + (problems.get(key)?.count ?? 0);
-    putNewest(problems, key, { ...problem, count, lastMs: clock.nowMs() }, maxProblems);
+    problems.set(key, { ...problem, count, lastMs: clock.nowMs() });
     logger.warn({ ...problem }, `gossip: ${problem.detail}`);
   };
 
@@ -220,13 +218,14 @@ export function createMembership(options: MembershipOptions): Membership {
     },
     problems() {
       const since = clock.nowMs() - problemShownMs;
-      return [...problems.values()].filter(({ lastMs }) => lastMs >= since);
+      return [...problems.values()].reverse().filter(({ lastMs }) => lastMs >= since);
     },
     start() {
       stopListening = pool.onEvent(take);
       refresh();
       joinLoop.start();
       announcer.start();
+      sampleTimer = every(clock, sampleIntervalMs, sample);
       sample();
       claim.start(pool, publish);
     },
@@ -237,11 +236,6 @@ export function createMembership(options: MembershipOptions): Membership {
       claim.stop();
       sampleTimer?.cancel();
     },
-    onChange(listener) {
-      listeners.add(listener);
-      return () => {
-        listeners.delete(listener);
-      };
-    },
+    onChange: changes.on,
   };
 }

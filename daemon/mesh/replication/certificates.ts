@@ -8,7 +8,7 @@ import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 import { checkServerIdentity, createSecureContext } from 'node:tls';
 import type { SecureContextOptions } from 'node:tls';
 import { errorMessage } from '../../../proto/error-message.ts';
-import type { Clock, Timer } from '../../support/clock.ts';
+import { every, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { readPem } from '../../support/pem-file.ts';
 import { trustSystemAuthorities } from '../../support/system-ca.ts';
@@ -97,9 +97,7 @@ export function watchCertificates(
     material.cert === undefined
       ? undefined
       : new ReloadingCredentials(material, files.caFile !== undefined);
-  let timer: Timer | undefined;
   const reload = (): void => {
-    timer = clock.after(intervalMs, reload);
     try {
       const next = load(files);
       loadError = '';
@@ -114,7 +112,7 @@ export function watchCertificates(
       loadError = text;
     }
   };
-  timer = clock.after(intervalMs, reload);
+  const timer = every(clock, intervalMs, reload);
   return {
     server: server ?? ServerCredentials.createInsecure(),
     client: (tls, host, cluster) => (tls ? dial(material, host, cluster) : insecure()),
@@ -123,7 +121,7 @@ export function watchCertificates(
       const validUntilMs = validTo === undefined ? undefined : Date.parse(validTo);
       return { subject, validUntilMs, loadedAtMs, loadError };
     },
-    close: () => timer?.cancel(),
+    close: () => timer.cancel(),
   };
 }
 

@@ -1,6 +1,7 @@
 // Replication between clusters. Connects the server, the dialers and the edges.
 
 import type { ChannelCredentials, Server } from '@grpc/grpc-js';
+import { Emitter } from '../../../proto/emitter.ts';
 import type { GossipAddress } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { ExportSource, ImportSink } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -136,10 +137,8 @@ export function createReplication(options: ReplicationOptions): Replication {
     const reason = `the certificate is of '${speaker}', and does not speak for '${claimed}'`;
     return { code: 'wrong-cluster', reason };
   };
-  const listeners = new Set<() => void>();
-  const onChange = (): void => {
-    for (const listener of listeners) listener();
-  };
+  const changes = new Emitter();
+  const onChange = changes.emit;
   const versions = options.versions === undefined ? {} : { versions: options.versions };
   const streams = (): number => Math.max(peers.size, exports.openStreams);
   const common = { node, registry, registryKind, clock, limits, streams, onChange, ...versions };
@@ -354,12 +353,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       throw new Error(`no member of '${name}' answered the look-up`, { cause: failure });
     },
 
-    onChange(listener) {
-      listeners.add(listener);
-      return () => {
-        listeners.delete(listener);
-      };
-    },
+    onChange: changes.on,
 
     async stop(leaving, awayForMs) {
       for (const known of peers.values()) {

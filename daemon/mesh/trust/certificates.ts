@@ -16,7 +16,7 @@ export function poolCertificates(pool: ClosedPool, gate: Gate): Certificates {
       pool.roster.isClosed ? credentialsFor(pool, site) : ChannelCredentials.createInsecure(),
     get facts() {
       const { madeMs, endMs } = pool.certificate;
-      return { subject: pool.site, validUntilMs: endMs, loadedAtMs: madeMs, trouble: '' };
+      return { subject: pool.site, validUntilMs: endMs, loadedAtMs: madeMs, loadError: '' };
     },
     close: () => gate.close(),
   };

@@ -3,6 +3,7 @@
 
 import { hash } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
+import { Emitter } from '../../../proto/emitter.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type {
   JoinRequest,
@@ -70,7 +71,7 @@ export class ClosedPool {
   readonly #key: SiteKey;
   readonly #clock: Clock;
   readonly #invitations: Invitations;
-  readonly #listeners = new Set<(change: PoolChange) => void>();
+  readonly #changes = new Emitter<[PoolChange]>();
   readonly #located = Promise.withResolvers<undefined>();
   /** Stored invitations that may have been used since, if the data directory is from a backup. */
   readonly #unconfirmed: Set<string>;
@@ -311,8 +312,7 @@ export class ClosedPool {
   }
 
   onChange(listener: (change: PoolChange) => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    return this.#changes.on(listener);
   }
 
   /** Returns the site of a root, even after its expulsion. */
@@ -336,7 +336,7 @@ export class ClosedPool {
     }
     this.#save();
     this.sinceStart.push(...added);
-    for (const listener of this.#listeners) listener({ added, isOurs });
+    this.#changes.emit({ added, isOurs });
   }
 
   /** This syncer has joined another pool: the files are no longer ours. */

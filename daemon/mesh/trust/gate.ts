@@ -17,7 +17,7 @@ import type { Gate } from '../replication/certificates.ts';
 import { endStatus, replicationService } from '../replication/grpc-service.ts';
 import { maxConnections } from '../replication/limits.ts';
 import { FairPlaces } from '../../support/connection-limiter.ts';
-import type { Timer, Clock } from '../../support/clock.ts';
+import { every, type Clock, type Timer } from '../../support/clock.ts';
 import { listenOn } from '../../support/listen.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { ClosedPool } from './closed-pool.ts';
@@ -79,7 +79,6 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
     tls.setSecureContext(pool.tls());
   };
   const renew = (): void => {
-    timer = clock.after(renewalCheckMs, renew);
     if (pool.certificate !== shown) refresh();
   };
   const stopListening = pool.onChange(() => {
@@ -218,6 +217,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
         });
       });
       closing.push(() => listener.close());
+      timer = every(clock, renewalCheckMs, renew);
       renew();
       return (await listenOn(listener, { host, port }, '--rpc-addr')).port;
     },

@@ -4,7 +4,7 @@ import { hash, randomBytes } from 'node:crypto';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { Clock } from '../../support/clock.ts';
 import { Expiry, type Lifetime } from '../../support/expiry.ts';
-import { putNewest } from '../../support/newest.ts';
+import { boundedMap } from '../../support/expiring-map.ts';
 import { secretBytes } from './code.ts';
 import type { StoredInvitation } from './pool-file.ts';
 import type { RootId } from './site-key.ts';
@@ -15,6 +15,8 @@ const maxInvitations = 1_000;
 /** Failed attempts per address and minute; after that its invitations are no longer checked. */
 const maxFailedAttempts = 10;
 const attemptWindowMs = 60_000;
+/** Addresses whose failed attempts are counted. */
+const maxAddresses = 1_000;
 /** A clock may be corrected by this much without suspending the invitations. */
 const clockToleranceMs = 600_000;
 
@@ -23,7 +25,9 @@ export class Invitations {
   kept: readonly StoredInvitation[];
   readonly #clock: Clock;
   readonly #expiry: Expiry;
-  readonly #attempts = new Map<string, { count: number; readonly untilMs: number }>();
+  readonly #attempts = boundedMap<string, { count: number; readonly untilMs: number }>(
+    maxAddresses,
+  );
 
   constructor(kept: readonly StoredInvitation[], clock: Clock) {
     this.kept = kept;
@@ -49,20 +53,14 @@ export class Invitations {
    */
   find(secret: Uint8Array, root: RootId, address: string): StoredInvitation {
     const nowMs = this.#clock.monotonicMs();
-    const tries = this.#attempts.get(address);
-    const isRecent = tries !== undefined && tries.untilMs > nowMs;
-    if (isRecent && tries.count >= maxFailedAttempts)
+    const attempts = this.#attempts.peek(address);
+    const isRecent = attempts !== undefined && attempts.untilMs > nowMs;
+    if (isRecent && attempts.count >= maxFailedAttempts)
       throw new SyncerError('invite.too-many-tries');
     const found = this.kept.find((one) => one.hash === hashOf(secret));
     if (found === undefined) {
-      if (isRecent) tries.count += 1;
-      else
-        putNewest(
-          this.#attempts,
-          address,
-          { count: 1, untilMs: nowMs + attemptWindowMs },
-          maxInvitations,
-        );
+      if (isRecent) attempts.count += 1;
+      else this.#attempts.set(address, { count: 1, untilMs: nowMs + attemptWindowMs });
       throw new SyncerError('invite.unknown');
     }
     if (found.usedBy !== undefined && found.usedBy.root !== root) {

@@ -2,7 +2,7 @@
 // then one report per minute with the count. The number of sources is limited.
 
 import type { Clock } from '../../../support/clock.ts';
-import { putNewest } from '../../../support/newest.ts';
+import { boundedMap } from '../../../support/expiring-map.ts';
 import type { InputError } from './delegate.ts';
 
 /** A flood is over in a moment, and its size should be known then. */
@@ -19,7 +19,7 @@ interface Seen {
 export class InputErrorLog {
   readonly #clock: Clock;
   readonly #report: ((error: InputError) => void) | undefined;
-  readonly #seen = new Map<string, Seen>();
+  readonly #seen = boundedMap<string, Seen>(maxSources);
   #budget = maxSources;
   #budgetMs = 0;
 
@@ -32,17 +32,17 @@ export class InputErrorLog {
     const report = this.#report;
     if (report === undefined) return;
     const key = `${code} ${source}`;
-    const before = this.#seen.get(key);
+    const before = this.#seen.peek(key);
     if (before !== undefined) {
       before.count += 1;
       return;
     }
     if (!this.#withinBudget()) return;
     const seen: Seen = { count: 0 };
-    putNewest(this.#seen, key, seen, maxSources);
+    this.#seen.set(key, seen);
     const reportLater = (delayMs: number): void =>
       void this.#clock.after(delayMs, () => {
-        if (this.#seen.get(key) !== seen) return;
+        if (this.#seen.peek(key) !== seen) return;
         const { count } = seen;
         if (count === 0 && delayMs === intervalMs) {
           this.#seen.delete(key);

@@ -1,7 +1,7 @@
 // Incoming datagrams. They are limited per source, wait in two bounded queues (members before unknown sources), and are handled in slices short enough for timers to run in between.
 
 import type { Clock } from '../../../support/clock.ts';
-import { putNewest } from '../../../support/newest.ts';
+import { boundedMap } from '../../../support/expiring-map.ts';
 import type { Address } from '../transport/transport.ts';
 import type { Limits } from './config.ts';
 import type { Counters } from './counters.ts';
@@ -35,7 +35,7 @@ export interface ReceptionOptions {
 
 export class Reception {
   readonly #options: ReceptionOptions;
-  readonly #buckets = new Map<string, Bucket>();
+  readonly #buckets = boundedMap<string, Bucket>(maxBuckets);
   readonly #unknownSources: Bucket;
   readonly #memberQueue: QueuedDatagram[] = [];
   readonly #unknownSourceQueue: QueuedDatagram[] = [];
@@ -118,10 +118,10 @@ export class Reception {
   #admit(known: boolean, key: string, nowMs: number): boolean {
     const { memberRate, unknownSourceRate } = this.#options.limits;
     const rate = known ? memberRate : unknownSourceRate;
-    let bucket = this.#buckets.get(key);
+    let bucket = this.#buckets.peek(key);
     if (bucket === undefined) {
       bucket = { tokens: rate, atMs: nowMs };
-      putNewest(this.#buckets, key, bucket, maxBuckets);
+      this.#buckets.set(key, bucket);
     }
     if (!takeToken(bucket, rate, nowMs)) return false;
     return (

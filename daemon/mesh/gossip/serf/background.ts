@@ -1,7 +1,7 @@
 // The periodic tasks of a member: it removes members that are long gone, reconnects to failed ones,
 // and shortens the queues (serf.md §8 "Background").
 
-import type { Clock, Timer } from '../../../support/clock.ts';
+import { every, type Clock } from '../../../support/clock.ts';
 import { randomInt, type Random } from '../../../support/random.ts';
 import type { TransmitLimitedQueue } from '../memberlist/broadcast-queue.ts';
 import type { Member, MemberTable } from './members.ts';
@@ -29,20 +29,10 @@ interface BackgroundOptions {
 /** Starts the periodic tasks. Returns the function that stops them. */
 export function startBackground(options: BackgroundOptions): () => void {
   const { clock, members, queues, random } = options;
-  const timers = new Set<Timer>();
-  const every = (intervalMs: number, run: () => void): void => {
-    const tick = (): void => {
-      timers.delete(timer);
-      run();
-      every(intervalMs, run);
-    };
-    const timer = clock.after(intervalMs, tick);
-    timers.add(timer);
-  };
 
-  every(reapIntervalMs, () => members.reap());
+  const reaper = every(clock, reapIntervalMs, () => members.reap());
 
-  every(reconnectIntervalMs, () => {
+  const reconnector = every(clock, reconnectIntervalMs, () => {
     const failed = members.withStatus('failed');
     const left = members.withStatus('left').length;
     const alive = Math.max(1, members.size - failed.length - left);
@@ -53,7 +43,7 @@ export function startBackground(options: BackgroundOptions): () => void {
     if (chosen !== undefined) options.reconnect(chosen);
   });
 
-  every(queueCheckIntervalMs, () => {
+  const pruner = every(clock, queueCheckIntervalMs, () => {
     for (const queue of queues) {
       const excess = queue.numQueued - maxQueueDepth;
       if (excess <= 0) continue;
@@ -63,7 +53,6 @@ export function startBackground(options: BackgroundOptions): () => void {
   });
 
   return () => {
-    for (const timer of timers) timer.cancel();
-    timers.clear();
+    for (const timer of [reaper, reconnector, pruner]) timer.cancel();
   };
 }

@@ -4,7 +4,7 @@
 import { isWildcard } from '../../../support/address.ts';
 import { isOwnAddress } from '../../../support/host-addresses.ts';
 import { sleep, type Clock } from '../../../support/clock.ts';
-import { putNewest } from '../../../support/newest.ts';
+import { boundedMap } from '../../../support/expiring-map.ts';
 import { formatAddress, socketAddress, type Node } from '../memberlist/node.ts';
 import { runIdTag, type MemberStatus, type PoolMember, type PoolProblem } from '../pool.ts';
 import type { Address } from '../transport/transport.ts';
@@ -62,7 +62,7 @@ interface ConflictPort {
 
 export class NameConflicts {
   readonly #port: ConflictPort;
-  readonly #reported = new Map<string, { lastMs: number; count: number }>();
+  readonly #reported = boundedMap<string, { lastMs: number; count: number }>(maxNames);
   /** Names whose conflict is being resolved. */
   readonly #open = new Set<string>();
 
@@ -189,12 +189,12 @@ export class NameConflicts {
   #report(name: string, holder: string, rival: string): void {
     const detail = `two members are named "${name}": ${holder} and ${rival}; give one another name`;
     const nowMs = this.#port.clock.monotonicMs();
-    const seen = this.#reported.get(name);
+    const seen = this.#reported.peek(name);
     if (seen !== undefined && nowMs - seen.lastMs < reportIntervalMs) {
       seen.count += 1;
       return;
     }
-    putNewest(this.#reported, name, { lastMs: nowMs, count: 0 }, maxNames);
+    this.#reported.set(name, { lastMs: nowMs, count: 0 });
     this.#port.report({
       code: 'name-conflict',
       source: name,

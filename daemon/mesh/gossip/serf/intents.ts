@@ -2,7 +2,7 @@
 // before the member itself (serf.md §8).
 
 import type { Clock } from '../../../support/clock.ts';
-import { putNewest } from '../../../support/newest.ts';
+import { boundedMap } from '../../../support/expiring-map.ts';
 
 export type IntentKind = 'join' | 'leave';
 
@@ -18,7 +18,7 @@ const maxIntents = 4096;
 
 export class RecentIntents {
   readonly #clock: Clock;
-  readonly #intents = new Map<string, Intent>();
+  readonly #intents = boundedMap<string, Intent>(maxIntents);
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -30,20 +30,20 @@ export class RecentIntents {
 
   /** Keeps an intent. Returns false if there is already an equal or newer one for this member. */
   upsert(node: string, kind: IntentKind, lTime: number): boolean {
-    const known = this.#intents.get(node);
+    const known = this.#intents.peek(node);
     if (known !== undefined && known.lTime >= lTime) return false;
-    putNewest(this.#intents, node, { kind, lTime, atMs: this.#clock.monotonicMs() }, maxIntents);
+    this.#intents.set(node, { kind, lTime, atMs: this.#clock.monotonicMs() });
     return true;
   }
 
   get(node: string): Intent | undefined {
-    return this.#intents.get(node);
+    return this.#intents.peek(node);
   }
 
   /** Removes intents that have waited too long. */
   reap(): void {
     const limitMs = this.#clock.monotonicMs() - recentIntentTimeoutMs;
-    for (const [node, intent] of this.#intents) {
+    for (const [node, intent] of [...this.#intents]) {
       if (intent.atMs < limitMs) this.#intents.delete(node);
     }
   }

@@ -7,10 +7,11 @@ import type { Logger } from '../../../support/logger.ts';
 import type { Random } from '../../../support/random.ts';
 import { memberlistConfig } from '../memberlist/config.ts';
 import { Memberlist } from '../memberlist/memberlist.ts';
-import type { GossipPool, PoolEvent, PoolSettings } from '../pool.ts';
+import type { GossipPool, PoolSettings } from '../pool.ts';
 import { decodeKey } from '../serf/keyring-file.ts';
 import { Serf } from '../serf/serf.ts';
 import type { Address, OpenTransport } from '../transport/transport.ts';
+import { createPoolEvents, type PoolEvents } from './pool-events.ts';
 
 export interface InProcessPoolOptions {
   readonly logger: Logger;
@@ -30,23 +31,24 @@ export interface MovablePool extends GossipPool {
  */
 export function createInProcessPool(
   settings: PoolSettings,
-  parts: InProcessPoolOptions,
+  options: InProcessPoolOptions,
 ): MovablePool {
-  return new InProcessPool(settings, parts);
+  return new InProcessPool(settings, options);
 }
 
 class InProcessPool implements MovablePool {
   readonly node: string;
   readonly #settings: PoolSettings;
   readonly #options: InProcessPoolOptions;
-  readonly #listeners = new Set<(event: PoolEvent) => void>();
+  readonly #events: PoolEvents;
   readonly #answers: Parameters<GossipPool['answer']>[] = [];
   #serf: Serf | undefined;
 
-  constructor(settings: PoolSettings, parts: InProcessPoolOptions) {
+  constructor(settings: PoolSettings, options: InProcessPoolOptions) {
     this.node = settings.node;
     this.#settings = settings;
-    this.#options = parts;
+    this.#options = options;
+    this.#events = createPoolEvents(options.logger);
   }
 
   async start(): Promise<Address> {
@@ -105,10 +107,7 @@ class InProcessPool implements MovablePool {
 
   stats: GossipPool['stats'] = async () => this.#started().stats();
 
-  onEvent: GossipPool['onEvent'] = (listener) => {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
-  };
+  onEvent: GossipPool['onEvent'] = (listener) => this.#events.on(listener);
 
   #create(bind: Address, advertise: Address | undefined): Serf {
     const { node, profile, keys, tags } = this.#settings;
@@ -127,21 +126,8 @@ class InProcessPool implements MovablePool {
         ...(advertise === undefined ? {} : { advertise }),
       }),
       createMemberlist: (options) => new Memberlist(options),
-      onEvent: (event) => this.#emit(event),
+      onEvent: this.#events.emit,
     });
-  }
-
-  #emit(event: PoolEvent): void {
-    for (const listener of this.#listeners) {
-      try {
-        listener(event);
-      } catch (error) {
-        this.#options.logger.error(
-          { event: event.type, error: String(error) },
-          'a listener of the pool failed',
-        );
-      }
-    }
   }
 
   #started(): Serf {

@@ -12,6 +12,7 @@ import type { GossipPool, IncomingQuery, PoolEvent, PoolMember, PoolSettings } f
 import type { Address } from '../transport/transport.ts';
 import { hostPort } from '../../../support/address.ts';
 import { addressToAdvertise, watchAddress } from './address-watcher.ts';
+import { createPoolEvents, type PoolEvents } from './pool-events.ts';
 import type { Call, Failure, Returned, ToMain, ToWorker, WorkerStart } from './protocol.ts';
 
 /** The worker's memory limit in MiB. A pool of 10,000 members needs about half of it. */
@@ -31,9 +32,9 @@ class GossipWorkerError extends Error {
 /** Returns a pool in a worker thread of its own. Nothing happens before `start`. */
 export function createGossipPool(
   settings: PoolSettings,
-  parts: { readonly logger: Logger; readonly clock: Clock },
+  options: { readonly logger: Logger; readonly clock: Clock },
 ): GossipPool {
-  return new WorkerPool(settings, parts);
+  return new WorkerPool(settings, options);
 }
 
 interface PendingCall {
@@ -49,7 +50,7 @@ class WorkerPool implements GossipPool {
   readonly #logger: Logger;
   readonly #clock: Clock;
   readonly #members = new Map<string, PoolMember>();
-  readonly #listeners = new Set<(event: PoolEvent) => void>();
+  readonly #events: PoolEvents;
   readonly #handlers = new Map<string, Handler>();
   readonly #calls = new Map<number, PendingCall>();
   readonly #ended = new AbortController();
@@ -64,11 +65,12 @@ class WorkerPool implements GossipPool {
   /** Members from before a crash that the new worker has not found again. */
   #lost = new Map<string, PoolMember>();
 
-  constructor(settings: PoolSettings, parts: { readonly logger: Logger; readonly clock: Clock }) {
+  constructor(settings: PoolSettings, options: { readonly logger: Logger; readonly clock: Clock }) {
     this.node = settings.node;
     this.#settings = settings;
-    this.#logger = parts.logger;
-    this.#clock = parts.clock;
+    this.#logger = options.logger;
+    this.#clock = options.clock;
+    this.#events = createPoolEvents(options.logger);
   }
 
   async start(): Promise<Address> {
@@ -127,10 +129,7 @@ class WorkerPool implements GossipPool {
     worker_restarts: this.#restarts,
   });
 
-  onEvent: GossipPool['onEvent'] = (listener) => {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
-  };
+  onEvent: GossipPool['onEvent'] = (listener) => this.#events.on(listener);
 
   /** Starts a worker and its member. If that fails, the worker is ended. */
   async #launch(): Promise<Address> {
@@ -338,16 +337,7 @@ class WorkerPool implements GossipPool {
   #emit(event: PoolEvent): void {
     if (event.type === 'member-reaped') this.#members.delete(event.member.name);
     else if ('member' in event) this.#members.set(event.member.name, event.member);
-    for (const listener of this.#listeners) {
-      try {
-        listener(event);
-      } catch (error) {
-        this.#logger.error(
-          { event: event.type, error: String(error) },
-          'a listener of the pool failed',
-        );
-      }
-    }
+    this.#events.emit(event);
   }
 
   async #answer(id: number, query: IncomingQuery): Promise<void> {
