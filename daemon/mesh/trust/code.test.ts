@@ -34,8 +34,8 @@ it('reports what is wrong with a code', () => {
   expect(() => readCode('')).toThrow(/not an invitation/);
   expect(() => readCode(code.slice(0, 40))).toThrow(/incomplete/);
   const slip = code.endsWith('A') ? 'B' : 'A';
-  expect(() => readCode(code.slice(0, 12) + slip + code.slice(13))).toThrow(/mistake/);
-  expect(() => readCode(`${code}AA`)).toThrow(/mistake/);
+  expect(() => readCode(code.slice(0, 12) + slip + code.slice(13))).toThrow(/typo/);
+  expect(() => readCode(`${code}AA`)).toThrow(/typo/);
 });
 
 it('throws nothing but a SyncerError', () => {
