@@ -1,52 +1,44 @@
 // One lint for the whole tree: type-aware rules, and the import direction between the parts.
+import path from 'node:path';
 import eslint from '@eslint/js';
 import { createNodeResolver, importX } from 'eslint-plugin-import-x';
 import svelte from 'eslint-plugin-svelte';
 import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
+import { importViolation } from './build/import-zones.ts';
 
-/** Which folders a folder of the daemon must never import (README of daemon/, "Import direction"). */
+/** The programs share only `proto`. */
 const zones = [
-  // Between processes: only `proto` is shared.
   { target: './proto', from: ['./daemon', './main', './renderer', './test'] },
   { target: './daemon', from: ['./main', './renderer', './test', './build'] },
   { target: './main', from: ['./daemon', './renderer', './test', './build'] },
   { target: './renderer', from: ['./daemon', './main', './test', './build'] },
-  // Inside the daemon: the ports and pure parts know nothing of those that use them.
-  {
-    target: './daemon/support',
-    from: ['./daemon/!(support)', './daemon/!(support)/**'],
-  },
-  { target: './daemon/model', from: ['./daemon/!(model|support)/**'] },
-  // The gossip engine is usable alone: nothing of the product below it but `support`.
-  { target: './daemon/mesh/gossip', from: ['./daemon/!(gossip|support)/**'] },
-  { target: './daemon/registry', from: ['./daemon/!(registry|driver-kit|model|support)/**'] },
-  { target: './daemon/store', from: ['./daemon/!(store|model|support)/**'] },
-  { target: './daemon/sync', from: ['./daemon/!(sync|model|support|registry|store)/**'] },
-  {
-    target: './daemon/monitor/explain',
-    from: ['./daemon/!(explain|sync|model|support|registry|store)/**'],
-  },
-  { target: './daemon/mesh/membership', from: ['./daemon/!(membership|gossip|model|support)/**'] },
-  { target: './daemon/mesh/replication', from: ['./daemon/!(replication|model|support)/**'] },
-  { target: './daemon/mesh/trust', from: ['./daemon/!(pool|replication|gossip|support)/**'] },
-  // The kit is what a driver is written with; an example knows the kit alone.
-  {
-    target: './daemon/driver-kit',
-    from: ['./daemon/!(driver-kit|registry|model|support)/**'],
-  },
-  {
-    target: './daemon/driver-kit/examples',
-    from: ['./daemon/!(driver-kit)/**', './daemon/driver-kit/!(examples)/**'],
-  },
-  // The lab is a registry of its own: neither may the product see it, nor it the product.
-  { target: './daemon/lab', from: ['./daemon/!(lab|support)/**'] },
-  {
-    target: './daemon/!(lab|cli)/**/*',
-    from: ['./daemon/lab'],
-    message: 'The lab never leaks into the path of the product.',
-  },
 ];
+
+const daemon = path.join(import.meta.dirname, 'daemon');
+
+/**
+ * Enforces build/import-zones.ts.
+ * @type {import('eslint').Rule.RuleModule}
+ */
+const importZones = {
+  create(context) {
+    /** @param {string} file */
+    const belowDaemon = (file) => path.relative(daemon, file).replaceAll(path.sep, '/');
+    return {
+      /** @param {import('estree').Literal} source */
+      'ImportDeclaration > .source, ImportExpression > .source, ExportNamedDeclaration > .source, ExportAllDeclaration > .source'(
+        source,
+      ) {
+        if (typeof source.value !== 'string' || !source.value.startsWith('.')) return;
+        const imported = belowDaemon(path.resolve(context.filename, '..', source.value));
+        if (imported.startsWith('../')) return;
+        const message = importViolation(belowDaemon(context.filename), imported);
+        if (message !== undefined) context.report({ node: source, message });
+      },
+    };
+  },
+};
 
 /** What shows that an expression is a file URL. `:has()` would be shorter, but is evaluated for every node. */
 const fileUrls = [
@@ -57,6 +49,10 @@ const fileUrls = [
 ];
 
 const restrictedSyntax = [
+  {
+    selector: 'ObjectExpression > SpreadElement > ObjectExpression',
+    message: 'Write the properties out: this spread only copies an object.',
+  },
   {
     selector:
       'ImportDeclaration[source.value="zod"][importKind="value"] > ImportSpecifier[imported.name="z"]',
@@ -95,6 +91,8 @@ export default defineConfig(
       parserOptions: {
         projectService: true,
         tsconfigRootDir: import.meta.dirname,
+        // For all files, because TypeScript reloads every project whenever this differs from one file to the next.
+        extraFileExtensions: ['.svelte'],
       },
     },
     settings: {
@@ -129,6 +127,13 @@ export default defineConfig(
     },
   },
   {
+    files: ['daemon/**/*.ts'],
+    // A test may connect its subject to the parts above it.
+    ignores: ['**/*.test.ts', '**/*.fixture.ts'],
+    plugins: { syncer: { rules: { 'import-zones': importZones } } },
+    rules: { 'syncer/import-zones': 'error' },
+  },
+  {
     files: ['**/*.test.ts', 'test/**/*.ts', 'daemon/driver-kit/conformance/**/*.ts'],
     rules: {
       '@typescript-eslint/no-explicit-any': 'off',
@@ -161,7 +166,7 @@ export default defineConfig(
   {
     files: ['**/*.svelte', '**/*.svelte.ts'],
     languageOptions: {
-      parserOptions: { parser: tseslint.parser, extraFileExtensions: ['.svelte'] },
+      parserOptions: { parser: tseslint.parser },
     },
     rules: {
       // Runes are declared with `let` and assigned by Svelte.

@@ -33,6 +33,9 @@ const narrower: Readonly<Record<string, readonly string[]>> = {
   'mesh/trust': ['mesh/replication', 'mesh/gossip'],
   'mesh/membership': ['mesh/gossip', 'model'],
   'mesh/replication': ['model'],
+  // Examples and the template show what an outside author can do: they import the kit by its package name.
+  'driver-kit/examples': [],
+  'driver-kit/template': [],
   // Usable without the rest of the product.
   'mesh/gossip': [],
   // A driver only speaks its protocol: it reaches the informer and the writer through `assembleDriver` alone.
@@ -67,7 +70,7 @@ export function importViolation(importer: string, imported: string): string | un
       ? undefined
       : 'A driver must not import another driver.';
   }
-  if (to === from || to === 'support') return undefined;
+  if (to === from || (to === 'support' && !from.startsWith('driver-kit/'))) return undefined;
   if (to === undefined || layers.indexOf(to) < layers.indexOf(from))
     return `${from} is below ${to ?? imported}.`;
   if (to === 'lab' && from !== 'cli') return 'Only the command line may import the lab.';
@@ -75,5 +78,5 @@ export function importViolation(importer: string, imported: string): string | un
   const matches = (each: string): boolean =>
     each.endsWith('/') ? imported.startsWith(each) : each === to || each === imported;
   if (allowed === undefined || allowed.some(matches)) return undefined;
-  return `${from} may import only ${[...allowed, 'support'].join(', ')}.`;
+  return `${from} must not import ${to}.`;
 }

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { replaceFile } from './replace-file.ts';
+import { replaceFile, replaceFileAsync } from './replace-file.ts';
 
 let directory: string;
 let file: string;
@@ -24,11 +24,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-it('replaces the content, and leaves no other file', () => {
-  replaceFile(file, 'new');
-  expect(readFileSync(file, 'utf8')).toBe('new');
-  expect(readdirSync(directory)).toEqual(['state.json']);
-});
+it.each([replaceFile, replaceFileAsync])(
+  '%o replaces the content, and leaves no other file',
+  async (replace) => {
+    await Promise.resolve(replace(file, 'new'));
+    expect(readFileSync(file, 'utf8')).toBe('new');
+    expect(readdirSync(directory)).toEqual(['state.json']);
+  },
+);
 
 it('makes the file private, even if it was public', { tags: 'posix' }, () => {
   chmodSync(file, 0o644);
@@ -58,7 +61,7 @@ it('throws the error of the system', () => {
 
 it('keeps the old content if only a part of the new one fits', { tags: 'posix' }, () => {
   const module = new URL('replace-file.ts', import.meta.url).href;
-  const program = `import { replaceFile } from ${JSON.stringify(module)};
+  const program = `import { replaceFile, replaceFileAsync } from ${JSON.stringify(module)};
     process.on('SIGXFSZ', () => {});
     replaceFile(process.argv[1], 'x'.repeat(100_000));`;
   const node = [process.execPath, '--input-type=module', '-e', program, file];

@@ -2,10 +2,10 @@
 
 import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import writeFileAtomic, { type Options } from 'write-file-atomic';
+import { errorCode } from './error-message.ts';
 
-/** The errors with which Windows refuses to rename a file that is open, or to rename over one. */
-const sharingViolations = new Set(['EPERM', 'EACCES', 'EBUSY']);
 /** A second in all, which is enough for a virus scanner, the search indexer or a command that reads the file. */
 const retryDelaysMs = [5, 15, 30, 50, 100, 200, 300, 300];
 
@@ -13,15 +13,27 @@ export type Ownership = Pick<Options, 'mode' | 'chown'>;
 
 /** Writes a file, by default one that only its owner can read. A symbolic link is followed. Throws the system's error. */
 export function replaceFile(file: string, content: string, ownership: Ownership = {}): void {
-  retryOnWindows(() =>
-    writeFileAtomic.sync(file, '', {
-      mode: 0o600,
-      ...ownership,
-      // The library ignores a short write, so a disk that fills up would replace the file by a part of the content.
-      tmpfileCreated: (temporary) => writeFileSync(temporary, content),
-    }),
-  );
+  retryOnWindows(() => writeFileAtomic.sync(file, '', { ...optionsFor(content), ...ownership }));
   syncDirectory(dirname(file));
+}
+
+/** `replaceFile` for a thread that must not wait for the disk. A power failure soon afterwards may bring back the old content. */
+export async function replaceFileAsync(file: string, content: string): Promise<void> {
+  for (const delayMs of process.platform === 'win32' ? retryDelaysMs : []) {
+    try {
+      await writeFileAtomic(file, '', optionsFor(content));
+      return;
+    } catch (error) {
+      if (!isSharingViolation(error)) throw error;
+      await setTimeout(delayMs);
+    }
+  }
+  await writeFileAtomic(file, '', optionsFor(content));
+}
+
+function optionsFor(content: string): Options {
+  // The library ignores a short write, so a disk that fills up would replace the file by a part of the content.
+  return { mode: 0o600, tmpfileCreated: (temporary) => writeFileSync(temporary, content) };
 }
 
 /** Without this, a power failure can undo the rename. */
@@ -48,9 +60,14 @@ function retryOnWindows(attempt: () => void): void {
       attempt();
       return;
     } catch (error) {
-      if (!sharingViolations.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
+      if (!isSharingViolation(error)) throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs);
     }
   }
   attempt();
+}
+
+/** Windows refuses to rename a file that is open, or to rename over one. */
+function isSharingViolation(error: unknown): boolean {
+  return ['EPERM', 'EACCES', 'EBUSY'].includes(errorCode(error) ?? '');
 }

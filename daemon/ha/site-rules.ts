@@ -78,7 +78,7 @@ class SiteRulesSharing implements OverrideExtension, RuleSharing {
     return this.#hasWaited;
   }
 
-  status(): ReturnType<RuleSharing['standing']> {
+  status(): ReturnType<RuleSharing['status']> {
     const { overrides: orders, node, single } = this.#parts;
     const others = this.#parts.replicas().filter((name) => name !== node);
     const hasAny = hasRules(this.#parts.rules.values);

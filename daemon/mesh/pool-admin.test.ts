@@ -6,10 +6,10 @@ import { silentLogger } from '../support/logger.ts';
 import { seededRandom } from '../support/random.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { openDesk } from './pool-admin.ts';
-import { placeWith, tokens } from './security-mode.fixture.ts';
+import { setupWith, tokens } from './security-mode.fixture.ts';
 
 it('applies an expulsion that became known while gossip was starting', async () => {
-  const place = await placeWith({ 'cluster-name': 'a' }, 'pool.json');
+  const place = await setupWith({ 'cluster-name': 'a' }, 'pool.json');
   const pool = place.pool!;
   const key = makeSiteKey();
   const secret = Buffer.from(readCode(pool.invite(['10.0.0.1:2'], 60_000).code).secret);

@@ -63,7 +63,7 @@ export function createMetrics(source: MetricsSource): Registry {
   );
   gauge(
     'condition',
-    'Always 1; there while something is not as it should be: what, how bad, and of whom.',
+    'Always 1; one series for each current problem.',
     ['code', 'severity', 'subject'],
     (set) => {
       for (const { code, severity, subject } of source.conditions()) {
@@ -79,15 +79,15 @@ export function createMetrics(source: MetricsSource): Registry {
 
   plain(
     'registry_answering',
-    '1 while the registry’s view is complete and true, 0 while unknown.',
+    '1 while the registry’s content is complete and reliable, 0 while it is unknown.',
     (s) => (s.condition.state === 'answering' ? 1 : 0),
   );
-  plain('registry_round_seconds', 'Cost of the last reading round.', (s) =>
+  plain('registry_round_seconds', 'Duration of the last poll of the registry.', (s) =>
     seconds(s.registry.roundMs),
   );
   plain('native_services', 'Native services of the registry.', (s) => s.nativeServices);
   plain('native_instances', 'Native instances of the registry.', (s) => s.nativeInstances);
-  plain('foreign_services', 'Services made by syncers.', (s) => s.foreignServices);
+  plain('foreign_services', 'Services created by syncers.', (s) => s.foreignServices);
   plain('foreign_instances', 'Copies in the registry.', (s) => s.foreignInstances);
   plain('exported_services', 'Services that peers can import.', (s) => s.exportedServices);
   plain('exported_instances', 'Instances that peers can import.', (s) => s.exportedInstances);
@@ -96,12 +96,8 @@ export function createMetrics(source: MetricsSource): Registry {
     s.role === 'leader' ? 1 : 0,
   );
   plain('paused', '1 while all writing is paused.', (s) => (s.pausedAll ? 1 : 0));
-  plain('queue_waiting', 'Writes to the registry that wait.', (s) => s.queue.waiting);
-  plain(
-    'queue_in_flight',
-    'Writes to the registry that are on their way.',
-    (s) => s.queue.inFlight,
-  );
+  plain('queue_waiting', 'Queued writes to the registry.', (s) => s.queue.waiting);
+  plain('queue_in_flight', 'Writes to the registry in progress.', (s) => s.queue.inFlight);
   plain(
     'queue_writes_per_second',
     'Rate of writes to the registry.',
@@ -110,19 +106,21 @@ export function createMetrics(source: MetricsSource): Registry {
   plain('leases_kept', 'Leases that are renewed.', (s) => s.leases.kept);
   plain(
     'leases_in_time_ratio',
-    'Share of leases renewed in time in the last round.',
+    'Share of leases renewed in time in the last cycle.',
     (s) => s.leases.inTimeShare,
   );
   plain('conflicts', 'Records left out because of a conflict.', (s) => s.conflicts);
-  plain('store_trouble', '1 while the disk refuses the state.', (s) =>
+  plain('store_trouble', '1 while the state cannot be written to disk.', (s) =>
     s.storeTrouble === undefined ? 0 : 1,
   );
 
   gauge('peer_link', '1 for the state that the link to a peer is in.', ['peer', 'state'], (set) => {
     for (const peer of source.status().peers) set(1, { peer: peer.cluster, state: peer.link });
   });
-  perPeer('peer_last_heard_timestamp_seconds', 'When the peer was heard last.', (peer) =>
-    seconds(peer.lastHeardMs),
+  perPeer(
+    'peer_last_heard_timestamp_seconds',
+    'When the last message from the peer arrived.',
+    (peer) => seconds(peer.lastHeardMs),
   );
   perPeer(
     'peer_proven_equal_timestamp_seconds',
@@ -143,15 +141,15 @@ export function createMetrics(source: MetricsSource): Registry {
   perPeer('peer_pending', 'Copies still to be written.', (peer) => peer.pending);
   perPeer(
     'peer_differences',
-    'Instances that consumers here miss, or find otherwise than at the peer. syncer_peer_unreachable counts those that nobody can call.',
+    'Instances that are missing here or differ from the peer’s. Unreachable copies count in syncer_peer_unreachable.',
     (peer) => peer.differences,
   );
-  perPeer('peer_unreachable', 'Copies that nobody can reach.', (peer) => peer.unreachable);
-  perPeer('peer_held', 'Removals that wait for a person.', (peer) => peer.held);
+  perPeer('peer_unreachable', 'Unreachable copies.', (peer) => peer.unreachable);
+  perPeer('peer_held', 'Removals that wait for a decision.', (peer) => peer.held);
   perConnected('peer_round_trip_seconds', 'Round trip to the peer.', (peer) =>
     seconds(peer.roundTripMs),
   );
-  perConnected('peer_clock_offset_seconds', 'The peer’s clock against ours.', (peer) =>
+  perConnected('peer_clock_offset_seconds', 'Offset of the peer’s clock from ours.', (peer) =>
     seconds(peer.clockOffsetMs),
   );
   /** Without links that are broken or paused, because their figures are outdated. */
@@ -171,7 +169,7 @@ export function createMetrics(source: MetricsSource): Registry {
   );
   perPeer(
     'peer_objective_ratio',
-    'Share of changes that is to arrive in time; missing: none is set.',
+    'Share of changes that must arrive in time; missing without an objective.',
     (peer) => peer.objective?.share,
   );
   perPeer(
@@ -181,12 +179,12 @@ export function createMetrics(source: MetricsSource): Registry {
   );
   perPeer(
     'peer_objective_budget_left_ratio',
-    'What is left of the time in which it may fail; below 0: the objective was missed.',
+    'Remaining share of the error budget; below 0 if the objective was missed.',
     ({ objective }) => objective && objective.leftMs / objective.budgetMs,
   );
   gauge(
     'peer_lag_error_seconds',
-    'How far syncer_peer_lag_seconds may be off; missing: the true delay is longer than it says.',
+    'Uncertainty of syncer_peer_lag_seconds; missing if that value is only a lower bound.',
     ['peer', 'quantile'],
     (set) => {
       for (const { cluster, lag } of measured()) {
