@@ -9,28 +9,32 @@ interface Entry {
   readonly isYoung?: boolean;
 }
 
-/** A registry of named entries that answers each 200 ms, and what is told of it. */
+/** A registry of named entries that answers each 200 ms, and what is removed from it. */
 function scene(names: readonly string[]) {
   const absences = new Absences<Entry>();
   const listed = new Set(names);
   const missing = new Map<string, Entry>();
   let continuity: Continuity = unseen;
   let nowMs = 0;
-  const round = (around: Partial<Circumstances> = {}) => {
-    const lastWholeMs = nowMs;
+  const poll = (overrides: Partial<Circumstances> = {}) => {
+    const lastPresentMs = nowMs;
     nowMs += 200;
     continuity = answered(continuity, nowMs);
     absences.keepOnly([...missing.values()]);
     const open = [...missing.values()].filter((entry) => absences.of(entry) === undefined);
     absences.listed = listed.size;
-    absences.noteLost(open, 'absent', { nowMs, lastWholeMs });
-    const calm = { empty: listed.size === 0, lastEmptyMs: undefined, nodesDiffer: false };
+    absences.addLost(
+      open.map((entry) => ({ ...entry, lastPresentMs })),
+      'absent',
+      nowMs,
+    );
+    const defaults = { empty: listed.size === 0, lastEmptyMs: undefined, serversDiffer: false };
     const { gone, matured } = absences.judge(() => ({
-      ...calm,
+      ...defaults,
       totalsAgree: true,
       nowMs,
       continuity,
-      ...around,
+      ...overrides,
     }));
     for (const { entry } of gone) {
       absences.forget(entry);
@@ -39,11 +43,11 @@ function scene(names: readonly string[]) {
     expect(matured).toEqual([]);
     return gone.map(({ entry, proof }) => `${entry.key} ${proof}`);
   };
-  round();
+  poll();
   return {
-    round,
+    poll,
     wait(ms: number) {
-      for (let waited = 0; waited < ms; waited += 200) round();
+      for (let waited = 0; waited < ms; waited += 200) poll();
     },
     freeze: (ms: number) => void (nowMs += ms),
     come: (...ids: string[]) => ids.forEach((id) => listed.add(id)),
@@ -61,62 +65,62 @@ const many = (prefix: string, count: number): string[] =>
 
 describe('what leaves a registry that answers', () => {
   it('is believed at once in a restart loop: as many are there as before', () => {
-    const { round, come, go, wait } = scene(many('a', 3));
+    const { poll, come, go, wait } = scene(many('a', 3));
     for (const [old, next] of ['ab', 'bc', 'cd', 'de']) {
       go(many(old!, 3));
       come(...many(next!, 3));
-      expect(round()).toEqual(many(old!, 3).map((id) => `${id} tombstone`));
+      expect(poll()).toEqual(many(old!, 3).map((id) => `${id} tombstone`));
       wait(3_800);
     }
   });
 
   it('is believed at once while short-lived ones come and go beside lasting ones', () => {
-    const { round, come, go } = scene(many('lasting', 20));
+    const { poll, come, go } = scene(many('lasting', 20));
     for (let index = 0; index < 100; index++) {
       come(`short${index}`);
       if (index >= 15) go([`short${index - 15}`]);
-      expect(round()).toEqual(index >= 15 ? [`short${index - 15} tombstone`] : []);
+      expect(poll()).toEqual(index >= 15 ? [`short${index - 15} tombstone`] : []);
     }
   });
 
   it('waits when most is gone at once, until as many are there again', () => {
-    const { round, come, go } = scene(many('old', 10));
+    const { poll, come, go } = scene(many('old', 10));
     go(many('old', 10));
-    expect(round()).toEqual([]);
+    expect(poll()).toEqual([]);
     come(...many('new', 9));
-    expect(round()).toEqual([]);
+    expect(poll()).toEqual([]);
     come('new9');
-    expect(round()).toEqual(many('old', 10).map((id) => `${id} tombstone`));
+    expect(poll()).toEqual(many('old', 10).map((id) => `${id} tombstone`));
   });
 
-  it('goes at once, however much it is, where the registry shows that it was taken out', () => {
-    const { round, go } = scene(many('a', 10));
+  it('goes at once, however much it is, where the registry shows that it was deregistered', () => {
+    const { poll, go } = scene(many('a', 10));
     go(many('a', 10), { deregistered: true });
-    expect(round({ nodesDiffer: true, totalsAgree: false })).toHaveLength(10);
+    expect(poll({ serversDiffer: true, totalsAgree: false })).toHaveLength(10);
   });
 
-  it('does not count what was taken out as lost', () => {
-    const { round, go } = scene(many('a', 20));
+  it('does not count what was deregistered as lost', () => {
+    const { poll, go } = scene(many('a', 20));
     go(many('a', 12), { deregistered: true });
     go(['a19']);
-    expect(round()).toContain('a19 tombstone');
+    expect(poll()).toContain('a19 tombstone');
   });
 });
 
 describe('what leaves a registry that was frozen for half a lease', () => {
   it('is believed at once if its lease cannot have ended, while the others wait', () => {
-    const { round, go, wait, freeze } = scene(['young', ...many('old', 3)]);
+    const { poll, go, wait, freeze } = scene(['young', ...many('old', 3)]);
     freeze(60_000);
     wait(5_000);
     go(['young'], { isYoung: true });
     go(['old0']);
-    expect(round()).toEqual(['young tombstone']);
+    expect(poll()).toEqual(['young tombstone']);
   });
 
   it('waits if it was not seen since, because the process may have been replaced', () => {
-    const { round, go, freeze } = scene(['young', ...many('old', 3)]);
+    const { poll, go, freeze } = scene(['young', ...many('old', 3)]);
     freeze(60_000);
     go(['young'], { isYoung: true });
-    expect(round()).toEqual([]);
+    expect(poll()).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-// Remembers what is missing from a view but not proven gone. Each absence is judged again in every round, because the
+// Remembers what is confirmed missing but not proven gone. Each absence is judged again after every read, because the
 // entry may come back.
 
 import type { RemovalProof } from '../../model/records.ts';
@@ -12,41 +12,41 @@ export interface Gone<E> {
   readonly proof: RemovalProof;
 }
 
-/** `W`: where it was looked for, in the driver's words. */
+/** `W` is what the confirmation read has found. */
 export interface Absence<E, W> {
   readonly entry: E;
   readonly where: W;
   readonly missing: Missing;
   /** How many were there before it left with others. */
   readonly before: number;
-  /** Whether it is one of our copies. Its absence is reported at once, so that it is written again soon. */
-  readonly isOurs: boolean;
+  /** The absence of a copy is reported at once, so that it is written again soon. */
+  readonly isCopy: boolean;
   hold: Hold | undefined;
 }
 
-/** What a driver knows of one that is no longer listed. */
-export interface Leaver {
+/** What is known of an instance or service that is no longer listed. */
+export interface MissingEntry {
   readonly key: string;
   readonly leaseMs: number;
-  /** When the last reading that named it began; unless given, that is the last whole one. */
+  /** When the last read that listed it began, if that is known. */
   readonly lastPresentMs?: number;
-  /** The registry itself shows that it was taken out, and did not run out of its lease. */
+  /** The registry itself shows that it was deregistered, and did not run out of its lease. */
   readonly deregistered?: boolean | undefined;
   /** Whether the registry has provably kept its data. Then even a mass departure is real. */
   readonly lossless?: boolean | undefined;
-  /** Whether its lease cannot have ended yet. Then it was deregistered, unless most of the others are missing, too. */
+  /** Whether its lease cannot have ended yet. Then it has deregistered, unless most of the others are missing, too. */
   readonly isYoung?: boolean | undefined;
   /** The cluster that it is a copy from; `undefined`: native, or judged like one. */
   readonly from?: string | undefined;
 }
 
-export class Absences<E extends Leaver, W extends string = 'absent'> {
+export class Absences<E extends MissingEntry, W extends string = 'absent'> {
   readonly #items = new Map<string, Absence<E, W>>();
   readonly #losses = lossWindow();
   /** How many are there now. */
   listed = 0;
 
-  /** What was noted of an entry. */
+  /** Returns the absence of an entry, if it has been added. */
   of({ key }: Pick<E, 'key'>): Absence<E, W> | undefined {
     return this.#items.get(key);
   }
@@ -59,10 +59,12 @@ export class Absences<E extends Leaver, W extends string = 'absent'> {
   }
   /** When the last suspicious loss was noticed. Everything has to be read again to see whether it is real. */
   get suspiciousSinceMs(): number | undefined {
-    const since = [...this.#items.values()].flatMap((item) =>
-      this.#isSuspicious(item) ? [item.missing.sinceMs] : [],
-    );
-    return since.length === 0 ? undefined : Math.max(...since);
+    let latestMs: number | undefined;
+    for (const item of this.#items.values()) {
+      if (this.#isSuspicious(item))
+        latestMs = Math.max(latestMs ?? -Infinity, item.missing.sinceMs);
+    }
+    return latestMs;
   }
 
   /** Forgets all entries that are not in `missing`. They have come back, or are gone. */
@@ -72,31 +74,26 @@ export class Absences<E extends Leaver, W extends string = 'absent'> {
   }
 
   /**
-   * Notes entries that no server knows any more. `emptied` means that nothing is left, so it may be another registry.
+   * Adds entries that no server knows any more. `emptied` means that nothing is left, so it may be another registry.
    */
-  noteLost(
-    entries: readonly E[],
-    where: W,
-    around: { readonly nowMs: number; readonly lastWholeMs: number; readonly emptied?: boolean },
-  ): void {
-    const { nowMs, lastWholeMs, emptied = false } = around;
+  addLost(entries: readonly E[], where: W, nowMs: number, emptied = false): void {
     const mayBeLost = ({ deregistered, lossless, from }: E): boolean =>
       deregistered !== true && lossless !== true && from === undefined;
     const lost = entries.filter((entry) => mayBeLost(entry) && entry.isYoung !== true).length;
     const before = lost === 0 ? this.listed : this.#losses.add(nowMs, lost, this.listed);
-    const isMuch = emptied || isMassLoss(before, this.listed);
+    const isMass = emptied || isMassLoss(before, this.listed);
     for (const entry of entries) {
-      const { lastPresentMs = lastWholeMs, from } = entry;
-      const missing = { lastPresentMs, sinceMs: nowMs, suspicious: isMuch && mayBeLost(entry) };
-      this.#note(entry, where, missing, { before, isOurs: from !== undefined });
+      const { lastPresentMs = -Infinity, from } = entry;
+      const missing = { lastPresentMs, sinceMs: nowMs, suspicious: isMass && mayBeLost(entry) };
+      this.#add(entry, where, missing, { before, isCopy: from !== undefined });
     }
   }
 
-  /** Notes entries that are not listed, although some server still has them. */
-  noteFound(entries: readonly E[], where: W, nowMs: number): void {
+  /** Adds entries that are not listed, although some server still has them. */
+  addFound(entries: readonly E[], where: W, nowMs: number): void {
     for (const entry of entries) {
       const missing = { lastPresentMs: nowMs, sinceMs: nowMs, suspicious: false };
-      this.#note(entry, where, missing, { before: 0, isOurs: false });
+      this.#add(entry, where, missing, { before: 0, isCopy: false });
     }
   }
 
@@ -111,19 +108,19 @@ export class Absences<E extends Leaver, W extends string = 'absent'> {
     const gone: Gone<E>[] = [];
     const matured: E[] = [];
     for (const item of this.#items.values()) {
-      const around = circumstances(item);
-      if (around === undefined) continue;
-      const { entry, missing, hold, isOurs } = item;
-      if (isOurs) {
+      const facts = circumstances(item);
+      if (facts === undefined) continue;
+      const { entry, missing, hold, isCopy } = item;
+      if (isCopy) {
         gone.push({ entry, proof: 'absence' });
         continue;
       }
       const suspicious = this.#isSuspicious(item);
-      const verdict = judge({ ...missing, suspicious }, around);
+      const verdict = judge({ ...missing, suspicious }, facts);
       // Others have come in its place: it was a restart of applications, and no loss.
-      const madeUp = hold?.reason === 'suspicious-loss' && !suspicious;
+      const isReplaced = hold?.reason === 'suspicious-loss' && !suspicious;
       if (verdict.kind === 'hold') item.hold = { reason: verdict.reason, untilMs: verdict.untilMs };
-      else if (hold === undefined || madeUp) gone.push({ entry, proof: verdict.proof });
+      else if (hold === undefined || isReplaced) gone.push({ entry, proof: verdict.proof });
       else matured.push(entry);
     }
     return { gone, matured };
@@ -143,11 +140,11 @@ export class Absences<E extends Leaver, W extends string = 'absent'> {
     return missing.suspicious && this.listed < before;
   }
 
-  #note(
+  #add(
     entry: E,
     where: W,
     how: Omit<Missing, 'leaseMs' | 'deregistered' | 'isYoung'>,
-    more: Pick<Absence<E, W>, 'before' | 'isOurs'>,
+    more: Pick<Absence<E, W>, 'before' | 'isCopy'>,
   ): void {
     const { key, leaseMs, deregistered, isYoung } = entry;
     const missing = { ...how, leaseMs, deregistered, isYoung };

@@ -2,14 +2,14 @@
 
 import type { Service, ServiceKey } from '../../model/service.ts';
 import type { InstanceRef, ServiceRef } from '../driver.ts';
-import type { Leaver } from './absences.ts';
+import type { MissingEntry } from './absences.ts';
 import type { Cached, CachedService, Group } from './source.ts';
 
 /** No content has this hash, so the next page reports the instance. */
 export const unreadHash = -1;
 
 /** An instance or service that the registry no longer lists. */
-export interface Missing<Item> extends Leaver {
+export interface Missing<Item> extends MissingEntry {
   readonly item: Item;
   lastPresentMs: number;
   deregistered: boolean;

@@ -79,11 +79,11 @@ export class Cache<Data> implements CacheView<Data> {
     return this.#canaries.has(record);
   }
   markers(): readonly string[] {
-    return this.#newest.witnesses;
+    return this.#newest.markers;
   }
   /** Whether the registry still lists the registration that a marker names. */
   hasKept(marker: string): boolean {
-    return hasKept([marker], (key) => {
+    return hasKept(marker, (key) => {
       const record = this.#instances.get(key);
       return record?.listed === true ? record.registration : undefined;
     });

@@ -36,7 +36,7 @@ const canaries = ['b', 'c', 'd'].map((originCluster) => {
   return { ...native(0), serviceId: 'c', instanceId: originCluster, properties };
 });
 
-describe('a feed of complete readings', () => {
+describe('the snapshot feed', () => {
   function start(memory?: RegistryMemory) {
     const clock = new VirtualClock();
     const seen = { changes: [] as RegistryChange[], conditions: [] as RegistryCondition[] };
@@ -81,7 +81,7 @@ describe('a feed of complete readings', () => {
     expect(proofs()).toEqual([]);
   });
 
-  it('takes a registry with only canaries for empty, and none of them for a witness', () => {
+  it('takes a registry with only canaries for empty, and none of them for a marker', () => {
     const { feed, read, changes } = start({ known: 4, witnesses: ['@99 c/b'] });
     expect(read([])).toMatchObject({ reason: 'suspicious-loss' });
     expect(changes[0]?.instances).toEqual(canaries);

@@ -1,5 +1,5 @@
-// Reports changes and the condition of a registry to the observer. For that it remembers whether the whole view was
-// reported, the gaps between answers, what an earlier run knew, and whether owners may still come back.
+// Reports changes and the condition to the observer. For that it remembers whether the whole cache was reported, the
+// gaps between answers, what an earlier run knew, and whether owners may still come back.
 
 import { isCanary, isCanaryService } from '../../model/canary.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -10,14 +10,13 @@ import type {
   RegistryMemory,
   RegistryObserver,
 } from '../driver.ts';
-import { conditionTeller } from './condition-reporter.ts';
+import { ChangeTimes } from './change-times.ts';
+import { createConditionReporter } from './condition-reporter.ts';
 import { conditionOf, type Held } from './condition.ts';
-import { NewsTimes } from './change-times.ts';
-import type { RegistryError } from '../result.ts';
 import { newerThanKept } from './markers.ts';
 import { answered, interrupted, isSuspiciousLoss, kept, unseen, type Continuity } from './trust.ts';
 
-export interface ChangeTellerParts {
+export interface ChangeReporterOptions {
   /** How long owners get to come back to a registry that was empty. */
   readonly ownersWaitMs: number;
   readonly clock: Clock;
@@ -26,45 +25,43 @@ export interface ChangeTellerParts {
   address(): string;
 }
 
-export class ChangeTeller {
-  readonly #parts: ChangeTellerParts;
-  readonly #say: ReturnType<typeof conditionTeller>;
+export class ChangeReporter {
   /** When the registry received the reported changes. */
-  readonly times: NewsTimes;
+  readonly times: ChangeTimes;
+  readonly #options: ChangeReporterOptions;
+  readonly #reportCondition: (condition: RegistryCondition) => void;
   #observer: RegistryObserver | undefined;
   #memory: RegistryMemory | undefined;
   #continuity: Continuity = unseen;
-  /** The gaps before this were judged. */
-  #judgedMs = -Infinity;
-  #whole = false;
+  #gapsClosedMs = -Infinity;
+  #synced = false;
   #answering = false;
   #ownersUntilMs: number | undefined;
-  /** Whether all complete readings so far were empty, although the registry may have had content. */
+  /** Whether all complete reads so far were empty, although the registry may have had content. */
   #wasEmpty = false;
 
-  constructor(parts: ChangeTellerParts) {
-    this.#parts = parts;
-    this.times = new NewsTimes(parts.clock);
-    this.#say = conditionTeller(
+  constructor(options: ChangeReporterOptions) {
+    this.#options = options;
+    this.times = new ChangeTimes(options.clock);
+    this.#reportCondition = createConditionReporter(
       (condition) => {
         this.#answering = condition.state === 'answering';
         this.#observer?.condition(condition);
       },
-      () => parts.address(),
-      parts.logger,
-      parts.clock,
+      () => options.address(),
+      options.logger,
+      options.clock,
     );
   }
 
-  /** The whole view was told once. */
-  get whole(): boolean {
-    return this.#whole;
+  /** Whether the whole cache was reported once. */
+  get synced(): boolean {
+    return this.#synced;
   }
   /** Whether the last reported condition was `answering`. */
   get answering(): boolean {
     return this.#answering;
   }
-  /** How the registry has been answering. */
   get continuity(): Continuity {
     return this.#continuity;
   }
@@ -72,61 +69,55 @@ export class ChangeTeller {
   start(observer: RegistryObserver, memory?: RegistryMemory): void {
     this.#observer = observer;
     this.#memory = memory;
-    this.say({ state: 'unknown', reason: 'starting', detail: 'nothing was read yet' });
+    this.reportCondition({ state: 'unknown', reason: 'starting', detail: 'nothing was read yet' });
   }
-  /** Stops all reports. */
+
   stop(): void {
     this.#observer = undefined;
   }
-  /** A connection was refused or cut, or another server answers. */
+
+  answered(): void {
+    this.#continuity = answered(this.#continuity, this.#options.clock.monotonicMs());
+  }
+
   interrupted(): void {
     this.#continuity = interrupted(this.#continuity);
   }
-  /**
-   * Call this after everything was read since an interruption. `isSame` means that the registry has
-   * provably neither lost its data nor returned to a backup.
-   */
-  readAfterGaps(isSame: boolean): void {
-    if (isSame) this.#continuity = kept(this.#continuity, this.#judgedMs);
-    this.#judgedMs = this.#parts.clock.monotonicMs();
-  }
-  /** Ends the wait for owners: the next reading reports what is missing now as absent. */
-  stopWaiting(): void {
-    this.#continuity = { ...this.#continuity, waitEndedMs: this.#parts.clock.monotonicMs() };
-    this.#ownersUntilMs = undefined;
-  }
-  /** A read was answered. */
-  answered(): void {
-    this.#continuity = answered(this.#continuity, this.#parts.clock.monotonicMs());
+
+  /** With `keptData`, the gaps since the last call no longer count as interruptions. */
+  closeGaps(keptData: boolean): void {
+    if (keptData) this.#continuity = kept(this.#continuity, this.#gapsClosedMs);
+    this.#gapsClosedMs = this.#options.clock.monotonicMs();
   }
 
-  /**
-   * Reports changes. The first call reports the whole view, even if it is empty. `hasKept` returns whether
-   * one of these registrations still exists.
-   */
-  tellChange(
+  /** Ends the wait for owners: the next poll reports what is missing now as absent. */
+  stopWaiting(): void {
+    this.#continuity = { ...this.#continuity, waitEndedMs: this.#options.clock.monotonicMs() };
+    this.#ownersUntilMs = undefined;
+  }
+
+  /** The first call reports even an empty change. `hasKept` returns whether the registration of a marker still exists. */
+  reportChange(
     change: Omit<RegistryChange, 'seenAtMs' | 'kept' | 'doubted'>,
-    hasKept: (witnesses: readonly string[]) => boolean = () => false,
+    hasKept: (marker: string) => boolean,
   ): void {
-    const { clock, ownersWaitMs } = this.#parts;
-    const isFirst = !this.#whole;
-    const witnesses = isFirst ? (this.#memory?.witnesses ?? []) : [];
-    const doubted = newerThanKept(witnesses, (witness) => hasKept([witness]));
-    const hasStayed = doubted !== undefined;
+    const { clock, ownersWaitMs } = this.#options;
+    const isFirst = !this.#synced;
+    const doubted = isFirst ? newerThanKept(this.#memory?.witnesses ?? [], hasKept) : undefined;
     const { services, instances, removedInstances, removedServices } = change;
-    const news = [services, instances, removedInstances, removedServices];
-    if (isFirst || news.some(({ length }) => length > 0)) {
+    const lists = [services, instances, removedInstances, removedServices];
+    if (isFirst || lists.some(({ length }) => length > 0)) {
       const span = this.times.span();
       this.#observer?.changed({
         ...(span === undefined ? {} : { since: () => span }),
-        ...(hasStayed ? { kept: true, doubted } : {}),
+        ...(doubted === undefined ? {} : { kept: true, doubted }),
         ...change,
         seenAtMs: clock.nowMs(),
       });
     }
-    // Most of what an earlier run knew is missing: owners may still be coming back.
+    // If most of what an earlier run knew is missing, owners may still be coming back.
     const known = this.#memory?.known;
-    if (isFirst && !hasStayed && known !== undefined) {
+    if (isFirst && doubted === undefined && known !== undefined) {
       const present =
         services.filter((each) => !isCanaryService(each)).length +
         instances.filter((each) => !isCanary(each)).length;
@@ -134,36 +125,31 @@ export class ChangeTeller {
         this.#ownersUntilMs = clock.monotonicMs() + ownersWaitMs;
       }
     }
-    this.#whole = true;
+    this.#synced = true;
   }
 
-  /** Tells the condition that comes out of everything that a reading showed. */
-  tellCondition(shown: {
-    /** What kept the reading from being whole. */
-    readonly trouble?: RegistryError | undefined;
-    /** How addresses differ. */
-    readonly nodesDiffer?: string | undefined;
-    /** Removals that wait for more proof. */
+  /** Reports the condition that follows from a successful read. */
+  reportFindings(findings: {
+    readonly serversDiffer: string | undefined;
     readonly held: readonly Held[];
-    /** The registry has been empty all the time. */
-    readonly neverNamed: boolean;
+    /** The registry has been empty since this process started. */
+    readonly isEmptyFromStart: boolean;
   }): void {
-    const { clock, ownersWaitMs } = this.#parts;
-    const { trouble, nodesDiffer, held, neverNamed } = shown;
+    const { clock, ownersWaitMs } = this.#options;
+    const { serversDiffer, held } = findings;
     const mayBeEmpty = this.#memory?.known === 0 || this.#continuity.waitEndedMs !== undefined;
-    const emptyFromStart = neverNamed && !mayBeEmpty;
-    // The wait begins with the first reading that has content.
+    const emptyFromStart = findings.isEmptyFromStart && !mayBeEmpty;
+    // The wait begins with the first read that has content.
     if (this.#wasEmpty && !mayBeEmpty) this.#ownersUntilMs = clock.monotonicMs() + ownersWaitMs;
-    this.#wasEmpty = emptyFromStart && this.#whole;
+    this.#wasEmpty = emptyFromStart && this.#synced;
     const ownersUntilMs = this.#ownersUntilMs;
-    this.say(conditionOf({ clock, trouble, nodesDiffer, held, emptyFromStart, ownersUntilMs }));
+    this.reportCondition(
+      conditionOf({ clock, serversDiffer, held, emptyFromStart, ownersUntilMs }),
+    );
   }
 
-  /**
-   * Reports and logs a condition. Does nothing after `stop`, because calls then only fail because we close the
-   * connections.
-   */
-  say(condition: RegistryCondition): void {
-    if (this.#observer !== undefined) this.#say(condition);
+  /** Does nothing after `stop`, because requests then only fail because we close the connections. */
+  reportCondition(condition: RegistryCondition): void {
+    if (this.#observer !== undefined) this.#reportCondition(condition);
   }
 }

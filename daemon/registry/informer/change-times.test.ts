@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../support/virtual-clock.ts';
-import { NewsTimes } from './change-times.ts';
+import { ChangeTimes } from './change-times.ts';
 
 function scene() {
   const clock = new VirtualClock();
-  const times = new NewsTimes(clock);
+  const times = new ChangeTimes(clock);
   /** How long ago, in milliseconds. */
   const ago = () => {
     const span = times.span();
@@ -15,39 +15,39 @@ function scene() {
 
 it('is not known before everything was read once', () => {
   const { times, ago } = scene();
-  times.told();
+  times.notified();
   expect(ago()).toBeUndefined();
 });
 
-it('lies between two readings where the registry tells nothing', () => {
+it('lies between two reads where the registry sends no notifications', () => {
   const { clock, ago, read } = scene();
   read();
   clock.advance(500);
   expect(ago()).toEqual([500, 0]);
 });
 
-it('is when the registry told of it, and as long before as nobody listened', () => {
+it('is when the registry notified us of it, and as long before as nobody listened', () => {
   const { clock, times, ago, read } = scene();
   read();
   clock.advance(500);
-  times.told(20);
+  times.notified(20);
   clock.advance(30);
-  times.told();
+  times.notified();
   clock.advance(7);
   expect(ago()).toEqual([57, 7]);
 });
 
-it('counts what was told during a reading for the next one', () => {
+it('counts a notification during a read for the next one', () => {
   const { clock, times, ago } = scene();
   times.readAll(clock.monotonicMs());
   clock.advance(100);
-  times.told();
+  times.notified();
   const beganMs = clock.monotonicMs();
   clock.advance(5);
-  times.told();
+  times.notified();
   clock.advance(5);
-  times.readNews(beganMs);
+  times.readNotified(beganMs);
   expect(ago()).toEqual([10, 5]);
-  times.readNews(clock.monotonicMs());
+  times.readNotified(clock.monotonicMs());
   expect(ago()).toEqual([110, 0]);
 });

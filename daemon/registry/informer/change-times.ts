@@ -1,36 +1,36 @@
-// Determines when a registry received the changes that a reading shows: just before it notified us, if it did,
-// otherwise between this reading and the one before.
+// Determines when a registry received the changes that a read shows: just before it notified us, if it did,
+// otherwise between this read and the one before.
 
 import type { Clock } from '../../support/clock.ts';
 import type { Span } from '../driver.ts';
 
-export class NewsTimes {
+export class ChangeTimes {
   readonly #clock: Clock;
-  /** When the last reading began that left nothing open. */
+  /** When the last read began that left nothing open. */
   #readMs = -Infinity;
-  /** What the registry has told since then. */
-  #told: Span | undefined;
+  /** When the registry has notified us since then. */
+  #notified: Span | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** Call this when the registry notifies us of a change. For `blindMs` before that, it could not have notified us. */
-  told(blindMs = 0): void {
+  /** The registry has notified us of a change. For `blindMs` before that, it could not have done so. */
+  notified(blindMs = 0): void {
     const nowMs = this.#clock.monotonicMs();
-    this.#told = { fromMs: this.#told?.fromMs ?? nowMs - blindMs, toMs: nowMs };
+    this.#notified = { fromMs: this.#notified?.fromMs ?? nowMs - blindMs, toMs: nowMs };
   }
 
-  /** A reading that began then has shown everything. */
+  /** A read that began then has shown everything. */
   readAll(beganMs: number): void {
     this.#readMs = beganMs;
-    this.readNews(beganMs);
+    this.readNotified(beganMs);
   }
 
-  /** Call this after a reading of everything that the registry had notified us of. */
-  readNews(beganMs: number): void {
-    const { toMs = -Infinity } = this.#told ?? {};
-    this.#told = toMs > beganMs ? { fromMs: beganMs, toMs } : undefined;
+  /** A read that began then has shown everything that the registry had notified us of. */
+  readNotified(beganMs: number): void {
+    const { toMs = -Infinity } = this.#notified ?? {};
+    this.#notified = toMs > beganMs ? { fromMs: beganMs, toMs } : undefined;
   }
 
   /**
@@ -39,7 +39,7 @@ export class NewsTimes {
    */
   span(): Span | undefined {
     const nowMs = this.#clock.monotonicMs();
-    const { fromMs, toMs } = this.#told ?? { fromMs: this.#readMs, toMs: nowMs };
+    const { fromMs, toMs } = this.#notified ?? { fromMs: this.#readMs, toMs: nowMs };
     if (this.#readMs === -Infinity) return undefined;
     const offsetMs = this.#clock.nowMs() - nowMs;
     return { fromMs: Math.max(fromMs, this.#readMs) + offsetMs, toMs: toMs + offsetMs };

@@ -1,16 +1,16 @@
-// Conditions are told when they change, not on a timer.
+// Reports a condition only when it changes.
 
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { RegistryCondition } from '../driver.ts';
 
 /**
- * Returns a function that passes a condition to `tell` when its text or its end changes, and logs it only when its
+ * Returns a function that passes a condition to `report` when its text or its end changes, and logs it only when its
  * reason changes: the text of some drivers is a countdown. `silentForMs` counts from the last `answering`, not from the
  * call that timed out.
  */
-export function conditionTeller(
-  tell: (condition: RegistryCondition) => void,
+export function createConditionReporter(
+  report: (condition: RegistryCondition) => void,
   address: () => string,
   logger: Logger,
   clock: Clock,
@@ -28,18 +28,18 @@ export function conditionTeller(
     // The two clocks that it is computed from differ a little each time.
     if (text === lastText && Math.abs(untilMs - lastUntilMs) < 1_000) return;
     if (reason !== lastReason) {
-      const level = isTrouble(reason) ? 'warn' : 'info';
+      const level = needsAttention(reason) ? 'warn' : 'info';
       logger[level]({ condition: reason, address: address() }, `registry ${text}`);
     }
     lastReason = reason;
     lastText = text;
     lastUntilMs = untilMs;
-    if (state === 'answering' || answeredMs === undefined) tell(condition);
-    else tell({ ...condition, silentForMs: Math.round(clock.monotonicMs() - answeredMs) });
+    if (state === 'answering' || answeredMs === undefined) report(condition);
+    else report({ ...condition, silentForMs: Math.round(clock.monotonicMs() - answeredMs) });
   };
 }
 
-/** Whether somebody should look: a start and a wait for owners end by themselves. */
-function isTrouble(reason: string): boolean {
+/** A start and a wait for owners end by themselves. */
+function needsAttention(reason: string): boolean {
   return !['answering', 'starting', 'waiting-for-owners'].includes(reason);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOfTrouble } from './condition.ts';
+import { conditionOfError } from './condition.ts';
 
 const refused = (status: number, code = '', message = '') =>
   ({ kind: 'refused', status, code, message }) as const;
@@ -15,6 +15,6 @@ describe('a refused read', () => {
     [500, 'server-error'],
     [503, 'server-error'],
   ])('HTTP %i of a read is %s, never "gone"', (status, reason) => {
-    expect(conditionOfTrouble(refused(status))).toMatchObject({ state: 'unknown', reason });
+    expect(conditionOfError(refused(status))).toMatchObject({ state: 'unknown', reason });
   });
 });

@@ -1,8 +1,7 @@
-// One condition out of everything that a round showed.
+// Derives the condition of a registry from what a read has shown.
 
 import type { Clock } from '../../support/clock.ts';
 import type { Lack, RegistryCondition, UnknownReason } from '../driver.ts';
-import type { RegistryError } from '../result.ts';
 import type { ReadError } from './source.ts';
 
 /** Why a removal has to wait, and until when. */
@@ -18,7 +17,7 @@ export interface Held extends Hold {
 }
 
 /** Summarises all holds. Returns `undefined` if there are none. */
-export function heldTogether(
+export function summariseHolds(
   instances: readonly Hold[],
   services: readonly Hold[] = [],
 ): Held | undefined {
@@ -31,23 +30,20 @@ function longestOf<H extends Hold>([first, ...rest]: readonly H[]): H | undefine
   return rest.reduce((left, right) => (right.untilMs > (left?.untilMs ?? 0) ? right : left), first);
 }
 
-export interface RoundFacts {
+export interface ConditionFacts {
   readonly clock: Clock;
-  /** What kept the round from being complete. */
-  readonly trouble: RegistryError | undefined;
-  /** How other addresses differ; `undefined`: they do not. */
-  readonly nodesDiffer: string | undefined;
+  /** How the servers differ, if they do. */
+  readonly serversDiffer?: string | undefined;
   readonly held: readonly Held[];
   /** Whether the registry has been empty since this process started. */
-  readonly emptyFromStart: boolean;
+  readonly emptyFromStart?: boolean;
   /** Until when owners may still come back to a registry that was empty. */
-  readonly ownersUntilMs: number | undefined;
+  readonly ownersUntilMs?: number | undefined;
 }
 
-/** Returns the condition. Its texts contain no countdown, so that a wait is told once, and not each second. */
-export function conditionOf(facts: RoundFacts): RegistryCondition {
-  if (facts.trouble !== undefined) return conditionOfTrouble(facts.trouble);
-  if (facts.nodesDiffer !== undefined) return unknown('differing-nodes', facts.nodesDiffer);
+/** Returns the condition. Its texts contain no countdown, so that a wait is reported once, and not each second. */
+export function conditionOf(facts: ConditionFacts): RegistryCondition {
+  if (facts.serversDiffer !== undefined) return unknown('differing-nodes', facts.serversDiffer);
   const { clock, ownersUntilMs } = facts;
   const nowMs = clock.monotonicMs();
   const dateOf = (atMs: number): number => Math.round(clock.nowMs() + atMs - nowMs);
@@ -58,7 +54,7 @@ export function conditionOf(facts: RoundFacts): RegistryCondition {
     const untilMs = worst.untilMs === Infinity ? undefined : dateOf(worst.untilMs);
     return unknown(reason, detail, { instances, services, untilMs });
   }
-  if (facts.emptyFromStart) {
+  if (facts.emptyFromStart === true) {
     const detail = 'the registry is empty, and may have lost its content';
     return unknown('suspicious-loss', detail, {});
   }
@@ -69,23 +65,17 @@ export function conditionOf(facts: RoundFacts): RegistryCondition {
   return { state: 'answering' };
 }
 
-/** Returns the condition that a call without a good answer means; never "gone" (§12, rule 4). */
-export function conditionOfTrouble(trouble: RegistryError): RegistryCondition {
-  if (trouble.kind === 'failed') {
-    const { code, detail } = trouble.failure;
+/** Returns the condition that a failed read means. No error ever means that something is gone. */
+export function conditionOfError(error: ReadError): RegistryCondition {
+  if ('reason' in error) return { state: 'unknown', reason: error.reason, detail: error.detail };
+  if (error.kind === 'failed') {
+    const { code, detail } = error.failure;
     return unknown(code === 'bad-answer' ? 'bad-answer' : 'unreachable', detail);
   }
-  const detail = `HTTP ${trouble.status} ${trouble.code} ${trouble.message}`.trim();
-  if (trouble.status === 401 || trouble.status === 403) return unknown('refused-rights', detail);
-  // 429 means that the server is overloaded.
-  const overdone = trouble.status >= 500 || trouble.status === 429;
-  return unknown(overdone ? 'server-error' : 'bad-answer', detail);
-}
-
-/** Returns the condition that a failed read means. */
-export function conditionOfError(error: ReadError): RegistryCondition {
-  if (!('reason' in error)) return conditionOfTrouble(error);
-  return { state: 'unknown', reason: error.reason, detail: error.detail };
+  const detail = `HTTP ${error.status} ${error.code} ${error.message}`.trim();
+  if (error.status === 401 || error.status === 403) return unknown('refused-rights', detail);
+  const isOverloadedOrBroken = error.status >= 500 || error.status === 429;
+  return unknown(isOverloadedOrBroken ? 'server-error' : 'bad-answer', detail);
 }
 
 function unknown(reason: UnknownReason, detail: string, missing?: Lack): RegistryCondition {

@@ -144,7 +144,7 @@ export class Informer<Data = undefined> {
     this.#reportChanges();
     this.#noteReadTimes(read, coverage, beganMs);
     if (result.exhaustive ?? coverage !== 'partial') store.reporter.times.readAll(beganMs);
-    else if (coverage === 'partial') store.reporter.times.readNews(beganMs);
+    else if (coverage === 'partial') store.reporter.times.readNotified(beganMs);
     store.reportCondition(this.source.status());
 
     const servicesChanged = this.#servicesChanged;
@@ -172,7 +172,7 @@ export class Informer<Data = undefined> {
       const { lagMs = 0 } = this.source.status();
       if (lagMs > 0) this.#lag.changed(changed, nowMs, lagMs);
     }
-    if (!store.reporter.whole || this.source.pacing?.().perGroup === undefined) return;
+    if (!store.reporter.synced || this.source.pacing?.().perGroup === undefined) return;
     if (nativeChanged) this.#schedule.nativeChanged();
     const { group = '', changedAfterMs = -Infinity } = page;
     const size = store.partitionOf(page.tenant).tracker.cache.sizeOf(group);
@@ -242,7 +242,7 @@ export class Informer<Data = undefined> {
         if (isFinal || lagMs === 0) return all;
         const { found, isLagging } = this.#lag.filter(
           all,
-          (each) => removals.isNoted(each),
+          (each) => removals.isConfirmed(each),
           nowMs,
           lagMs,
         );
@@ -272,7 +272,7 @@ export class Informer<Data = undefined> {
 
   /** The first report must be the whole cache, so nothing is flushed before it. */
   #flush(): void {
-    if (this.#store.reporter.whole) this.#reportChanges();
+    if (this.#store.reporter.synced) this.#reportChanges();
   }
 
   #reportChanges(): void {
@@ -320,7 +320,7 @@ export class Informer<Data = undefined> {
   }
 
   #createContext(cache: Cache<Data>, logger: Logger): InformerContext<Data> {
-    const isSynced = (): boolean => this.#store.reporter.whole;
+    const isSynced = (): boolean => this.#store.reporter.synced;
     const isCurrent = (): boolean => isSynced() && !this.#hasFailed;
     const isAnswering = (): boolean => this.#store.reporter.answering;
     const isAfterGap = (): boolean => this.#fullReadAfter !== this.#interruptions;
@@ -349,7 +349,7 @@ export class Informer<Data = undefined> {
         this.#interrupt();
       },
       hint: (group) => (group === undefined ? this.#schedule.wake() : this.#schedule.hint(group)),
-      notified: (blindMs) => this.#store.reporter.times.told(blindMs),
+      notified: (blindMs) => this.#store.reporter.times.notified(blindMs),
       requestAll: () => this.#schedule.requestAll(),
       wrote: (key, copy) => this.#wrote(key, copy),
       deleted: (ref) => this.#deleted(ref),

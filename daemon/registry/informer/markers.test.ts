@@ -7,23 +7,23 @@ const registered = new Map([
   ['s/b', '101'],
   ['t/c', '102'],
 ]);
-const noted = newestOf(registered);
+const stored = newestOf(registered);
 
 it('knows a registry that has kept its content by one registration that is still there', () => {
-  expect(noted).toHaveLength(3);
+  expect(stored).toHaveLength(3);
   const now = new Map([['t/c', '102']]);
-  expect(hasKept(noted, (key) => now.get(key))).toBe(true);
-  expect(newerThanKept(noted, (one) => one === '102 t/c')).toEqual([]);
+  expect(stored.some((one) => hasKept(one, (key) => now.get(key)))).toBe(true);
+  expect(newerThanKept(stored, (one) => one === '102 t/c')).toEqual([]);
 });
 
 it('is not deceived by a registry in which all have registered anew', () => {
   const now = new Map([...registered.keys()].map((key) => [key, '200']));
-  expect(hasKept(noted, (key) => now.get(key))).toBe(false);
-  expect(newerThanKept(noted, () => false)).toBeUndefined();
+  expect(stored.some((one) => hasKept(one, (key) => now.get(key)))).toBe(false);
+  expect(newerThanKept(stored, () => false)).toBeUndefined();
 });
 
 it('doubts what is newer than everything that is still there, as after a restored backup', () => {
-  expect(newerThanKept(noted, (one) => one === '100 s/a')).toEqual(['t/c', 's/b']);
+  expect(newerThanKept(stored, (one) => one === '100 s/a')).toEqual(['t/c', 's/b']);
   // Without an order, nothing is newer.
   const unordered = newestOf([
     ['s/a', 'uid-1'],
@@ -32,12 +32,12 @@ it('doubts what is newer than everything that is still there, as after a restore
   expect(newerThanKept(unordered, (one) => one === 'uid-1 s/a')).toEqual([]);
 });
 
-it('notes those that registered last, whatever their order', () => {
+it('stores those that registered last, whatever their order', () => {
   const all = Array.from({ length: 5_000 }, (_, index) => {
     const number = (index * 37) % 5_000;
     return [`s/${number}`, String(number)] as const;
   });
-  const newest = newestOf(all, 8).map((witness) => witness.split(' ')[0]);
+  const newest = newestOf(all, 8).map((marker) => marker.split(' ')[0]);
   expect(newest).toEqual([4999, 4998, 4997, 4996, 4995, 4994, 4993, 4992].map(String));
   expect(newestOf(all)).toHaveLength(256);
 });
@@ -61,7 +61,7 @@ it('follows the newest registrations through any changes', () => {
       const { now, newest, change } = followed();
       for (const [index, [id, time, isAsked]] of steps.entries()) {
         change(`s/${id}`, time === null ? undefined : String(time * 1e3 + index + 1));
-        if (isAsked) expect(newest.witnesses).toEqual(newestOf(now));
+        if (isAsked) expect(newest.markers).toEqual(newestOf(now));
       }
     }),
   );
@@ -71,7 +71,7 @@ it('does not read all instances again while new ones are added', () => {
   const { all, newest, change } = followed();
   for (const time of ['900000', '900001', '900002']) {
     change(`t/${time}`, time);
-    expect(newest.witnesses[0]).toBe(`${time} t/${time}`);
+    expect(newest.markers[0]).toBe(`${time} t/${time}`);
   }
   expect(all).toHaveBeenCalledOnce();
 });

@@ -1,13 +1,13 @@
 // Proves removals in one cache. What is missing needs a confirmation read, then the verdict of trust.ts, and after any
 // wait a last confirmation read. Nothing else removes what a registry has merely stopped listing.
 
+import type { ServiceRef } from '../driver.ts';
 import { Absences, type Absence, type Gone } from './absences.ts';
 import type { InstanceRecord, Missing, ServiceRecord } from './cache-records.ts';
-import { heldTogether, type Held } from './condition.ts';
+import { summariseHolds, type Held } from './condition.ts';
 import type { Cached, Lookup, ReadError, ServiceLookup, SourceTraits } from './source.ts';
 import type { Tracker } from './tracker.ts';
 import { settleMs, type Circumstances, type Continuity } from './trust.ts';
-import type { ServiceRef } from '../driver.ts';
 
 /** Instances that some server still has are looked up again after this time. */
 const lookUpAgainMs = 1_000;
@@ -77,9 +77,9 @@ export class Removals<Data> {
     return noticedMs !== undefined && noticedMs >= sinceMs;
   }
   held(): Held | undefined {
-    return heldTogether(this.#instances.holds(), this.#services.holds());
+    return summariseHolds(this.#instances.holds(), this.#services.holds());
   }
-  isNoted(instance: Cached<Data>): boolean {
+  isConfirmed(instance: Cached<Data>): boolean {
     return this.#instances.of(instance) !== undefined;
   }
 
@@ -104,10 +104,10 @@ export class Removals<Data> {
     const totalsAgree = await this.#totalsAgree(confirmation);
     const error = await this.#decideInstances(evidence, confirmation, totalsAgree, circumstances);
     const { lookUpServices } = confirmation;
-    const around = { ...circumstances(), totalsAgree: totalsAgree ?? true };
+    const facts = { ...circumstances(), totalsAgree: totalsAgree ?? true };
     if (lookUpServices === undefined)
-      return { needsPoll: this.#decideServicesByPolls(around), error };
-    const serviceError = await this.#decideServices(lookUpServices, around);
+      return { needsPoll: this.#decideServicesByPolls(facts), error };
+    const serviceError = await this.#decideServices(lookUpServices, facts);
     return { needsPoll: false, error: error ?? serviceError };
   }
 
@@ -146,7 +146,7 @@ export class Removals<Data> {
       empty: isEmpty(),
       lastEmptyMs: this.#lastEmptyMs,
       totalsAgree: true,
-      nodesDiffer: serversDiffer,
+      serversDiffer: serversDiffer,
     });
   }
 
@@ -175,34 +175,34 @@ export class Removals<Data> {
       for (const where of ['elsewhere', 'late'] as const) {
         const present = stillMissing(found[where]);
         for (const each of present) each.lastPresentMs = nowMs;
-        absences.noteFound(present, where, nowMs);
+        absences.addFound(present, where, nowMs);
       }
       absences.keepOnly([...cache.missing.values()]);
       return { absent: stillMissing(found.absent), error: found.error };
     };
     const judge = (only?: Where) => {
-      const around = circumstances();
+      const facts = circumstances();
       return absences.judge(({ where, missing }: Absence<unknown, Where>) => {
         if (where === 'late' || (only ?? where) !== where) return undefined;
         return {
-          ...around,
+          ...facts,
           totalsAgree: totalsAgree ?? fullReadMs > missing.sinceMs,
-          nodesDiffer: around.nodesDiffer || where === 'elsewhere',
+          serversDiffer: facts.serversDiffer || where === 'elsewhere',
         };
       });
     };
 
     const unconfirmed = [...cache.missing.values()].filter((each) => {
-      const noted = absences.of(each);
-      if (noted === undefined) return true;
-      return noted.where !== 'absent' && nowMs - noted.missing.sinceMs >= lookUpAgainMs;
+      const absence = absences.of(each);
+      if (absence === undefined) return true;
+      return absence.where !== 'absent' && nowMs - absence.missing.sinceMs >= lookUpAgainMs;
     });
     const first = await lookUp(unconfirmed, false);
     if (this.#traits.exactLeases === true) {
       for (const each of first.absent) each.isYoung = nowMs < each.item.bornAfterMs + each.leaseMs;
     }
     absences.listed = cache.listed;
-    absences.noteLost(first.absent, 'absent', { nowMs, lastWholeMs: nowMs });
+    absences.addLost(first.absent, 'absent', nowMs);
     // New instances only make up for a loss if the registry counts as many as we do.
     if (totalsAgree === false) absences.listed = 0;
     const { gone, matured } = judge();
@@ -216,7 +216,7 @@ export class Removals<Data> {
 
   async #decideServices(
     lookUp: (missing: readonly ServiceRef[]) => Promise<ServiceLookup>,
-    around: Circumstances,
+    facts: Circumstances,
   ): Promise<ReadError | undefined> {
     const { realServices } = this.#tracker;
     if (realServices === undefined) return undefined;
@@ -229,16 +229,16 @@ export class Removals<Data> {
       ({ serviceId }) => realServices.missing.get(serviceId) ?? [],
     );
     absences.listed = realServices.listed;
-    absences.noteLost(absent, 'absent', { nowMs: around.nowMs, lastWholeMs: around.nowMs });
-    this.#removeServices(withMatured(absences.judge(() => around)));
+    absences.addLost(absent, 'absent', facts.nowMs);
+    this.#removeServices(withMatured(absences.judge(() => facts)));
     return found.error;
   }
 
-  #decideServicesByPolls(around: Circumstances): boolean {
+  #decideServicesByPolls(facts: Circumstances): boolean {
     const { realServices } = this.#tracker;
     if (realServices === undefined) return false;
     this.#services.listed = realServices.listed;
-    const { gone, unconfirmed } = byPolls(this.#services, 'absent', realServices.missing, around);
+    const { gone, unconfirmed } = byPolls(this.#services, 'absent', realServices.missing, facts);
     this.#removeServices(gone);
     return unconfirmed;
   }
@@ -264,15 +264,14 @@ function byPolls<Item, W extends string>(
   absences: Absences<Missing<Item>, W>,
   where: W,
   missing: ReadonlyMap<string, Missing<Item>>,
-  around: Circumstances,
+  facts: Circumstances,
 ): { readonly gone: readonly Gone<Missing<Item>>[]; readonly unconfirmed: boolean } {
   const all = [...missing.values()];
   absences.keepOnly(all);
-  const gone = withMatured(absences.judge(() => around));
+  const gone = withMatured(absences.judge(() => facts));
   const unconfirmed = all.filter((each) => absences.of(each) === undefined);
   // A registry that was replaced between two polls is empty, too.
-  const { nowMs, empty } = around;
-  absences.noteLost(unconfirmed, where, { nowMs, lastWholeMs: nowMs, emptied: empty });
+  absences.addLost(unconfirmed, where, facts.nowMs, facts.empty);
   return { gone, unconfirmed: unconfirmed.length > 0 };
 }
 

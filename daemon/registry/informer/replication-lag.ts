@@ -26,7 +26,7 @@ export class ReplicationLag {
   /** Returns the findings that lag cannot explain, and whether any other had to be left undecided. */
   filter<Data>(
     found: Lookup<Data>,
-    isNoted: (instance: Cached<Data>) => boolean,
+    isConfirmed: (instance: Cached<Data>) => boolean,
     nowMs: number,
     lagMs: number,
   ): { readonly found: Lookup<Data>; readonly isLagging: boolean } {
@@ -36,7 +36,7 @@ export class ReplicationLag {
     const lagging = new Map<string, number>();
     const elsewhere = (found.elsewhere ?? []).filter((each) => {
       const sinceMs = this.#elsewhereMs.get(each.key) ?? nowMs;
-      if (isNoted(each) || nowMs - sinceMs >= lagMs) return true;
+      if (isConfirmed(each) || nowMs - sinceMs >= lagMs) return true;
       lagging.set(each.key, sinceMs);
       return false;
     });

@@ -67,8 +67,8 @@ const condition = (): string => {
   return last === undefined || last.state === 'answering' ? 'answering' : last.reason;
 };
 
-describe('a feed of whole readings', () => {
-  it('tells the whole view first, then what is new or different, and equal content never again', () => {
+describe('the snapshot feed', () => {
+  it('reports everything first, then what is new or different, and equal content never again', () => {
     start(0);
     read(view(1, 2));
     read(view(1, 2));
@@ -80,7 +80,7 @@ describe('a feed of whole readings', () => {
     expect(condition()).toBe('answering');
   });
 
-  it('says when the registry took in what is new: after the last reading had begun', () => {
+  it('says when the registry received what is new: after the last reading had begun', () => {
     start(0);
     const reading = (snapshot: Parameters<SnapshotFeed['seen']>[0]): number => {
       clock.advance(500);
@@ -96,7 +96,7 @@ describe('a feed of whole readings', () => {
     expect(since?.(instances[0]!)).toEqual({ fromMs: firstMs + offsetMs, toMs: clock.nowMs() });
   });
 
-  it('removes by a tombstone what two readings do not name, and asks for the second one', () => {
+  it('removes by a tombstone what two readings do not list, and asks for the second one', () => {
     start(0);
     read(view(1, 2, 3));
     read(view(1, 3));
@@ -106,7 +106,7 @@ describe('a feed of whole readings', () => {
     expect(removed()).toMatchObject([{ instanceId: 'i2', proof: 'tombstone' }]);
   });
 
-  it('tells changes, but concludes nothing, while a reading may be out of date', () => {
+  it('reports changes, but concludes nothing, while a reading may be out of date', () => {
     start(0);
     const lack = { reason: 'refused-rights', detail: 'one folder', interrupts: false } as const;
     feed.seen(view(1), undefined, lack);
@@ -116,7 +116,7 @@ describe('a feed of whole readings', () => {
     expect(condition()).toBe('answering');
   });
 
-  it('keeps what one reading left out and the next one names', () => {
+  it('keeps what one reading left out and the next one lists', () => {
     start(0);
     read(view(1, 2));
     read(view(1));
@@ -125,7 +125,7 @@ describe('a feed of whole readings', () => {
     expect(changes).toHaveLength(1);
   });
 
-  it('concludes nothing from trouble, and gives owners a lease after an outage', () => {
+  it('concludes nothing from an error, and gives owners a lease after an outage', () => {
     start(0);
     read(view(1, 2), 5_000);
     feed.failed({ reason: 'unreachable', detail: 'refused', interrupts: true });
@@ -183,7 +183,7 @@ describe('a feed of whole readings', () => {
     expect(removed().map(({ proof }) => proof)).toEqual(['absence', 'absence']);
   });
 
-  it('misses no copy where nothing else was: we have taken it out', () => {
+  it('misses no copy where nothing else was: we have removed it', () => {
     const origin = { originCluster: 'b', originService: 's', originInstance: 'i', epoch: 1 };
     const copy = instanceOf(1);
     const ours = {
@@ -214,7 +214,7 @@ describe('a feed of whole readings', () => {
     expect(conditions.at(-1)?.state).toBe('answering');
   });
 
-  it('says that a registry has kept its content while nobody looked, where one registration stands', () => {
+  it('says that a registry has kept its content while nobody looked, where one registration survives', () => {
     const registered =
       (at: string) =>
       ({ instanceId }: Instance) =>
@@ -253,7 +253,7 @@ describe('a feed of whole readings', () => {
     expect(condition()).toBe('suspicious-loss');
   });
 
-  it('tells nothing after it was stopped', () => {
+  it('reports nothing after it was stopped', () => {
     start(0);
     feed.stop();
     read(view(1));

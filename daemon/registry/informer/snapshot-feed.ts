@@ -17,7 +17,7 @@ export interface Snapshot {
   readonly services: readonly Service[];
   readonly instances: readonly Instance[];
   /**
-   * Returns a text that differs between two registrations of the same instance, if the registry shows that
+   * Returns a string that differs between two registrations of the same instance, if the registry shows that
    * (markers.ts).
    */
   readonly registered?: ((instance: Instance) => string | undefined) | undefined;
@@ -35,13 +35,13 @@ export interface SnapshotFeedParts {
   address(): string;
   /** How long owners get to come back where no lease is known. */
   readonly ownersWaitMs: number;
-  /** Asks for another reading soon: something is missing, and is to be looked at twice. */
+  /** Asks for another reading soon: something is missing, and the next reading has to confirm that. */
   again(): void;
 }
 
 export interface SnapshotFeed {
   start(observer: RegistryObserver, memory?: RegistryMemory): void;
-  /** The registry has told that something changed. */
+  /** The registry has notified us of a change. */
   told(): void;
   /**
    * Takes a complete reading. `beganMs` is when the reading began, on
@@ -52,9 +52,9 @@ export interface SnapshotFeed {
   failed(trouble: ReadingTrouble): void;
   /** Ends the wait for owners: the next reading reports what is missing now as absent. */
   stopWaiting(): void;
-  /** Some registrations, for a later run. */
+  /** Returns the continuity markers, for a later run. */
   witnesses(): readonly string[];
-  /** Tells nothing any more. */
+  /** Stops all reports. */
   stop(): void;
 }
 
@@ -91,7 +91,7 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
       if (trouble.interrupts) store.interrupted();
       store.reportError(trouble);
     },
-    told: () => reporter.times.told(),
+    told: () => reporter.times.notified(),
     stopWaiting: () => reporter.stopWaiting(),
     witnesses: () => store.markers(),
     stop() {

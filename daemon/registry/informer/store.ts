@@ -4,7 +4,7 @@
 import type { Instance } from '../../model/service.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Span } from '../driver.ts';
-import { ChangeTeller, type ChangeTellerParts } from './change-reporter.ts';
+import { ChangeReporter, type ChangeReporterOptions } from './change-reporter.ts';
 import { conditionOfError } from './condition.ts';
 import { hasKeptNewest } from './markers.ts';
 import { Cache } from './cache.ts';
@@ -24,7 +24,7 @@ export interface Partition<Data> {
 const anyTenant: Tenant = { domain: '', project: '' };
 
 export class Store<Data> {
-  readonly reporter: ChangeTeller;
+  readonly reporter: ChangeReporter;
   readonly writes: OwnWrites;
   readonly readTimes = new ReadTimes();
   readonly #clock: Clock;
@@ -35,8 +35,8 @@ export class Store<Data> {
   /** When the registry received the unreported instances, where that is known per group. */
   #spans: Map<Instance, Span> | undefined;
 
-  constructor(options: ChangeTellerParts, traits: SourceTraits, cache = new Cache<Data>()) {
-    this.reporter = new ChangeTeller(options);
+  constructor(options: ChangeReporterOptions, traits: SourceTraits, cache = new Cache<Data>()) {
+    this.reporter = new ChangeReporter(options);
     this.writes = new OwnWrites(options.clock);
     this.#clock = options.clock;
     this.#traits = traits;
@@ -85,14 +85,14 @@ export class Store<Data> {
     const before = this.#markersBeforeGap;
     this.#markersBeforeGap = undefined;
     if (keptData !== undefined) {
-      this.reporter.readAfterGaps(keptData);
+      this.reporter.closeGaps(keptData);
       for (const { tracker } of this.partitions()) tracker.closeGap(keptData);
     } else if (before !== undefined) {
       const marked = [...before].filter(([, markers]) => markers.length > 0);
       const survived = marked.every(([cache, markers]) =>
         hasKeptNewest(markers, (marker) => cache.hasKept(marker)),
       );
-      this.reporter.readAfterGaps(marked.length > 0 && survived);
+      this.reporter.closeGaps(marked.length > 0 && survived);
     }
   }
 
@@ -118,10 +118,9 @@ export class Store<Data> {
     };
     const spans = this.#spans;
     this.#spans = undefined;
-    this.reporter.tellChange(
+    this.reporter.reportChange(
       spans === undefined ? change : { ...change, since: (instance) => spans.get(instance) },
-      (markers) =>
-        markers.some((marker) => partitions.some(({ tracker }) => tracker.cache.hasKept(marker))),
+      (marker) => partitions.some(({ tracker }) => tracker.cache.hasKept(marker)),
     );
     return change.services.length + change.removedServices.length > 0;
   }
@@ -136,15 +135,15 @@ export class Store<Data> {
       return;
     }
     const partitions = this.partitions();
-    this.reporter.tellCondition({
-      nodesDiffer: serversDiffer,
+    this.reporter.reportFindings({
+      serversDiffer,
       held: partitions.flatMap(({ removals }) => removals.held() ?? []),
-      neverNamed: partitions.every(({ removals }) => removals.isEmptyFromStart),
+      isEmptyFromStart: partitions.every(({ removals }) => removals.isEmptyFromStart),
     });
   }
 
   reportError(error: ReadError): void {
-    this.reporter.say(conditionOfError(error));
+    this.reporter.reportCondition(conditionOfError(error));
   }
 
   #add(key: string, tenant: Tenant, cache: Cache<Data>): Partition<Data> {

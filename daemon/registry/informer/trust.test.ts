@@ -26,7 +26,7 @@ function around(
   continuity: Continuity,
   more: Partial<Circumstances> = {},
 ): Circumstances {
-  const calm = { empty: false, lastEmptyMs: undefined, totalsAgree: true, nodesDiffer: false };
+  const calm = { empty: false, lastEmptyMs: undefined, totalsAgree: true, serversDiffer: false };
   return { ...calm, ...more, nowMs, continuity };
 }
 
@@ -188,7 +188,7 @@ const story = fc.record({
   empty: fc.boolean(),
   everEmpty: fc.boolean(),
   totalsAgree: fc.boolean(),
-  nodesDiffer: fc.boolean(),
+  serversDiffer: fc.boolean(),
 });
 
 type Story = typeof story extends fc.Arbitrary<infer T> ? T : never;
@@ -207,9 +207,9 @@ function play(told: Story): { missing: Missing; around: Circumstances } {
   }
   sinceMs ??= nowMs;
   const missing = { leaseMs: told.leaseMs, lastPresentMs, sinceMs, suspicious: told.suspicious };
-  const { empty, totalsAgree, nodesDiffer } = told;
+  const { empty, totalsAgree, serversDiffer } = told;
   const lastEmptyMs = empty || told.everEmpty ? nowMs : undefined;
-  return { missing, around: { nowMs, continuity, empty, lastEmptyMs, totalsAgree, nodesDiffer } };
+  return { missing, around: { nowMs, continuity, empty, lastEmptyMs, totalsAgree, serversDiffer } };
 }
 
 describe('judging, in any story', () => {
@@ -219,7 +219,7 @@ describe('judging, in any story', () => {
         const { missing, around: circumstances } = play(told);
         const verdict = judge(missing, circumstances);
         if (verdict.kind !== 'gone' || verdict.proof !== 'tombstone') return;
-        expect(told.suspicious || told.nodesDiffer).toBe(false);
+        expect(told.suspicious || told.serversDiffer).toBe(false);
         for (const gap of circumstances.continuity.gaps) {
           const endedLease =
             gap.lengthMs >= Math.max(1_000, missing.leaseMs / 3) &&
@@ -268,7 +268,7 @@ describe('judging, in any story', () => {
         const nowMs = circumstances.nowMs + missing.leaseMs + 2_000;
         // Answers came all the while: no new gap.
         const continuity = { ...circumstances.continuity, lastAnswerMs: nowMs };
-        const well = { empty: false, totalsAgree: true, nodesDiffer: false };
+        const well = { empty: false, totalsAgree: true, serversDiffer: false };
         expect(judge(missing, { ...circumstances, ...well, continuity, nowMs }).kind).toBe('gone');
       }),
       { numRuns: 2_000 },

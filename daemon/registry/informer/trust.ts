@@ -1,5 +1,5 @@
-// Decides whether something that is missing is really gone, from what was seen and when (servicecenter.md §12). Pure.
-// servicecenter/README.md explains the rules in 'What "healthy" means'.
+// Decides whether something that is missing is really gone, from what was seen and when. Pure. README.md explains the
+// rules, and § refers to docs/protocols/servicecenter.md, where they were measured.
 
 import type { RemovalProof } from '../../model/records.ts';
 import type { UnknownReason } from '../driver.ts';
@@ -24,7 +24,7 @@ export interface Continuity {
 
 export const unseen: Continuity = { lastAnswerMs: undefined, interrupted: false, gaps: [] };
 
-/** Silence below this is no gap: rounds, and pauses of our own process, take as long. */
+/** Silence below this is no gap: polls, and pauses of our own process, take as long. */
 export const shortestGapMs = 1_000;
 /** After this long a gap has no bearing on any lease that is in use. */
 const longestLeaseMs = 3_600_000;
@@ -41,7 +41,7 @@ export const leaseSlackMs = 2_000;
  * written it again by then, or no longer wants it.
  */
 export const copyWaitMs = 30_000;
-/** Losses below this are never "too much at once". A higher value lets larger losses pass unasked. */
+/** Losses below this are never "too much at once". */
 const smallLoss = 5;
 
 /** The registry answered at `nowMs`. */
@@ -61,8 +61,8 @@ export function interrupted(continuity: Continuity): Continuity {
 }
 
 /**
- * Call this if something from before the gaps since `sinceMs` still exists. Then no process without its data has taken
- * over, and these gaps do not count as interruptions.
+ * Something from before the gaps since `sinceMs` still exists. So no process without its data has taken over, and
+ * these gaps do not count as interruptions.
  */
 export function kept(continuity: Continuity, sinceMs: number): Continuity {
   const isKept = (gap: Gap): boolean => gap.interrupted && gap.endMs > sinceMs;
@@ -71,23 +71,23 @@ export function kept(continuity: Continuity, sinceMs: number): Continuity {
   return { ...continuity, gaps };
 }
 
-/** One service or instance that the registry no longer names, confirmed by a second reading. */
+/** One service or instance that the registry no longer lists, and a confirmation read does not find. */
 export interface Missing {
   /** Length of its lease. */
   readonly leaseMs: number;
-  /** When the last reading that named it began. */
+  /** When the last read that listed it began. */
   readonly lastPresentMs: number;
   /** When it was first found missing. */
   readonly sinceMs: number;
   /** It left together with too many others. */
   readonly suspicious: boolean;
-  /** The registry itself shows that it was taken out: proof, whatever happens around it. */
+  /** The registry itself shows that it was deregistered: proof, whatever happens around it. */
   readonly deregistered?: boolean | undefined;
   /** It was registered less than one lease ago, so its lease cannot have ended. */
   readonly isYoung?: boolean | undefined;
 }
 
-/** What surrounds the decision. */
+/** What a verdict depends on, besides the missing entry. */
 export interface Circumstances {
   readonly nowMs: number;
   readonly continuity: Continuity;
@@ -97,18 +97,18 @@ export interface Circumstances {
   readonly lastEmptyMs: number | undefined;
   /** The registry's own totals agree with what we see. */
   readonly totalsAgree: boolean;
-  /** Addresses of this registry answer differently. */
-  readonly nodesDiffer: boolean;
+  /** The servers of this registry answer differently. */
+  readonly serversDiffer: boolean;
 }
 
 export type Verdict =
   | { readonly kind: 'gone'; readonly proof: RemovalProof }
   | { readonly kind: 'hold'; readonly reason: UnknownReason; readonly untilMs: number };
 
-/** Decides about one that is missing. Pure; asked again each round while it is held. */
-export function judge(missing: Missing, around: Circumstances): Verdict {
-  const verdict = verdictByTime(missing, around);
-  const isGivenUp = missing.sinceMs <= (around.continuity.waitEndedMs ?? -Infinity);
+/** Decides about one that is missing. Pure; asked again after each read while it is held. */
+export function judge(missing: Missing, circumstances: Circumstances): Verdict {
+  const verdict = verdictByTime(missing, circumstances);
+  const isGivenUp = missing.sinceMs <= (circumstances.continuity.waitEndedMs ?? -Infinity);
   return verdict.kind === 'hold' && isWaitForOwners(verdict.reason) && isGivenUp
     ? { kind: 'gone', proof: 'absence' }
     : verdict;
@@ -119,26 +119,28 @@ export function isWaitForOwners(reason: UnknownReason): boolean {
   return reason === 'waiting-for-owners' || reason === 'suspicious-loss';
 }
 
-function verdictByTime(missing: Missing, around: Circumstances): Verdict {
-  const { nowMs, continuity } = around;
+function verdictByTime(missing: Missing, circumstances: Circumstances): Verdict {
+  const { nowMs, continuity } = circumstances;
   if (missing.deregistered === true) return { kind: 'gone', proof: 'tombstone' };
-  if (around.nodesDiffer) return { kind: 'hold', reason: 'differing-nodes', untilMs: Infinity };
+  if (circumstances.serversDiffer)
+    return { kind: 'hold', reason: 'differing-nodes', untilMs: Infinity };
 
   const gapEndMs = lastGapThatMatters(missing, continuity.gaps, nowMs);
   // An empty registry after a gap has lost its data, and may stay empty for any time.
-  if (around.empty && gapEndMs !== undefined) {
+  if (circumstances.empty && gapEndMs !== undefined) {
     return { kind: 'hold', reason: 'suspicious-loss', untilMs: Infinity };
   }
   const waits: Wait[] = [];
   if (gapEndMs !== undefined) {
     waits.push({ fromMs: gapEndMs, reason: 'waiting-for-owners' });
     // This applies only after a gap. Without one, the applications have left, and the last one is no exception.
-    if (around.lastEmptyMs !== undefined && around.lastEmptyMs >= missing.sinceMs) {
-      waits.push({ fromMs: around.lastEmptyMs, reason: 'waiting-for-owners' });
+    if (circumstances.lastEmptyMs !== undefined && circumstances.lastEmptyMs >= missing.sinceMs) {
+      waits.push({ fromMs: circumstances.lastEmptyMs, reason: 'waiting-for-owners' });
     }
   }
   if (missing.suspicious) {
-    if (!around.totalsAgree) return { kind: 'hold', reason: 'suspicious-loss', untilMs: Infinity };
+    if (!circumstances.totalsAgree)
+      return { kind: 'hold', reason: 'suspicious-loss', untilMs: Infinity };
     waits.push({ fromMs: missing.sinceMs, reason: 'suspicious-loss' });
   }
   if (waits.length === 0) return { kind: 'gone', proof: 'tombstone' };
@@ -163,7 +165,7 @@ export function isSuspiciousLoss(lost: number, knownBefore: number): boolean {
  * Returns the end of the last gap that may explain the absence. A gap may explain it
  * - if it took at least a third of the lease, for one lease after it: the owner may have been unable to renew (owners
  *   renew at least twice in a lease). That does not apply to one that is younger than its lease;
- * - if the process may have been replaced, and no reading since some seconds after the gap contained the missing one;
+ * - if the process may have been replaced, and no read since some seconds after the gap contained the missing one;
  * - if it came after the absence was noticed, because the owner could not come back meanwhile.
  */
 function lastGapThatMatters(

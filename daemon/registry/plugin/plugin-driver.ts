@@ -6,7 +6,7 @@ import { readInstanceStamp } from '../../model/stamp.ts';
 import { backoff } from '../../support/backoff.ts';
 import { every, type Timer } from '../../support/clock.ts';
 import type { RegistryAccess } from '../access.ts';
-import { conditionTeller } from '../informer/condition-reporter.ts';
+import { createConditionReporter } from '../informer/condition-reporter.ts';
 import { conditionOf } from '../informer/condition.ts';
 import { eachLimited } from '../each-limited.ts';
 import { instanceKey } from '../codec/instance-fields.ts';
@@ -80,7 +80,7 @@ export function createPluginDriver(
   let confirming: Promise<void> | undefined;
   let stopped = false;
 
-  const reportCondition = conditionTeller(
+  const reportCondition = createConditionReporter(
     (condition) => observer?.condition(condition),
     () => facts?.address ?? location.wanted,
     logger,
@@ -89,12 +89,7 @@ export function createPluginDriver(
   const updateCondition = (): void => {
     const held = guard.held();
     if (driverCondition.state === 'unknown' || held === undefined) reportCondition(driverCondition);
-    else {
-      const now = { clock, trouble: undefined, nodesDiffer: undefined };
-      reportCondition(
-        conditionOf({ ...now, held: [held], emptyFromStart: false, ownersUntilMs: undefined }),
-      );
-    }
+    else reportCondition(conditionOf({ clock, held: [held] }));
   };
   const setDriverCondition = (condition: RegistryCondition): void => {
     if (condition.state === 'answering') unknownSinceMs = undefined;

@@ -8,15 +8,15 @@ import { leaseSecondsOf, type Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
 import { instanceKey } from '../codec/instance-fields.ts';
 import type { InstanceRef, RegistryChange, ServiceRef } from '../driver.ts';
-import { Absences, type Leaver } from '../informer/absences.ts';
-import { heldTogether, type Held, type Hold } from '../informer/condition.ts';
+import { Absences, type MissingEntry } from '../informer/absences.ts';
+import { summariseHolds, type Held, type Hold } from '../informer/condition.ts';
 import { serviceLeaseMs } from '../informer/services.ts';
 import { copyWaitMs, leaseSlackMs, unseen } from '../informer/trust.ts';
 
 type RemovedInstance = RegistryChange['removedInstances'][number];
 type RemovedService = RegistryChange['removedServices'][number];
 
-interface Reported extends Leaver {
+interface Reported extends MissingEntry {
   readonly ref: InstanceRef;
   /** The driver's proof, once it has reported the removal. */
   readonly proof?: RemovalProof;
@@ -33,7 +33,7 @@ export interface ChangeContext {
 
 export interface RemovalGuard {
   /** Returns the part of a change to report, and holds the rest. Throws for an impossible change. */
-  take(change: RegistryChange, around: ChangeContext): RegistryChange;
+  take(change: RegistryChange, context: ChangeContext): RegistryChange;
   /** Held instances whose time is over. The caller reads each one, past all caches. */
   due(nowMs: number): readonly InstanceRef[];
   /** Takes those that no longer exist, and returns the removals to report, including empty services. */
@@ -100,7 +100,7 @@ export function createRemovalGuard(): RemovalGuard {
         empty: false,
         lastEmptyMs: undefined,
         totalsAgree: true,
-        nodesDiffer: false,
+        serversDiffer: false,
       };
     });
 
@@ -109,7 +109,7 @@ export function createRemovalGuard(): RemovalGuard {
     const omitted = [...instances.values()].filter(
       (each) => !named.has(each.key) && !absences.of(each),
     );
-    absences.noteFound(omitted, 'omitted', nowMs);
+    absences.addFound(omitted, 'omitted', nowMs);
     const namedServices = new Set(change.services.map(({ serviceId }) => serviceId));
     for (const serviceId of services.keys()) {
       if ([namedServices, heldServices, canaries].some((ids) => ids.has(serviceId))) continue;
@@ -130,7 +130,7 @@ export function createRemovalGuard(): RemovalGuard {
       removed.set(reported.key, { ...reported, proof });
     }
     absences.listed = instances.size - absences.size - removed.size;
-    absences.noteLost([...removed.values()], 'removed', { nowMs, lastWholeMs: nowMs });
+    absences.addLost([...removed.values()], 'removed', nowMs);
     // The driver has already waited for these, while its condition was unknown.
     const waitedFor = [...removed.values()]
       .filter(
@@ -166,7 +166,7 @@ export function createRemovalGuard(): RemovalGuard {
   };
 
   return {
-    take(change, around) {
+    take(change, context) {
       const hadInstances = instances.size > 0;
       for (const service of change.services) {
         const { domain, project, serviceId } = service;
@@ -176,13 +176,13 @@ export function createRemovalGuard(): RemovalGuard {
         heldServices.delete(serviceId);
       }
       for (const instance of change.instances) put(instance);
-      if (around.complete && hadInstances) holdOmitted(change, around.nowMs);
+      if (context.complete && hadInstances) holdOmitted(change, context.nowMs);
       const removedInstances = [
-        ...guardInstances(change.removedInstances, around),
+        ...guardInstances(change.removedInstances, context),
         ...change.removedInstances.filter((ref) => canaries.delete(instanceKey(ref))),
       ];
       const removedServices = change.removedServices.filter((ref) =>
-        guardService(ref, around.nowMs),
+        guardService(ref, context.nowMs),
       );
       return { ...change, removedInstances, removedServices };
     },
@@ -197,7 +197,7 @@ export function createRemovalGuard(): RemovalGuard {
 
     refuted: (ref) => absences.forget({ key: instanceKey(ref) }),
 
-    held: () => heldTogether(absences.holds(), [...heldServices.values()]),
+    held: () => summariseHolds(absences.holds(), [...heldServices.values()]),
 
     stopWaiting(nowMs) {
       continuity = { ...continuity, waitEndedMs: nowMs };
