@@ -1,5 +1,5 @@
-// Reading rounds one after the other: at an interval that follows their cost, slower after each that
-// failed, sooner when a hint comes, never two at a time.
+// The timer under the schedule, which the kit also exports: polls ("rounds" in the kit) at an interval that follows their
+// cost, with back-off after failures, sooner after a hint, and never two at a time.
 
 import { errorMessage } from '../../../proto/error-message.ts';
 import { backoff } from '../../support/backoff.ts';
@@ -8,83 +8,79 @@ import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import { Cost } from './cost.ts';
 
-/** A round may cost a tenth of the time: the interval is this many times what its reading cost. */
+/** Polls may take a tenth of the time. */
 const intervalFactor = 10;
 /**
- * The cost of a round is that of the cheapest one of this many. The others took longer because they had to wait. With a
- * higher value, the interval adapts later to a registry that became slower. With a lower one, a busy minute looks like
- * a slow registry.
+ * The cost of a poll is that of the cheapest of this many, because the others also had to wait. The window must be longer
+ * than a busy period of the machine, which would otherwise look like a slow registry.
  */
-const roundsWeighed = 32;
-/** Longest interval. A higher value spares a registry that answers slowly and shows changes later. */
-const longestIntervalMs = 5_000;
+const costWindow = 32;
+const maxIntervalMs = 5_000;
 /**
- * The shortest time between two rounds after hints: `shortestWakeMs`, but at least `firstWakeFactor` times the cost of
- * a round. The factor doubles with each hint that follows closely, up to `intervalFactor`. So a single change is seen
- * at once, while thousands of them, as in an import, cost the registry no more than rounds without hints.
+ * The shortest time between two polls after hints: `minWakeMs`, but at least `firstWakeFactor` times the cost of a
+ * poll. The factor doubles with each hint that follows closely, up to `intervalFactor`. So a single change is seen at
+ * once, while thousands of them, as in an import, cost the registry no more than polls without hints.
  */
-const shortestWakeMs = 50;
+const minWakeMs = 50;
 const firstWakeFactor = 2;
 
 export interface RoundLoop {
-  /** Begins the first round at once. */
+  /** Begins the first poll at once. */
   start(): void;
-  /** Begins no other round; resolves when none is under way. */
+  /** Resolves when no poll is in progress. */
   stop(): Promise<void>;
-  /** A hint that something changed: the next round comes soon, at a bounded rate. */
+  /** A hint that something changed: the next poll comes soon, at a bounded rate. */
   wake(): void;
   /**
-   * Call this after a complete round whose reading took `costMs`. `mostMs` is the most that it can have cost the
-   * registry; the rest was waiting. `shortestMs` is the shortest useful interval. `share` is the part of the reading
-   * time that these rounds may use. It is above 1 if others have used less.
+   * The poll was complete, and took `costMs`. `mostMs` is the most that it can have cost the registry; the rest was
+   * waiting. `shortestMs` is the shortest useful interval. `share` is a factor for the time that polls may take.
    */
   succeeded(
     costMs: number,
     bounds?: { readonly mostMs?: number; readonly shortestMs?: number; readonly share?: number },
   ): void;
-  /** The next round comes after this time and not after the interval: something is worth an early look. */
+  /** The next poll comes after this time instead of the interval. */
   sooner(afterMs: number): void;
-  /** The round was not complete: the next one waits longer each time. */
+  /** The poll was not complete: the next one waits longer each time. */
   failed(): void;
-  /** When the round under way, or the last one, began; -Infinity before the first. */
+  /** When the current or last poll began; -Infinity before the first. */
   readonly startedAtMs: number;
-  /** Cost of the last complete round. */
+  /** The cost of the last complete poll. */
   readonly roundMs: number | undefined;
-  /** Cost of the cheapest of the last complete rounds; Infinity before the first. */
+  /** The cost of the cheapest recent poll; Infinity before the first. */
   readonly cheapestMs: number;
   readonly intervalMs: number | undefined;
 }
 
-export interface RoundLoopParts {
+export interface RoundLoopOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Shortest time between two rounds without a hint. */
+  /** The shortest time between two polls without a hint. */
   readonly pollMinMs: number;
   /**
    * Reads, reports, and calls `succeeded`, `sooner` or `failed`. A rejection is a bug: it is logged, and counts as a
-   * failure. `hinted` is true after a call of `wake`.
+   * failure. `hinted` is true after `wake`.
    */
   round(hinted: boolean): Promise<void>;
-  /** A round was rejected, for this reason: nothing that it should have read is known. */
+  /** `round` was rejected, for this reason. Nothing that it should have read is known. */
   broke?(detail: string): void;
 }
 
 /** Returns the interval at which polls of this cost keep to their share of the time. */
 export function intervalFor(costMs: number): number {
-  return Math.min(longestIntervalMs, costMs * intervalFactor);
+  return Math.min(maxIntervalMs, costMs * intervalFactor);
 }
 
-/** Returns the loop; no round begins before `start`. */
-export function createRoundLoop(parts: RoundLoopParts): RoundLoop {
-  const { clock, logger, pollMinMs } = parts;
+export function createRoundLoop(options: RoundLoopOptions): RoundLoop {
+  const { clock, logger, pollMinMs } = options;
   const now = (): number => clock.monotonicMs();
-  const waits = backoff(
-    { initialMs: pollMinMs, maxMs: longestIntervalMs, factor: 1.6 },
-    parts.random,
+  const delays = backoff(
+    { initialMs: pollMinMs, maxMs: maxIntervalMs, factor: 1.6 },
+    options.random,
   );
   const costs: number[] = [];
-  /** Paces the rounds after hints. */
+  /** Paces the polls after hints. */
   const cost = new Cost();
   let startedAtMs = -Infinity;
   let roundMs: number | undefined;
@@ -100,9 +96,9 @@ export function createRoundLoop(parts: RoundLoopParts): RoundLoop {
   const wakeDelayMs = (): number => {
     const pauseMs = Math.min(
       wakeFactor * cost.ms,
-      Math.max(longestIntervalMs, firstWakeFactor * cost.ms),
+      Math.max(maxIntervalMs, firstWakeFactor * cost.ms),
     );
-    return Math.max(0, startedAtMs + Math.max(shortestWakeMs, pauseMs) - now());
+    return Math.max(0, startedAtMs + Math.max(minWakeMs, pauseMs) - now());
   };
 
   const schedule = (delayMs: number): void => {
@@ -115,12 +111,12 @@ export function createRoundLoop(parts: RoundLoopParts): RoundLoop {
       startedAtMs = now();
       woken = false;
       soonerMs = undefined;
-      running = parts
+      running = options
         .round(hinted)
         .catch((error: unknown) => {
-          logger.error({ err: error }, 'a reading round broke');
-          intervalMs = waits.nextMs();
-          parts.broke?.(errorMessage(error));
+          logger.error({ err: error }, 'a poll crashed');
+          intervalMs = delays.nextMs();
+          options.broke?.(errorMessage(error));
         })
         .finally(() => {
           running = undefined;
@@ -147,18 +143,18 @@ export function createRoundLoop(parts: RoundLoopParts): RoundLoop {
     succeeded(costMs, { mostMs = Infinity, shortestMs = 0, share = 1 } = {}) {
       roundMs = costMs;
       costs.push(costMs);
-      if (costs.length > roundsWeighed) costs.shift();
+      if (costs.length > costWindow) costs.shift();
       cost.note(Math.min(mostMs, costMs));
       const followsMs = intervalFor(Math.min(mostMs, ...costs) / share);
       intervalMs = Math.max(pollMinMs, shortestMs, followsMs);
-      waits.reset();
+      delays.reset();
     },
     sooner(afterMs) {
       soonerMs = Math.max(0, afterMs);
     },
     failed() {
       soonerMs = undefined;
-      intervalMs = waits.nextMs();
+      intervalMs = delays.nextMs();
     },
     get startedAtMs() {
       return startedAtMs;

@@ -268,7 +268,7 @@ class ReadSchedule implements Schedule {
     try {
       result = await this.#options.read(this.#readOf(scope, cause));
     } catch (error) {
-      this.#options.logger.error({ err: error }, 'a reading round broke');
+      this.#options.logger.error({ err: error }, 'a read crashed');
       this.#options.crashed(errorMessage(error));
     }
     this.#healthy = result.ok;

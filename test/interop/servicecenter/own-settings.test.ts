@@ -65,8 +65,8 @@ it('does not treat properties that the registry adds as a change', async ({ skip
     instance: { properties: { engineID: 'e1' } },
   });
   value(await observed.driver.putInstance(service, copy(), signal));
-  const told = await observed.until(() => observed.instance(ref));
-  expect(told.properties).toEqual(copy().properties);
+  const reported = await observed.until(() => observed.instance(ref));
+  expect(reported.properties).toEqual(copy().properties);
   const read = value(await observed.driver.readInstance(ref, signal));
   expect(read?.properties.engineID).toBe('e1');
 });
@@ -77,6 +77,6 @@ it('does not replace a copy because the registry raises its health check', async
   const { observed, service, copy, ref } = await begin({ instance: { minInterval: '70s' } });
   expect(copy().healthCheck?.interval).toBe(70);
   value(await observed.driver.putInstance(service, copy(), signal));
-  const told = await observed.until(() => observed.instance(ref));
-  expect(told.healthCheck).toEqual(copy().healthCheck);
+  const reported = await observed.until(() => observed.instance(ref));
+  expect(reported.healthCheck).toEqual(copy().healthCheck);
 });

@@ -156,7 +156,9 @@ export function createApi(http: Client): ServiceCenterApi {
       signal,
     });
     if (isRefusal(answer, codes.serviceGone)) return { ok: true, value: undefined };
-    return outcome(answer, (body) => decodeInstances(objectOf(body ?? {}, 'instances').instances));
+    return decodeAnswer(answer, (body) =>
+      decodeInstances(objectOf(body ?? {}, 'instances').instances),
+    );
   };
 
   const api: ServiceCenterApi = {
@@ -164,24 +166,24 @@ export function createApi(http: Client): ServiceCenterApi {
       return http.address;
     },
     version: async (address) =>
-      outcome(await get(home, '/registry/version', { address }), (body) =>
+      decodeAnswer(await get(home, '/registry/version', { address }), (body) =>
         objectOf(body, 'version'),
       ),
     async listServices(tenant, address) {
       const answer = await get(tenant, listPath, { large: true, address });
-      return outcome(answer, (body) => decodeServices(body, tenant));
+      return decodeAnswer(answer, (body) => decodeServices(body, tenant));
     },
     async listAgain(tenant, isKnown) {
       const repeats = isKnown ? 'again' : 'anew';
       const answer = await get(tenant, listPath, { large: true, repeats });
       if (answer.kind === 'ok' && answer.body === unchanged) return { ok: true, value: undefined };
-      return outcome(answer, (body) => decodeServices(body, tenant));
+      return decodeAnswer(answer, (body) => decodeServices(body, tenant));
     },
     async service(tenant, serviceId, noCache, signal) {
       const path = `${serviceAt(serviceId)}${noCache ? '?noCache=1' : ''}`;
       const answer = await get(tenant, path, { signal });
       if (isRefusal(answer, codes.serviceGone)) return { ok: true, value: undefined };
-      return outcome(answer, (body) =>
+      return decodeAnswer(answer, (body) =>
         decodeService(objectOf(body, 'service answer').service, tenant),
       );
     },
@@ -193,7 +195,7 @@ export function createApi(http: Client): ServiceCenterApi {
         use: 'read',
         large: true,
       });
-      return outcome(answer, (body) => decodeFound(body, names.length));
+      return decodeAnswer(answer, (body) => decodeFound(body, names.length));
     },
     instances,
     async instance(tenant, serviceId, instanceId, signal, use = 'read') {
@@ -202,7 +204,7 @@ export function createApi(http: Client): ServiceCenterApi {
       if (isRefusal(answer, codes.instanceGone) || isRefusal(answer, codes.serviceGone)) {
         return { ok: true, value: undefined };
       }
-      const one = outcome(answer, (body) =>
+      const one = decodeAnswer(answer, (body) =>
         decodeInstance(objectOf(body, 'instance answer').instance),
       );
       if (!one.ok || one.value.instanceId === instanceId) return one;
@@ -213,9 +215,12 @@ export function createApi(http: Client): ServiceCenterApi {
       return { ok: true, value: all.value?.find((found) => found.instanceId === instanceId) };
     },
     tags: async (tenant, serviceId, signal) =>
-      outcome(await get(tenant, `${serviceAt(serviceId)}/tags?noCache=1`, { signal }), decodeTags),
+      decodeAnswer(
+        await get(tenant, `${serviceAt(serviceId)}/tags?noCache=1`, { signal }),
+        decodeTags,
+      ),
     schemas: async (tenant, serviceId, ids, signal) =>
-      outcome(
+      decodeAnswer(
         await get(tenant, `${serviceAt(serviceId)}/schemas?withSchema=1&noCache=1`, {
           large: true,
           signal,
@@ -223,12 +228,12 @@ export function createApi(http: Client): ServiceCenterApi {
         (body) => decodeSchemas(body, ids),
       ),
     statistics: async (tenant, address) =>
-      outcome(
+      decodeAnswer(
         await get(tenant, '/govern/microservices?options=statistics', { address }),
         decodeStatistics,
       ),
     dump: async () =>
-      outcome(await get(home, '/admin/dump', { large: true }), (body) =>
+      decodeAnswer(await get(home, '/admin/dump', { large: true }), (body) =>
         objectOf(objectOf(body, 'dump').cache, 'dump.cache'),
       ),
     raw: (tenant, method, path, body, signal) =>
@@ -243,7 +248,7 @@ export function isRefusal(answer: Answer | RegistryError, code: string): boolean
 }
 
 /** Decodes a successful answer. If its shape is wrong, the error is `bad-answer`. */
-export function outcome<T>(answer: Answer, decode: (body: unknown) => T): Result<T> {
+export function decodeAnswer<T>(answer: Answer, decode: (body: unknown) => T): Result<T> {
   if (answer.kind !== 'ok') return { ok: false, error: answer };
   return decoded(() => decode(answer.body));
 }

@@ -10,7 +10,7 @@ const instances = '/cse-sr/inst/files/default/default/';
 
 async function setUp() {
   const clock = new VirtualClock();
-  const told: string[] = [];
+  const hinted: string[] = [];
   let starts = 0;
   const listeners = new Map<string, EtcdWatchListener>();
   const revisions: number[] = [];
@@ -20,7 +20,7 @@ async function setUp() {
     random: { next: () => 0.5 },
     tenants: [tenant],
     access: { endpoints: ['http://127.0.0.1:1'] },
-    changed: (_tenant, serviceId) => told.push(serviceId),
+    changed: (_tenant, serviceId) => hinted.push(serviceId),
     started: () => (starts += 1),
     connect: () => ({
       watch(prefix, _from, listener) {
@@ -51,15 +51,15 @@ async function setUp() {
       .get(instances)
       ?.changed([{ type: 'delete', key: instances + key, changedRevision: 3 }], 3);
   const end = (): void => listeners.get(instances)?.ended({ reason: 'away', compacted: false });
-  return { clock, watcher, told, revisions, put, remove, end, starts: () => starts };
+  return { clock, watcher, hinted, revisions, put, remove, end, starts: () => starts };
 }
 
 it('reports changes, but not copies that are written', async () => {
-  const { watcher, told, put, remove } = await setUp();
+  const { watcher, hinted, put, remove } = await setUp();
   put('s1/i1', { weight: '5' });
   put('s2/i1', { 'syncer-origin-cluster': 'west' });
   remove('s3/i1');
-  expect(told).toEqual(['s1', 's3']);
+  expect(hinted).toEqual(['s1', 's3']);
   watcher.stop();
 });
 
@@ -79,25 +79,25 @@ it('is proven only by a revision that the registry also reports', async () => {
 });
 
 it('is ignored if it lacks what the registry has', async () => {
-  const { watcher, told, put } = await setUp();
+  const { watcher, hinted, put } = await setUp();
   // A single time, the last instance may have been removed meanwhile.
   await watcher.compare(tenant, 's1', 'any');
   expect(watcher.state).toBe('open');
   await watcher.compare(tenant, 's1', 'any');
   expect(watcher.state).toBe('other');
   put('s1/i1', {});
-  expect(told).toEqual([]);
+  expect(hinted).toEqual([]);
   watcher.stop();
 });
 
-it('is watched again after an outage, and then requests a round', async () => {
-  const { clock, watcher, told, put, end, starts } = await setUp();
+it('is watched again after an outage, and then requests a poll', async () => {
+  const { clock, watcher, hinted, put, end, starts } = await setUp();
   expect(starts()).toBe(1);
   end();
   expect(watcher.state).toBe('away');
   await clock.advanceAsync(5_000);
   expect(starts()).toBe(2);
   put('s1/i1', {});
-  expect(told).toEqual(['s1']);
+  expect(hinted).toEqual(['s1']);
   watcher.stop();
 });

@@ -36,7 +36,7 @@ export interface EtcdWatcherOptions {
   changed(tenant: Tenant, serviceId: string): void;
   /** Called when the watch starts. Earlier changes are not reported. */
   started(): void;
-  /** Returns a client. If this is missing, the usual one is used. */
+  /** Returns a client. If this is missing, the default one is used. */
   readonly connect?: ((access: EtcdAccess) => WatchedEtcd) | undefined;
 }
 
@@ -52,59 +52,59 @@ export interface EtcdWatcher {
   readonly state: EtcdState;
 }
 
-/** Returns the watcher. It sends no calls before `start`. */
-export function createEtcdWatcher(parts: EtcdWatcherOptions): EtcdWatcher {
-  const { access, tenants, clock, logger } = parts;
+/** Sends nothing before `start`. */
+export function createEtcdWatcher(options: EtcdWatcherOptions): EtcdWatcher {
+  const { access, tenants, clock, logger } = options;
   const address = access.endpoints.join(', ');
-  const waits = backoff(retry, parts.random);
+  const delays = backoff(retry, options.random);
   let client: WatchedEtcd | undefined;
   let watches: EtcdWatch[] = [];
   let timer: Timer | undefined;
-  let standing: EtcdState = 'away';
+  let state: EtcdState = 'away';
   let stopped = false;
-  let told = '';
+  let lastLogged = '';
   /**
    * How many comparisons in a row showed that the etcd lacks what the registry has. After a single
    * one, the last instance may have been removed meanwhile.
    */
   let lacking = 0;
 
-  /** Logs a state, unless it was the last one that was logged. */
-  const say = (state: string, detail: object, text: string): void => {
-    if (told === state) return;
-    told = state;
-    logger[state === 'watched' ? 'info' : 'warn']({ etcd: address, ...detail }, text);
+  /** Logs an event, unless it repeats the last one. */
+  const logOnce = (event: string, detail: object, text: string): void => {
+    if (lastLogged === event) return;
+    lastLogged = event;
+    logger[event === 'watched' ? 'info' : 'warn']({ etcd: address, ...detail }, text);
   };
 
   const take = (tenant: Tenant, at: number, changes: readonly EtcdChange[]): void => {
-    if (standing === 'other') return;
+    if (state === 'other') return;
     const services = new Set<string>();
     for (const change of changes) {
-      // Nobody waits for a copy, because it is ours or another syncer's.
+      // Nobody delays for a copy, because it is ours or another syncer's.
       const isCopy = change.type === 'put' && Buffer.from(change.value).includes(mark);
       if (!isCopy) services.add(change.key.slice(at).split('/', 1)[0] ?? '');
     }
-    for (const serviceId of services) if (serviceId !== '') parts.changed(tenant, serviceId);
+    for (const serviceId of services) if (serviceId !== '') options.changed(tenant, serviceId);
   };
 
   const ended = (reason: string): void => {
     for (const watch of watches) watch.stop();
     watches = [];
-    standing = 'away';
+    state = 'away';
     if (stopped) return;
-    say(
+    logOnce(
       'away',
       { reason },
-      'the etcd of the registry cannot be watched: changes are seen by rounds',
+      'the etcd of the registry cannot be watched: changes are seen by polls',
     );
     timer?.cancel();
-    timer = clock.after(waits.nextMs(), () => void open());
+    timer = clock.after(delays.nextMs(), () => void open());
   };
 
   const open = async (): Promise<void> => {
     // Import it only if it is needed, because it is large.
     const connect =
-      parts.connect ?? (await import('../../../support/etcd/client.ts')).createEtcdClient;
+      options.connect ?? (await import('../../../support/etcd/client.ts')).createEtcdClient;
     if (stopped) return;
     client ??= connect(access);
     const etcd = client;
@@ -112,10 +112,10 @@ export function createEtcdWatcher(parts: EtcdWatcherOptions): EtcdWatcher {
     const started = (): void => {
       missing -= 1;
       if (missing > 0) return;
-      waits.reset();
-      standing = 'open';
-      say('watched', {}, 'watching the etcd of the registry');
-      parts.started();
+      delays.reset();
+      state = 'open';
+      logOnce('watched', {}, 'watching the etcd of the registry');
+      options.started();
     };
     watches = tenants.flatMap((tenant) =>
       ['inst', 'ms'].map((kind) => {
@@ -138,7 +138,7 @@ export function createEtcdWatcher(parts: EtcdWatcherOptions): EtcdWatcher {
       client?.close();
     },
     async compare({ domain, project }, serviceId, revision) {
-      if (client === undefined || standing === 'away') return;
+      if (client === undefined || state === 'away') return;
       const compared = watches;
       const prefix = `${root}/inst/files/${domain}/${project}/${serviceId}/`;
       try {
@@ -148,18 +148,18 @@ export function createEtcdWatcher(parts: EtcdWatcherOptions): EtcdWatcher {
         const own = createHash('sha1').update(`${newest}.${entries.length},`).digest('hex');
         if (watches !== compared) return;
         lacking = entries.length === 0 ? lacking + 1 : 0;
-        if (own === revision) standing = 'proven';
-        else standing = lacking > 1 ? 'other' : 'open';
-        if (standing !== 'other') return;
+        if (own === revision) state = 'proven';
+        else state = lacking > 1 ? 'other' : 'open';
+        if (state !== 'other') return;
         const text =
           'this etcd lacks what the registry has: it is another one’s, and is not followed';
-        say('other', { serviceId }, text);
+        logOnce('other', { serviceId }, text);
       } catch (error) {
         if (watches === compared) ended(errorMessage(error));
       }
     },
     get state() {
-      return standing;
+      return state;
     },
   };
 }

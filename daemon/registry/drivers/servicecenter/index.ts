@@ -34,10 +34,7 @@ export function createDriver(
   const assembly = { kind: servicecenter.kind, pollMinMs, ownersWaitMs };
   return assembleDriver(environment, assembly, ({ informer, lacks }) => {
     const client = clientOf({
-      interrupted(detail) {
-        logger.debug({ detail }, 'a connection to the registry was interrupted');
-        source.interrupted();
-      },
+      interrupted: (detail) => source.interrupted(detail),
       answered: () => informer.answered(),
     });
     const api = createApi(client);

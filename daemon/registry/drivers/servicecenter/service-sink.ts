@@ -13,7 +13,7 @@ import type { EnsuredService, ServiceRef, WriteResult } from '../../driver.ts';
 import { objectOf } from '../../http/json.ts';
 import { conflict, done } from '../../http/write-failure.ts';
 import type { Result } from '../../result.ts';
-import { codes, isRefusal, outcome, type ServiceCenterApi } from './api.ts';
+import { codes, isRefusal, decodeAnswer, type ServiceCenterApi } from './api.ts';
 import type { Capabilities } from './capabilities.ts';
 import { fitKey, fitService } from './codec.ts';
 import { equalMaps } from './content.ts';
@@ -60,7 +60,7 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
     if (isRefusal(answer, codes.serviceGone) || isRefusal(answer, codes.versionGone)) {
       return { ok: true, value: undefined };
     }
-    const id = outcome(answer, (body) => String(objectOf(body, 'existence').serviceId));
+    const id = decodeAnswer(answer, (body) => String(objectOf(body, 'existence').serviceId));
     if (!id.ok) return id;
     const own = await api.service(key, id.value, true, signal);
     if (!own.ok) return own;
@@ -78,7 +78,7 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
     const what = `create service ${service.name}`;
     const body = encodeService(service, alias, service.properties);
     const answer = await api.raw(service, 'POST', '/registry/microservices', body, signal);
-    const id = outcome(answer, (value) => String(objectOf(value, 'created').serviceId));
+    const id = decodeAnswer(answer, (value) => String(objectOf(value, 'created').serviceId));
     if (!id.ok) return failedBy(id.error, what);
     const made = await api.service(service, id.value, true, signal);
     if (!made.ok) return failedBy(made.error, what);

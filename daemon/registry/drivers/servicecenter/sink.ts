@@ -11,7 +11,7 @@ import { untilTrouble } from '../../each-limited.ts';
 import type { Answer } from '../../http/answer.ts';
 import { listIn, objectOf } from '../../http/json.ts';
 import { done, failedAs, tooLarge } from '../../http/write-failure.ts';
-import { codes, isRefusal, outcome, type ServiceCenterApi } from './api.ts';
+import { codes, isRefusal, decodeAnswer, type ServiceCenterApi } from './api.ts';
 import type { Capabilities } from './capabilities.ts';
 import { isUnscoped } from './client.ts';
 import { fitKey } from './codec.ts';
@@ -244,7 +244,7 @@ export function createSink(options: SinkOptions): Sink<Instance> {
       const renewed = await renewChunk(tenant, others, signal);
       return renewed.ok ? { ok: true, value: [...gone, ...renewed.value] } : renewed;
     }
-    const doubtful = outcome(answer, (renewed) => erroredOf(renewed, refs));
+    const doubtful = decodeAnswer(answer, (renewed) => erroredOf(renewed, refs));
     if (!doubtful.ok) return failedBy(doubtful.error, `renew ${refs.length} leases`);
     for (const { instanceId } of refs) defaults.renewed(instanceId);
     if (doubtful.value.length === 0) return { ok: true, value: [] };

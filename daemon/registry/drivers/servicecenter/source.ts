@@ -18,6 +18,7 @@ import type {
   Step,
 } from '../../assemble.ts';
 import type { DriverEnvironment, RegistryFacts, RegistryMemory, ServiceRef } from '../../driver.ts';
+import { detailOf } from '../../http/write-failure.ts';
 import { isAway, type RegistryError } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
 import { findCapabilities, findingsOf, type Capabilities } from './capabilities.ts';
@@ -106,9 +107,9 @@ export class ServiceCenterSource implements Source {
   }
 
   /** A connection was refused or cut, or another address is in use. */
-  interrupted(): void {
+  interrupted(detail: string): void {
     this.#mayBeReplaced = true;
-    this.#options.informer.interrupted();
+    this.#options.informer.interrupted(detail);
   }
 
   /** We have written tags or schemas, which no list shows. */
@@ -208,7 +209,7 @@ export class ServiceCenterSource implements Source {
   #noteFailure(error: RegistryError | undefined): void {
     if (error === undefined) return;
     // Another server may answer at this address next time, or its database may be back with older data.
-    if (error.kind === 'failed' || error.status >= 500) this.interrupted();
+    if (error.kind === 'failed' || error.status >= 500) this.interrupted(detailOf(error, 'read'));
     if (isAway(error)) this.capabilities = undefined;
   }
 
