@@ -1,4 +1,4 @@
-// A mistake in the configuration, as a daemon reports it, in the reader's language.
+// An error in the configuration, as a daemon reports it, in the reader's language.
 
 import { describeError, isErrorCode } from './errors.ts';
 import type { ConfigProblem } from './gen/syncer/control/v1/control.ts';

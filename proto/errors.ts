@@ -26,7 +26,7 @@ export const exitCodes = {
   io: 74,
   /** Trying again later may help (another daemon holds the data directory). */
   temporary: 75,
-  /** Rights are missing. */
+  /** Permissions are missing. */
   permission: 77,
   /** The configuration is wrong: a supervisor must not restart the daemon. */
   config: 78,
@@ -57,7 +57,7 @@ interface ErrorEntry {
 
 /** Never change a code, because scripts and the page rely on them. */
 export const errorTable = {
-  // Configuration: one code a mistake; `config.invalid` stands for the whole list.
+  // Configuration: one code an error; `config.invalid` stands for the whole list.
   'config.invalid': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.unknown-key': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.wrong-value': { grpc: 'INVALID_ARGUMENT', exit: 'config' },

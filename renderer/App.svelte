@@ -122,7 +122,7 @@
   <div class="page">
     <WhyBox />
     <main id="main" tabindex="-1" bind:this={main}>
-      <!-- A mistake on one page must not take the others away. -->
+      <!-- An error on one page must not take the others away. -->
       {#key router.route.page}
         <svelte:boundary>
           <View />

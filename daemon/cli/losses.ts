@@ -1,4 +1,4 @@
-// Prints which copies an order removes at once, before a person confirms it.
+// Prints which copies a command removes at once, before a person confirms it.
 
 import type { RuleLoss } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Session } from './session.ts';

@@ -15,7 +15,7 @@ export function problemsJson(session: Session, problems: readonly ConfigProblem[
   }));
 }
 
-/** Returns the mistakes of an edit with their texts and arguments. */
+/** Returns the errors of an edit with their texts and arguments. */
 export function errorsJson(session: Session, mistakes: readonly ConfigError[]): unknown {
   return mistakes.map((configError) => ({
     ...configError,
@@ -23,7 +23,7 @@ export function errorsJson(session: Session, mistakes: readonly ConfigError[]): 
   }));
 }
 
-/** Prints mistakes of an edit to standard error. */
+/** Prints errors of an edit to standard error. */
 export function printErrors(session: Session, mistakes: readonly ConfigError[]): void {
   for (const configError of mistakes)
     printProblem(session, describeProblem(configError, session.t));

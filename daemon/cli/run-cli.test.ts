@@ -345,7 +345,7 @@ describe('status', () => {
   });
 });
 
-describe('orders', () => {
+describe('commands that change something', () => {
   it.each([
     [['pause', 'shanghai'], 'pause shanghai'],
     [['resume'], 'resume all'],

@@ -96,7 +96,7 @@ export function changesOf(edits: readonly ConfigEdit[]): ConfigChange[] {
   }));
 }
 
-/** Returns the mistakes that a daemon reports. */
+/** Returns the errors that a daemon reports. */
 export function errorsFrom(
   session: Session,
   problems: readonly RenderedProblem[],

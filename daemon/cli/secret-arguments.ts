@@ -21,7 +21,7 @@ export function secretsIn(argv: readonly string[]): readonly string[] {
     if (isFlag) isSecretNext = value === undefined && takesSecret(name);
     else if (argv[at - 1] === 'keys') isSecretNext = ['install', 'use', 'remove'].includes(word);
     else if (word === 'join') isSecretNext = true;
-    // An invitation code or a key, wherever it stands among the flags.
+    // An invitation code or a key, wherever it is among the flags.
     if (/^(?:\w{5}-){3}|^[\w+/]{22,43}={1,2}$/.test(word)) secrets.push(word);
   }
   return secrets.flatMap((secret) => [secret, ...secret.split(',')]);

@@ -1,4 +1,4 @@
-// Checks one value against its schema. Every mistake becomes a problem with its key,
+// Checks one value against its schema. Every error becomes a problem with its key,
 // value, source and the closest valid value.
 
 import * as z from 'zod';

@@ -1,4 +1,4 @@
-// What the configuration says of cluster mode: the walk-through of the original guide, and each mistake.
+// What the configuration says of cluster mode: the walk-through of the original guide, and each error.
 
 import { describe, expect, it } from 'vitest';
 import { createTranslator } from '../../proto/translate.ts';

@@ -137,7 +137,7 @@ peers:
   });
 });
 
-describe('mistakes', () => {
+describe('errors', () => {
   it.each([
     [
       { yaml: 'gossip:\n  bnid: 1.2.3.4:5\n' },
@@ -256,7 +256,7 @@ describe('mistakes', () => {
     expect(JSON.stringify(loaded.entries)).not.toContain(key);
   });
 
-  it('does not take what Kubernetes and the tools set for mistakes', () => {
+  it('does not take what Kubernetes and the tools set for errors', () => {
     const environment = {
       SYNCER_SERVICE_HOST: '10.0.0.1',
       SYNCER_SERVICE_PORT_RPC: '1',

@@ -90,7 +90,7 @@ export interface LoadedConfig {
   readonly nodeRecord?: NodeRecord;
 }
 
-/** Loads the configuration. Never throws; every mistake of every layer is in `problems`. */
+/** Loads the configuration. Never throws; every error of every layer is in `problems`. */
 export function loadConfig(input: ConfigInput): LoadedConfig {
   const flags = readFlags(input.flags);
   const environment = readEnvironment(input.environment);

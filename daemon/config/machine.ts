@@ -10,7 +10,7 @@ import type { Machine } from './load.ts';
 import { findRenamedNode, knownNode } from './node-name.ts';
 import { knownName } from './site-name.ts';
 
-/** Returns the host name and the usual directory for state on this platform. */
+/** Returns the host name and the default directory for state on this platform. */
 export function thisMachine(environment: Readonly<Record<string, string | undefined>>): Machine {
   const root = stateRoot(process.platform, os.homedir(), environment);
   return {

@@ -90,7 +90,7 @@ export function sourceName(source: ValueSource): string {
   }
 }
 
-/** A file with more mistakes than this is usually the wrong file, and describing each takes time. */
+/** A file with more errors than this is usually the wrong file, and describing each takes time. */
 export const maxProblems = 30;
 
 /** Returns the first problems, and one that says if there are more. */

@@ -50,7 +50,7 @@ const recordSchema = z.object({
   settings: settingsSchema,
   /** Missing until this syncer has been a replica. */
   site: siteRulesSchema.optional(),
-  /** Changed settings that wait for a person, because of a doubt or because they would remove so many copies. */
+  /** Changed settings that wait for a person, because the file looks damaged or outdated, or because they would remove so many copies. */
   pending: z
     .object({ values: values.optional(), copies: z.int(), doubt: doubt.optional() })
     .optional(),

@@ -72,7 +72,7 @@ describe('is read as it was meant', () => {
       'registry.addresses',
       ['http://a:2181', 'http://b:2181/x'],
     ],
-    // A port that is left out is that of the scheme: a proxy may stand there. A notice names the usual one.
+    // A port that is left out is that of the scheme: a proxy may stand there. A notice names the default one.
     [{ flags: { 'sc-addr': 'http://127.0.0.1' } }, 'registry.addresses', ['http://127.0.0.1']],
     [
       { flags: { 'sc-addr': 'http://e/eureka', 'sc-plugin': 'Eureka' } },

@@ -1,4 +1,4 @@
-// Reads YAML that people wrote, and reports every mistake with its line and its cause. Numbers and words such as `yes`
+// Reads YAML that people wrote, and reports every error with its line and its cause. Numbers and words such as `yes`
 // stay as typed, because the schema decides what they are.
 
 import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
@@ -82,7 +82,7 @@ export function readYamlText(text: string, file: string): YamlReading {
   };
 }
 
-/** Far more keys than the top level of a configuration can have, so their mistakes are enough to refuse it. */
+/** Far more keys than the top level of a configuration can have, so their errors are enough to refuse it. */
 const maxTopLevelKeys = 500;
 
 /** Cuts off the rest of a file that is of another kind, because parsing it would take seconds. */
@@ -146,7 +146,7 @@ function errorProblem(
     : slipProblem(slip.kind, file, slip.line);
 }
 
-/** Common mistakes in YAML. The parser would only report their consequences. */
+/** Common errors in YAML. The parser would only report their consequences. */
 type Slip =
   | 'tab'
   | 'dash'

@@ -1,4 +1,4 @@
-// The place of a daemon that is about to start, for tests.
+// The pool setup of a daemon that is about to start, for tests.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ export const tokens: TokenList = {
   onChange: () => () => undefined,
 };
 
-/** Returns the place of a daemon with these flags, and with this file in its data directory. */
+/** Returns the pool setup of a daemon with these flags, and with this file in its data directory. */
 export async function setupWith(
   flags: Readonly<Record<string, string>>,
   found?: string,

@@ -25,7 +25,7 @@ import { isLoopbackOnly, onLoopback, snapshotName } from './loopback-only.ts';
 
 /**
  * `local`: nothing beyond this machine; `open`: everybody who reaches the ports takes part; `own`: everybody with a
- * certificate of the configured authority; `closed`: the pool is closed, or is being closed; `waiting`: the site may only
+ * certificate of the configured CA; `closed`: the pool is closed, or is being closed; `waiting`: the site may only
  * be in a closed pool, and waits for an invitation to one.
  */
 export type SecurityMode = 'local' | 'open' | 'own' | 'closed' | 'waiting';

@@ -5,7 +5,7 @@ import type { Random } from './random.ts';
 export interface BackoffOptions {
   /** The first wait, milliseconds. */
   readonly initialMs: number;
-  /** The longest wait. A higher value spares a dead peer, and notices its return later. */
+  /** The longest wait. */
   readonly maxMs: number;
   /** The factor between two waits. */
   readonly factor: number;

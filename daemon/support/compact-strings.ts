@@ -4,7 +4,7 @@ import { Buffer } from 'node:buffer';
 
 /** Longer texts are rarely equal. */
 const longestShared = 40;
-/** Afterwards the table starts anew. A higher value finds more equal texts, and takes more memory itself. */
+/** Afterwards the table starts anew. */
 const maxShared = 10_000;
 
 const known = new Map<string, string>();

@@ -23,7 +23,7 @@ function connect(places: FairPlaces, address: string): FakeSocket {
   return socket;
 }
 
-it('a host that has taken every place makes room for others, but not for itself', () => {
+it('a host that has taken every slot makes room for others, but not for itself', () => {
   const places = new FairPlaces(8);
   const flood = Array.from({ length: 20 }, () => connect(places, '10.0.0.66'));
   expect(flood.filter(({ isOpen }) => isOpen)).toHaveLength(8);
@@ -33,7 +33,7 @@ it('a host that has taken every place makes room for others, but not for itself'
   expect(flood.filter(({ isOpen }) => isOpen)).toHaveLength(5);
 });
 
-it('a host with a whole IPv6 network is one host; a place that is left is free', () => {
+it('a host with a whole IPv6 network is one host; a slot that is released is free', () => {
   const places = new FairPlaces(4);
   const flood = ['2001:db8::1', '2001:db8::2:1', '2001:db8:0:0:9::', '2001:db8::4'].map((address) =>
     connect(places, address),

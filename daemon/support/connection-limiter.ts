@@ -3,9 +3,7 @@
 import { isIPv6, type Socket } from 'node:net';
 import { plainAddress } from './address.ts';
 
-/**
- * A new connection has to send something within this time. A higher value lets silent ones hold their place longer.
- */
+/** A new connection has to send something within this time. */
 const firstByteMs = 10_000;
 
 export class FairPlaces {
@@ -21,7 +19,7 @@ export class FairPlaces {
   }
 
   /**
-   * Gives a new connection a place. If none is free, the host with the most connections loses its oldest. Returns
+   * Gives a new connection a slot. If none is free, the host with the most connections loses its oldest. Returns
    * `false` if that is the newcomer's own host. Then the new connection is closed.
    */
   take(socket: Socket): boolean {

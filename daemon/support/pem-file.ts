@@ -28,11 +28,11 @@ export function certificatesIn(file: string): readonly X509Certificate[] {
   return (readPem(file).match(certificate) ?? []).map((pem) => new X509Certificate(pem));
 }
 
-/** A chain has few certificates, a file of authorities may have hundreds. */
+/** A chain has few certificates, a file of CAs may have hundreds. */
 const longestChain = 10;
 const certificate = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n?/g;
 
-/** Puts our own certificate first, as some authorities deliver the chain in reverse order. */
+/** Puts our own certificate first, as some CAs deliver the chain in reverse order. */
 function ownFirst(text: string): string {
   const blocks = text.match(certificate) ?? [];
   if (blocks.length < 2 || blocks.length > longestChain) return text;

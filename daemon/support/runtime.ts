@@ -1,4 +1,4 @@
-// The oldest Node that can run the product: it must let us choose the trusted authorities.
+// The oldest Node that can run the product: it must let us choose the trusted CAs.
 
 export const neededNode = '22.19.0';
 

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 
 /**
- * Returns whether the system's authorities are trusted after this code, which imports modules by their path in the
- * repository. It runs in a process of its own, because all tests of a process have the same authorities.
+ * Returns whether the system's CAs are trusted after this code, which imports modules by their path in the
+ * repository. It runs in a process of its own, because all tests of a process have the same CAs.
  */
 export function trustsSystemAfter(code: string): boolean {
   const script = `

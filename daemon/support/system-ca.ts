@@ -1,4 +1,4 @@
-// Node trusts its own list of authorities. A company's own authority, which curl accepts, is only in the system's
+// Node trusts its own list of CAs. A private CA, which curl accepts, is only in the system's
 // list.
 
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
@@ -6,7 +6,7 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 let isDone = false;
 
 /**
- * Makes this thread trust the system's authorities too, wherever none are given. Call it before the first such
+ * Makes this thread trust the system's CAs too, wherever none are given. Call it before the first such
  * connection; it takes a tenth of a second, once.
  */
 export function trustSystemAuthorities(): void {

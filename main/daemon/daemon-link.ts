@@ -27,7 +27,7 @@ export interface DaemonLink {
   readonly control: ControlLink;
   /** As last heard; `undefined` while the daemon does not answer. */
   readonly state: State | undefined;
-  /** Looks at every candidate, and from then on speaks to the one that answers. */
+  /** Probes every candidate, and from then on uses the one that answers. */
   probe(): Promise<ProbeState>;
   /** Reopens the connection, to another address if one is given. */
   watch(other?: ControlAddress): void;

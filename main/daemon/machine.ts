@@ -6,7 +6,7 @@ import { exitCodes, type ExitCodeName } from '../../proto/errors.ts';
 export type Phase =
   /** None runs, and none is wanted. */
   | 'stopped'
-  /** Looks whether one runs already. */
+  /** Probes whether a daemon already runs. */
   | 'probing'
   /** Was launched and has not answered yet. */
   | 'starting'
@@ -59,7 +59,7 @@ export type MachineEvent =
   | { readonly type: 'start' | 'stop' | 'restart' }
   /** Attach to a daemon that runs or comes, but start none. */
   | { readonly type: 'look-out' }
-  /** Answers of a look. */
+  /** Results of a probe. */
   | { readonly type: 'found'; readonly pid: number }
   | { readonly type: 'absent' }
   /** A system service is this machine's daemon. */
@@ -220,7 +220,7 @@ function answered(state: MachineState, pid: number, times: Times): Step {
   return stay(state);
 }
 
-/** For our own daemon, `exited` reports the end. For anybody else's, a look tells whether it has ended or hangs. */
+/** For our own daemon, `exited` reports the end. For anybody else's, a probe shows whether it has ended or hangs. */
 function silent(state: MachineState): Step {
   // Silence while the machine was asleep means nothing.
   if (state.asleep) return stay(state);

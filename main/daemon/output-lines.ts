@@ -3,7 +3,7 @@
 /** Marks the end of the output of a command in a utility process (utility-host.ts). */
 export const endOfOutput = '\0';
 
-/** Lines kept; enough for an error with its stack. A higher value costs memory, about 4 KiB a line at most. */
+/** Lines kept; enough for an error with its stack. */
 const keptLines = 50;
 /** A line that is longer is cut. */
 const longestLine = 4_096;

@@ -13,7 +13,7 @@ import {
 } from './machine.ts';
 import { createOutputLines } from './output-lines.ts';
 
-/** What a look for a running daemon gives. */
+/** The result of probing for a running daemon. */
 export type ProbeState =
   | { readonly found: 'daemon'; readonly pid: number }
   | { readonly found: 'nothing' }

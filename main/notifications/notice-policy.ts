@@ -53,7 +53,7 @@ export function causesOf(
 export interface Notices {
   readonly show: readonly Cause[];
   readonly close: readonly string[];
-  /** When to look again, milliseconds from now; `undefined`: at the next change. */
+  /** When to check again, milliseconds from now; `undefined`: at the next change. */
   readonly retryIntervalMs: number | undefined;
 }
 

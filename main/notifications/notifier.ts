@@ -18,7 +18,7 @@ export interface NotifierPorts {
 }
 
 export interface Notifier {
-  /** Looks at what is known now. */
+  /** Evaluates the current state. */
   update(): void;
   /** Says something at once, whatever the settings. */
   t(title: string, body: string, page?: string): void;

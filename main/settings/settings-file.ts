@@ -52,7 +52,7 @@ export interface ParsedSettings {
 
 /** Reads a text. One wrong value costs that value, not the others. */
 export function parseSettings(text: string): ParsedSettings {
-  // Prints no warnings, because nobody sees the console. `problems` reports the mistakes.
+  // Prints no warnings, because nobody sees the console. `problems` reports the errors.
   const document = parseDocument(text, { logLevel: 'error' });
   if (document.errors.length > 0) return { ...fresh(), problems: [''] };
   // A file of comments alone.

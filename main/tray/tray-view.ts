@@ -171,7 +171,7 @@ function menuOf(known: Known, sentence: string, t: Translate): readonly TrayEntr
   ];
 }
 
-/** Returns the state of the update if it is news, and the next step. Also for the Help menu. */
+/** Returns the state of the update if it is worth showing, and the next step. Also for the Help menu. */
 export function updateEntries(update: UpdateState, t: Translate): readonly TrayEntry[] {
   const step = nextUpdateStep(update);
   const isNews = !['no-feed', 'policy', 'unchecked', 'current'].includes(update.state);

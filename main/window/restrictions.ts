@@ -3,7 +3,7 @@
 import type { App, Session, WebContents } from 'electron';
 import { pageOrigin } from './page-scheme.ts';
 
-/** Rights that the page has: writing text into the clipboard (copying ids and commands). */
+/** Permissions that the page has: writing text into the clipboard (copying ids and commands). */
 const allowedPermissions: readonly string[] = ['clipboard-sanitized-write'];
 
 /** Restricts every page of the application that will ever be made. */
@@ -21,7 +21,7 @@ export function restrictContents(app: App): void {
   });
 }
 
-/** Restricts a session: rights, the network, downloads. */
+/** Restricts a session: permissions, the network, downloads. */
 export function restrictSession(session: Session, devTools: boolean): void {
   session.setPermissionRequestHandler((_, permission, answer) =>
     answer(allowedPermissions.includes(permission)),

@@ -38,7 +38,7 @@ export interface ControlClient {
   relay(path: string, request: Buffer, signal: AbortSignal): AsyncIterable<Buffer>;
   /** Returns a client on the same connection for another person. */
   as(caller: Caller): ControlClient;
-  /** A new connection to the same place. Rejects as `connectControl`. */
+  /** A new connection to the same daemon. Rejects as `connectControl`. */
   reconnect(): Promise<ControlClient>;
   close(): void;
 }
@@ -56,7 +56,7 @@ export async function connectControl(
   return connectOver(() => socketTransport(address), { version, caller }, timeoutMs);
 }
 
-/** Opens a carrier and shakes hands over it. Rejects as `connectControl`. */
+/** Opens a transport and shakes hands over it. Rejects as `connectControl`. */
 export async function connectOver(
   open: () => Promise<Transport>,
   own: { readonly version: string; readonly caller: Caller },

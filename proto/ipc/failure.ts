@@ -14,7 +14,7 @@ export function remoteFailure(thrown: unknown): RemoteFailure {
   return { code, parameters: Object.fromEntries(plain) as RemoteFailure['parameters'], message };
 }
 
-/** Returns a checked request. Throws `request.wrong-argument` with the path of the first mistake. */
+/** Returns a checked request. Throws `request.wrong-argument` with the path of the first error. */
 export function parseRequest<Request>(
   name: string,
   schema: z.ZodType<Request>,

@@ -3,7 +3,7 @@
 import { keepEqual } from '../lib/keep-equal.ts';
 import type { RowPage } from './data-table.ts';
 
-/** Rows in one page. A higher value makes each answer longer and scrolling ask less often. */
+/** Rows in one page. */
 const pageSize = 100;
 
 /** Rows from `from` to before `end`. */

@@ -15,7 +15,7 @@ export interface Sample {
   readonly worstMs: number | undefined;
 }
 
-/** Ten minutes at one sample a second. A higher value costs memory and drawing. */
+/** Ten minutes at one sample a second. */
 const maxKept = 600;
 const gapMs = 1_000;
 

@@ -7,7 +7,7 @@ export interface Toast {
   readonly remedy: string;
 }
 
-/** How long a good note is shown. A higher value covers more of the page for longer. */
+/** How long a good note is shown. */
 const shownMs = 6_000;
 /** More at once would be a wall. The oldest good one goes first. */
 const maxShown = 4;

@@ -12,7 +12,7 @@
   const { t } = language;
   const whole = $derived(overallState());
   const summary = $derived(daemonState.state?.summary);
-  /** What is wrong stands below, each with its way out: here it would be said twice. */
+  /** Problems are listed below, each with its remedy: here it would be said twice. */
   const sentence = $derived(
     passingOf(summary?.conditions ?? []).length > 0
       ? (summary?.sentence ?? []).slice(0, 1)

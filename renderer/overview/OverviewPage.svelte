@@ -1,4 +1,4 @@
-<!-- The whole at a glance: the sentence, what is wrong, the picture, what happened last. -->
+<!-- The overview: the sentence, what is wrong, the picture, what happened last. -->
 <script lang="ts">
   import { plainReason } from '../../proto/system-reason.ts';
   import { topologyOf } from '../../proto/topology.ts';

@@ -1,4 +1,4 @@
-<!-- Pausing is one click; what undoes it then stands on every page (shell/Standing.svelte). -->
+<!-- Pausing is one click; what undoes it is then shown on every page (shell/Standing.svelte). -->
 <script lang="ts">
   import Button from '../components/Button.svelte';
   import { getHost } from '../lib/context.ts';

@@ -10,7 +10,7 @@
     entry: ConfigEntry;
     /** The reader may not change it. */
     readonly: boolean;
-    /** What stands in the field; undefined: what is in force. */
+    /** The content of the field; undefined: what is in force. */
     draft: string | undefined;
     unreadable: boolean;
     problems: readonly ConfigProblem[];
@@ -41,7 +41,7 @@
     return t('ui.wizard.wrong', { value: text, expected: t('config.expects.number') });
   }
   let field = $state<HTMLElement>();
-  // Below a field at the end of the window, the mistake would be behind the bar with the buttons.
+  // Below a field at the end of the window, the error would be behind the bar with the buttons.
   $effect(() => {
     if (said.length > 0 && field?.contains(document.activeElement) === true) {
       field.scrollIntoView({ block: 'nearest' });

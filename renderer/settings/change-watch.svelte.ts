@@ -7,7 +7,7 @@ import { carryOut } from '../lib/order.ts';
 import { processState } from '../lib/process-state.svelte.ts';
 import { overallState, type OverallState } from '../shell/overall-state.ts';
 
-/** How long a change is watched. With a higher value, people wait longer for the confirmation. */
+/** How long a change is watched. */
 export const watchedSeconds = 30;
 
 class ChangeWatch {

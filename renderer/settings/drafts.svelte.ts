@@ -22,7 +22,7 @@ export function draftsOf(daemon: DaemonClient): Drafts {
   return drafts;
 }
 
-/** Pause in typing before the daemon is asked. A higher value makes the answer later. */
+/** Pause in typing before the daemon is asked. */
 const checkAfterMs = 250;
 /** Pause after a failed check. */
 const recheckIntervalMs = 2_000;

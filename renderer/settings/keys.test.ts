@@ -19,7 +19,7 @@ describe('a key of the configuration as a field', () => {
     expect(kind(key, value).kind).toBe(expected);
   });
 
-  it('stands in the section that its name says, and else in the last', () => {
+  it('is in the section that its name says, and else in the last', () => {
     expect(sectionOf('registry.tls.ca')).toBe('registry');
     expect(sectionOf('gossip.keys')).toBe('security');
     expect(sectionOf('gossip.bind')).toBe('pool');

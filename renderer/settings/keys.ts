@@ -81,7 +81,7 @@ export function isSecret(entry: Pick<ConfigEntry, 'key' | 'valueJson'>): boolean
   return ['secret', 'secrets'].includes(kindOf(entry).kind);
 }
 
-/** The value as it stands in its field. */
+/** The value as shown in its field. */
 export function toText(kind: Kind, valueJson: string): string {
   if (valueJson === hidden) return '';
   const value = JSON.parse(valueJson) as unknown;

@@ -1,4 +1,4 @@
-// A mistake in the configuration in the reader's language.
+// An error in the configuration in the reader's language.
 
 import { describeConfigProblem, parametersIn } from '../../proto/config-problem.ts';
 import type { ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';

@@ -1,4 +1,4 @@
-<!-- The sign of a page in the side bar; its name stands beside it. -->
+<!-- The sign of a page in the side bar; its name is beside it. -->
 <script lang="ts">
   import type { pages } from '../lib/router.svelte.ts';
 

@@ -15,7 +15,7 @@ export const maxRoomyCount = 10;
 
 const rounds = 300;
 
-/** Returns a place for every cluster, around the origin. `own` is kept at the middle. */
+/** Returns a position for every cluster, around the origin. `own` is kept at the middle. */
 export function layOut(names: readonly string[], own: string): ReadonlyMap<string, Point> {
   const sorted = [...names].sort();
   if (sorted.length <= 2) return pair(sorted, own);

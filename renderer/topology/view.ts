@@ -6,7 +6,7 @@ import type { Tone } from '../components/tone.ts';
 /** How a link is drawn. */
 export type LinkStyle = 'measured' | 'unknown' | 'paused' | 'broken' | 'gone';
 
-/** Returns the look of a link: measured only when a figure says so. */
+/** Returns the style of a link: measured only when a figure says so. */
 export function linkStyleOf(link: Link): LinkStyle {
   switch (link.state) {
     case 'paused':
@@ -49,7 +49,7 @@ export interface SiteLinks {
   readonly self: boolean;
   readonly instances: number | undefined;
   readonly links: readonly Link[];
-  /** The direction that needs a look first. */
+  /** The direction that needs attention first. */
   readonly worst: Link | undefined;
   /** Removals that wait for a decision. */
   readonly held: number;
@@ -57,7 +57,7 @@ export interface SiteLinks {
 
 const looks: readonly LinkStyle[] = ['broken', 'unknown', 'paused', 'gone', 'measured'];
 
-/** Returns our own site, then those that need a look, then the rest by name. `held`: removals by site. */
+/** Returns our own site, then those that need attention, then the rest by name. `held`: removals by site. */
 export function worstFirst(
   { clusters, links }: Topology,
   held: ReadonlyMap<string, number>,

@@ -33,7 +33,7 @@ const fallback = {
   etcdBinary: 'etcd',
 } as const;
 
-/** Fields with their keys, and what stands in them at first. */
+/** Fields with their keys, and their initial values. */
 const fields = [
   ['registryAddress', 'registry.addresses', fallback.registry],
   ['registryKind', 'registry.kind', 'servicecenter'],
@@ -58,7 +58,7 @@ function portIn(text: string): number | string {
   return /^\d+$/.test(plain) ? Number(plain) : plain;
 }
 
-/** Pause in typing before the daemon is asked. A higher value makes the answer later. */
+/** Pause in typing before the daemon is asked. */
 const checkAfterMs = 250;
 
 class Draft {
@@ -97,7 +97,7 @@ class Draft {
     if (this.inForce('mode') === 'cluster') this.mode = 'cluster';
   }
 
-  /** What a key holds now, as it stands in a field; empty: nothing. */
+  /** What a key holds now, as shown in a field; empty: nothing. */
   inForce(key: string): string {
     const entry = this.#entries.get(key);
     const value = entry === undefined ? null : (JSON.parse(entry.valueJson) as unknown);
@@ -171,7 +171,7 @@ class Draft {
     });
   }
 
-  /** Has the daemon look at the answers, a moment after the last letter. Returns what ends it. */
+  /** Has the daemon validate the answers, a moment after the last letter. Returns what ends it. */
   check(daemon: Pick<DaemonClient, 'validateConfig'>): () => void {
     const changes = [...this.changes];
     let isOver = false;

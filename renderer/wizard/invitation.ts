@@ -5,7 +5,7 @@ import { codeLetters, plainCode, sizeOfCode } from '../../proto/invite-code.ts';
 import { wordsOf } from '../../proto/typed-text.ts';
 
 const prefix = 'syncer-join:';
-/** More would be no invitation but a mistake. */
+/** More would be no invitation but an error. */
 const maxAddresses = 16;
 /** Shortest code of `syncer invite`, in characters. Shorter texts are host names. */
 const shortestCode = 44;

@@ -13,7 +13,7 @@ export interface Probed {
   readonly result: ProbeResult;
 }
 
-/** Pause in typing before anybody is asked. A higher value makes the answer later. */
+/** Pause in typing before anybody is asked. */
 const askAfterMs = 350;
 
 export class Probe {

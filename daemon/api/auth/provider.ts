@@ -15,7 +15,7 @@ export interface ProviderSettings {
   readonly clientId: string;
   readonly secret: string | undefined;
   readonly secretFile: string | undefined;
-  /** PEM file of the authorities that the provider's certificate is checked against. */
+  /** PEM file of the CAs that the provider's certificate is checked against. */
   readonly ca: string | undefined;
 }
 
@@ -117,7 +117,7 @@ function basic(secret: string): oidc.ClientAuth {
   };
 }
 
-/** Returns a `fetch` that trusts these authorities, and uses the company's proxy. */
+/** Returns a `fetch` that trusts these CAs, and uses the company's proxy. */
 function requester(ca: string | undefined): oidc.CustomFetch {
   if (ca === undefined) trustSystemAuthorities();
   const connect = ca === undefined ? {} : { connect: { ca: readPem(ca) } };

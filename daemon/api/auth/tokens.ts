@@ -292,7 +292,7 @@ function parsed(text: string): unknown {
   }
 }
 
-/** The time of a look-up by hash reveals nothing about the secret. */
+/** The time of a lookup by hash reveals nothing about the secret. */
 function hashOf(secret: string): string {
   return createHash('sha256').update(secret).digest('base64url');
 }

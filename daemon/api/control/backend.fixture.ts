@@ -13,7 +13,7 @@ import type { ConfigView } from '../../config/live/types.ts';
 import { instanceRow, lag, poolMember, startedMs, syncStatus } from './samples.fixture.ts';
 
 export interface FixtureBackend extends ControlBackend {
-  /** The orders so far, such as `pause shanghai`. */
+  /** The commands so far, such as `pause shanghai`. */
   readonly orders: string[];
   /** Entries that the API itself has recorded. */
   readonly record: string[];

@@ -1,4 +1,4 @@
-// Converts the configuration and its mistakes to messages, and the edits of a client back.
+// Converts the configuration and its errors to messages, and the edits of a client back.
 
 import type {
   ApplyConfigResponse,
@@ -62,7 +62,7 @@ export function viewProblem(configError: ConfigError): ConfigProblem {
   };
 }
 
-/** Returns a mistake as an error. What the key may be stays a message, which each reader gets in their language. */
+/** Returns an error as an error. What the key may be stays a message, which each reader gets in their language. */
 export function errorOf({ code, parameters, expects }: ConfigError): SyncerError {
   const message = expects === undefined ? {} : { expects: JSON.stringify(expects) };
   return new SyncerError(code, { ...parameters, ...message });

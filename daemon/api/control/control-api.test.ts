@@ -137,7 +137,7 @@ describe('requests', () => {
     expect(backend.orders).toEqual([]);
   });
 
-  it('reports mistakes in rules instead of a plan', async () => {
+  it('reports errors in rules instead of a plan', async () => {
     const plan = await client.call('plan', { rules: 'wrong: 1' });
     expect(plan.items).toEqual([]);
     expect(plan.problems.map(({ code }) => code)).toEqual(['config.unknown-key']);

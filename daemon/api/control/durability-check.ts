@@ -17,7 +17,7 @@ interface FileOwner {
 export interface StorageOptions {
   /** The store on this machine's disk. */
   readonly store: Pick<Store, 'flush' | 'origin' | 'audit' | 'writeError'>;
-  /** In cluster mode, an order is durable once etcd has it. */
+  /** In cluster mode, a command is durable once etcd has it. */
   readonly sharedOrders: { flush(): Promise<void> } | undefined;
   readonly files: readonly FileOwner[];
   readonly markers: StorageState['markers'];

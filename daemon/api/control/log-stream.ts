@@ -8,10 +8,7 @@ import type { LogSource } from './ports.ts';
 
 const levels: readonly LogLevel[] = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];
 const defaultTail = 200;
-/**
- * Lines that may wait for a slow reader. With a higher value, a burst loses fewer lines but takes
- * more memory.
- */
+/** Lines that may wait for a slow reader. */
 const bufferLimit = 2_000;
 
 /** Yields lines until `signal` aborts, or only the stored ones if `follow` is not set. */

@@ -5,7 +5,7 @@ import { takePage, type Compare, type Page, type TakenPage } from './page.ts';
 
 export interface PageRequest {
   readonly offset: number;
-  /** 0 for the usual number. */
+  /** 0 for the default number. */
   readonly limit: number;
   readonly sortBy: string;
   readonly descending: boolean;

@@ -1,4 +1,4 @@
-// Look-ups between clusters: answers those of peers from our export, and asks peers for the control API.
+// Lookups between clusters: answers those of peers from our export, and asks peers for the control API.
 
 import type {
   LookupRequest,
@@ -9,7 +9,7 @@ import type { LookupSource } from '../../mesh/replication/lookup.ts';
 import type { Replication } from '../../mesh/replication/replication.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 
-/** Returns the records of our export that a look-up asks for: each service, then its instances. */
+/** Returns the records of our export that a lookup asks for: each service, then its instances. */
 export function lookupSource(engine: SyncEngine, own: string): LookupSource {
   return {
     find({ service, instance }) {
@@ -33,7 +33,7 @@ export function lookupSource(engine: SyncEngine, own: string): LookupSource {
   };
 }
 
-/** The most records that one look-up returns. A higher value lets a broad question take more memory. */
+/** The most records that one lookup returns. */
 const largestLookup = 5_000;
 const defaultTimeoutMs = 10_000;
 

@@ -78,7 +78,7 @@ export interface UiLink {
 /** Whether decisions are durable. */
 export interface Storage {
   state(): StorageState;
-  /** Waits until all orders are durable. Rejects with `store.not-durable` or `store.not-shared`. */
+  /** Waits until all overrides are durable. Rejects with `store.not-durable` or `store.not-shared`. */
   confirmOrders(): Promise<void>;
   /** Writes everything that waits. Returns the reason if the disk refuses. */
   flush(): Promise<string | undefined>;

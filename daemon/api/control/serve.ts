@@ -26,7 +26,7 @@ const maxListLength = 1_000;
 export type InTurn = <Result>(work: () => Result | Promise<Result>) => Promise<Result>;
 
 /**
- * Makes handlers that check the role (proto/control/requests.ts) and log our own bugs. Mistakes of the caller
+ * Makes handlers that check the role (proto/control/requests.ts) and log our own bugs. Errors of the caller
  * are only reported to the caller.
  */
 export interface Serve {
@@ -84,7 +84,7 @@ export function createServe(
         const { person } = admit(call);
         const inTurn = turnOf(person, cancelled.signal);
         const work = () => answer(call.request, cancelled.signal, person, inTurn);
-        // An order never waits for those who only look.
+        // A command never waits for read-only requests.
         return isReadOnly(call) ? inTurn(work) : work();
       })().then(
         // Encoding a long list costs as much as making it.

@@ -37,7 +37,7 @@ export interface SignInPage {
   /** URL of the sign-in provider. Undefined if none is configured. */
   readonly issuer: string | undefined;
   readonly trouble: SyncerError;
-  /** Set if the person has signed in despite the trouble, with this role. */
+  /** Set if the person has signed in despite the error, with this role. */
   readonly role?: Role;
 }
 

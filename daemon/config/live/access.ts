@@ -59,7 +59,7 @@ export interface ConfigAccessOptions {
 /** The configuration of a daemon. Others may change its file, too. */
 export interface FollowedConfig extends ConfigAccess, FollowedFile {}
 
-/** A change that a person has ordered. */
+/** A change that a person has requested. */
 interface ChangeRequest extends ApplyOptions {
   readonly expectedVersion: string;
   readonly edits: readonly ConfigEdit[];
@@ -257,7 +257,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     },
     async take() {
       const text = file.read();
-      // A named file that is gone is a mistake, not an empty one.
+      // A named file that is gone is an error, not an empty one.
       const after = file.load(text === '' && isFileNamed(input) ? undefined : text);
       if (after.config === undefined) {
         mistakes = after.problems;

@@ -320,7 +320,7 @@ function configOf({ values, site }: RulesRecord): RuleConfig | undefined {
   const config = parseRuleValues(values);
   const withheld = site?.awaited?.withheld ?? [];
   if (config === undefined || withheld.length === 0) return config;
-  // Unnamed rules are known by their place in the configuration.
+  // Unnamed rules are known by their position in the configuration.
   const own = config.rules.export.map((rule, at) => ({ name: `${exportKey}[${at}]`, ...rule }));
   const exporting = [...(withheld as typeof own), ...own];
   return { ...config, rules: { ...config.rules, export: exporting } };

@@ -1,4 +1,4 @@
-// Mistakes of the configuration file as a whole, and all mistakes as the control API reports them.
+// Errors of the configuration file as a whole, and all errors as the control API reports them.
 
 import { createTranslator } from '../../../proto/translate.ts';
 import { findKey } from '../keys.ts';
@@ -7,7 +7,7 @@ import type { ConfigError } from './types.ts';
 
 const english = createTranslator('en');
 
-/** The mistake of changing a key in the file that a flag or a variable sets. */
+/** The error of changing a key in the file that a flag or a variable sets. */
 export function lockedKeyError(key: string, source: string): ConfigError {
   const parameters = { key, value: '', source, nearest: 'locked' };
   return { code: 'config.wrong-value', parameters, key };

@@ -40,7 +40,7 @@ export interface ConfigEdit {
   readonly value: unknown;
 }
 
-/** One mistake. Its text and remedy are in the error table. */
+/** One error. Its text and remedy are in the error table. */
 export interface ConfigError {
   readonly code: ErrorCode;
   /** `expected` is in English. */

@@ -9,7 +9,7 @@ import type { ConfigStatus } from './types.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 
-/** Between looks at the file. Polled, because mounted settings are swapped by links. */
+/** How often the file is checked. Polled, because mounted settings are swapped by links. */
 const checkIntervalMs = 2_000;
 
 const english = createTranslator('en', 'verbatim');

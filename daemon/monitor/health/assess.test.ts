@@ -211,7 +211,7 @@ describe('conditions', () => {
     const replicas = [poolMember('bj-2', 'beijing', { status: 'failed' })];
     const view = { peers: [], conflicts: [conflict], replicas };
     expect(codes({}, { view })).toEqual(['name-taken', 'replica-failed']);
-    // What is left out comes of that, and is no news of its own.
+    // What is left out comes of that, and is not reported separately.
     const doubles = [{ cluster: 'second', beside: 'beijing', members: ['x'] }];
     const shared = { peers: [], conflicts: [], replicas: [], doubles };
     expect(codes({ conflicts: 12 }, { view: shared })).toEqual(['same-registry']);
@@ -334,7 +334,7 @@ describe('certificates', () => {
     expect(ending(-1, 365)).toEqual(['certificate-ended']);
     // Not yet valid.
     expect(ending(366, 365)).toEqual(['certificate-early']);
-    // Renewed every day at two thirds of its life.
+    // Renewed every day at two thirds of its validity.
     expect(ending(0.3, 1)).toEqual([]);
     expect(ending(0.1, 1)).toEqual(['certificate-ending']);
   });

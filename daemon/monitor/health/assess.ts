@@ -60,7 +60,7 @@ const leasesInTimeShare = 0.99;
 /** Returns all conditions, the worst first, then the oldest. */
 export function assess(input: HealthInput): readonly Condition[] {
   const refusedName = ownNameRefused(input);
-  // The others do not answer a site that they have expelled, or whose name they refuse. That is no trouble of their own.
+  // The others do not answer a site that they have expelled, or whose name they refuse. That is not a problem of their own.
   const peers =
     (input.pool?.expelledBy ?? '') === '' && refusedName === undefined ? input.sync.peers : [];
   return [

@@ -13,7 +13,7 @@ export interface CertificateLife {
 
 const dayMs = 86_400_000;
 /**
- * Short-lived certificates are renewed when a third of their life is left. If less than this is
+ * Short-lived certificates are renewed when a third of their validity is left. If less than this is
  * left, the renewal has probably failed.
  */
 const lastPart = 1 / 5;

@@ -74,7 +74,7 @@ function textKeys(code: HealthCode): TextKeys {
   };
 }
 
-/** A registry whose content is in doubt does answer. */
+/** A registry whose content is unconfirmed does answer. */
 function registryClause(code: HealthCode): MessageKey {
   if (code === 'registry-replaced') return 'health.clause.registry-replaced';
   if (code === 'registry-differing-nodes') return 'health.clause.registry-differing';

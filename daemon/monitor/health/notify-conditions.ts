@@ -5,7 +5,7 @@ import { condition, type Condition } from './condition.ts';
 export interface FailingWebhook {
   /** Shows nothing secret. */
   readonly name: string;
-  /** Its place in the configuration. */
+  /** Its path in the configuration. */
   readonly key: string;
   readonly why: string;
   /** It refuses the messages, as opposed to being busy or away. */

@@ -7,10 +7,10 @@ import { condition, type Condition, type ConditionFacts } from './condition.ts';
 
 /**
  * Heartbeats arrive every second. After this time without one, the figures of a connected link are
- * outdated. A higher value shows a stalled peer as healthy for longer.
+ * outdated.
  */
 export const staleAfterMs = 5_000;
-/** A link that is not up after this is reported. A higher value hides refused connections. */
+/** A link that is not up after this is reported. */
 const connectTimeoutMs = 10_000;
 /** Clocks further apart than this make times in the two logs incomparable. */
 const skewMs = 2_000;
@@ -103,7 +103,7 @@ function linkConditions(
       return [
         condition('peer-silent', {
           subject,
-          // Silence starts at the last sign of life, not when it was noticed.
+          // Silence starts at the last message, not when it was noticed.
           sinceMs: peer.lastHeardMs ?? peer.absence?.sinceMs ?? peer.sinceMs,
           values: { ...countdown(peer), detail },
         }),

@@ -137,7 +137,7 @@ function main(
   }
 }
 
-/** Whether the registry answers, and only its content is in doubt. */
+/** Whether the registry answers, and only its content is unconfirmed. */
 function isInDoubt({ condition }: SyncStatus): boolean {
   if (condition.state === 'answering') return false;
   return isWaitForOwners(condition.reason) || condition.reason === 'differing-nodes';

@@ -5,7 +5,7 @@ import type { ImportReport } from '../../model/import-report.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
 
-/** The queue is a backlog when emptying it takes longer than this. A higher value hides slow writes. */
+/** The queue is a backlog when emptying it takes longer than this. */
 const backlogEtaMs = 60_000;
 /** Without a known rate, this many waiting writes are a backlog. Higher values hide a stuck queue. */
 const backlogCount = 1_000;

@@ -40,7 +40,7 @@ export class AlertTracker {
   #lastMs = Number.NEGATIVE_INFINITY;
   #gapMs = firstGapMs;
 
-  /** `afterMs` is how long something lasts, or is over, before people are told. */
+  /** `afterMs` is how long something lasts, or is over, before people are notified. */
   constructor(afterMs: number, told: readonly Alert[] = []) {
     this.#afterMs = afterMs;
     for (const alert of told) {
@@ -89,7 +89,7 @@ export class AlertTracker {
     }
     for (const [identity, seen] of this.#seen) {
       if (present.has(identity) || !seen.lasts) continue;
-      // Nobody was told that it began, so nobody needs to know that it has ended.
+      // Nobody was notified that it began, so nobody needs to know that it has ended.
       if (!seen.told) this.#seen.delete(identity);
       else Object.assign(seen, { lasts: false, changedMs: nowMs });
     }

@@ -34,7 +34,7 @@ const maxAlerts = 10;
 /** An alert that is not repeated ends by itself, as Prometheus' own do. */
 const alertTtlMs = 10 * 60_000;
 
-/** Returns the form that an address takes, by the host or path of the usual services. */
+/** Returns the format for an address, by the host or path of well-known services. */
 export function formatOf(url: string): WebhookFormat {
   const { hostname, pathname, searchParams } = new URL(url);
   const ends = (...hosts: string[]): boolean =>

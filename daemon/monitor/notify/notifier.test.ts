@@ -24,7 +24,7 @@ const silent = (subject: string): Alert =>
     values: { fate: 'kept', count: 3, left: '', detail: 'none' },
   });
 
-/** Returns the news of a message in the format `json`, such as `+wuhan -beijing`. */
+/** Returns the changes in a message in the format `json`, such as `+wuhan -beijing`. */
 function newsOf(body: string): string {
   const { begun = [], over = [] } = JSON.parse(body) as Partial<Record<string, Alert[]>>;
   const names = (sign: string, alerts: Alert[]) => alerts.map(({ subject }) => sign + subject);

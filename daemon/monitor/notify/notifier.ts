@@ -157,7 +157,7 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
   };
 }
 
-/** Adds a message, without the news that this receiver itself is failing. */
+/** Adds a message, without the alert that this receiver itself is failing. */
 function enqueue({ receiver, outbox }: Channel, notification: Notification): void {
   const others = (alerts: readonly Alert[]): readonly Alert[] =>
     alerts.filter(({ code, subject }) => code !== 'notify-failing' || subject !== receiver.name);

@@ -25,8 +25,8 @@ const silent = (subject: string): Alert =>
 const held = (subject: string): Alert =>
   condition('held-removals', { subject, values: { count: 2, clusters: subject } });
 
-describe('bulletins', () => {
-  /** Looks every five seconds; returns the messages with their seconds. */
+describe('AlertTracker', () => {
+  /** Checks every five seconds; returns the messages with their seconds. */
   function run(tracker: AlertTracker, seconds: number, at: (second: number) => Alert[]): string[] {
     const told: string[] = [];
     for (let second = 0; second <= seconds; second += 5) {

@@ -97,7 +97,7 @@ export class Outbox {
     return isGivenUp;
   }
 
-  /** Removes the news that `isNeeded` rejects, and messages that have none left. */
+  /** Removes the changes that `isNeeded` rejects, and messages that have none left. */
   keep(isNeeded: (alert: Alert, change: 'begun' | 'over') => boolean): void {
     for (const entry of this.#entries) {
       const { begun, over } = entry.notification;
@@ -131,14 +131,14 @@ export function hasChanges({ begun, over }: Notification): boolean {
   return begun.length + over.length > 0;
 }
 
-/** Returns `older` without the problems that `newer` has news of. */
+/** Returns `older` without the problems that `newer` mentions. */
 function without(older: Notification, newer: Notification): Notification {
   const mentioned = new Set([...newer.begun, ...newer.over].map(identityOf));
   const isLeft = (alert: Alert): boolean => !mentioned.has(identityOf(alert));
   return { ...older, begun: older.begun.filter(isLeft), over: older.over.filter(isLeft) };
 }
 
-/** Returns one message with the latest news of each problem. */
+/** Returns one message with the latest state of each problem. */
 function combined(older: Notification, newer: Notification): Notification {
   const { begun, over } = without(older, newer);
   return {

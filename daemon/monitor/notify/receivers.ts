@@ -29,7 +29,7 @@ export interface Receiver {
   readonly host: string;
   /** The host, with a number if several receivers share it. The rest of the address is secret. */
   readonly name: string;
-  /** Its place in the configuration, such as `notify.urls[0]`. */
+  /** Its path in the configuration, such as `notify.urls[0]`. */
   readonly key: string;
   /** Without the login, which is among the headers. */
   readonly url: string;

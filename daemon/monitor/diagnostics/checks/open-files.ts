@@ -18,7 +18,7 @@ export const openFiles: Check = {
     if (running === undefined && isServiceDirectory(dataDirectory)) {
       return skipped('doctor.text.needs-daemon');
     }
-    // Otherwise Node looks up the name of each connection's host, and the whole daemon stands still meanwhile.
+    // Otherwise Node looks up the name of each connection's host, and the whole daemon is blocked meanwhile.
     Object.assign(process.report, { excludeNetwork: true });
     const report = process.report.getReport() as Report;
     const soft = report.userLimits?.open_files?.soft;
