@@ -3,7 +3,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { Message } from '../config/problems.ts';
 import type { Config } from '../config/schema.ts';
-import type { CertificateLife } from '../monitor/health/certificate-conditions.ts';
+import type { CertificateValidity } from '../monitor/health/certificate-conditions.ts';
 import type { Clock } from '../support/clock.ts';
 import { certificatesIn, readPem } from '../support/pem-file.ts';
 
@@ -21,8 +21,11 @@ function shownIn({ tls, registry, cluster }: Config): readonly (readonly [string
 const readEveryMs = 60_000;
 
 /** Returns a function that gives the certificates of the configuration as of the last minute. */
-export function certificateLives(config: Config, clock: Clock): () => readonly CertificateLife[] {
-  let lives: readonly CertificateLife[] = [];
+export function certificateLives(
+  config: Config,
+  clock: Clock,
+): () => readonly CertificateValidity[] {
+  let lives: readonly CertificateValidity[] = [];
   let readMs = Number.NEGATIVE_INFINITY;
   return () => {
     const nowMs = clock.monotonicMs();
@@ -33,7 +36,7 @@ export function certificateLives(config: Config, clock: Clock): () => readonly C
   };
 }
 
-function lifeOf(key: string, file: string): readonly CertificateLife[] {
+function lifeOf(key: string, file: string): readonly CertificateValidity[] {
   try {
     const { validFrom, validTo } = new X509Certificate(readPem(file));
     return [{ key, file, beginMs: Date.parse(validFrom), endMs: Date.parse(validTo) }];

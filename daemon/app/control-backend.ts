@@ -48,7 +48,7 @@ export function controlBackend(
     },
     engine,
     pool,
-    poolDesk: parts.poolAdmin,
+    poolAdmin: parts.poolAdmin,
     storage: parts.storage,
     audit: parts.coordinator.store.audit,
     logs: context.logs,
@@ -92,7 +92,7 @@ export function controlBackend(
         for (const stop of stops) stop();
       };
     },
-    people: site.auth,
+    auth: site.auth,
     shutdown: () => requestExit('shutdown'),
     restart: () => requestExit('restart'),
     accept: (dryRun) => accept({ cluster, claim, claimStore, sameRegistry }, dryRun),

@@ -13,7 +13,7 @@ import { startWebServer, type WebServer } from '../api/web/web-server.ts';
 /** Serves the page at `ui.bind`. */
 export async function servePage(
   { ui, tls, dataDir }: Config,
-  { identity, people, audit, clock }: ControlBackend,
+  { identity, auth: people, audit, clock }: ControlBackend,
   control: ControlAddress,
   logger: Logger,
 ): Promise<WebServer | undefined> {

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { errorMessage } from '../../proto/error-message.ts';
 import { asSyncerError, SyncerError } from '../../proto/errors.ts';
 import { missingEtcd } from '../ha/etcd-member/binary.ts';
-import { problemOfRefusal } from '../config/driver-rejection.ts';
+import { problemOfRejection } from '../config/driver-rejection.ts';
 import { readConfigText } from '../config/machine.ts';
 import { damageOf } from '../config/file-outline.ts';
 import { readRulesRecord } from '../config/rules-record.ts';
@@ -94,7 +94,7 @@ function materialProblems(
   if (problems.length > 0) return problems;
   const settings = { ...registry.options, ...registryAccess(registry, clusterName) };
   const refusal = refusalOfSettings(registry.kind, settings);
-  return refusal === undefined ? [] : [problemOfRefusal(refusal, registry, entries)];
+  return refusal === undefined ? [] : [problemOfRejection(refusal, registry, entries)];
 }
 
 /** Refuses what can never be a data directory. The daemon itself finds out whether it is writable. */

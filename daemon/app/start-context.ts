@@ -1,7 +1,7 @@
 // What every step of a syncer's start is given.
 
 import type { LogSource } from '../api/control/ports.ts';
-import type { RulesInForce } from '../config/live/active-rules.ts';
+import type { ActiveRules } from '../config/live/active-rules.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
 import type { Config } from '../config/schema.ts';
 import type { Clock } from '../support/clock.ts';
@@ -15,7 +15,7 @@ export interface SyncerDependencies {
   readonly logs: LogSource;
   readonly configAccess: ConfigAccess;
   /** A replica shares them with the others. */
-  readonly rules?: RulesInForce;
+  readonly rules?: ActiveRules;
 }
 
 /** Why a syncer ends by itself. `refused`: a replica cannot continue. */

@@ -10,7 +10,7 @@ import { createGossipPool } from '../mesh/gossip/worker/worker-pool.ts';
 import { Claim } from '../mesh/membership/claim.ts';
 import { createMembership } from '../mesh/membership/membership.ts';
 import { writeTags, type SyncerTags } from '../mesh/membership/tags.ts';
-import { openDesk } from '../mesh/pool-admin.ts';
+import { createPoolAdmin } from '../mesh/pool-admin.ts';
 import { guardConnector } from '../mesh/pool-guard.ts';
 import { createReplication } from '../mesh/replication/replication.ts';
 import type { Person } from '../model/person.ts';
@@ -194,7 +194,7 @@ export function startPoolAdmin(context: StartContext, parts: MeshParts) {
   const { site, engine, pool } = parts;
   const closeSite = (cluster: string | undefined, isOpen: boolean, by?: Person): void =>
     isOpen ? engine.reopen(cluster, by) : engine.close(cluster, by);
-  const poolAdmin = openDesk({
+  const poolAdmin = createPoolAdmin({
     config,
     place: site.security,
     gossip: pool,

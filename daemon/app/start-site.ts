@@ -1,7 +1,7 @@
 // The first steps of a start: who this syncer is, where it keeps its state, and its engine.
 
 import { hostname } from 'node:os';
-import { createPeople } from '../api/auth/auth.ts';
+import { createAuth } from '../api/auth/auth.ts';
 import { watchStorage } from '../api/control/durability-check.ts';
 import { holdDataDir } from '../config/data-dir.ts';
 import { etcdAccess, registryAccess } from '../config/registry-access.ts';
@@ -11,14 +11,14 @@ import { createStandalone } from '../ha/coordinator-standalone.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
 import { registryIdentity } from '../mesh/membership/tags.ts';
-import { findPlace } from '../mesh/security-mode.ts';
+import { choosePoolSetup } from '../mesh/security-mode.ts';
 import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
 import type { Store } from '../store/ports.ts';
 import { openSqliteStore } from '../store/sqlite/store.ts';
 import { isWildcard } from '../support/address.ts';
 import { heapLimitBytes } from '../support/heap.ts';
-import { knock } from '../support/tcp-probe.ts';
+import { tcpProbe } from '../support/tcp-probe.ts';
 import { createSyncEngine } from '../sync/engine.ts';
 import { capacityOf } from '../sync/peers/capacity.ts';
 import { mayTry } from '../sync/rules/address-scope.ts';
@@ -33,8 +33,8 @@ export async function openSite({ config, configAccess, clock, loggerOf, onStop }
   const { dataDir, clusterName: cluster } = config;
   const lock = holdDataDir(dataDir, clock.nowMs());
   onStop('data directory', () => lock.release());
-  const auth = createPeople(dataDir, clock, loggerOf('people'));
-  const security = await findPlace(config, configAccess, {
+  const auth = createAuth(dataDir, clock, loggerOf('people'));
+  const security = await choosePoolSetup(config, configAccess, {
     clock,
     logger: loggerOf('pool'),
     tokens: auth.tokens,
@@ -126,7 +126,7 @@ export function createSync(
     capacity: capacityOf(heapLimitBytes(), isRelay),
     objectives: config.objectives,
     canaryMs: config.canary.everySeconds * 1_000,
-    connect: knock,
+    connect: tcpProbe,
     mayProbe: (peer, host) => mayTry(host, config.reach.try, syncerHostsOf(peer)),
     clock,
     random,

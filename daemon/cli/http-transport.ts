@@ -7,17 +7,17 @@ import { fromServiceError } from '../../proto/control/error-transport.ts';
 import { messageFrame, messagesOf, webContentType } from '../../proto/control/web-frames.ts';
 import { isErrorCode, SyncerError, wrongArgument } from '../../proto/errors.ts';
 import type { RemoteFailure } from '../../proto/ipc/verbs.ts';
-import { trustSystemAuthorities } from '../support/system-ca.ts';
+import { trustSystemCas } from '../support/system-ca.ts';
 
 /** 10,000 rows with long endpoints. */
 const largestAnswerBytes = 64 * 1024 * 1024;
 
 /** `page`: its address as people type it. */
-export function pageCarrier(page: string): Transport {
+export function httpTransport(page: string): Transport {
   if (!URL.canParse(page) || !/^https?:/.test(page)) {
     throw wrongArgument('--url', page, 'https://host:30180/');
   }
-  if (page.startsWith('https:')) trustSystemAuthorities();
+  if (page.startsWith('https:')) trustSystemCas();
   const base = page.replace(/\/*(?:[?#].*)?$/, '');
 
   async function* ask(

@@ -11,7 +11,7 @@ import type { ControlBackend } from '../api/control/ports.ts';
 import { syncStatus } from '../api/control/samples.fixture.ts';
 import { startControlServer } from '../api/control/server.ts';
 import { locateDaemon, type DaemonOptions } from './locate.ts';
-import { pageCarrier } from './http-transport.ts';
+import { httpTransport } from './http-transport.ts';
 
 let home: string;
 let stops: (() => unknown)[];
@@ -118,7 +118,7 @@ it.each(['"~/here"', '$HOME/here', ' ~/here\r'])('reads %s as the daemon does', 
 });
 
 it('takes the address of the page as the browser shows it', () => {
-  expect(pageCarrier('https://ops.example.com/beijing/#/overview').address).toBe(
+  expect(httpTransport('https://ops.example.com/beijing/#/overview').address).toBe(
     'https://ops.example.com/beijing',
   );
 });

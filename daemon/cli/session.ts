@@ -155,7 +155,7 @@ async function connect(
   }
   if (token === '') throw new SyncerError('access.no-token', { address: url });
   // Loaded here, so that the other commands start without it.
-  const { pageCarrier } = await import('./http-transport.ts');
+  const { httpTransport: pageCarrier } = await import('./http-transport.ts');
   return connectOver(async () => pageCarrier(url), { version, caller });
 }
 

@@ -8,7 +8,7 @@ import type { LoadedConfig } from './load.ts';
 import { showValue, sourceName, type ConfigProblem, type Message } from './problems.ts';
 import type { Config } from './schema.ts';
 
-export function problemOfRefusal(
+export function problemOfRejection(
   refusal: Error,
   { kind, options }: Config['registry'],
   entries: LoadedConfig['entries'],

@@ -1,7 +1,7 @@
 // All that differs between a single syncer (coordinator-standalone.ts) and one of several replicas (replica.ts). No
 // other part asks in which mode it runs.
 
-import type { RulesInForce } from '../config/live/active-rules.ts';
+import type { ActiveRules } from '../config/live/active-rules.ts';
 import type { GossipPool } from '../mesh/gossip/pool.ts';
 import type { Membership } from '../mesh/membership/membership.ts';
 import type { SyncerTags } from '../mesh/membership/tags.ts';
@@ -35,7 +35,7 @@ export interface CoordinatorContext {
   readonly replication: Replication;
   readonly engine: ReplicaEngine;
   /** Replicas share them. Missing if they cannot change. */
-  readonly rules: RulesInForce | undefined;
+  readonly rules: ActiveRules | undefined;
   /** No other site talks to this syncer: it is a duplicate, or waits for an invitation. */
   readonly isIsolated: boolean;
 }

@@ -17,7 +17,7 @@ import type { Clock } from '../support/clock.ts';
 import type { EtcdEntry, EtcdKv } from '../support/etcd/kv.ts';
 import { grpcReason } from '../support/grpc-reason.ts';
 import type { Logger } from '../support/logger.ts';
-import type { RuleSharing, RulesInForce } from '../config/live/active-rules.ts';
+import type { RuleSharing, ActiveRules } from '../config/live/active-rules.ts';
 import { readTerm } from './election/leader-values.ts';
 import { epochKey } from './election/terms.ts';
 
@@ -33,7 +33,7 @@ const plainLength = 65_536;
 export interface SiteRulesOptions {
   readonly node: string;
   readonly overrides: EtcdOverrides;
-  readonly rules: RulesInForce;
+  readonly rules: ActiveRules;
   /** The names of the syncers of this site that are alive. */
   readonly replicas: () => readonly string[];
   /** The syncer in single mode that the replicas will replace, if any. */

@@ -5,7 +5,7 @@ import { consentText } from './trust/statement.ts';
 import { silentLogger } from '../support/logger.ts';
 import { seededRandom } from '../support/random.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
-import { openDesk } from './pool-admin.ts';
+import { createPoolAdmin } from './pool-admin.ts';
 import { setupWith, tokens } from './security-mode.fixture.ts';
 
 it('applies an expulsion that became known while gossip was starting', async () => {
@@ -24,7 +24,7 @@ it('applies an expulsion that became known while gossip was starting', async () 
   };
   const closed: string[] = [];
   const clock = new VirtualClock();
-  const desk = openDesk({
+  const desk = createPoolAdmin({
     config: place.config,
     place,
     gossip: gossip as never,

@@ -28,10 +28,10 @@ import { every, type Clock, type Timer } from '../support/clock.ts';
 import { hostAddresses } from '../support/host-addresses.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
-import type { PoolPlace } from './security-mode.ts';
+import type { PoolSetup } from './security-mode.ts';
 
 /** The members of the pool, and everything that changes them (docs/security.md). */
-export interface PoolDesk {
+export interface PoolAdmin {
   view(): Pool;
   /** Rejects with `invite.no-address`, or `pool.…` if there is no pool to invite to. */
   invite(request: Pick<InviteRequest, 'forMs' | 'addresses'>): Promise<InviteResponse>;
@@ -43,7 +43,7 @@ export interface PoolDesk {
 
 export interface PoolAdminOptions {
   readonly config: Config;
-  readonly place: PoolPlace;
+  readonly place: PoolSetup;
   readonly gossip: GossipPool;
   readonly rpcPort: number;
   readonly tokens: TokenList;
@@ -64,7 +64,7 @@ const pollIntervalMs = 3_000;
 const restartDelayMs = 200;
 
 /** Returns these actions, and a function to stop. */
-export function openDesk(parts: PoolAdminOptions): PoolDesk & { stop(): void } {
+export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): void } {
   const { config, place, gossip, clock, logger } = parts;
   const { pool, ring } = place;
   const self = { dataDir: config.dataDir, site: config.clusterName, node: config.node };

@@ -12,7 +12,7 @@ import type { TokenList } from './trust/shared-tokens.ts';
 import { systemClock } from '../support/clock.ts';
 import { silentLogger } from '../support/logger.ts';
 import { createConfigAccess } from '../config/live/access.ts';
-import { findPlace, type PoolPlace } from './security-mode.ts';
+import { choosePoolSetup, type PoolSetup } from './security-mode.ts';
 import { loadChecked } from '../app/load-checked.ts';
 
 export const tokens: TokenList = {
@@ -25,7 +25,7 @@ export const tokens: TokenList = {
 export async function setupWith(
   flags: Readonly<Record<string, string>>,
   found?: string,
-): Promise<PoolPlace & { readonly config: Config }> {
+): Promise<PoolSetup & { readonly config: Config }> {
   const machine = mkdtempSync(join(tmpdir(), 'syncer-place-'));
   onTestFinished(() => rmSync(machine, { recursive: true }));
   const dataDir = mkdtempSync(join(machine, 'data-'));
@@ -47,5 +47,5 @@ export async function setupWith(
     onApplied: () => undefined,
   });
   const parts = { clock: systemClock, logger: silentLogger, tokens };
-  return { ...(await findPlace(loaded.config, access, parts)), config: loaded.config };
+  return { ...(await choosePoolSetup(loaded.config, access, parts)), config: loaded.config };
 }

@@ -30,7 +30,7 @@ import { isLoopbackOnly, onLoopback, snapshotName } from './loopback-only.ts';
  */
 export type SecurityMode = 'local' | 'open' | 'own' | 'closed' | 'waiting';
 
-export interface PoolPlace {
+export interface PoolSetup {
   readonly standing: SecurityMode;
   readonly pool: ClosedPool | undefined;
   /** The files that say that a `waiting` site was in a closed pool. */
@@ -54,11 +54,11 @@ interface SecurityModeOptions {
 }
 
 /** Rejects with `pool.damaged`. */
-export async function findPlace(
+export async function choosePoolSetup(
   config: Config,
   configAccess: ConfigAccess,
   parts: SecurityModeOptions,
-): Promise<PoolPlace> {
+): Promise<PoolSetup> {
   const { dataDir, gossip, tls } = config;
   const outside = {
     dataDir,
@@ -108,7 +108,7 @@ export async function findPlace(
   };
 }
 
-async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<PoolPlace> {
+async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<PoolSetup> {
   const { clock, logger, tokens } = parts;
   const pool = new ClosedPool(config.dataDir, clock);
   const replicas = pool.neighbours.filter(({ site }) => site === pool.site);
@@ -143,7 +143,7 @@ function waitingSetup(
   config: Config,
   markers: readonly string[],
   parts: SecurityModeOptions,
-): PoolPlace {
+): PoolSetup {
   const { clock, logger } = parts;
   const self = { site: config.clusterName, node: config.node };
   const alone = new ClosedPool(

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { expect, it } from 'vitest';
-import { FairPlaces } from './connection-limiter.ts';
+import { ConnectionLimiter } from './connection-limiter.ts';
 
 class FakeSocket extends EventEmitter {
   isOpen = true;
@@ -17,14 +17,14 @@ class FakeSocket extends EventEmitter {
   }
 }
 
-function connect(places: FairPlaces, address: string): FakeSocket {
+function connect(places: ConnectionLimiter, address: string): FakeSocket {
   const socket = new FakeSocket(address);
   places.take(socket as unknown as Socket);
   return socket;
 }
 
 it('a host that has taken every slot makes room for others, but not for itself', () => {
-  const places = new FairPlaces(8);
+  const places = new ConnectionLimiter(8);
   const flood = Array.from({ length: 20 }, () => connect(places, '10.0.0.66'));
   expect(flood.filter(({ isOpen }) => isOpen)).toHaveLength(8);
   const peers = ['10.0.0.1', '10.0.0.2', '::ffff:10.0.0.1'].map((host) => connect(places, host));
@@ -34,7 +34,7 @@ it('a host that has taken every slot makes room for others, but not for itself',
 });
 
 it('a host with a whole IPv6 network is one host; a slot that is released is free', () => {
-  const places = new FairPlaces(4);
+  const places = new ConnectionLimiter(4);
   const flood = ['2001:db8::1', '2001:db8::2:1', '2001:db8:0:0:9::', '2001:db8::4'].map((address) =>
     connect(places, address),
   );

@@ -6,7 +6,7 @@ import { plainAddress } from './address.ts';
 /** A new connection has to send something within this time. */
 const firstByteMs = 10_000;
 
-export class FairPlaces {
+export class ConnectionLimiter {
   readonly #places: number;
   /** By the host that holds them, the oldest first. */
   readonly #held = new Map<string, Set<Socket>>();

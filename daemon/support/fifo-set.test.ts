@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { WaitingLine } from './fifo-set.ts';
+import { FifoSet } from './fifo-set.ts';
 
 describe('WaitingLine', () => {
   it('stays an ordered set, whatever leaves and returns', () => {
@@ -10,7 +10,7 @@ describe('WaitingLine', () => {
     });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
-        const line = new WaitingLine<number>();
+        const line = new FifoSet<number>();
         const model = new Set<number>();
         for (const { what, item } of steps) {
           const [first] = model;

@@ -1,7 +1,7 @@
 // A first-in, first-out queue of distinct items, from which any item may be removed. A plain `Set` keeps the slots of
 // deleted items, so that finding its first item may skip thousands of them for each write of an import.
 
-export class WaitingLine<T extends string | number> {
+export class FifoSet<T extends string | number> {
   readonly #items = new Set<T>();
   /** Continues after `#first`, and also yields items that are added later. */
   #rest: Iterator<T, undefined> | undefined;

@@ -9,7 +9,7 @@ let isDone = false;
  * Makes this thread trust the system's CAs too, wherever none are given. Call it before the first such
  * connection; it takes a tenth of a second, once.
  */
-export function trustSystemAuthorities(): void {
+export function trustSystemCas(): void {
   if (isDone) return;
   isDone = true;
   setDefaultCACertificates([...getCACertificates('default'), ...getCACertificates('system')]);

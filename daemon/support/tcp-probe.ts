@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 const timeoutMs = 1_000;
 
 /** `refused`: the host answers that nobody listens. `silent`: no answer, which proves nothing. */
-export function knock(address: {
+export function tcpProbe(address: {
   readonly host: string;
   readonly port: number;
 }): Promise<'open' | 'refused' | 'silent'> {

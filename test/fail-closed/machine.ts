@@ -18,7 +18,7 @@ import { silentLogger as logger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createConfigAccess } from '../../daemon/config/live/access.ts';
-import { findPlace, type PoolPlace } from '../../daemon/mesh/security-mode.ts';
+import { choosePoolSetup, type PoolSetup } from '../../daemon/mesh/security-mode.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { freePort } from '../support/free-port.ts';
 import { copyOf, newDataDir } from './disk.ts';
@@ -33,7 +33,7 @@ export class Machine {
   /** The text of its configuration file, which is outside the data directory. */
   settings = '';
   #port = 0;
-  #run: { place: PoolPlace; tokens: Tokens; server: Server } | undefined;
+  #run: { place: PoolSetup; tokens: Tokens; server: Server } | undefined;
 
   constructor(site: string, dataDir = newDataDir()) {
     this.site = site;
@@ -41,7 +41,7 @@ export class Machine {
     onTestFinished(() => this.kill());
   }
 
-  get place(): PoolPlace {
+  get place(): PoolSetup {
     return this.#run!.place;
   }
 
@@ -85,7 +85,7 @@ export class Machine {
       onApplied: () => undefined,
     });
     const tokens = new Tokens(this.file('tokens.json'), clock, logger);
-    const place = await findPlace(loaded.config!, access, { clock, logger, tokens });
+    const place = await choosePoolSetup(loaded.config!, access, { clock, logger, tokens });
     const server = new Server();
     this.#run = { place, tokens, server };
     this.#port ||= await freePort();

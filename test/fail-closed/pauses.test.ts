@@ -11,7 +11,7 @@ async function paused(forMs?: number): Promise<Importer> {
   const a = await startImporter();
   expect(await a.offer(1)).toBe(1);
   a.engine.pause('b', forMs === undefined ? undefined : a.clock.nowMs() + forMs);
-  await a.storage.confirmOrders();
+  await a.storage.confirmOverrides();
   return a;
 }
 
@@ -41,7 +41,9 @@ row('pauses', {
       await a.offer(1);
       const free = a.fillDisk();
       a.engine.pause('b');
-      await expect(a.storage.confirmOrders()).rejects.toMatchObject({ code: 'store.not-durable' });
+      await expect(a.storage.confirmOverrides()).rejects.toMatchObject({
+        code: 'store.not-durable',
+      });
       expect(await a.storage.flush()).toContain('full');
       expect(await isPaused(a)).toBe(true);
       free();
@@ -78,7 +80,7 @@ row('pauses', {
       const sharedOrders = { flush: () => Promise.reject(new Error('no quorum')) };
       const { store, clock } = a;
       const storage = watchStorage({ store, sharedOrders, files: [], markers: [], clock });
-      await expect(storage.confirmOrders()).rejects.toMatchObject({ code: 'store.not-shared' });
+      await expect(storage.confirmOverrides()).rejects.toMatchObject({ code: 'store.not-shared' });
       a.engine.peer('b').link('silent', '');
       expect(await isPaused(a)).toBe(true);
     },

@@ -29,7 +29,7 @@ async function replicas(): Promise<[RulesMachine, RulesMachine, RulesMachine]> {
 async function expectRefused(one: RulesMachine, code: string): Promise<void> {
   await site.settle();
   expect(one.hidden).toEqual(hidden);
-  expect(one.running.access.status().mistakes[0]?.code).toBe(code);
+  expect(one.running.access.status().problems[0]?.code).toBe(code);
   expect(one.running.access.validate([]).problems[0]?.code).toBe(code);
   await expect(one.start('single')).rejects.toThrow(code);
 }
@@ -187,7 +187,7 @@ describe('rules', () => {
     const one = await single();
     rmSync(one.file);
     await site.settle();
-    expect(one.running.access.status().mistakes[0]?.code).toBe('config.file-unreadable');
+    expect(one.running.access.status().problems[0]?.code).toBe('config.file-unreadable');
     await expect(one.start('single')).rejects.toThrow('config.file-unreadable');
     const other = await single();
     other.write(`${fileHiding()}guard: { count: many }\n`);

@@ -9,7 +9,7 @@ import { shareRules } from '../../daemon/ha/site-rules.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
 import type { ConfigInput } from '../../daemon/config/load.ts';
 import { readConfigText } from '../../daemon/config/machine.ts';
-import type { ConfigOutcome } from '../../daemon/config/live/types.ts';
+import type { ConfigResult } from '../../daemon/config/live/types.ts';
 import { rulesConditions } from '../../daemon/monitor/health/rules-conditions.ts';
 import type { Rule } from '../../daemon/model/rules.ts';
 import { EtcdOverrides } from '../../daemon/store/etcd/overrides.ts';
@@ -20,7 +20,7 @@ import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { createConfigAccess, type FollowedConfig } from '../../daemon/config/live/access.ts';
 import { followConfig } from '../../daemon/config/live/watcher.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';
-import { openRules, type RulesInForce } from '../../daemon/config/live/active-rules.ts';
+import { openRules, type ActiveRules } from '../../daemon/config/live/active-rules.ts';
 
 export const excluding = (...services: readonly string[]): readonly Rule[] =>
   services.map((service) => ({ match: { service }, action: 'exclude' }));
@@ -82,7 +82,7 @@ export class RulesSite {
 }
 
 interface Running {
-  readonly rules: RulesInForce;
+  readonly rules: ActiveRules;
   readonly access: FollowedConfig;
   readonly orders: EtcdOverrides;
   readonly unfollow: () => void;
@@ -203,7 +203,7 @@ export class RulesMachine {
   }
 
   /** Changes a key as the page does; without one, confirms what waits. */
-  set(key?: string, value?: unknown): Promise<ConfigOutcome> {
+  set(key?: string, value?: unknown): Promise<ConfigResult> {
     const { access } = this.running;
     const edits = key === undefined ? [] : [{ key, value }];
     return this.#site.done(access.apply(access.view().version, edits));

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { fixtureBackend } from '../../daemon/api/control/backend.fixture.ts';
-import { pageCarrier } from '../../daemon/cli/http-transport.ts';
-import type { People } from '../../daemon/api/auth/auth.ts';
+import { httpTransport } from '../../daemon/cli/http-transport.ts';
+import type { Auth } from '../../daemon/api/auth/auth.ts';
 import { connectOver } from '../../proto/control/client.ts';
 import { startControlServer, type ControlServer } from '../../daemon/api/control/server.ts';
 import { createSignIn, type SignInSettings } from '../../daemon/api/auth/sign-in.ts';
@@ -34,7 +34,7 @@ let settings: SignInSettings;
 let control: ControlServer;
 let web: WebServer;
 let origin: string;
-let people: People;
+let people: Auth;
 
 beforeAll(async () => {
   const files = testAuthority(folder).issue('provider', ['IP:127.0.0.1']);
@@ -56,7 +56,7 @@ beforeAll(async () => {
     allowed: { administrator: [], operator: ['on-call'], viewer: ['staff'] },
   };
   const backend = fixtureBackend(folder);
-  people = backend.people;
+  people = backend.auth;
   control = await startControlServer(controlAddress(folder), backend);
   const page = join(folder, 'page');
   rmSync(page, { recursive: true, force: true });
@@ -68,7 +68,7 @@ beforeAll(async () => {
     version: '9.9.9',
     clock: systemClock,
     logger: silentLogger,
-    people: backend.people,
+    people: backend.auth,
     page: folder,
     signIn: createSignIn(settings, systemClock),
     onSignIn: (person) => signedIn.push(person),
@@ -147,7 +147,7 @@ it('a token is enough for the command line on another machine, until it is revok
   const by = { name: 'li', via: 'local', role: 'administrator' };
   const wish = { name: 'grafana', role: 'viewer', forMs: undefined, by };
   const token = people.tokens.create(wish).secret;
-  const client = await connectOver(async () => pageCarrier(origin), {
+  const client = await connectOver(async () => httpTransport(origin), {
     version: '1',
     caller: { token },
   });

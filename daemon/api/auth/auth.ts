@@ -15,7 +15,7 @@ export interface Access {
   readonly isLive: () => boolean;
 }
 
-export interface People {
+export interface Auth {
   readonly tokens: Tokens;
   readonly revoker: StreamRevoker;
   /** Returns who is asking. Throws `access.token` for an invalid token. */
@@ -25,10 +25,10 @@ export interface People {
 }
 
 /** Reads the known people from the data directory. Throws like `Tokens`. */
-export function createPeople(dataDir: string, clock: Clock, logger: Logger): People {
+export function createAuth(dataDir: string, clock: Clock, logger: Logger): Auth {
   const revoker = new StreamRevoker(clock);
   const tokens = new Tokens(join(dataDir, 'tokens.json'), clock, logger);
-  tokens.onChange(revoker.look);
+  tokens.onChange(revoker.check);
   const byToken = (id: string): Person | undefined => {
     const token = tokens.get(id);
     return token === undefined ? undefined : { name: token.name, via: 'token', role: token.role };

@@ -7,7 +7,7 @@ import { readConfigText } from '../../config/machine.ts';
 import type { Clock } from '../../support/clock.ts';
 import { internetAgent } from '../../support/internet-agent.ts';
 import { readPem } from '../../support/pem-file.ts';
-import { trustSystemAuthorities } from '../../support/system-ca.ts';
+import { trustSystemCas } from '../../support/system-ca.ts';
 import { isMultiTenant, oauthErrorOf } from './provider-errors.ts';
 
 export interface ProviderSettings {
@@ -119,7 +119,7 @@ function basic(secret: string): oidc.ClientAuth {
 
 /** Returns a `fetch` that trusts these CAs, and uses the company's proxy. */
 function requester(ca: string | undefined): oidc.CustomFetch {
-  if (ca === undefined) trustSystemAuthorities();
+  if (ca === undefined) trustSystemCas();
   const connect = ca === undefined ? {} : { connect: { ca: readPem(ca) } };
   // Without pipelining a connection ends with its answer, and nothing is left open.
   const dispatcher = internetAgent({ ...connect, pipelining: 0 });

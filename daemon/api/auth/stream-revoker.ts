@@ -23,7 +23,7 @@ export class StreamRevoker {
   }
 
   /** Call it when a permission was withdrawn. */
-  readonly look = (): void => {
+  readonly check = (): void => {
     for (const [controller, isLive] of this.#open) {
       if (isLive()) continue;
       this.#open.delete(controller);
@@ -36,7 +36,7 @@ export class StreamRevoker {
     this.#isWaiting = true;
     this.#clock.after(checkIntervalMs, () => {
       this.#isWaiting = false;
-      this.look();
+      this.check();
       if (this.#open.size > 0) this.#wait();
     });
   }

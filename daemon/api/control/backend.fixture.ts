@@ -6,7 +6,7 @@ import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
 import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { systemClock } from '../../support/clock.ts';
-import { createPeople } from '../auth/auth.ts';
+import { createAuth } from '../auth/auth.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
 import type { ControlBackend } from './ports.ts';
 import type { ConfigView } from '../../config/live/types.ts';
@@ -55,10 +55,10 @@ export function fixtureBackend(
     pool: poolOf(() => backend, order, more.pool),
     storage: {
       state: () => ({}),
-      confirmOrders: async () => undefined,
+      confirmOverrides: async () => undefined,
       flush: async () => undefined,
     },
-    poolDesk: {
+    poolAdmin: {
       view: () => ({ standing: 'open', sites: [], waiting: [], expelledBy: '', expelled: [] }),
       invite: async () => ({ code: 'ABCDE', expiresMs: 1, addresses: [], restarts: false }),
       join: async ({ code }) => {
@@ -71,7 +71,7 @@ export function fixtureBackend(
       },
       secure: async () => ({ pool: undefined, invitations: [], restarts: false }),
     },
-    people: createPeople(dataDirectory, systemClock, silentLogger),
+    auth: createAuth(dataDirectory, systemClock, silentLogger),
     audit: {
       append: ({ action, by }) => void record.push(`${action} by ${by?.name ?? 'nobody'}`),
       read: async ({ cluster, limit }) =>
@@ -96,7 +96,7 @@ export function fixtureBackend(
       },
     },
     config: {
-      status: () => ({ mistakes: [], restartKeys: [], waiting: 0 }),
+      status: () => ({ problems: [], restartKeys: [], waiting: 0 }),
       view: (): ConfigView => ({
         version: 'v1',
         file: '',

@@ -14,7 +14,7 @@ import type { MessageParameters } from '../../../proto/translate.ts';
 import type {
   ConfigEdit,
   ConfigError,
-  ConfigOutcome,
+  ConfigResult,
   ConfigValidation,
   ConfigView,
 } from '../../config/live/types.ts';
@@ -47,7 +47,7 @@ export function viewValidation(verdict: ConfigValidation): ValidateConfigRespons
   };
 }
 
-export function viewApplyResult(outcome: ConfigOutcome): ApplyConfigResponse {
+export function viewApplyResult(outcome: ConfigResult): ApplyConfigResponse {
   const { problems, restartKeys } = viewValidation(outcome);
   return { version: outcome.version, problems, restartKeys };
 }

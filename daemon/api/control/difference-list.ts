@@ -15,7 +15,7 @@ import { pageOf } from './page-request.ts';
 import type { ControlBackend } from './ports.ts';
 import { proposeRewrites, Unreachable } from './rewrite-proposal.ts';
 import { viewKey } from './row-view.ts';
-import { compareText } from '../../support/compare-strings.ts';
+import { compareStrings } from '../../support/compare-strings.ts';
 
 /** Differences that a person can do most about come first. */
 const ranks: Readonly<Record<DifferenceKind, number>> = {
@@ -113,11 +113,11 @@ function whyUnknown({ condition }: SyncStatus, peer: PeerStatus): Reason | undef
 function inOrder(left: Difference, right: Difference): number {
   return (
     ranks[left.kind] - ranks[right.kind] ||
-    compareText(left.row.originCluster, right.row.originCluster) ||
-    compareText(left.row.key.name, right.row.key.name) ||
-    compareText(left.row.originServiceId, right.row.originServiceId) ||
-    compareText(left.row.originInstanceId, right.row.originInstanceId) ||
-    compareText(left.row.instance.instanceId, right.row.instance.instanceId)
+    compareStrings(left.row.originCluster, right.row.originCluster) ||
+    compareStrings(left.row.key.name, right.row.key.name) ||
+    compareStrings(left.row.originServiceId, right.row.originServiceId) ||
+    compareStrings(left.row.originInstanceId, right.row.originInstanceId) ||
+    compareStrings(left.row.instance.instanceId, right.row.instance.instanceId)
   );
 }
 

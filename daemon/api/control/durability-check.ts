@@ -40,7 +40,7 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
 
   return {
     state: () => ({ unsaved: unsaved(), lost, markers }),
-    async confirmOrders() {
+    async confirmOverrides() {
       await store.flush().catch((error: unknown) => {
         if (!(error instanceof SyncerError)) throw error;
         throw new SyncerError('store.not-durable', error.parameters, error);

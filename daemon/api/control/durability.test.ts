@@ -15,7 +15,7 @@ const notDurable = new SyncerError('store.not-durable', { file: 'state.db', reas
 async function onFullDisk() {
   const directory = await mkdtemp(join(tmpdir(), 'syncer-durable-'));
   const backend = fixtureBackend(directory);
-  backend.storage.confirmOrders = () => Promise.reject(notDurable);
+  backend.storage.confirmOverrides = () => Promise.reject(notDurable);
   backend.storage.flush = () => Promise.resolve('full');
   const server = await startControlServer(controlAddress(directory), backend);
   const client = await connectControl(server.address, { version: 'test' });
@@ -40,7 +40,7 @@ it.each<[string, (client: ControlClient) => Promise<unknown>]>([
 
 it('records an expulsion that is in force but not stored', async () => {
   const { backend, client } = await onFullDisk();
-  backend.poolDesk.expel = () => Promise.reject(notDurable);
+  backend.poolAdmin.expel = () => Promise.reject(notDurable);
   const append = vi.spyOn(backend.audit, 'append');
   const expelling = client.call('expel', { site: 'b', removeCopies: false });
   await expect(expelling).rejects.toMatchObject({ code: 'store.not-durable' });

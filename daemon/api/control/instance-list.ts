@@ -4,7 +4,7 @@ import type { InstanceFilter, InstanceRow, SyncEngine } from '../../sync/types.t
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type { TakenPage } from './page.ts';
 import { takeSortedPage, type Columns, type PageRequest } from './page-request.ts';
-import { compareText } from '../../support/compare-strings.ts';
+import { compareStrings } from '../../support/compare-strings.ts';
 
 /** The columns that the list can be sorted by. Unknown times come last. */
 const columns: Columns<InstanceRow> = {
@@ -66,11 +66,11 @@ function stateOf(text: string): NonNullable<InstanceFilter['state']> {
 /** Sorts by service first, because instance ids are only unique within one. */
 function byIdentity(left: InstanceRow, right: InstanceRow): number {
   return (
-    compareText(left.key.name, right.key.name) ||
-    compareText(left.instance.serviceId, right.instance.serviceId) ||
-    compareText(left.instance.instanceId, right.instance.instanceId) ||
-    compareText(left.originCluster, right.originCluster) ||
-    compareText(left.originInstanceId, right.originInstanceId)
+    compareStrings(left.key.name, right.key.name) ||
+    compareStrings(left.instance.serviceId, right.instance.serviceId) ||
+    compareStrings(left.instance.instanceId, right.instance.instanceId) ||
+    compareStrings(left.originCluster, right.originCluster) ||
+    compareStrings(left.originInstanceId, right.originInstanceId)
   );
 }
 

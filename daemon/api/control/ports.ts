@@ -4,16 +4,16 @@
 import type { GossipPool, PoolProblem } from '../../mesh/gossip/pool.ts';
 import type { ClusterOperations } from '../../ha/operations.ts';
 import type { ConfigAccess } from '../../config/live/types.ts';
-import type { PoolDesk } from '../../mesh/pool-admin.ts';
+import type { PoolAdmin } from '../../mesh/pool-admin.ts';
 import type { StorageState } from '../../monitor/health/storage-conditions.ts';
 import type { CheckContext } from '../../monitor/diagnostics/check.ts';
-import type { CertificateLife } from '../../monitor/health/certificate-conditions.ts';
+import type { CertificateValidity } from '../../monitor/health/certificate-conditions.ts';
 import type { FailingWebhook } from '../../monitor/health/notify-conditions.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
-import type { People } from '../auth/auth.ts';
+import type { Auth } from '../auth/auth.ts';
 import type { AcceptResponse, Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { AuditLog } from '../../store/ports.ts';
 import type { SyncEngine } from '../../sync/types.ts';
@@ -79,7 +79,7 @@ export interface UiLink {
 export interface Storage {
   state(): StorageState;
   /** Waits until all overrides are durable. Rejects with `store.not-durable` or `store.not-shared`. */
-  confirmOrders(): Promise<void>;
+  confirmOverrides(): Promise<void>;
   /** Writes everything that waits. Returns the reason if the disk refuses. */
   flush(): Promise<string | undefined>;
 }
@@ -89,10 +89,10 @@ export interface ControlBackend {
   readonly engine: SyncEngine;
   /** `undefined` if the daemon runs without a pool. */
   readonly pool: GossipPool | undefined;
-  readonly poolDesk: PoolDesk;
+  readonly poolAdmin: PoolAdmin;
   readonly storage: Storage;
   readonly audit: AuditLog;
-  readonly people: People;
+  readonly auth: Auth;
   readonly logs: LogSource;
   readonly config: ConfigAccess;
   readonly clock: Clock;
@@ -104,7 +104,7 @@ export interface ControlBackend {
   /** Problems of the last minutes, one per code and source. */
   troubles(): readonly RecentPoolError[];
   /** Our own certificates, if they could be read. */
-  certificates(): readonly CertificateLife[];
+  certificates(): readonly CertificateValidity[];
   failingWebhooks(): readonly FailingWebhook[];
   exportLinks(): readonly ExportLink[];
   /** The kinds of the peers' registries by cluster, if known. */

@@ -47,7 +47,7 @@ export interface Serve {
 export function createServe(
   {
     logger,
-    people,
+    auth: people,
     identity,
     clock,
   }: Pick<ControlBackend, 'logger' | 'people' | 'identity' | 'clock'>,

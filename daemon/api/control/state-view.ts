@@ -45,7 +45,7 @@ export function viewState(backend: ControlBackend): State {
     peers: { peers: viewPeers(backend, sync) },
     links: { links: viewLinks(backend, sync) },
     members: viewMembers(backend),
-    pool: backend.poolDesk.view(),
+    pool: backend.poolAdmin.view(),
   };
 }
 
@@ -66,7 +66,7 @@ export function conditionsOf(
     view: backend.poolView(),
     lead: leadOf(backend),
     certificates: backend.certificates(),
-    pool: backend.poolDesk.view(),
+    pool: backend.poolAdmin.view(),
     storage: backend.storage.state(),
     poolSite: backend.identity.poolSite,
     troubles: backend.troubles(),

@@ -6,7 +6,7 @@ import { bearerOf } from '../../../proto/control/caller.ts';
 import { asSyncerError, SyncerError } from '../../../proto/errors.ts';
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { createTranslator, pickLocale } from '../../../proto/translate.ts';
-import type { People } from '../auth/auth.ts';
+import type { Auth } from '../auth/auth.ts';
 import type { SignIn } from '../auth/sign-in.ts';
 import { send, sendJson, statusOf } from './responses.ts';
 import type { Principal } from './api.ts';
@@ -16,7 +16,7 @@ import type { Visitor, OpenedSession, Sessions } from './sessions.ts';
 import { signInPage, signInPolicy, type SignInPage } from './sign-in-page.ts';
 
 export interface LoginRoutesOptions {
-  readonly people: People;
+  readonly people: Auth;
   readonly sessions: Sessions;
   readonly signIn: SignIn | undefined;
   readonly nowMs: () => number;
@@ -77,7 +77,7 @@ export class LoginRoutes {
       const idToken = [...cookiesOf(request.headers.cookie, this.#origins.cookie)]
         .map((secret) => this.#parts.sessions.end(secret))
         .find((token) => token !== undefined);
-      this.#parts.people.revoker.look();
+      this.#parts.people.revoker.check();
       response.setHeader('set-cookie', this.#cookie('', 0));
       const provider = person.via === 'sign-in' ? await this.#providerSignOutUrl(idToken) : null;
       sendJson(response, 200, { provider });

@@ -11,7 +11,7 @@ import { createServer as createHttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { FairPlaces } from '../../support/connection-limiter.ts';
+import { ConnectionLimiter } from '../../support/connection-limiter.ts';
 import { listenOn } from '../../support/listen.ts';
 import { readConfigured, renewed } from '../../support/renewed-certificates.ts';
 import type { ControlAddress } from '../../../proto/control/address.ts';
@@ -20,7 +20,7 @@ import { contractHandlers, controlLink } from '../../../proto/control/contract-h
 import { suffices, type Role } from '../../../proto/control/roles.ts';
 import type { UiLink } from '../control/ports.ts';
 import type { Person } from '../../model/person.ts';
-import type { People } from '../auth/auth.ts';
+import type { Auth } from '../auth/auth.ts';
 import type { SignIn } from '../auth/sign-in.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
@@ -50,7 +50,7 @@ export interface WebServerSettings {
   readonly version: string;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly people: People;
+  readonly people: Auth;
   /** Undefined if no sign-in provider is configured. */
   readonly signIn: SignIn | undefined;
   readonly onSignIn: (person: Person) => void;
@@ -116,7 +116,7 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
     each.headersTimeout = firstRequestMs;
     each.requestTimeout = 30_000;
   }
-  const limiter = new FairPlaces(maxConnections);
+  const limiter = new ConnectionLimiter(maxConnections);
   server.prependListener('connection', (socket: Socket) => void limiter.take(socket));
   const { address, port } = await listenOn(server, bind, '--ui-addr');
   const listenAddress: ListenAddress = { host: bind.host, port, certificate: tls?.cert, publicUrl };

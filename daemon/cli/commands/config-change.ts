@@ -11,7 +11,7 @@ import { isOfRules } from '../../config/rule-values.ts';
 import type {
   ConfigAccess,
   ConfigEdit,
-  ConfigOutcome,
+  ConfigResult,
   ConfigValidation,
 } from '../../config/live/types.ts';
 import { createConfigAccess } from '../../config/live/access.ts';
@@ -214,7 +214,7 @@ export function accessTo(
   });
 }
 
-function outcomeOf(session: Session, outcome: ApplyConfigResponse): ConfigOutcome {
+function outcomeOf(session: Session, outcome: ApplyConfigResponse): ConfigResult {
   return { ...outcome, problems: errorsFrom(session, outcome.problems) };
 }
 
@@ -254,7 +254,7 @@ function editsIn(options: OptionValues): readonly ConfigEdit[] {
 function report(
   session: Session,
   file: string,
-  { problems, restartKeys, version }: ConfigOutcome,
+  { problems, restartKeys, version }: ConfigResult,
 ): number {
   const code = problems.length === 0 ? exitCodes.ok : exitCodes.config;
   if (session.json) {

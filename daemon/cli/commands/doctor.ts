@@ -11,7 +11,7 @@ import { configInput, configOptions, loadFrom, orOfService } from '../config-opt
 import { refused } from '../problem-list.ts';
 import type { Session } from '../session.ts';
 import { configFileOf } from '../../config/load.ts';
-import { compareText } from '../../support/compare-strings.ts';
+import { compareStrings } from '../../support/compare-strings.ts';
 import { markOf } from '../style.ts';
 
 export const doctorOptions = [
@@ -34,7 +34,9 @@ export const doctorCommand: CommandSpec = {
       client?.stream('runDiagnostics', { checks: [...checks] }, session.io.interrupt) ??
         (await localResults(session, checks, options)),
     );
-    const sites = found.filter(({ id }) => isPeerCheck(id)).sort((a, b) => compareText(a.id, b.id));
+    const sites = found
+      .filter(({ id }) => isPeerCheck(id))
+      .sort((a, b) => compareStrings(a.id, b.id));
     const results = [...sites, ...found.filter(({ id }) => !isPeerCheck(id))];
     if (session.json) session.printJson({ results });
     else {

@@ -296,11 +296,11 @@ describe('the file, read again while the daemon runs', () => {
   it('changes nothing while it is wrong', async () => {
     const config = access(`${own}rules: { absence: keep }`);
     written('guard: { count: many }');
-    const [configError] = (await config.take()).mistakes;
+    const [configError] = (await config.take()).problems;
     expect(describeProblem(configError!, createTranslator('en')).text).toContain(
       'guard.count cannot be many',
     );
-    expect(config.status().mistakes).toHaveLength(1);
+    expect(config.status().problems).toHaveLength(1);
     // `syncer config check` says the same.
     expect(config.validate([]).problems).toHaveLength(1);
     expect(applied).toEqual([]);

@@ -20,7 +20,7 @@ import type {
   ApplyOptions,
   ConfigAccess,
   ConfigEdit,
-  ConfigOutcome,
+  ConfigResult,
   ConfigStatus,
   ConfigValidation,
   ConfigView,
@@ -32,7 +32,7 @@ import { ConfigFile } from './file.ts';
 import type { FollowedFile } from './watcher.ts';
 import { lockedKeyError, configErrorOf, noFile } from './errors.ts';
 import { versionOf } from './edit.ts';
-import { RulesInForce, ruleSettingsOf, type RuleChange } from './active-rules.ts';
+import { ActiveRules, ruleSettingsOf, type RuleChange } from './active-rules.ts';
 
 export interface ConfigAccessOptions {
   /** Loads and checks a configuration as the start of the daemon does (app/load-checked.ts). */
@@ -47,7 +47,7 @@ export interface ConfigAccessOptions {
   /** Whether enough is known to tell. If not, changed rules have no effect yet. */
   readonly knowsLosses?: () => boolean;
   /** Default: those of `loaded`. */
-  readonly rules?: RulesInForce;
+  readonly rules?: ActiveRules;
   /** The copies that these rules would remove, by service. */
   readonly losses?: (rules: RuleConfig) => readonly RuleLoss[];
   /** Judges changes in place of `input`: the daemon that reads the file, which has flags and variables of its own. */
@@ -72,7 +72,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   const { input, loaded: atStart } = options;
   const file = new ConfigFile(input, options.load);
   const settingsOf = (loaded: LoadedConfig, text = '') => ruleSettingsOf(loaded, file.path, text);
-  const rules = options.rules ?? new RulesInForce({ node: '', settings: settingsOf(atStart) });
+  const rules = options.rules ?? new ActiveRules({ node: '', settings: settingsOf(atStart) });
   let log = atStart.config?.log;
   let mistakes: readonly ConfigProblem[] = options.failure === undefined ? [] : [options.failure];
   /** Why the last change of rules is not in etcd. */
@@ -93,7 +93,12 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   const status = (): ConfigStatus => {
     const { waiting, ...rest } = rules.status();
     const isUnshared = rules.isUnjudged && unshared !== undefined;
-    return { mistakes, restartKeys, waiting, rules: { ...rest, ...(isUnshared && { unshared }) } };
+    return {
+      problems: mistakes,
+      restartKeys,
+      waiting,
+      rules: { ...rest, ...(isUnshared && { unshared }) },
+    };
   };
 
   /** It also changes with the rules of the site, so that a page with outdated ones cannot overwrite them. */
@@ -169,7 +174,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     }
   };
 
-  const carryOut = async (requested: ChangeRequest): Promise<ConfigOutcome> => {
+  const carryOut = async (requested: ChangeRequest): Promise<ConfigResult> => {
     const { expectedVersion, edits, remoteValidation } = requested;
     // Before anything is written, so that a change that cannot be shared leaves nothing behind.
     if (edits.some(({ key }) => isOfRules(`${key}.`))) await rules.refresh();

@@ -49,7 +49,7 @@ export interface RuleSharing {
   status(): Pick<RulesStatus, 'otherFiles' | 'oldReplicas' | 'isUnreadable'>;
 }
 
-export interface RulesInForceOptions {
+export interface ActiveRulesOptions {
   readonly node: string;
   /** The settings at the start. */
   readonly settings: RuleSettings;
@@ -59,8 +59,8 @@ export interface RulesInForceOptions {
   readonly unstored?: (error: unknown) => void;
 }
 
-export class RulesInForce {
-  readonly #options: RulesInForceOptions;
+export class ActiveRules {
+  readonly #options: ActiveRulesOptions;
   readonly #changes = new Emitter();
   #record: RulesRecord;
   #config: RuleConfig;
@@ -69,7 +69,7 @@ export class RulesInForce {
   #sharing: RuleSharing | undefined;
   #isStarted = false;
 
-  constructor(options: RulesInForceOptions) {
+  constructor(options: ActiveRulesOptions) {
     const { dataDir, settings } = options;
     const found = dataDir === undefined ? undefined : readRulesRecord(dataDir);
     const config = found && configOf(found);
@@ -293,11 +293,11 @@ export interface RulesStart {
 export async function openRules(
   start: RulesStart,
   unstored: (error: unknown) => void,
-): Promise<RulesInForce> {
+): Promise<ActiveRules> {
   const { node, dataDir, mode } = start.config;
   const file = new ConfigFile(start.input);
   const settings = ruleSettingsOf(start.loaded, file.path, file.read() ?? '');
-  const rules = new RulesInForce({ node, dataDir, settings, unstored });
+  const rules = new ActiveRules({ node, dataDir, settings, unstored });
   if (mode === 'single') await rules.takeExport();
   return rules;
 }

@@ -66,7 +66,7 @@ export interface ConfigValidation {
   readonly losses?: readonly RuleLoss[];
 }
 
-export interface ConfigOutcome extends ConfigValidation {
+export interface ConfigResult extends ConfigValidation {
   /** The version that applies afterwards. With problems, it is still the old one. */
   readonly version: string;
 }
@@ -74,7 +74,7 @@ export interface ConfigOutcome extends ConfigValidation {
 /** How the configuration file differs from the running configuration. */
 export interface ConfigStatus {
   /** Why the present file is not used. Empty if it is. */
-  readonly mistakes: readonly ConfigProblem[];
+  readonly problems: readonly ConfigProblem[];
   /** Keys that differ and wait for a restart. */
   readonly restartKeys: readonly string[];
   /**
@@ -122,7 +122,7 @@ export interface ConfigAccess {
     expectedVersion: string,
     edits: readonly ConfigEdit[],
     how?: ApplyOptions,
-  ): Promise<ConfigOutcome>;
+  ): Promise<ConfigResult>;
   /** Restores the previous version. Rejects like `apply`. */
-  rollBack(expectedVersion: string): Promise<ConfigOutcome>;
+  rollBack(expectedVersion: string): Promise<ConfigResult>;
 }

@@ -38,7 +38,7 @@ export function followConfig(
   const check = async (): Promise<void> => {
     const stamp = stampOf(file);
     const isChanged = stamp !== taken;
-    const isDue = isChanged || (isUntaken() && (last?.mistakes ?? []).length === 0);
+    const isDue = isChanged || (isUntaken() && (last?.problems ?? []).length === 0);
     // Only a file that has stopped changing is read: an editor may still be writing.
     if (isDue && stamp === seen && mayTake()) {
       taken = stamp;
@@ -57,7 +57,7 @@ export function followConfig(
 }
 
 function report(
-  { mistakes, restartKeys, waiting, rules }: ConfigStatus,
+  { problems: mistakes, restartKeys, waiting, rules }: ConfigStatus,
   logger: Logger,
   file: string,
 ): void {

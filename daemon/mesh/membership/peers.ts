@@ -5,7 +5,7 @@ import { hostPort } from '../../support/address.ts';
 import { describeMember } from './claim.ts';
 import type { RegistryComparer } from './registry-comparer.ts';
 import { readTags, type SyncerTags } from './tags.ts';
-import { compareText } from '../../support/compare-strings.ts';
+import { compareStrings } from '../../support/compare-strings.ts';
 
 /** A cluster as the pool shows it. */
 export interface PeerCluster {
@@ -71,7 +71,7 @@ export function viewPool(
   registries: CompareRegistries = neverCompared,
 ): PoolView {
   const byCluster = new Map<string, Candidate[]>();
-  for (const member of [...members].sort((a, b) => compareText(a.name, b.name))) {
+  for (const member of [...members].sort((a, b) => compareStrings(a.name, b.name))) {
     const tags = readTags(member);
     if (tags === undefined || member.status === 'none') continue;
     const list = byCluster.get(tags.cluster);

@@ -11,7 +11,7 @@ import { errorMessage } from '../../../proto/error-message.ts';
 import { every, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { readPem } from '../../support/pem-file.ts';
-import { trustSystemAuthorities } from '../../support/system-ca.ts';
+import { trustSystemCas } from '../../support/system-ca.ts';
 
 export interface TlsFiles {
   /**
@@ -168,7 +168,7 @@ function insecure(): ChannelCredentials {
  * few certificates contain. So a certificate with the name of the cluster is accepted, too.
  */
 function dial(material: Material, host: string, cluster: string | undefined): ChannelCredentials {
-  if (material.ca === undefined) trustSystemAuthorities();
+  if (material.ca === undefined) trustSystemCas();
   return ChannelCredentials.createFromSecureContext(createSecureContext(contextOf(material)), {
     checkServerIdentity(_name, certificate) {
       const failure = checkServerIdentity(host, certificate);

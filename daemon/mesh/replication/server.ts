@@ -11,7 +11,7 @@ import type {
   LookupRequest,
   LookupResponse,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
-import { FairPlaces } from '../../support/connection-limiter.ts';
+import { ConnectionLimiter } from '../../support/connection-limiter.ts';
 import { listenOn } from '../../support/listen.ts';
 import type { Gate } from './certificates.ts';
 import type { ExporterFrame, ImporterFrame, StreamEnd } from './frames.ts';
@@ -104,7 +104,7 @@ export async function startReplicationServer(options: ReplicationServerOptions):
     return { server, port: taken, unlisten: () => undefined };
   }
   const injector = server.createConnectionInjector(credentials);
-  const places = new FairPlaces(maxConnections);
+  const places = new ConnectionLimiter(maxConnections);
   // We listen ourselves, because gRPC would accept any number of connections.
   const listener = createServer({ noDelay: true }, (socket) => {
     socket.on('error', () => socket.destroy());

@@ -16,7 +16,7 @@ import {
 import type { Gate } from '../replication/certificates.ts';
 import { endStatus, replicationService } from '../replication/grpc-service.ts';
 import { maxConnections } from '../replication/limits.ts';
-import { FairPlaces } from '../../support/connection-limiter.ts';
+import { ConnectionLimiter } from '../../support/connection-limiter.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
 import { listenOn } from '../../support/listen.ts';
 import type { Logger } from '../../support/logger.ts';
@@ -62,7 +62,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
   });
   const inside = invitationServer.createConnectionInjector(ServerCredentials.createInsecure());
   const closing: (() => void)[] = [];
-  const unauthenticated = new FairPlaces(maxUnauthenticated);
+  const unauthenticated = new ConnectionLimiter(maxUnauthenticated);
   let timer: Timer | undefined;
   let shown = pool.certificate;
 
@@ -194,7 +194,7 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
         if (!isKnock) logger.debug({ error: error.message }, 'no TLS');
       });
 
-      const places = new FairPlaces(maxConnections);
+      const places = new ConnectionLimiter(maxConnections);
       const listener = createServer((socket) => {
         socket.on('error', () => undefined);
         if (!places.take(socket)) return;

@@ -21,7 +21,7 @@ import { watchCertificates, type Certificates } from '../../mesh/replication/cer
 import { probeRpc } from '../../mesh/replication/probe.ts';
 import { hostPort } from '../../support/address.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
-import { compareText } from '../../support/compare-strings.ts';
+import { compareStrings } from '../../support/compare-strings.ts';
 import { silentLogger, type Logger } from '../../support/logger.ts';
 import type { PeerStatus, SyncEngine } from '../../sync/types.ts';
 
@@ -67,7 +67,7 @@ export function watchOtherSites(parts: SiteWatchOptions): SiteWatch {
       ...(standing === 'closed' ? sites : [...inPool.keys(), ...earlier]),
       ...peers.map(({ cluster }) => cluster),
     ]);
-    const open = [...names].filter((name) => !closed.has(name)).sort(compareText);
+    const open = [...names].filter((name) => !closed.has(name)).sort(compareStrings);
     return new Map(open.map((name) => [name, inPool.get(name) ?? stored.get(name) ?? []]));
   };
   const store = (): void => {

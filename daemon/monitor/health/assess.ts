@@ -12,7 +12,7 @@ import type { SyncStatus } from '../../sync/types.ts';
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Severity, TextValue } from '../../../proto/health.ts';
 import { shellWord } from '../../../proto/typed-text.ts';
-import { certificateConditions, type CertificateLife } from './certificate-conditions.ts';
+import { certificateConditions, type CertificateValidity } from './certificate-conditions.ts';
 import { leadConditions, type LeadView } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
 import { notifyConditions, type FailingWebhook } from './notify-conditions.ts';
@@ -41,7 +41,7 @@ export interface HealthInput {
   /** `undefined` for a single syncer. */
   readonly lead?: LeadView | undefined;
   /** Our own certificates, as far as they could be read. */
-  readonly certificates: readonly CertificateLife[];
+  readonly certificates: readonly CertificateValidity[];
   /** The state of the configuration file, if it has changed since the start. */
   readonly config?: ConfigStatus;
   /** Who may take part in the pool, if known. */
@@ -177,7 +177,11 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
   return found;
 }
 
-function configConditions({ mistakes, restartKeys, waiting }: ConfigStatus): readonly Condition[] {
+function configConditions({
+  problems: mistakes,
+  restartKeys,
+  waiting,
+}: ConfigStatus): readonly Condition[] {
   const subject = '';
   // The others are often a consequence of the first.
   const [configError] = mistakes;

@@ -3,7 +3,7 @@
 import { condition, type Condition } from './condition.ts';
 
 /** A certificate that the configuration names. */
-export interface CertificateLife {
+export interface CertificateValidity {
   /** The key that names its file (`tls.cert`). */
   readonly key: string;
   readonly file: string;
@@ -20,7 +20,7 @@ const lastPart = 1 / 5;
 
 /** Returns the conditions of the certificates. */
 export function certificateConditions(
-  certificates: readonly CertificateLife[],
+  certificates: readonly CertificateValidity[],
   nowMs: number,
 ): readonly Condition[] {
   return certificates.flatMap(({ key, file, beginMs, endMs }) => {

@@ -3,7 +3,7 @@
 import { request, type Dispatcher } from 'undici';
 import { redact } from '../../../proto/redact.ts';
 import { internetAgent } from '../../support/internet-agent.ts';
-import { trustSystemAuthorities } from '../../support/system-ca.ts';
+import { trustSystemCas } from '../../support/system-ca.ts';
 import { interpretResponse, retryAfterMsOf, type Delivery } from './responses.ts';
 import { oneLine, type Message } from './formats.ts';
 import type { Receiver } from './receivers.ts';
@@ -35,7 +35,7 @@ async function post(
 ): Promise<Delivery> {
   const limit = AbortSignal.timeout(timeoutMs);
   try {
-    if (url.startsWith('https:')) trustSystemAuthorities();
+    if (url.startsWith('https:')) trustSystemCas();
     agent ??= internetAgent({ connect: { timeout: timeoutMs } });
     const response = await request(url, {
       method: 'POST',

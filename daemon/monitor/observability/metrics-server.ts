@@ -3,7 +3,7 @@
 import { createServer } from 'node:http';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { errorMessage } from '../../../proto/error-message.ts';
-import { FairPlaces } from '../../support/connection-limiter.ts';
+import { ConnectionLimiter } from '../../support/connection-limiter.ts';
 import { listenOn } from '../../support/listen.ts';
 
 /** Answers of the two health checks. */
@@ -36,7 +36,7 @@ export async function serveMetrics(settings: MetricsServerSettings): Promise<Met
   // A scrape is short, so slow clients are something else.
   server.headersTimeout = 5000;
   server.requestTimeout = 10_000;
-  const limiter = new FairPlaces(largestConnectionCount);
+  const limiter = new ConnectionLimiter(largestConnectionCount);
   server.prependListener('connection', (socket) => void limiter.take(socket));
   const { address, port } = await listenOn(server, settings, '--metrics-addr');
   return {

@@ -2,7 +2,7 @@
 
 import { buildConnector, Pool } from 'undici';
 import { certificateProblem, renewed, type TlsTexts } from '../../support/renewed-certificates.ts';
-import { trustSystemAuthorities } from '../../support/system-ca.ts';
+import { trustSystemCas } from '../../support/system-ca.ts';
 import { classifyError, isCut, type CallFailure } from './call-failure.ts';
 import { maxAnswerBytes } from './exchange.ts';
 
@@ -44,7 +44,7 @@ export function createHttpPools<Use extends string>(
       let pool = pools.get(key);
       if (pool === undefined) {
         const tls = options.tls ?? {};
-        if (origin.startsWith('https:') && tls.ca === undefined) trustSystemAuthorities();
+        if (origin.startsWith('https:') && tls.ca === undefined) trustSystemCas();
         pool = new Pool(origin, {
           connections: options.connections[use],
           keepAliveTimeout: 15_000,

@@ -4,7 +4,7 @@
 import { AlarmAction, EtcdPermissionDeniedError } from 'etcd3';
 import type { ICompare, IEvent, IKeyValue, IOptions, IRequestOp } from 'etcd3';
 import type { EtcdChange, EtcdEntry, EtcdGuard, EtcdKv, EtcdWatch, EtcdWrite } from './kv.ts';
-import { trustSystemAuthorities } from '../system-ca.ts';
+import { trustSystemCas } from '../system-ca.ts';
 import type { TlsTexts } from '../renewed-certificates.ts';
 import { EtcdConnection } from './connection.ts';
 
@@ -90,7 +90,7 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
   const { endpoints, user, password, tls, serverName } = access;
   const within = (ms = callMs): { deadline: Date } => ({ deadline: new Date(Date.now() + ms) });
   const isSecure = tls?.ca !== undefined || endpoints.some((one) => one.startsWith('https:'));
-  if (isSecure && tls?.ca === undefined) trustSystemAuthorities();
+  if (isSecure && tls?.ca === undefined) trustSystemCas();
   keepFromProxy(endpoints);
   const options: IOptions = {
     hosts: [...endpoints],

@@ -1,7 +1,7 @@
 // Chooses the next write. Each priority has a FIFO lane. Strict priorities would starve removals whenever instances come
 // faster than the registry takes them, so lanes that have waited for too long get a fixed share of the writes.
 
-import { WaitingLine } from '../../support/fifo-set.ts';
+import { FifoSet } from '../../support/fifo-set.ts';
 
 /**
  * Lower numbers are written first. `prepare` and `fill` are for the services and copies of a snapshot, of which there may
@@ -39,7 +39,7 @@ const turns = [[remove], [add], [remove], [remove], others, [remove]] as const;
 const latestKept = 1_000;
 
 export class WriteLanes {
-  readonly #lanes = all.map(() => new WaitingLine<string>());
+  readonly #lanes = all.map(() => new FifoSet<string>());
   readonly #sinceMs: (key: string) => number;
   /** The keys that were added to the lane `add` last. They may have left it. */
   readonly #latest: string[] = [];

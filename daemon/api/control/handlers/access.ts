@@ -13,7 +13,7 @@ import { refusal, type Serve } from '../serve.ts';
 import { audit, auditRestriction } from './audit.ts';
 
 export function accessHandlers(backend: ControlBackend, serve: Serve) {
-  const { people } = backend;
+  const { auth: people } = backend;
   return {
     whoAmI: serve.unary((_request, _signal, by) => by),
     listTokens: serve.unary(() => ({ tokens: people.tokens.all.map(viewToken) })),

@@ -57,12 +57,12 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
       };
     }),
     invite: serve.unary(async (request, _signal, by) => {
-      const invitation = await backend.poolDesk.invite(request);
+      const invitation = await backend.poolAdmin.invite(request);
       audit(backend, by, 'invited', because('invited'));
       return invitation;
     }),
     joinPool: serve.unary(async (request, _signal, by) => {
-      const joined = await backend.poolDesk.join(request);
+      const joined = await backend.poolAdmin.join(request);
       audit(backend, by, 'joined-pool', because('joined-pool', { site: joined.site }));
       return joined;
     }),
@@ -73,14 +73,14 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
         by,
         'expelled',
         because('expelled', { site: request.site }),
-        () => backend.poolDesk.expel(request),
+        () => backend.poolAdmin.expel(request),
       );
-      if (request.removeCopies) await storage.confirmOrders();
+      if (request.removeCopies) await storage.confirmOverrides();
       return outcome;
     }),
     secure: serve.unary((request, _signal, by) =>
       auditRestriction(backend, by, 'secured', because('secured'), () =>
-        backend.poolDesk.secure(request),
+        backend.poolAdmin.secure(request),
       ),
     ),
     getCluster: serve.unary(() => viewCluster(backend)),

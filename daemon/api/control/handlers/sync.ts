@@ -29,12 +29,12 @@ export function syncHandlers(backend: ControlBackend, serve: Serve) {
     })),
     pause: serve.unary(async ({ cluster, untilMs }, _signal, by) => {
       engine.pause(knownPeer(backend, cluster), endOfPause(untilMs, backend.clock.nowMs()), by);
-      await storage.confirmOrders();
+      await storage.confirmOverrides();
       return pausedNow(backend);
     }),
     resume: serve.unary(async ({ cluster }, _signal, by) => {
       engine.resume(knownPeer(backend, cluster), by);
-      await storage.confirmOrders();
+      await storage.confirmOverrides();
       return pausedNow(backend);
     }),
     stopWaiting: serve.unary(async (_request, _signal, by) => ({
@@ -42,7 +42,7 @@ export function syncHandlers(backend: ControlBackend, serve: Serve) {
     })),
     closeSite: serve.unary(async ({ cluster, action }, _signal, by) => {
       const outcome = closeSite(backend, cluster, action, by);
-      if (action === 'close' || action === 'reopen') await storage.confirmOrders();
+      if (action === 'close' || action === 'reopen') await storage.confirmOverrides();
       return outcome;
     }),
   } satisfies Partial<ControlServiceServer>;

@@ -6,7 +6,7 @@ import { lookup } from 'node:dns/promises';
 import { connect, createServer, isIP, isIPv6, type Server, type Socket } from 'node:net';
 import { isWildcard, plainAddress } from '../../../support/address.ts';
 import type { Clock } from '../../../support/clock.ts';
-import { FairPlaces } from '../../../support/connection-limiter.ts';
+import { ConnectionLimiter } from '../../../support/connection-limiter.ts';
 import { backlog } from '../../../support/listen.ts';
 import { SocketStream } from './socket-stream.ts';
 import type {
@@ -80,7 +80,7 @@ class NetTransport implements Transport {
   readonly #datagrams: DatagramSocket;
   /** Whether the socket only accepts IPv4 addresses as `::ffff:a.b.c.d`. */
   readonly #mapped: boolean;
-  readonly #limiter: FairPlaces;
+  readonly #limiter: ConnectionLimiter;
   readonly #sockets = new Set<Socket>();
   #sendErrors = 0;
   #closed = false;
@@ -99,7 +99,7 @@ class NetTransport implements Transport {
     this.#server = server;
     this.#datagrams = datagrams;
     this.#mapped = mapped;
-    this.#limiter = new FairPlaces(bind.maxStreams);
+    this.#limiter = new ConnectionLimiter(bind.maxStreams);
     datagrams.on('message', (bytes, { address, port }) =>
       handlers.datagram(bytes, { host: plainAddress(address), port }),
     );

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import * as z from 'zod';
 import { isSecretName, redact } from '../../../../proto/redact.ts';
 import { readPem } from '../../../support/pem-file.ts';
-import { trustSystemAuthorities } from '../../../support/system-ca.ts';
+import { trustSystemCas } from '../../../support/system-ca.ts';
 import type { KubeContext, Material } from './kubeconfig.ts';
 
 /**
@@ -71,7 +71,7 @@ async function make(
 ): Promise<Login & { readonly expiresMs: number | undefined }> {
   const { server, insecure, impersonate, basic } = context;
   const isVerified = server.startsWith('https:') && !insecure;
-  if (isVerified && context.ca === undefined) trustSystemAuthorities();
+  if (isVerified && context.ca === undefined) trustSystemCas();
   const helped = context.exec === undefined ? undefined : await runHelper(context, context.exec);
   const token = helped?.token ?? textOf(context.token)?.trim();
   const authorization = token === undefined ? basic && `Basic ${basic}` : `Bearer ${token}`;

@@ -2,7 +2,7 @@
 
 import type { ConnectionOptions } from 'node:tls';
 import { renewed } from '../../../support/renewed-certificates.ts';
-import { trustSystemAuthorities } from '../../../support/system-ca.ts';
+import { trustSystemCas } from '../../../support/system-ca.ts';
 import { ownersWaitMs, requestTimeoutMs } from '../../default-options.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
 import { parseConnectString, serverText } from './client/connect-string.ts';
@@ -82,7 +82,7 @@ export function zookeeperSettings(given: unknown): ZooKeeperSettings {
     secure: schemes.has(true)
       ? () => {
           const { insecure, ...texts } = renewed(tls);
-          if (texts.ca === undefined) trustSystemAuthorities();
+          if (texts.ca === undefined) trustSystemCas();
           return { ...texts, rejectUnauthorized: insecure !== true };
         }
       : undefined,

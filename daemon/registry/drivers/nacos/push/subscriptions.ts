@@ -8,7 +8,7 @@ import { sleep, type Clock } from '../../../../support/clock.ts';
 import type { Logger } from '../../../../support/logger.ts';
 import type { Random } from '../../../../support/random.ts';
 import { renewed } from '../../../../support/renewed-certificates.ts';
-import { trustSystemAuthorities } from '../../../../support/system-ca.ts';
+import { trustSystemCas } from '../../../../support/system-ca.ts';
 import { eachLimited } from '../../../each-limited.ts';
 import type { NacosAddress, NacosSettings } from '../options.ts';
 import { locationKey, type ServiceLocation } from '../wire.ts';
@@ -229,7 +229,7 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
 function credentialsFor({ origin }: NacosAddress, tls: NacosSettings['tls']): ChannelCredentials {
   if (!origin.startsWith('https:')) return credentials.createInsecure();
   const { ca, cert, key, insecure } = renewed(tls ?? {});
-  if (ca === undefined) trustSystemAuthorities();
+  if (ca === undefined) trustSystemCas();
   const bytes = (pem: string | undefined): Buffer | null =>
     pem === undefined ? null : Buffer.from(pem);
   return credentials.createSsl(bytes(ca), bytes(key), bytes(cert), {
