@@ -1,4 +1,4 @@
-// The application of the contract suite, which uses every field of the common model. It has its own node, and writes
+// The application of the conformance suite, which uses every field of the common model. It has its own node, and writes
 // the metadata keys that the driver documents. Consul has no leases, so this file removes instances that were not
 // renewed in time, as an orchestrator would.
 
@@ -16,14 +16,14 @@ import { sampleInstance, type NativeApplication } from '../../contract/native-ap
 /** In Consul, a service needs an instance. This one only keeps the service there. */
 const anchorPrefix = 'anchor-';
 const host = 'application-host';
-/** An agent gives its node one; without, no registration is told from the next one there. */
+/** An agent gives its node an id. Without one, two registrations there cannot be told apart. */
 const hostId = '5f7a9c1e-2b4d-4e6f-8a0b-1c2d3e4f5a6b';
 
 export interface ConsulNative extends NativeApplication {
   close(): void;
 }
 
-/** Returns an application for the server at `base`. Its calls throw if the server refuses them. */
+/** Returns an application for the server at `base`. Its calls throw if the server rejects them. */
 export function consulNative(base: string): ConsulNative {
   /** The last registrations, by service id and instance id. Every change has to repeat the whole registration. */
   const said = new Map<string, { instance: Instance; service: Service | undefined }>();

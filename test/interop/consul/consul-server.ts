@@ -26,7 +26,7 @@ export interface ConsulServer {
 export interface ConsulOptions {
   /** Keeps the data over a restart. By default, every start is empty. */
   readonly data?: boolean;
-  /** Enables access control. This token has all rights. */
+  /** Enables access control. This token has all permissions. */
   readonly managementToken?: string;
   /** Options of the agent. */
   readonly flags?: readonly string[];

@@ -1,4 +1,4 @@
-// The contract suite on a real Consul.
+// The conformance suite on a real Consul.
 
 import { describe, it } from 'vitest';
 import { describeRegistryDriver } from '../../contract/registry-driver.ts';

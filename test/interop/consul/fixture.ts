@@ -1,4 +1,4 @@
-// The fixture of the contract suite for a real Consul that keeps its data.
+// The fixture of the conformance suite for a real Consul that keeps its data.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { driver as consul } from '../../../daemon/registry/drivers/consul/index.ts';

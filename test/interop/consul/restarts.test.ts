@@ -115,7 +115,7 @@ describe.skipIf(missing !== '')(`a Consul that was down${missing}`, () => {
       () => (left.some((each) => observed.instance(each) !== undefined) ? undefined : true),
       limitMs,
     );
-    const told = observed.changes.length;
+    const reported = observed.changes.length;
 
     await consul.stop();
     await observed.untilCondition('unreachable', limitMs);
@@ -127,6 +127,6 @@ describe.skipIf(missing !== '')(`a Consul that was down${missing}`, () => {
       () => (observed.instance(leaver) === undefined ? true : undefined),
       20_000,
     );
-    expect(observed.changes.slice(told).flatMap(({ instances }) => instances)).toEqual([]);
+    expect(observed.changes.slice(reported).flatMap(({ instances }) => instances)).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-// Surprising behaviour of a real Consul (consul.md): empty lists without read rights, refused connections, and
+// Surprising behaviour of a real Consul (consul.md): empty lists without read permissions, refused connections, and
 // entries that never expire.
 
 import { Resolver } from 'node:dns/promises';
@@ -28,14 +28,14 @@ const management = '0b7e0ef4-6cf4-4b29-9a5c-2c1f5d0f7a11';
 const shortCheck = { mode: 'push', port: 0, interval: 2, times: 2, url: '' } as const;
 
 describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
-  it('lists that are empty because of missing read rights cause no removals', async () => {
+  it('lists that are empty because of missing read permissions cause no removals', async () => {
     const consul = await server({ managementToken: management });
     const at = (path: string, body: object) => call(consul.url, 'PUT', path, body, management);
     const policy = (rules: string, path: string) => at(path, { Name: 'syncer', Rules: rules });
     const whole =
       'service_prefix "" { policy = "write" } node_prefix "" { policy = "read" } ' +
       'node_prefix "syncer-" { policy = "write" }';
-    // README.md says that these rules are enough.
+    // The manual says that these rules are enough.
     const made = JSON.parse((await policy(whole, '/acl/policy')).text) as { ID: string };
     const token = JSON.parse((await at('/acl/token', { Policies: [{ ID: made.ID }] })).text) as {
       SecretID: string;
@@ -77,7 +77,7 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     const removedBefore = observed.removed.length;
     await policy('service_prefix "other" { policy = "read" }', `/acl/policy/${made.ID}`);
     await observed.untilCondition('refused-rights', limitMs);
-    await withoutRights(observed);
+    await withoutPermissions(observed);
     expect(observed.removed).toHaveLength(removedBefore);
     await policy(whole, `/acl/policy/${made.ID}`);
     await observed.untilCondition('answering', limitMs);
@@ -266,7 +266,7 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     );
   });
 
-  it('names that DNS cannot find are found with the prepared query in README.md', async () => {
+  it('names that DNS cannot find are found with the prepared query in the manual', async () => {
     const consul = await server();
     const observed = driverAt(consul.url);
     await observed.untilCondition('answering', limitMs);
@@ -274,8 +274,8 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     const { serviceId } = value(await observed.driver.ensureService(service, 'south', never));
     const copy = copyUnder(serviceId, { endpoints: ['rest://10.0.0.9:8080'] });
     value(await observed.driver.putInstance(service, copy, never));
-    const readme = await readFile('daemon/registry/drivers/consul/README.md', 'utf8');
-    const query = /\/v1\/query -d '([^']*)'/.exec(readme)?.[1] ?? '';
+    const manual = await readFile('docs/consul.md', 'utf8');
+    const query = /\/v1\/query -d '([^']*)'/.exec(manual)?.[1] ?? '';
     expect((await call(consul.url, 'POST', '/query', JSON.parse(query) as object)).status).toBe(
       200,
     );
@@ -329,8 +329,10 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     // nacos-sync would copy a service without this tag.
     expect(written.map(({ ServiceTags }) => ServiceTags)).toEqual([['sourceClusterId=syncer']]);
     await observed.until(() => observed.changes.flatMap(({ instances }) => instances)[0], limitMs);
-    const told = observed.changes.flatMap(({ instances }) => instances);
-    expect([...new Set(told.map(({ instanceId }) => instanceId))]).toEqual([copies[0]?.instanceId]);
+    const reported = observed.changes.flatMap(({ instances }) => instances);
+    expect([...new Set(reported.map(({ instanceId }) => instanceId))]).toEqual([
+      copies[0]?.instanceId,
+    ]);
 
     const gone = await call(consul.url, 'PUT', `/agent/service/deregister/10.7.0.4%2380%23DEFAULT`);
     expect(gone.status).toBe(200);
@@ -342,10 +344,10 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
   });
 });
 
-/** Checks that the driver keeps reporting missing rights, and no changes. */
-async function withoutRights(observed: ObservedDriver): Promise<void> {
-  const told = observed.changes.length;
+/** Checks that the driver keeps reporting missing permissions, and no changes. */
+async function withoutPermissions(observed: ObservedDriver): Promise<void> {
+  const reported = observed.changes.length;
   await wait(3_000);
-  expect(observed.changes).toHaveLength(told);
+  expect(observed.changes).toHaveLength(reported);
   expect(observed.condition).toBe('refused-rights');
 }

@@ -36,8 +36,8 @@ export function driverAt(
   options: object = {},
   memory?: RegistryMemory,
 ): ObservedDriver {
-  const usual = { addresses: [url], cluster: 'north', requestTimeoutMs: 5_000 };
-  return runDriver(consulDriver, { ...usual, ...options }, memory);
+  const defaults = { addresses: [url], cluster: 'north', requestTimeoutMs: 5_000 };
+  return runDriver(consulDriver, { ...defaults, ...options }, memory);
 }
 
 export async function call(

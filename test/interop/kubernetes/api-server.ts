@@ -1,4 +1,4 @@
-// Runs a real Kubernetes API server with `../servers/kubernetes.sh`. The token `syncer-admin` has all rights.
+// Runs a real Kubernetes API server with `../servers/kubernetes.sh`. The token `syncer-admin` has all permissions.
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { Socket } from 'node:net';
@@ -15,7 +15,7 @@ const trusting = new Agent({ connect: { rejectUnauthorized: false } });
 
 export interface ApiServer {
   readonly port: number;
-  /** Makes a call with all rights. Throws if the server refuses it. */
+  /** Makes a call with all permissions. Throws if the server rejects it. */
   call(method: string, path: string, body?: object): Promise<unknown>;
   /** Restarts the server on the same port, without its data. */
   replace(): Promise<void>;

@@ -1,4 +1,4 @@
-// The contract suite with a real Kubernetes API server.
+// The conformance suite with a real Kubernetes API server.
 
 import { afterAll, describe, it } from 'vitest';
 import { describeRegistryDriver } from '../../contract/registry-driver.ts';

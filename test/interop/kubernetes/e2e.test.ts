@@ -1,5 +1,5 @@
 // A Kubernetes and a lab, each with its daemon: Services and applications find each other. The daemon at the
-// Kubernetes has only the rights from the manifest in the manual.
+// Kubernetes has only the permissions from the manifest in the manual.
 
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-// The fixture of the contract suite for a real Kubernetes API server. All fixtures share the server, but each has its
+// The fixture of the conformance suite for a real Kubernetes API server. All fixtures share the server, but each has its
 // own namespace and a connection that can be cut.
 
 import { randomUUID } from 'node:crypto';

@@ -1,4 +1,4 @@
-// The application of the contract suite, which uses every field of the common model. It writes the annotations that
+// The application of the conformance suite, which uses every field of the common model. It writes the annotations that
 // the driver documents. Kubernetes has no leases, so this file removes instances that were not renewed in time, as a
 // controller would.
 
@@ -71,8 +71,8 @@ export function kubernetesNative(server: ApiServer, namespace: string): Kubernet
   const write = async (ref: InstanceRef, instance: Instance): Promise<void> => {
     const identity = identityIn(ref.serviceId);
     const { host, ports } = hostAndPortsOf(instance.endpoints);
-    const stand = { address: host, ports, reserve: false };
-    const body = encodeSlice(identity, instance, undefined, stand, undefined);
+    const target = { address: host, ports, reserve: false };
+    const body = encodeSlice(identity, instance, undefined, target, undefined);
     // Create the slice again if it has expired or was lost.
     await server.call('PUT', nameOf(ref), body).catch(() => server.call('POST', slicesPath, body));
     instances.set(keyOf(ref), instance);

@@ -60,7 +60,7 @@ export interface ConsulApi {
   nodes(blocking: Blocking): Promise<Result<Indexed<void>>>;
   /**
    * Returns all instances of a service, or those that match `filter`. An unknown service has none.
-   * Consul's look-ups ignore case, so a query for `Orders` also finds `ORDERS`, which is left out. If
+   * Consul's lookups ignore case, so a query for `Orders` also finds `ORDERS`, which is left out. If
    * nobody can ask for a service of this name, there are none.
    */
   service(

@@ -1,14 +1,13 @@
 // A copy that is written to Consul and read again keeps what field-table.ts promises, whatever its
 // content is, within Consul's limits.
 
-import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import { anyInstance, anyKey } from '../../codec/instances.fixture.ts';
 import { decodeInstance, encodeInstance, normaliseInstance, stampIn } from './codec.ts';
-import { fieldTable, instanceRows } from './field-table.ts';
+import { instanceRows } from './field-table.ts';
 import { pairsOf, propertiesIn, valueIn } from './metadata.ts';
 import {
   identityFor,
@@ -291,11 +290,3 @@ const ordersKey = {
   name: 'orders',
   version: '0.0.1',
 };
-
-it('the table in README.md matches the code', async () => {
-  const readme = readFileSync(new URL('README.md', import.meta.url), 'utf8');
-  const { format } = await import('prettier');
-  const table = await format(fieldTable(), { parser: 'markdown', printWidth: 100 });
-  // If this fails, the message contains the new table.
-  expect(readme).toContain(table);
-});

@@ -1,7 +1,6 @@
-// How Consul stores each field of the common model. README.md contains this table, and the property
-// tests check the codec against it.
+// How Consul stores each field of the common model. The property tests check the codec against these rows.
 
-import { fieldTableOf, serviceRowsOf, type FieldRows } from '../../codec/field-rows.ts';
+import { serviceRowsOf, type FieldRows } from '../../codec/field-rows.ts';
 
 export const instanceRows: FieldRows['instanceRows'] = [
   {
@@ -15,7 +14,7 @@ export const instanceRows: FieldRows['instanceRows'] = [
     field: 'endpoints',
     survival: 'exact',
     where:
-      '`Address`, `Port` and `secure` (see “Addresses”); the whole list in `syncer-endpoints` where these say less',
+      '`Address`, `Port` and `secure` of the first HTTP endpoint; the whole list in `syncer-endpoints` where these say less',
   },
   { field: 'hostName', survival: 'exact', where: '`syncer-host`' },
   {
@@ -33,7 +32,7 @@ export const instanceRows: FieldRows['instanceRows'] = [
   {
     field: 'healthCheck',
     survival: 'filled',
-    where: '`syncer-health`; none is 30 s × 4; see “Leases”',
+    where: '`syncer-health`; none is 30 s × 4',
   },
   { field: 'dataCenterInfo', survival: 'exact', where: '`syncer-data-center`' },
   { field: 'version', survival: 'registry', where: 'of the service' },
@@ -43,8 +42,3 @@ export const serviceRows = serviceRowsOf({
   survival: 'bounded',
   where: '`syncer-service-content` of each copy',
 });
-
-/** Returns the table as Markdown. */
-export function fieldTable(): string {
-  return fieldTableOf('Consul', { instanceRows, serviceRows });
-}

@@ -71,7 +71,7 @@ async function fakeConsul(): Promise<{ readonly fake: Fake; readonly url: string
     return fake.ids.map((ID) => ({
       Node: { Node: 'host', Address: fake.address, Datacenter: 'dc1' },
       Service: {
-        // Look-ups ignore case.
+        // Lookups ignore case.
         ID,
         Service: ID === 'LOUD' ? 'ORDERS' : 'orders',
         Port: 80,
@@ -118,10 +118,10 @@ function started(url: string, options: object = {}) {
   return { ...run, reason };
 }
 
-const patient = { timeout: 10_000 };
+const pollOptions = { timeout: 10_000 };
 
 describe('a Consul that misbehaves', () => {
-  it('receives the token, and an unknown one is reported as missing rights', async () => {
+  it('receives the token, and an unknown one is reported as missing permissions', async () => {
     const { fake, url } = await fakeConsul();
     let seen: unknown;
     fake.instead = (request, response) => {
@@ -132,12 +132,12 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { reason, changes } = started(url, { credentials: { token: 's3cret' } });
-    await expect.poll(reason, patient).toBe('refused-rights');
+    await expect.poll(reason, pollOptions).toBe('refused-rights');
     expect(seen).toBe('s3cret');
     expect(changes).toEqual([]);
   });
 
-  it('gets a new token from a file as soon as it refuses the old one, and never none', async () => {
+  it('gets a new token from a file as soon as it rejects the old one, and never none', async () => {
     const { fake, url } = await fakeConsul();
     const directory = await mkdtemp(join(tmpdir(), 'token-'));
     onTestFinished(() => rm(directory, { recursive: true }));
@@ -154,13 +154,13 @@ describe('a Consul that misbehaves', () => {
     };
     await writeFile(tokenFile, 'one\n');
     const { reason, removed } = started(url, { credentials: { tokenFile } });
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     // As while somebody replaces it.
     await writeFile(tokenFile, '');
     token = 'two';
-    await expect.poll(reason, patient).toBe('refused-rights');
+    await expect.poll(reason, pollOptions).toBe('refused-rights');
     await writeFile(tokenFile, 'two\n');
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     expect([...seen]).toEqual(['one', 'two']);
     expect(removed()).toEqual([]);
   });
@@ -174,24 +174,24 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { reason } = started(url, { datacenter: 'dc2', credentials: { token: 'of-dc2' } });
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
   });
 
   it('removes nothing with a filtered list, and a driver that starts with one reports nothing', async () => {
     const { fake, url } = await fakeConsul();
     const { reason, removed } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     fake.headers = { 'x-consul-results-filtered-by-acls': 'true' };
     fake.ids = [];
     fake.index += 1;
-    await expect.poll(reason, patient).toBe('refused-rights');
+    await expect.poll(reason, pollOptions).toBe('refused-rights');
     const late = started(url);
-    await expect.poll(late.reason, patient).toBe('refused-rights');
+    await expect.poll(late.reason, pollOptions).toBe('refused-rights');
     expect(late.changes).toEqual([]);
     expect(removed()).toEqual([]);
     fake.headers = {};
     fake.ids = ['a', 'b'];
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     expect(removed()).toEqual([]);
   });
 
@@ -200,10 +200,10 @@ describe('a Consul that misbehaves', () => {
     fake.headers = { 'x-consul-default-acl-policy': 'deny' };
     fake.ids = [];
     const without = started(url);
-    await expect.poll(without.reason, patient).toBe('refused-rights');
+    await expect.poll(without.reason, pollOptions).toBe('refused-rights');
     expect(without.changes).toEqual([]);
     const withToken = started(url, { credentials: { token: 't' } });
-    await expect.poll(withToken.reason, patient).toBe('answering');
+    await expect.poll(withToken.reason, pollOptions).toBe('answering');
   });
 
   it('needs no token if access control is off, whatever the default policy would be', async () => {
@@ -216,7 +216,7 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { reason, changes } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     expect(changes[0]?.instances).toHaveLength(2);
   });
 
@@ -231,16 +231,16 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { reason, removed } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     const { ids } = fake;
     isOpen = false;
     fake.ids = [];
     fake.index += 1;
-    await expect.poll(reason, patient).toBe('refused-rights');
+    await expect.poll(reason, pollOptions).toBe('refused-rights');
     isOpen = true;
     fake.ids = ids;
     fake.index += 1;
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     expect(removed()).toEqual([]);
   });
 
@@ -253,58 +253,65 @@ describe('a Consul that misbehaves', () => {
       return false;
     };
     const { reason, changes } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     fake.ids = ['a', 'b', 'c'];
     fake.index += 1;
-    await expect.poll(() => changes.flatMap(({ instances }) => instances), patient).toHaveLength(3);
+    await expect
+      .poll(() => changes.flatMap(({ instances }) => instances), pollOptions)
+      .toHaveLength(3);
     expect([...stale]).toEqual([]);
   });
 
   it('is not trusted without a leader', async () => {
     const { fake, url } = await fakeConsul();
     const { reason, removed } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     fake.headers = { 'x-consul-knownleader': 'false' };
     fake.ids = [];
     fake.index += 1;
-    await expect.poll(reason, patient).toBe('server-error');
+    await expect.poll(reason, pollOptions).toBe('server-error');
     expect(removed()).toEqual([]);
   });
 
   it('has an index that goes back: everything is read again, and missing instances are kept', async () => {
     const { fake, url } = await fakeConsul();
     const { driver, reason, removed } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     fake.ids = ['a'];
     fake.index = 3;
     await expect
-      .poll(() => Number(driver.facts().findings['index-resets']), patient)
+      .poll(() => Number(driver.facts().findings['index-resets']), pollOptions)
       .toBeGreaterThan(0);
-    await expect.poll(reason, patient).toBe('waiting-for-owners');
+    await expect.poll(reason, pollOptions).toBe('waiting-for-owners');
     expect(removed()).toEqual([]);
   });
 
   it('has a node with a new address: its instances get it within seconds', async () => {
     const { fake, url } = await fakeConsul();
     const { reason, changes } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
-    const told = () => changes.flatMap(({ instances }) => instances.flatMap((e) => e.endpoints));
-    expect(new Set(told())).toEqual(new Set(['rest://10.0.0.1:80']));
+    await expect.poll(reason, pollOptions).toBe('answering');
+    const reported = () =>
+      changes.flatMap(({ instances }) => instances.flatMap((e) => e.endpoints));
+    expect(new Set(reported())).toEqual(new Set(['rest://10.0.0.1:80']));
     fake.address = '10.0.0.2';
     fake.nodesIndex += 1;
-    await expect.poll(() => told().slice(2), patient).toEqual(Array(2).fill('rest://10.0.0.2:80'));
+    await expect
+      .poll(() => reported().slice(2), pollOptions)
+      .toEqual(Array(2).fill('rest://10.0.0.2:80'));
   });
 
   it('also returns services whose names differ only in case: they are not confused', async () => {
     const { fake, url } = await fakeConsul();
     fake.ids = ['a', 'LOUD'];
     const { driver, reason, changes } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
-    const told = changes.flatMap(({ instances }) => instances.map((each) => each.instanceId));
-    expect(told).toEqual(['a@host']);
+    await expect.poll(reason, pollOptions).toBe('answering');
+    const reported = changes.flatMap(({ instances }) => instances.map((each) => each.instanceId));
+    expect(reported).toEqual(['a@host']);
     fake.more = { ORDERS: [] };
     fake.index += 1;
-    await expect.poll(() => driver.facts().findings['names-alike'], patient).toBe('orders, ORDERS');
+    await expect
+      .poll(() => driver.facts().findings['names-alike'], pollOptions)
+      .toBe('orders, ORDERS');
   });
 
   it('has an entry without a name, as versions before 1.21.2 accept: all others are read', async () => {
@@ -317,7 +324,7 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { reason, changes } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     expect(changes[0]?.instances).toHaveLength(2);
   });
 
@@ -334,11 +341,11 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { reason, changes } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
+    await expect.poll(reason, pollOptions).toBe('answering');
     expect(changes[0]?.instances).toHaveLength(2);
   });
 
-  it('is read in rounds if it refuses blocking queries', async () => {
+  it('is polled if it rejects blocking queries', async () => {
     const { fake, url } = await fakeConsul();
     fake.instead = (request, response) => {
       if (request.url?.includes('index=') !== true) return false;
@@ -347,18 +354,18 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { driver, reason, changes, removed } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
-    await expect.poll(() => driver.facts().findings.feed, patient).toBe('rounds');
+    await expect.poll(reason, pollOptions).toBe('answering');
+    await expect.poll(() => driver.facts().findings.feed, pollOptions).toBe('rounds');
     fake.ids = ['b', 'c'];
     fake.index += 1;
     await expect
       .poll(
         () => changes.flatMap(({ instances }) => instances).map((each) => each.instanceId),
-        patient,
+        pollOptions,
       )
       .toContain('c@host');
     await expect
-      .poll(removed, patient)
+      .poll(removed, pollOptions)
       .toEqual([expect.objectContaining({ instanceId: 'a@host', proof: 'tombstone' })]);
   });
 
@@ -367,19 +374,20 @@ describe('a Consul that misbehaves', () => {
     fake.ids = ['a', 'b', 'c'];
     fake.ofNacosSync = ['c'];
     const { driver, reason, changes, removed } = started(url);
-    await expect.poll(reason, patient).toBe('answering');
-    const told = () => changes.flatMap(({ instances }) => instances.map((each) => each.instanceId));
-    expect(told()).toEqual(['a@host', 'b@host']);
+    await expect.poll(reason, pollOptions).toBe('answering');
+    const reported = () =>
+      changes.flatMap(({ instances }) => instances.map((each) => each.instanceId));
+    expect(reported()).toEqual(['a@host', 'b@host']);
     expect(driver.facts().findings['of-nacos-sync']).toBe('1');
     fake.ofNacosSync = ['a', 'c'];
     fake.index += 1;
     await expect
-      .poll(removed, patient)
+      .poll(removed, pollOptions)
       .toEqual([expect.objectContaining({ instanceId: 'a@host', proof: 'tombstone' })]);
-    expect(told().filter((id) => id !== 'b@host')).toEqual(['a@host']);
+    expect(reported().filter((id) => id !== 'b@host')).toEqual(['a@host']);
   });
 
-  it('is reported as a server error if it refuses everything with 429', async () => {
+  it('is reported as a server error if it rejects everything with 429', async () => {
     const { fake, url } = await fakeConsul();
     fake.instead = (_request, response) => {
       response.statusCode = 429;
@@ -387,7 +395,7 @@ describe('a Consul that misbehaves', () => {
       return true;
     };
     const { reason, changes } = started(url);
-    await expect.poll(reason, patient).toBe('server-error');
+    await expect.poll(reason, pollOptions).toBe('server-error');
     expect(changes).toEqual([]);
   });
 
@@ -401,7 +409,7 @@ describe('a Consul that misbehaves', () => {
         return true;
       };
       const { reason, changes } = started(url);
-      await expect.poll(reason, patient).toBe('bad-answer');
+      await expect.poll(reason, pollOptions).toBe('bad-answer');
       expect(changes).toEqual([]);
     },
   );

@@ -1,5 +1,5 @@
 // The node of our copies. It has no agent that could remove its entries. Its metadata names the
-// process that manages their leases: the one that renewed or wrote last (README.md, "Leases").
+// process that manages their leases: the one that renewed or wrote last.
 
 import { randomUUID } from 'node:crypto';
 import type { Result } from '../../result.ts';

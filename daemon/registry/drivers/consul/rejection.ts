@@ -33,11 +33,11 @@ export function consulFailure(error: RegistryError, action: string): Failed {
   return failedBy({ ...error, message: truncate(message) }, action);
 }
 
-function failedByMessage(text: string, action: string): Failed {
-  const code = kinds.find(([pattern]) => pattern.test(text))?.[1] ?? 'server-error';
-  return failedAs(code, `${action}: ${truncate(text)}`);
+function failedByMessage(message: string, action: string): Failed {
+  const code = kinds.find(([pattern]) => pattern.test(message))?.[1] ?? 'server-error';
+  return failedAs(code, `${action}: ${truncate(message)}`);
 }
 
-function truncate(text: string): string {
-  return text.length <= maxMessageLength ? text : `${text.slice(0, maxMessageLength)}…`;
+function truncate(message: string): string {
+  return message.length <= maxMessageLength ? message : `${message.slice(0, maxMessageLength)}…`;
 }

@@ -9,9 +9,9 @@ const nodeFirst: EncodedOperation = '{"Node":{}}';
 const deletion = (id: string): EncodedOperation => JSON.stringify({ id });
 
 /**
- * A Consul that refuses the ids for which `refuses` returns a text, and remembers what it received.
+ * A Consul that rejects the ids for which `rejects` returns a message, and remembers what it received.
  */
-function consul(refuses: (id: string) => string | undefined = () => undefined) {
+function consul(rejects: (id: string) => string | undefined = () => undefined) {
   const sent: (readonly EncodedOperation[])[] = [];
   const transactions = createTransactions(
     {
@@ -20,7 +20,7 @@ function consul(refuses: (id: string) => string | undefined = () => undefined) {
         const errors = new Map<number, string>();
         for (const [at, each] of operations.entries()) {
           const { id } = JSON.parse(each) as { readonly id?: string };
-          const message = id === undefined ? undefined : refuses(id);
+          const message = id === undefined ? undefined : rejects(id);
           if (message !== undefined) errors.set(at, message);
         }
         const value: Transacted = errors.size === 0 ? { done: true } : { done: false, errors };
@@ -49,7 +49,7 @@ describe('transactions', () => {
       {
         transact(operations) {
           sizes.push(operations.length);
-          // The text of agent/txn_endpoint.go before 1.14.
+          // The message of agent/txn_endpoint.go before 1.14.
           const message = `Transaction contains too many operations (${operations.length} > 64)`;
           return Promise.resolve(
             operations.length > 64

@@ -57,7 +57,7 @@ it('offers only one of the two addresses that a load balancer or a node has for 
   expect(found(['IPv6'], {})).toEqual(['rest://[2001:db8::1]:30080']);
 });
 
-it('offers both usual ports, whatever the order of the endpoints', () => {
+it('offers both default ports, whatever the order of the endpoints', () => {
   const [secure, plain] = ['rest://10.0.0.5:8443?sslEnabled=true', 'rest://10.0.0.5:8080'];
   const [http, https] = [
     { name: 'http', port: 80 },
@@ -66,7 +66,7 @@ it('offers both usual ports, whatever the order of the endpoints', () => {
   const portsOf = (...endpoints: string[]) => servicePortsOf({ endpoints, properties: {} });
   expect(portsOf(plain, secure)).toEqual([http, https]);
   expect(portsOf(secure, plain)).toEqual([https, http]);
-  // The API server refuses a name with a hyphen at its end.
+  // The API server rejects a name with a hyphen at its end.
   expect(portsOf('redis-cache-v2://10.0.0.5:1')).toEqual([{ name: 'redis-cache', port: 1 }]);
   expect(portsOf(plain, 'rest://10.0.0.5:8081')).toEqual([http, { name: 'http-2', port: 8081 }]);
 });

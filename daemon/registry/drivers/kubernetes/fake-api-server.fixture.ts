@@ -1,5 +1,5 @@
 // A small API server that answers like a real one (1.34): lists in pages, watches with bookmarks,
-// conflicts and refusals. Objects are in memory. Tests disturb it with its methods.
+// conflicts and rejections. Objects are in memory. Tests disturb it with its methods.
 
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -42,7 +42,7 @@ export class FakeApiServer {
   readonly forbidden = new Set<string>();
   /** Kinds of which a quota allows no more objects. */
   readonly full = new Set<string>();
-  /** The number of calls that the server still refuses because it is overloaded. */
+  /** The number of calls that the server still rejects because it is overloaded. */
   busy = 0;
   /** How long each call waits before it is answered. Watches that are open are not slowed. */
   latencyMs = 0;

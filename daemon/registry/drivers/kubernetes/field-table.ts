@@ -1,8 +1,8 @@
 // How Kubernetes stores each field of the common model.
 
-import { fieldTableOf, serviceRowsOf, type FieldRows } from '../../codec/field-rows.ts';
+import { serviceRowsOf, type FieldRows } from '../../codec/field-rows.ts';
 
-const told = 'the annotation `servicecenter-syncer/instance` of its slice';
+const annotation = 'the annotation `servicecenter-syncer/instance` of its slice';
 
 export const instanceRows: FieldRows['instanceRows'] = [
   {
@@ -11,17 +11,21 @@ export const instanceRows: FieldRows['instanceRows'] = [
     where:
       'namespace and name of the Service, and the annotations `app`, `service`, `version`, `environment`, `domain`, `project`, those that differ from the defaults',
   },
-  { field: 'instanceId', survival: 'exact', where: told },
+  { field: 'instanceId', survival: 'exact', where: annotation },
   {
     field: 'endpoints',
     survival: 'exact',
-    where: `address and ports of its slice; the whole list in ${told}`,
+    where: `address and ports of its slice; the whole list in ${annotation}`,
   },
-  { field: 'hostName', survival: 'exact', where: told },
-  { field: 'status', survival: 'exact', where: `UP: ready; all else: not ready, and ${told}` },
-  { field: 'properties', survival: 'exact', where: told },
-  { field: 'healthCheck', survival: 'exact', where: told },
-  { field: 'dataCenterInfo', survival: 'exact', where: `${told}; of a pod its \`zone\`` },
+  { field: 'hostName', survival: 'exact', where: annotation },
+  {
+    field: 'status',
+    survival: 'exact',
+    where: `UP: ready; all else: not ready, and ${annotation}`,
+  },
+  { field: 'properties', survival: 'exact', where: annotation },
+  { field: 'healthCheck', survival: 'exact', where: annotation },
+  { field: 'dataCenterInfo', survival: 'exact', where: `${annotation}; of a pod its \`zone\`` },
   { field: 'version', survival: 'registry', where: 'of the service' },
 ];
 
@@ -30,8 +34,3 @@ export const serviceRows = serviceRowsOf(
   undefined,
   'place and identity',
 );
-
-/** Returns the table as Markdown. */
-export function fieldTable(): string {
-  return fieldTableOf('Kubernetes', { instanceRows, serviceRows });
-}

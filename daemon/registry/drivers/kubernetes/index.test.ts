@@ -77,7 +77,7 @@ it('leaves out only Services that need the nodes if it may not read these, unles
   await later.untilCondition('refused-rights');
 });
 
-it('reports a missing right, but no removal', async () => {
+it('reports a missing permission, but no removal', async () => {
   putService('orders');
   const seen = start();
   await seen.untilCondition('answering');

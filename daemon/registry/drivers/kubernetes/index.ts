@@ -35,7 +35,7 @@ export const driver = defineDriver({
       'zh-CN': 'API Server 不认识同步器：请检查其 kubeconfig 或服务账号的令牌或证书',
     },
     rights: {
-      en: 'the syncer lacks a right: docs/kubernetes/registry.yaml grants those that it needs',
+      en: 'the syncer lacks a permission: docs/kubernetes/registry.yaml grants those that it needs',
       'zh-CN': '同步器缺少权限：docs/kubernetes/registry.yaml 授予其所需的权限',
     },
   },

@@ -22,7 +22,7 @@ function write(name: string, content: string): string {
   return file;
 }
 
-const usual = `apiVersion: v1
+const baseConfig = `apiVersion: v1
 kind: Config
 current-context: production
 clusters:
@@ -39,7 +39,7 @@ users:
 `;
 
 it('uses the current context or the given one, and resolves paths relative to the file', () => {
-  const file = write('config', usual);
+  const file = write('config', baseConfig);
   expect(readKubeconfig([file], undefined)).toMatchObject({
     server: 'https://10.0.0.1:6443',
     namespace: 'shop',
@@ -55,7 +55,7 @@ it('uses the current context or the given one, and resolves paths relative to th
 });
 
 it('logs in at a given address like kubectl, whatever is wrong with other contexts of the file', () => {
-  const text = usual.replace('{ token: secret }', '{ auth-provider: { name: gcp } }');
+  const text = baseConfig.replace('{ token: secret }', '{ auth-provider: { name: gcp } }');
   vi.stubEnv('KUBECONFIG', write('config', text));
   onTestFinished(() => void vi.unstubAllEnvs());
   const at = (address: string) =>
@@ -65,7 +65,7 @@ it('logs in at a given address like kubectl, whatever is wrong with other contex
 });
 
 it('logs in as the current user of a given address if several are known, or with the given context', () => {
-  const text = usual
+  const text = baseConfig
     .replace(
       'contexts:',
       'contexts:\n  - { name: viewing, context: { cluster: one, user: viewer } }',
@@ -81,18 +81,18 @@ it('logs in as the current user of a given address if several are known, or with
 it('reaches the cluster through the proxy of kubectl: that of the kubeconfig, or else of the environment', () => {
   vi.stubEnv('HTTPS_PROXY', 'http://usual:3128');
   onTestFinished(() => void vi.unstubAllEnvs());
-  const file = write('config', usual);
+  const file = write('config', baseConfig);
   const proxyAt = (context: string) =>
     findContext(file, context, { addresses: [], cluster: 'c', pollMinMs: 1 }).proxy;
   expect(proxyAt('production')).toBe('http://usual:3128');
   expect(proxyAt('testing')).toBe('http://proxy:3128');
-  write('config', usual.replace('http://proxy:3128', ''));
+  write('config', baseConfig.replace('http://proxy:3128', ''));
   expect(proxyAt('testing')).toBe('http://usual:3128');
 });
 
 it('combines several files: the first value counts', () => {
   const first = write('first', 'current-context: testing\nusers: null\n');
-  expect(readKubeconfig([first, write('config', usual)], undefined).server).toBe(
+  expect(readKubeconfig([first, write('config', baseConfig)], undefined).server).toBe(
     'https://10.0.0.2:6443',
   );
 });
@@ -100,18 +100,23 @@ it('combines several files: the first value counts', () => {
 it.each([
   [
     'a context that is not there',
-    usual,
+    baseConfig,
     'prodution',
     /no context 'prodution'; the nearest is 'production'/,
   ],
-  ['a user that is not there', usual.replace('user: robot', 'user: robo'), 'testing', /no user/],
-  ['no address', usual.replace('https://10.0.0.1:6443/', 'kube'), undefined, /server 'kube'/],
+  [
+    'a user that is not there',
+    baseConfig.replace('user: robot', 'user: robo'),
+    'testing',
+    /no user/,
+  ],
+  ['no address', baseConfig.replace('https://10.0.0.1:6443/', 'kube'), undefined, /server 'kube'/],
   ['another file', 'registry: { kind: consul }', undefined, /has no current context/],
   ['no YAML', 'clusters: [', undefined, /cannot be read/],
   ['a list that is none', 'clusters: here', undefined, /is no kubeconfig: clusters/],
   [
     'a login that Kubernetes has given up',
-    usual.replace('{ token: secret }', '{ auth-provider: { name: gcp } }'),
+    baseConfig.replace('{ token: secret }', '{ auth-provider: { name: gcp } }'),
     undefined,
     /auth-provider 'gcp'.*use an exec helper/,
   ],
@@ -151,18 +156,18 @@ it.each([
     args: ['-e', script, '--', '--client-secret', 'hunter2'],
     env: [{ name: 'API_KEY', value: 'hunter3' }],
   });
-  const file = write('config', usual.replace('{ token: secret }', `{ exec: ${exec} }`));
+  const file = write('config', baseConfig.replace('{ token: secret }', `{ exec: ${exec} }`));
   const login = createLogins(readKubeconfig([file], undefined), () => 0).now();
   await expect(login).rejects.toThrow(message);
   await expect(login).rejects.not.toThrow(/hunter/);
 });
 
-it('reads a token file again after a minute, or if the server refuses the token', async () => {
+it('reads a token file again after a minute, or if the server rejects the token', async () => {
   mkdirSync(join(folder, 'robot'));
   const token = join('robot', 'token');
   write(token, 'first\n');
   let nowMs = 0;
-  const context = readKubeconfig([write('config', usual)], 'testing');
+  const context = readKubeconfig([write('config', baseConfig)], 'testing');
   const keeper = createLogins(context, () => nowMs);
   const said = async (): Promise<string | undefined> => (await keeper.now()).headers.authorization;
   expect(await said()).toBe('Bearer first');
@@ -178,7 +183,7 @@ it('reads a token file again after a minute, or if the server refuses the token'
 it('trusts the authorities of the system, like kubectl, if the kubeconfig names none', () => {
   mkdirSync(join(folder, 'robot'));
   write(join('robot', 'token'), 'secret');
-  const file = write('config', usual);
+  const file = write('config', baseConfig);
   const isTrustedIn = (context: string): boolean =>
     trustsSystemAfter(`
       const { createLogins } = await import('./daemon/registry/drivers/kubernetes/login.ts');
@@ -203,7 +208,7 @@ echo '{"status":{"token":"'$GIVEN'","expirationTimestamp":"2100-01-01T00:00:00Z"
     chmodSync(helper, 0o755);
     const keeperFor = (argument: string) => {
       const exec = `{ exec: { apiVersion: client.authentication.k8s.io/v1, command: ./helper, args: [${argument}], env: [{ name: GIVEN, value: made }], installHint: get it } }`;
-      const file = write('config', usual.replace('{ token: secret }', exec));
+      const file = write('config', baseConfig.replace('{ token: secret }', exec));
       return createLogins(readKubeconfig([file], undefined), () => 0);
     };
     expect((await keeperFor('give').now()).headers.authorization).toBe('Bearer made');

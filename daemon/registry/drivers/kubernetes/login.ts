@@ -87,7 +87,7 @@ async function make(
       servername: context.serverName,
       rejectUnauthorized: !insecure,
     },
-    // If a helper returns no expiry time, its result is used until the server refuses it.
+    // If a helper returns no expiry time, its result is used until the server rejects it.
     expiresMs:
       helped === undefined ? undefined : Date.parse(helped.expirationTimestamp ?? '9999-12-31'),
   };

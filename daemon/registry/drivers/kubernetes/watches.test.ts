@@ -53,7 +53,7 @@ function putPods(count: number): void {
 }
 
 it('continues watches that a load balancer has cut, without any doubt about the cluster', async () => {
-  const told = seen.conditions.length;
+  const reported = seen.conditions.length;
   const lists = server.asked.filter((each) => each.includes('limit=500')).length;
   for (let count = 9; count > 6; count -= 1) {
     await sleep(systemClock, 1_050);
@@ -63,19 +63,19 @@ it('continues watches that a load balancer has cut, without any doubt about the 
     const removal = await seen.until(() => seen.removal({ ...gone, instanceId: `web-${count}` }));
     expect(removal.proof).toBe('tombstone');
   }
-  expect(seen.conditions).toHaveLength(told);
+  expect(seen.conditions).toHaveLength(reported);
   expect(server.asked.filter((each) => each.includes('limit=500'))).toHaveLength(lists);
 });
 
-it('repeats what an overloaded server refuses, without any doubt about the cluster', async () => {
-  const told = seen.conditions.length;
+it('repeats what an overloaded server rejects, without any doubt about the cluster', async () => {
+  const reported = seen.conditions.length;
   const lists = server.asked.filter((each) => each.includes('limit=500')).length;
   server.busy = 8;
   server.endWatches();
   putPods(9);
   await seen.until(() => (seen.removed.length === 1 ? true : undefined));
   expect(server.busy).toBe(0);
-  expect(seen.conditions).toHaveLength(told);
+  expect(seen.conditions).toHaveLength(reported);
   expect(server.asked.filter((each) => each.includes('limit=500'))).toHaveLength(lists);
 });
 

@@ -269,8 +269,8 @@ it('supports the Multi-Cluster Services API if it is installed', async () => {
   server.put('serviceexports', { metadata: { name: 'offered', namespace: 'shop' } });
   const seen = start({ export: 'service-export' });
   await seen.untilCondition('answering');
-  const told = seen.changes.flatMap(({ services }) => services).map(({ name }) => name);
-  expect(told).toEqual(['offered']);
+  const reported = seen.changes.flatMap(({ services }) => services).map(({ name }) => name);
+  expect(reported).toEqual(['offered']);
   await put(sampleService({ name: 'stock' }), { endpoints: ['rest://10.0.0.5:80'] });
   const made = await seen.until(() => server.get('serviceimports', 'apps/stock'));
   expect(made).toMatchObject({ spec: { type: 'Headless', ports: [{ name: 'http', port: 80 }] } });
