@@ -19,6 +19,8 @@ import {
 
 useApiServer();
 
+const inShop = { domain: 'default', project: 'default', environment: '', app: 'shop' };
+
 it('creates a Service for foreign instances, so that pods find them', async () => {
   const seen = start();
   await seen.untilCondition('answering');
@@ -85,8 +87,7 @@ it('uses copies as a reserve for the same application, and ignores another one w
   });
   const seen = start();
   await seen.untilCondition('answering');
-  const same = { domain: 'default', project: 'default', environment: '', app: 'shop' };
-  await put(sampleService({ ...same, name: 'orders', version: '1.0.0' }));
+  await put(sampleService({ ...inShop, name: 'orders', version: '1.0.0' }));
   const [slice] = server.all('endpointslices').filter(({ metadata }) => metadata.annotations);
   expect(slice?.metadata.namespace).toBe('shop');
   expect(slice?.endpoints).toMatchObject([
@@ -95,7 +96,7 @@ it('uses copies as a reserve for the same application, and ignores another one w
   expect(slice?.ports).toEqual([{ name: 'http', port: 8080, protocol: 'TCP' }]);
   expect(server.get('services', 'shop/orders')).toEqual(before);
 
-  await put(sampleService({ ...same, name: 'stock' }));
+  await put(sampleService({ ...inShop, name: 'stock' }));
   expect(server.get('services', 'apps/stock')?.spec).toEqual({ ports: [{ port: 1 }] });
   expect(server.get('services', 'apps/stock-shop')).toBeDefined();
 });
@@ -114,8 +115,7 @@ it('leaves the name of a Service free for an application that deletes and create
   putService('orders');
   const seen = start();
   await seen.untilCondition('answering');
-  const same = { domain: 'default', project: 'default', environment: '', app: 'shop' };
-  await put(sampleService({ ...same, name: 'orders', version: '1.0.0' }));
+  await put(sampleService({ ...inShop, name: 'orders', version: '1.0.0' }));
   server.remove('services', 'shop/orders');
   // `kubectl replace --force` looks once a second whether the name is free.
   await sleep(systemClock, 1_000);
@@ -128,9 +128,8 @@ it('lets pods call the copies when the application that these stood by for is un
   putPods('orders', { 'orders-1': {} });
   const seen = start({ everyMs: 1_000 });
   await seen.untilCondition('answering');
-  const same = { domain: 'default', project: 'default', environment: '', app: 'shop' };
   const endpoints = ['rest://10.0.0.5:9090'];
-  await put(sampleService({ ...same, name: 'orders', version: '1.0.0' }), { endpoints });
+  await put(sampleService({ ...inShop, name: 'orders', version: '1.0.0' }), { endpoints });
   const copy = () => server.all('endpointslices').find(({ metadata }) => metadata.annotations);
   expect(copy()?.ports).toMatchObject([{ name: 'web' }]);
   server.remove('endpointslices', 'shop/orders-x7k2p');
@@ -211,8 +210,7 @@ it('never restores an old state of a copy when it adapts the copy to the Service
   putPods('orders', { 'orders-1': {} });
   const seen = start({ requestTimeoutMs: 10_000 });
   await seen.untilCondition('answering');
-  const key = { domain: 'default', project: 'default', environment: '', app: 'shop' };
-  const service = sampleService({ ...key, name: 'orders', version: '1.0.0' });
+  const service = sampleService({ ...inShop, name: 'orders', version: '1.0.0' });
   const copy = await put(service);
   // The copy is adapted to that Service during these calls, and once more after them.
   const hostNames = Array.from({ length: 100 }, (_, index) => `host-${index}`);
@@ -279,4 +277,37 @@ it('supports the Multi-Cluster Services API if it is installed', async () => {
     'multicluster.kubernetes.io/service-name': 'stock',
     'multicluster.kubernetes.io/source-cluster': 'south',
   });
+});
+
+it('places a service under the Service of its application once that exists', async () => {
+  const seen = start();
+  await seen.untilCondition('answering');
+  const service = sampleService({ ...inShop, name: 'orders', version: '1.0.0' });
+  const { serviceId, instanceId } = await put(service);
+  await seen.until(() => seen.instance({ ...inShop, serviceId, instanceId }));
+  putService('orders');
+  await seen.until(() => seen.service({ ...inShop, serviceId: 'shop:orders' }));
+  const ensured = value(await seen.driver.ensureService(service, 'south', never));
+  expect([serviceId, ensured.serviceId]).toEqual([
+    expect.stringMatching(/^apps:orders:/),
+    expect.stringMatching(/^shop:orders:/),
+  ]);
+});
+
+it('does not take the Lease from another process when it only adapts a copy to its Service', async () => {
+  putService('orders');
+  const seen = start();
+  await seen.untilCondition('answering');
+  await put(sampleService({ ...inShop, name: 'orders', version: '1.0.0' }));
+  await seen.until(() => server.all('leases')[0]);
+  const leaseCalls = () => server.asked.filter((each) => each.includes('/leases')).length;
+  const before = leaseCalls();
+  world.aheadMs += 11_000;
+  for (const name of ['web', 'api']) {
+    putService('orders', { ports: [{ name, port: 8080 }] });
+    await expect
+      .poll(() => server.all('endpointslices')[0]?.ports, { timeout: 20_000 })
+      .toMatchObject([{ name }]);
+  }
+  expect(leaseCalls()).toBe(before);
 });
