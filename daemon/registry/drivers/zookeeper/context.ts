@@ -1,23 +1,51 @@
-// The objects that the parts of the driver share.
+// What the source, the sink and the reconciler share.
 
-import type { KeyedLock } from '../../../support/keyed-lock.ts';
-import type { Failed } from '../../http/write-failure.ts';
-import type { Content, Roots } from './content.ts';
-import type { Owner } from './owner.ts';
-import type { Projector } from './projection.ts';
-import type { Store } from './store.ts';
-import type { Tree } from './tree.ts';
-import type { NodeIndex } from './node-index.ts';
+import { createContents, type Content, type Roots } from './content.ts';
+import { NodeIndex } from './node-index.ts';
+import { createOwner, type Owner } from './owner.ts';
+import { createProjector, type LayoutName, type Projector } from './projection.ts';
+import type { Calls } from './session.ts';
+import { createStore, type Store } from './store.ts';
+import { Tree } from './tree.ts';
 
-export interface Context {
+export interface ContextOptions {
+  readonly client: Calls;
+  readonly roots: Roots;
+  /** If empty, copies are written in the layouts that applications here use. */
+  readonly layouts: readonly LayoutName[];
+  /** The user that is logged in, if any. */
+  readonly user: string | undefined;
+  /** What to do about missing permissions, for people. */
+  readonly permissionsHelp: string;
+  readonly nowMs: () => number;
+  /** The tree has something to fetch. */
+  readonly onDirty: () => void;
+}
+
+export interface Context extends Pick<ContextOptions, 'client' | 'roots' | 'permissionsHelp'> {
+  readonly contents: ReturnType<typeof createContents>;
   readonly tree: Tree<Content>;
   readonly index: NodeIndex;
-  readonly roots: Roots;
   readonly store: Store;
   readonly projector: Projector;
   readonly owner: Owner;
-  /** Locks the path of a record for all writes that belong to it. */
-  readonly lock: KeyedLock;
-  /** Returns the failure of a call that was refused or not answered. */
-  readonly failed: (error: unknown) => Failed;
+}
+
+export function createContext(options: ContextOptions): Context {
+  const { client, roots, layouts, user, permissionsHelp, nowMs, onDirty } = options;
+  const contents = createContents(roots);
+  const index = new NodeIndex();
+  const tree = new Tree<Content>({
+    ...contents,
+    client,
+    roots: Object.values(roots),
+    onDirty,
+    added: (node) => index.added(node),
+    removed: (node) => index.removed(node),
+  });
+  const store = createStore({ client, tree, roots, user });
+  const projector = createProjector({ tree, index, roots, wanted: layouts, nowMs });
+  // Other versions of the syncer read this node, so its name stays.
+  const owner = createOwner({ path: `${roots.own}/keeper`, tree, client, store });
+  return { client, roots, permissionsHelp, contents, tree, index, store, projector, owner };
 }

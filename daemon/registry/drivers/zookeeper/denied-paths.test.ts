@@ -1,16 +1,13 @@
 // Tests what happens if other users do not let the syncer read their nodes.
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { silentLogger } from '../../../support/logger.ts';
-import { createContents } from './content.ts';
 import { FakeServer } from './fake-server.fixture.ts';
-import { createDeniedPaths } from './denied-paths.ts';
+import { lostPermission, markLostSince } from './denied-paths.ts';
 import {
   orderApi,
   plain,
   providers,
   restInstance,
-  roots,
   springInstance,
   syncerAt,
   url,
@@ -26,8 +23,11 @@ beforeEach(() => {
 describe('a node of another user', () => {
   const ids = async (): Promise<readonly string[]> => {
     syncer.tree.markUnwatchedDirty();
-    await syncer.look();
-    return syncer.index.snapshot.instances.map(({ instanceId }) => instanceId).sort();
+    await syncer.reconcile();
+    return syncer
+      .instances()
+      .map(({ instanceId }) => instanceId)
+      .sort();
   };
   const other = springInstance.replaceAll('6a156682', 'other');
 
@@ -61,22 +61,15 @@ describe('a node of another user', () => {
       server.put(`${path}/other`, other);
       server.denied.add(path);
     }
-    await syncer.look();
-    const { wouldHold } = createContents(roots);
-    const lackAfter = (...exported: readonly string[]): string | undefined => {
-      const deniedPaths = createDeniedPaths({
-        tree: syncer.tree,
-        wouldHold,
-        logger: silentLogger,
-        rights: 'rights',
-      });
-      deniedPaths.start(exported);
-      return deniedPaths.lackIn(syncer.index.snapshot)?.detail;
+    await syncer.reconcile();
+    const errorAfter = (...exported: readonly string[]): string | undefined => {
+      markLostSince(syncer.context, exported);
+      return lostPermission(syncer.context)?.detail;
     };
-    expect(lackAfter('stock/gone', 'stock/6a156682', 'secrets/1')).toBeUndefined();
-    expect(lackAfter('secret::shop/1')).toContain('/services/secret:');
+    expect(errorAfter('stock/gone', 'stock/6a156682', 'secrets/1')).toBeUndefined();
+    expect(errorAfter('secret::shop/1')).toContain('/services/secret:');
     syncer.tree.denied.set('/services/secret', false);
-    expect(lackAfter(`${orderApi}-vip/10.0.0.5:1:dubbo:vip`)).toContain(`/dubbo/${orderApi}:`);
+    expect(errorAfter(`${orderApi}-vip/10.0.0.5:1:dubbo:vip`)).toContain(`/dubbo/${orderApi}:`);
   });
 
   it('is found by its name if that is enough, although a server does not report its changes', async () => {
@@ -93,7 +86,7 @@ describe('a node of another user', () => {
   it('is reported if there is nothing else', async () => {
     server.put('/services/stock/6a156682', springInstance);
     server.denied.add('/services');
-    await expect(syncer.look()).rejects.toThrow('no rights');
+    await expect(syncer.reconcile()).rejects.toThrow('no rights');
   });
 
   it('does not keep copies from other folders', async () => {
@@ -102,7 +95,7 @@ describe('a node of another user', () => {
       server.remove(`/services/${name}/syncer-copy-c1`);
     }
     server.denied.add('/services/a');
-    await syncer.look();
+    await syncer.reconcile();
     expect(server.below('/services')).toEqual(['a', 'b', 'b/syncer-copy-c1']);
   });
 });

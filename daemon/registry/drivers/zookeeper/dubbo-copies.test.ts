@@ -3,9 +3,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../../model/service.ts';
 import { fenced } from '../../writer/background-writes.fixture.ts';
-import { instanceKey } from '../../codec/instance-fields.ts';
 import { FakeServer } from './fake-server.fixture.ts';
-import { createCreationIds } from './creation-ids.ts';
 import {
   dubboInstance,
   never,
@@ -31,9 +29,9 @@ async function foreignProvider(
   const elsewhere = new FakeServer();
   elsewhere.put(path, '');
   const there = syncerAt(elsewhere);
-  await there.look();
-  const [service] = there.index.snapshot.services;
-  const [instance] = there.index.snapshot.instances;
+  await there.reconcile();
+  const [service] = there.services();
+  const [instance] = there.instances();
   return { service: service!, instance: instance! };
 }
 
@@ -60,8 +58,8 @@ describe('a Dubbo provider', () => {
   it.each(['2001:db8::5', '[2001:db8::5]'])('can have the address %s', async (host) => {
     const name = decodeURIComponent(url(1)).replace('10.0.0.5', host);
     server.put(`${providers}/${encodeURIComponent(name)}`, '');
-    await syncer.look();
-    const [instance] = syncer.index.snapshot.instances;
+    await syncer.reconcile();
+    const [instance] = syncer.instances();
     expect(instance?.endpoints).toEqual(['dubbo://[2001:db8::5]:1']);
   });
 
@@ -78,38 +76,40 @@ describe('a Dubbo provider', () => {
   it('shows a later run that the ZooKeeper has kept its data', async () => {
     server.put(`${providers}/${url(1)}`, '');
     server.put(`${providers}/${url(2)}`, '');
-    const witnessesAfter = async (...known: readonly string[]): Promise<readonly string[]> => {
-      const { index, look } = syncerAt(server);
-      await look();
-      const { instances, registered } = index.snapshot;
-      const creationIds = createCreationIds(index, server, () =>
-        instances.map((each) => `${registered?.(each) ?? ''} ${instanceKey(each)}`),
+    const run = async (witnesses?: readonly string[]) => {
+      const next = syncerAt(server);
+      const reports: { kept: boolean | undefined; markers: unknown }[] = [];
+      next.start(
+        {
+          changed: ({ kept }) => reports.push({ kept, markers: next.witnesses?.() }),
+          condition: () => undefined,
+        },
+        witnesses && { known: 2, witnesses },
       );
-      creationIds.start(known);
-      await creationIds.compare();
-      if (known.length === 0) {
-        expect(creationIds.witnesses()).toBeUndefined();
-        await creationIds.readSome();
-      }
-      return creationIds.witnesses() ?? [];
+      await next.clock.advanceAsync(500);
+      await next.stop();
+      return { first: reports[0], markers: next.witnesses?.() ?? [] };
     };
-    const witnesses = await witnessesAfter();
-    expect(witnesses.every((witness) => /^\d+ /.test(witness))).toBe(true);
-    expect(await witnessesAfter(...witnesses)).toEqual(witnesses);
-    server.remove(`${providers}/${url(1)}`);
-    server.put(`${providers}/${url(1)}`, '');
-    expect(await witnessesAfter(...witnesses)).not.toContain(witnesses[0]);
+    const { first, markers } = await run();
+    expect(first).toMatchObject({ markers: undefined });
+    expect(markers.map((marker) => /^\d+ /.test(marker))).toEqual([true, true]);
+    expect(await run(markers)).toMatchObject({ first: { kept: true }, markers });
+    server.remove(`${providers}/${url(2)}`);
+    server.put(`${providers}/${url(2)}`, '');
+    expect((await run(markers)).markers).not.toContain(markers[0]);
   });
 
   it('is one service for each group and version, as at a Nacos', async () => {
     for (const more of ['&group=member', '&group=vip', '&version=2.0-beta', '']) {
       server.put(`${providers}/${url(1, more)}`, '');
     }
-    await syncer.look();
-    const names = syncer.index.snapshot.services.map(({ name, properties }) => [
-      name.slice(orderApi.length),
-      properties['dubbo-service']?.slice(orderApi.length),
-    ]);
+    await syncer.reconcile();
+    const names = syncer
+      .services()
+      .map(({ name, properties }) => [
+        name.slice(orderApi.length),
+        properties['dubbo-service']?.slice(orderApi.length),
+      ]);
     expect(names.sort()).toEqual([
       ['', ':1.0.0:'],
       ['-2.0-beta', ':2.0-beta:'],
@@ -125,10 +125,10 @@ describe('a Dubbo provider', () => {
     const [name = ''] = server.below(providers);
     server.remove(`${providers}/${name}`);
     term.leads = false;
-    await syncer.look();
+    await syncer.reconcile();
     expect(server.below(providers)).toEqual([]);
     term.leads = true;
-    await syncer.look();
+    await syncer.reconcile();
     expect(server.below(providers)).toEqual([name]);
   });
 
@@ -155,17 +155,17 @@ describe('a Dubbo provider', () => {
 
     // This provider uses 2.7. Consumers of Dubbo 3 would call only the copy.
     server.put(`${providers}/${url(2)}`, '');
-    await syncer.look();
+    await syncer.reconcile();
     expect(copies()).toEqual([]);
     expect(server.below('/dubbo/metadata/shop-orders')).toEqual([]);
     expect(server.below(providers)).toHaveLength(3);
     server.remove(`${providers}/${url(2)}`);
-    await syncer.look();
+    await syncer.reconcile();
     expect(copies()).toEqual(['syncer-copy-c1']);
 
     const ref = { ...service, serviceId: service.serviceId, instanceId: 'c1' };
     expect(await syncer.removeInstance(ref, 'b', never)).toMatchObject({ ok: true });
-    await syncer.look();
+    await syncer.reconcile();
     expect([...copies(), ...server.below('/dubbo/metadata/shop-orders')]).toEqual([]);
     expect(server.below(providers)).toEqual([url(1)]);
   });
@@ -208,7 +208,7 @@ describe('a Dubbo provider', () => {
     expect(await syncer.put(service, instance)).toMatchObject({ ok: true });
     const ref = { ...service, instanceId: 'c1' };
     expect(await syncer.removeInstance(ref, 'b', never)).toMatchObject({ ok: true });
-    await syncer.look();
+    await syncer.reconcile();
     server.sweep();
     expect(server.paths).toContain(providers);
     expect(await server.exists(others)).toEqual(before);

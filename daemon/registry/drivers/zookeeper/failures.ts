@@ -1,17 +1,20 @@
 // Converts ZooKeeper's errors, and missing answers, to the results of reads and writes.
 
 import { classifyError } from '../../http/call-failure.ts';
-import type { ReadingTrouble } from '../../informer/snapshot-feed.ts';
+import type { ReadError, Written } from '../../assemble.ts';
+import type { WriteResult } from '../../driver.ts';
 import type { Failed } from '../../http/write-failure.ts';
 import { errors, ZooKeeperError } from './client/protocol.ts';
 
+export type ReadFailure = Extract<ReadError, { interrupts: boolean }>;
+
 /** Returns why a read failed. */
-export function troubleOf(error: unknown, rights: string): ReadingTrouble {
+export function readErrorOf(error: unknown, permissionsHelp: string): ReadFailure {
   if (error instanceof ZooKeeperError) {
     const other = error.code === errors.noNode ? 'bad-answer' : 'server-error';
     return {
       reason: isDenied(error) ? 'refused-rights' : other,
-      detail: isDenied(error) ? `${rights}: ${error.message}` : error.message,
+      detail: isDenied(error) ? `${permissionsHelp}: ${error.message}` : error.message,
       interrupts: false,
     };
   }
@@ -19,13 +22,44 @@ export function troubleOf(error: unknown, rights: string): ReadingTrouble {
   return { reason: code === 'bad-answer' ? 'bad-answer' : 'unreachable', detail, interrupts };
 }
 
-/** Returns why a write failed. */
-export function failureOf(error: unknown, rights: string): Failed {
+interface Help {
+  readonly permissionsHelp: string;
+}
+
+/** Returns the errors of the ensemble, and missing answers, as failures. Rejects only for bugs and aborted calls. */
+export async function tryRead<T>(
+  { permissionsHelp }: Help,
+  signal: AbortSignal,
+  read: () => Promise<T>,
+): Promise<WriteResult<T>> {
+  try {
+    return { ok: true, value: await read() };
+  } catch (error) {
+    if (signal.aborted || error instanceof TypeError) throw error;
+    return failureOf(error, permissionsHelp);
+  }
+}
+
+/** Like `tryRead`, but returns `overtaken` if a node has changed since it was read. */
+export async function tryWrite<T>(
+  { permissionsHelp }: Help,
+  signal: AbortSignal,
+  write: () => Promise<Written<T>>,
+): Promise<Written<T>> {
+  try {
+    return await write();
+  } catch (error) {
+    if (signal.aborted || error instanceof TypeError) throw error;
+    return isOutdated(error) ? 'overtaken' : failureOf(error, permissionsHelp);
+  }
+}
+
+function failureOf(error: unknown, permissionsHelp: string): Failed {
   const refused = (failure: Failed['failure']): Failed => ({ ok: false, failure });
   if (error instanceof ZooKeeperError) {
     const detail = error.message;
     if (isDenied(error))
-      return refused({ code: 'rights', retry: true, detail: `${rights}: ${detail}` });
+      return refused({ code: 'rights', retry: true, detail: `${permissionsHelp}: ${detail}` });
     const code = error.code === errors.quota ? 'quota' : 'server-error';
     return refused({ code, retry: true, detail });
   }
@@ -43,7 +77,7 @@ export function isDenied(error: unknown): boolean {
 
 /**
  * Returns true if the nodes have changed since they were read. The same write may succeed after
- * another reading.
+ * another read.
  */
 export function isOutdated(error: unknown): boolean {
   return (

@@ -1,6 +1,5 @@
 // A ZooKeeper in memory, with the calls that the driver uses.
 
-import type { ZooKeeperClient } from './client/client.ts';
 import {
   errors,
   openAcl,
@@ -11,6 +10,7 @@ import {
   type Write,
   type Written,
 } from './client/protocol.ts';
+import type { Calls } from './session.ts';
 import { parentOf } from './tree.ts';
 
 interface Held {
@@ -23,12 +23,7 @@ interface Held {
 /** `jute.maxbuffer`, in bytes. */
 const maxRequestBytes = 0xfffff;
 
-export type FakeClient = Pick<
-  ZooKeeperClient,
-  'children' | 'get' | 'exists' | 'sync' | 'watchTree' | 'write' | 'acl'
->;
-
-export class FakeServer implements FakeClient {
+export class FakeServer implements Calls {
   #nodes = new Map<string, Held>([['/', { data: Buffer.alloc(0), version: 0, created: 0n }]]);
   #last = 0n;
   #isCut = false;

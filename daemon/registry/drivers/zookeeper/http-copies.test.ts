@@ -35,7 +35,7 @@ describe('an application that is called over HTTP', () => {
       sslPort: 8443,
       payload: { metadata: { zone: 'z2', instance_status: 'OUT_OF_SERVICE' } },
     });
-    const { instances } = syncer.index.snapshot;
+    const instances = syncer.instances();
     expect(instances.filter(({ instanceId }) => instanceId !== 'c1')).toMatchObject([
       { instanceId: '6a156682', endpoints: ['rest://10.0.0.6:8080'], properties: { zone: 'z1' } },
     ]);
@@ -46,20 +46,31 @@ describe('an application that is called over HTTP', () => {
     expect(await syncer.put({ ...plain, version: '0.0.1' }, restInstance)).toMatchObject({
       ok: true,
     });
-    await syncer.look();
+    await syncer.reconcile();
     expect(server.below('/services/stock')).toEqual(['6a156682', 'syncer-copy-c1']);
     server.remove('/services/stock/6a156682');
-    await syncer.look();
+    await syncer.reconcile();
     expect(server.below('/services/stock')).toEqual(['syncer-copy-c1']);
-    const { services, instances } = syncer.index.snapshot;
-    expect(services).toMatchObject([{ serviceId: 'stock' }]);
-    expect(instances).toMatchObject([{ instanceId: 'c1' }]);
+    expect(syncer.services()).toMatchObject([{ serviceId: 'stock' }]);
+    expect(syncer.instances()).toMatchObject([{ instanceId: 'c1' }]);
+  });
+
+  it('is deleted after a grace period if somebody has deleted its service', async () => {
+    expect(await syncer.put(plain, restInstance)).toMatchObject({ ok: true });
+    const records = () => server.below('/servicecenter-syncer/copies/stock%3A1.0.0');
+    server.remove('/servicecenter-syncer/services/stock%3A1.0.0');
+    await syncer.reconcile();
+    expect(syncer.instances()).toEqual([]);
+    expect(records()).toEqual(['c1']);
+    await syncer.clock.advanceAsync(60_000);
+    await syncer.reconcile();
+    expect(records()).toEqual([]);
   });
 
   it('is called where its own consumers call it if it has a port for TLS, too', async () => {
     server.put('/services/stock/1', springInstance.replace('"sslPort":null', '"sslPort":8443'));
-    await syncer.look();
-    expect(syncer.index.snapshot.instances).toMatchObject([
+    await syncer.reconcile();
+    expect(syncer.instances()).toMatchObject([
       { endpoints: ['rest://10.0.0.6:8443?sslEnabled=true'] },
     ]);
   });
@@ -82,13 +93,13 @@ describe('an application that is called over HTTP', () => {
     syncer = syncerAt(server, ['spring-cloud']);
     expect(await syncer.put(plain, restInstance)).toMatchObject({ ok: true });
     server.put('/services/stock/10.0.0.5:1', dubboInstance(1));
-    await syncer.look();
+    await syncer.reconcile();
     expect(server.below('/services/stock')).toEqual(['10.0.0.5:1']);
     expect(await syncer.put(plain, { ...restInstance, hostName: 'x' })).toMatchObject({
       failure: { code: 'conflict' },
     });
     server.remove('/services/stock/10.0.0.5:1');
-    await syncer.look();
+    await syncer.reconcile();
     expect(server.below('/services/stock')).toEqual(['syncer-copy-c1']);
   });
 
@@ -102,7 +113,7 @@ describe('an application that is called over HTTP', () => {
     }
     expect(server.below('/servicecomb/registry')).toEqual([]);
     server.put('/servicecomb/registry/production/default/d/1', chassisInstance);
-    await syncer.look();
+    await syncer.reconcile();
     expect(server.below('/servicecomb/registry/production/default')).toEqual(
       ['a', 'b', 'c'].flatMap((name) => [name, `${name}/syncer-copy-c1`]).concat('d', 'd/1'),
     );
@@ -115,7 +126,7 @@ describe('an application that is called over HTTP', () => {
     expect(server.below('/servicecomb/registry')).toEqual([]);
     // Consumers of `prod` could not read a folder between its instances.
     server.put('/services/prod/6a156682', springInstance.replaceAll('"stock"', '"prod"'));
-    await syncer.look();
+    await syncer.reconcile();
     server.sweep();
     expect(server.below('/services')).toEqual(['prod', 'prod/6a156682']);
     expect(await syncer.put({ ...plain, name: 'prod/orders' }, restInstance)).toMatchObject({
@@ -128,13 +139,13 @@ describe('an application that is called over HTTP', () => {
     const all = server.paths;
     server.remove('/services/stock/syncer-copy-c1');
     server.isFull = true;
-    await syncer.look();
+    await syncer.reconcile();
     expect(server.paths).not.toEqual(all);
     server.isFull = false;
     server.put('/services/other', '');
-    await syncer.look();
+    await syncer.reconcile();
     server.remove('/services/other');
-    await syncer.look();
+    await syncer.reconcile();
     expect(server.paths).toEqual(all);
     expect(server.below('/servicecomb/registry/production/default/stock')).toEqual([
       'syncer-copy-c1',

@@ -3,11 +3,12 @@
 
 import type { Instance, Service } from '../../../model/service.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
-import type { Snapshot } from '../../informer/snapshot-feed.ts';
-import type { Content, Node, Payload, Roots } from './content.ts';
+import type { Node, Payload } from './content.ts';
 import type { Native } from './layouts/native.ts';
-import { nodeName } from './records.ts';
-import { parentOf, type Tree } from './tree.ts';
+import { parentOf } from './tree.ts';
+
+type CopyNode = Node & { readonly value: { readonly is: 'copy' } };
+type Ids = Pick<Instance, 'serviceId' | 'instanceId'>;
 
 /** The content of a folder with instances. */
 interface Folder {
@@ -17,11 +18,14 @@ interface Folder {
 }
 
 export class NodeIndex {
-  readonly #roots: Roots;
   /** Registrations by service and instance. There are two while a provider restarts. */
   readonly #natives = new Map<string, Map<string, readonly Native[]>>();
-  readonly #services = new Map<string, Service>();
-  readonly #copies = new Map<string, Node>();
+  /** Derived from `#natives` when needed. */
+  readonly #nativeServices = new Map<string, Service>();
+  readonly #serviceRecords = new Map<string, Service>();
+  /** The records of copies, by service and instance. */
+  readonly #copies = new Map<string, Map<string, CopyNode>>();
+  #changedServices = new Set<string>();
   readonly #projections = new Map<string, Node>();
   readonly #folders = new Map<string, Folder>();
   /** Number of nodes by payload, of applications and of ours. */
@@ -37,18 +41,12 @@ export class NodeIndex {
   readonly #created = new WeakMap<Instance, bigint>();
   /** Natives of which only the names were read, so that this is unknown (creation-ids.ts). */
   readonly undated = new Set<Node>();
-  #snapshot: { readonly at: number; readonly content: Snapshot } | undefined;
-  readonly #tree: () => Pick<Tree<Content>, 'get' | 'children' | 'changes'>;
-
-  constructor(tree: () => Pick<Tree<Content>, 'get' | 'children' | 'changes'>, roots: Roots) {
-    this.#tree = tree;
-    this.#roots = roots;
-  }
 
   added(node: Node): void {
     this.#count(node, 1);
     const { value } = node;
-    if (value.is === 'copy') this.#copies.set(node.path, node);
+    if (value.is === 'copy') this.#setCopy(value.copy, node as CopyNode);
+    if (value.is === 'service') this.#setService(value.service.serviceId, value.service);
     if (value.is === 'projection') this.#projections.set(node.path, node);
     if (value.is === 'native' && !isOfNacosSync(value.native.instance.properties)) {
       if (node.created > 0n) this.#created.set(value.native.instance, node.created);
@@ -59,7 +57,8 @@ export class NodeIndex {
   removed(node: Node): void {
     this.#count(node, -1);
     const { value } = node;
-    if (value.is === 'copy') this.#copies.delete(node.path);
+    if (value.is === 'copy') this.#setCopy(value.copy, undefined);
+    if (value.is === 'service') this.#setService(value.service.serviceId, undefined);
     if (value.is === 'projection') this.#projections.delete(node.path);
     if (value.is === 'native') {
       this.undated.delete(node);
@@ -69,7 +68,18 @@ export class NodeIndex {
   /** Notes the change that created a node of `undated`, or 0 if we may not know it. */
   date(node: Node, created: bigint): void {
     if (!this.undated.delete(node) || node.value.is !== 'native' || created === 0n) return;
-    this.#created.set(node.value.native.instance, created);
+    const { instance } = node.value.native;
+    this.#created.set(instance, created);
+    this.#changedServices.add(instance.serviceId);
+  }
+  creationIdOf(instance: Instance): string | undefined {
+    return this.#created.get(instance)?.toString();
+  }
+  /** Returns the ids of the services in which something has changed since the last call. */
+  takeChangedServices(): ReadonlySet<string> {
+    const changed = this.#changedServices;
+    this.#changedServices = new Set();
+    return changed;
   }
 
   /**
@@ -80,8 +90,8 @@ export class NodeIndex {
     return [...this.#others].filter(({ children }) => children.size === 0).length;
   }
   /** Returns the syncer's records of its copies. */
-  copies(): Iterable<Node> {
-    return this.#copies.values();
+  *copies(): Iterable<CopyNode> {
+    for (const members of this.#copies.values()) yield* members.values();
   }
   /** Returns the nodes that consumers read of the copies. */
   projections(): Iterable<Node> {
@@ -92,11 +102,8 @@ export class NodeIndex {
   }
   service(serviceId: string): Service | undefined {
     const natives = this.#natives.get(serviceId);
-    if (natives === undefined) {
-      const note = this.#tree().get(`${this.#roots.own}/services/${nodeName(serviceId)}`)?.value;
-      return note?.is === 'service' ? note.service : undefined;
-    }
-    const known = this.#services.get(serviceId);
+    if (natives === undefined) return this.#serviceRecords.get(serviceId);
+    const known = this.#nativeServices.get(serviceId);
     if (known !== undefined) return known;
     // The content of a service is that of one instance: one that sets it explicitly if possible,
     // and of several the newest.
@@ -105,17 +112,31 @@ export class NodeIndex {
       takesPrecedence(each, best) ? each : best,
     );
     const service = { ...representative.key, serviceId, ...representative.service };
-    this.#services.set(serviceId, service);
+    this.#nativeServices.set(serviceId, service);
     return service;
   }
-  instance(ref: Pick<Instance, 'serviceId' | 'instanceId'>): Instance | undefined {
+  serviceIds(): ReadonlySet<string> {
+    return new Set([...this.#serviceRecords.keys(), ...this.#natives.keys()]);
+  }
+  /** An application's instance hides a copy with the same id. */
+  instance(ref: Ids): Instance | undefined {
     const natives = this.#natives.get(ref.serviceId)?.get(ref.instanceId);
-    if (natives !== undefined) return newest(natives);
-    const copy = this.#copyFolder(ref.serviceId)?.children.get(nodeName(ref.instanceId))?.value;
-    return copy?.is === 'copy' ? copy.copy : undefined;
+    return natives === undefined ? this.copy(ref) : newest(natives);
+  }
+  copy({ serviceId, instanceId }: Ids): Instance | undefined {
+    return this.#copies.get(serviceId)?.get(instanceId)?.value.copy;
+  }
+  /** Omits the copies of a service that does not exist, because they have no projections. */
+  *instancesOf(serviceId: string): Iterable<Instance> {
+    const natives = this.#natives.get(serviceId);
+    if (natives === undefined && !this.#serviceRecords.has(serviceId)) return;
+    for (const registrations of natives?.values() ?? []) yield newest(registrations);
+    for (const [instanceId, { value }] of this.#copies.get(serviceId) ?? []) {
+      if (natives?.has(instanceId) !== true) yield value.copy;
+    }
   }
   hasInstances(serviceId: string): boolean {
-    return this.isNative(serviceId) || (this.#copyFolder(serviceId)?.children.size ?? 0) > 0;
+    return this.isNative(serviceId) || this.#copies.has(serviceId);
   }
   /** Returns true if everything in a folder has this payload. */
   holdsOnly(folder: string, payload: Payload): boolean {
@@ -127,36 +148,19 @@ export class NodeIndex {
     return this.#folders.get(folder)?.bytes ?? 0;
   }
 
-  /** Returns everything. This is the same object until something changes. */
-  get snapshot(): Snapshot {
-    const at = this.#tree().changes;
-    if (this.#snapshot?.at !== at) this.#snapshot = { at, content: this.#read() };
-    return this.#snapshot.content;
+  #setService(serviceId: string, service: Service | undefined): void {
+    if (service === undefined) this.#serviceRecords.delete(serviceId);
+    else this.#serviceRecords.set(serviceId, service);
+    this.#changedServices.add(serviceId);
   }
 
-  #read(): Snapshot {
-    const services = new Map<string, Service>();
-    const instances: Instance[] = [];
-    for (const { value } of this.#tree().children(`${this.#roots.own}/services`)) {
-      if (value.is === 'service') services.set(value.service.serviceId, value.service);
-    }
-    for (const [serviceId, members] of this.#natives) {
-      const service = this.service(serviceId);
-      if (service !== undefined) services.set(serviceId, service);
-      for (const natives of members.values()) instances.push(newest(natives));
-    }
-    for (const { value } of this.#copies.values()) {
-      if (value.is !== 'copy' || !services.has(value.copy.serviceId)) continue;
-      const { serviceId, instanceId } = value.copy;
-      if (this.#natives.get(serviceId)?.has(instanceId) !== true) instances.push(value.copy);
-    }
-    const registered = (instance: Instance): string | undefined =>
-      this.#created.get(instance)?.toString();
-    return { services: [...services.values()], instances, registered };
-  }
-
-  #copyFolder(serviceId: string): Node | undefined {
-    return this.#tree().get(`${this.#roots.own}/copies/${nodeName(serviceId)}`);
+  #setCopy({ serviceId, instanceId }: Ids, node: CopyNode | undefined): void {
+    const members = this.#copies.get(serviceId) ?? new Map<string, CopyNode>();
+    if (node === undefined) members.delete(instanceId);
+    else members.set(instanceId, node);
+    if (members.size === 0) this.#copies.delete(serviceId);
+    else this.#copies.set(serviceId, members);
+    this.#changedServices.add(serviceId);
   }
 
   #setNatives(
@@ -169,7 +173,8 @@ export class NodeIndex {
     else members.set(instanceId, next);
     if (members.size === 0) this.#natives.delete(serviceId);
     else this.#natives.set(serviceId, members);
-    this.#services.delete(serviceId);
+    this.#nativeServices.delete(serviceId);
+    this.#changedServices.add(serviceId);
   }
 
   #count(node: Node, by: 1 | -1): void {

@@ -3,11 +3,8 @@
 // application uses.
 
 import type { Instance } from '../../../model/service.ts';
-import { readInstanceStamp } from '../../../model/stamp.ts';
-import type { Clock } from '../../../support/clock.ts';
-import type { Logger } from '../../../support/logger.ts';
-import type { BackgroundWrites } from '../../writer/background-writes.ts';
-import { Cost } from '../../informer/cost.ts';
+import { readInstanceStamp, stampService } from '../../../model/stamp.ts';
+import type { BuiltInEnvironment } from '../../plugin/definition.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { ZooKeeperError, type Write } from './client/protocol.ts';
 import type { Node } from './content.ts';
@@ -16,10 +13,8 @@ import { isOutdated, isDenied } from './failures.ts';
 import type { Context } from './context.ts';
 import type { Projected } from './projection.ts';
 import { nodeName } from './records.ts';
-import { dataOf, servicePath } from './services.ts';
+import { encodeService, servicePath } from './services.ts';
 
-/** The checks may use a tenth of the time. */
-const restFactor = 10;
 /**
  * One of our nodes without a record may belong to a copy that is just being written or rewritten, so
  * it is only removed after this time.
@@ -32,19 +27,18 @@ const orphanGraceMs = 60_000;
 const perCall = { writes: 64, bytes: 512 * 1_024 };
 const foldersAtOnce = 16;
 
-export interface ReconcilerOptions extends Context {
-  readonly background: BackgroundWrites;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
-
 export interface Reconciler {
-  /** Checks the copies after everything was read. Rejects if the connection breaks. */
-  look(): Promise<void>;
+  /** Whether this process is the owner, and something has changed or waits for its grace period. */
+  readonly isNeeded: boolean;
+  /** Works from the tree as it was last refreshed. Rejects if the connection breaks. */
+  reconcile(): Promise<void>;
 }
 
-export function createReconciler(parts: ReconcilerOptions): Reconciler {
-  const { tree, index, roots, store, projector, owner, clock, logger } = parts;
+export function createReconciler(
+  context: Context,
+  { background, clock, logger }: Pick<BuiltInEnvironment, 'background' | 'clock' | 'logger'>,
+): Reconciler {
+  const { tree, index, roots, store, projector, owner } = context;
   const known = new WeakMap<
     Node,
     { readonly by: string; readonly service: object; readonly nodes: readonly Projected[] }
@@ -53,9 +47,7 @@ export function createReconciler(parts: ReconcilerOptions): Reconciler {
   let orphans = new Map<string, number>();
   /** Dubbo's empty folders that were made to stay. */
   const keptFolders = new Set<string>();
-  let lookedAt = -1;
-  const cost = new Cost();
-  let restUntilMs = 0;
+  let reconciledAt = -1;
 
   const nodesOf = (node: Node): readonly Projected[] => {
     if (node.value.is !== 'copy') return [];
@@ -71,8 +63,7 @@ export function createReconciler(parts: ReconcilerOptions): Reconciler {
   };
 
   /**
-   * Returns how many writes succeeded. If others change the same nodes at the same time, the next
-   * round checks them again. A quota, or a folder of another user, may refuse a write.
+   * Returns how many writes succeeded. If others change the same nodes at the same time, the next run checks them again. A quota, or a folder of another user, may refuse a write.
    */
   const attempt = async (writes: readonly Write[], signal: AbortSignal): Promise<number> => {
     signal.throwIfAborted();
@@ -80,7 +71,7 @@ export function createReconciler(parts: ReconcilerOptions): Reconciler {
       await store.write(writes);
       return writes.length;
     } catch (error) {
-      if (isOutdated(error)) lookedAt = -1;
+      if (isOutdated(error)) reconciledAt = -1;
       else if (!(error instanceof ZooKeeperError)) throw error;
     }
     // One of them makes the whole call fail, so they are tried one by one.
@@ -114,46 +105,52 @@ export function createReconciler(parts: ReconcilerOptions): Reconciler {
     const path = servicePath(roots, serviceId);
     const service = index.service(serviceId);
     const origin = readInstanceStamp(properties)?.originCluster;
-    const isThere = tree.get(path) !== undefined;
-    const data = service && origin !== undefined && !isThere ? dataOf(service, origin) : undefined;
-    return data === undefined || 'ok' in data ? undefined : { kind: 'create', path, data };
+    if (service === undefined || origin === undefined || tree.get(path) !== undefined)
+      return undefined;
+    const data = encodeService({
+      ...service,
+      properties: stampService(service.properties, origin),
+    });
+    return 'ok' in data ? undefined : { kind: 'create', path, data };
   };
 
   const align = async (signal: AbortSignal): Promise<void> => {
     const wanted = new Map<string, Projected>();
-    const notes = new Set<string>();
+    const sharedRecords = new Set<string>();
     const copies = new Set<string>();
     const serviceRecords = new Map<string, Write>();
-    for (const node of index.copies()) {
-      if (node.value.is === 'copy') {
-        copies.add(nodeName(node.value.copy.instanceId));
-        const { serviceId } = node.value.copy;
-        const note = serviceRecords.has(serviceId)
-          ? undefined
-          : missingServiceRecord(node.value.copy);
-        if (note !== undefined) serviceRecords.set(serviceId, note);
-      }
-      for (const each of nodesOf(node)) {
-        if (each.shared === true) notes.add(sharedRecordPath(roots.own, each.path));
-        wanted.set(each.path, each);
-      }
-    }
     const nowMs = clock.monotonicMs();
     const next = new Map<string, number>();
     const surplus: Write[] = [];
+    const isPastGrace = ({ path }: Node): boolean => {
+      const sinceMs = orphans.get(path) ?? nowMs;
+      next.set(path, sinceMs);
+      return nowMs - sinceMs > orphanGraceMs;
+    };
+    for (const node of index.copies()) {
+      const { copy } = node.value;
+      copies.add(nodeName(copy.instanceId));
+      const record = serviceRecords.has(copy.serviceId) ? undefined : missingServiceRecord(copy);
+      if (record !== undefined) serviceRecords.set(copy.serviceId, record);
+      // The informer does not list a copy without a service, so its lease would never end.
+      if (index.service(copy.serviceId) === undefined && isPastGrace(node)) {
+        surplus.push({ kind: 'delete', path: node.path, version: node.version });
+      }
+      for (const each of nodesOf(node)) {
+        if (each.shared === true) sharedRecords.add(sharedRecordPath(roots.own, each.path));
+        wanted.set(each.path, each);
+      }
+    }
     for (const node of index.projections()) {
       if (node.value.is !== 'projection' || wanted.has(node.path)) continue;
-      const sinceMs = orphans.get(node.path) ?? nowMs;
-      next.set(node.path, sinceMs);
-      // A node of an existing copy is in the way of consumers. One without a copy is only left
-      // over.
-      const isOrphaned = !copies.has(node.value.of);
-      if (!isOrphaned || nowMs - sinceMs > orphanGraceMs)
+      // A misplaced projection of an existing copy is in the way of consumers, so it gets no grace period.
+      if (isPastGrace(node) || copies.has(node.value.of)) {
         surplus.push({ kind: 'delete', path: node.path });
+      }
     }
     orphans = next;
     for (const { path, name } of tree.children(`${roots.own}/metadata`)) {
-      if (!notes.has(path)) {
+      if (!sharedRecords.has(path)) {
         surplus.push({ kind: 'delete', path }, { kind: 'delete', path: decodeURIComponent(name) });
       }
     }
@@ -165,31 +162,28 @@ export function createReconciler(parts: ReconcilerOptions): Reconciler {
     );
     missing.push(...serviceRecords.values());
     signal.throwIfAborted();
-    await writeShared(store, tree, roots, [...wanted.values()]);
+    await writeShared(context, [...wanted.values()]);
     for (const writes of callsOf(missing)) count += await attempt(writes, signal);
     if (count > 0) logger.info({ count }, 'copies were brought in line with the applications here');
   };
 
   return {
-    async look() {
-      if (!owner.isOwner || clock.monotonicMs() < restUntilMs) return;
-      const isSame = lookedAt === tree.changes && orphans.size === 0;
-      if (isSame) return;
-      const startedMs = clock.monotonicMs();
-      lookedAt = tree.changes;
+    get isNeeded() {
+      return owner.isOwner && (reconciledAt !== tree.changes || orphans.size > 0);
+    },
+    async reconcile() {
+      reconciledAt = tree.changes;
       try {
-        const result = await parts.background.run(async ({ signal }) => {
+        const result = await background.run(async ({ signal }) => {
           await align(signal);
           await keepFolders(signal);
         });
-        if (result === 'fenced') lookedAt = -1;
+        if (result === 'fenced') reconciledAt = -1;
       } catch (error) {
         // A refused write shows nothing about the reads. The next change leads to another attempt.
         if (!(error instanceof ZooKeeperError)) throw error;
         logger.warn({ err: error }, 'some copies could not be adapted to the applications here');
       }
-      cost.note(clock.monotonicMs() - startedMs);
-      restUntilMs = startedMs + restFactor * cost.ms;
     },
   };
 }

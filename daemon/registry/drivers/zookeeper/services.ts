@@ -1,127 +1,80 @@
-// Our own services are records of the syncer (records.ts). A service of an application exists while
-// it has instances. Consumers read the content of a service in its copies, if their layout has
-// fields for it.
+// Our services are records (records.ts). An application's service exists while it has instances. Consumers read the
+// content of a service in the projections of its copies, if their layout has fields for it.
 
 import type { Service } from '../../../model/service.ts';
-import { stampService } from '../../../model/stamp.ts';
-import type { ServiceWriter } from '../../writer/services.ts';
-import {
-  conflict,
-  done,
-  failedAs,
-  notOurs,
-  serviceGone,
-  tooLarge,
-  type Failed,
-} from '../../http/write-failure.ts';
-import type { EnsuredService, WriteResult } from '../../driver.ts';
-import type { Roots } from './content.ts';
-import { isOutdated } from './failures.ts';
+import type { StoredService, StoredServices } from '../../assemble.ts';
+import { conflict, done, failedAs, tooLarge, type Failed } from '../../http/write-failure.ts';
+import type { Node, Roots } from './content.ts';
 import type { Context } from './context.ts';
+import { tryRead, tryWrite } from './failures.ts';
 import { nodeName, recordText } from './records.ts';
 import { isNodeName, serviceIdOf } from './service-id.ts';
 
-/** In bytes. A node can have at most 1 MB. */
+/** A node can have at most 1 MB. */
 const maxServiceBytes = 1_000_000;
 
-/** How often to read again if others change the same nodes at the same time. */
-const mostLooks = 5;
+interface Stored extends StoredService {
+  readonly path: string;
+  /** The version of our record. An application's service may have none, and then has no stamp. */
+  readonly version: Node['version'];
+}
 
-export function createServiceWriter(parts: Context): ServiceWriter {
-  const { tree, index, roots, store } = parts;
-  const pathOf = (serviceId: string): string => servicePath(roots, serviceId);
+export function storedServices(context: Context): StoredServices<Stored> {
+  const { tree, index, roots, store } = context;
+
+  const get = (serviceId: string, signal: AbortSignal) =>
+    tryRead(context, signal, async (): Promise<Stored | undefined> => {
+      await tree.refresh();
+      const service = index.service(serviceId);
+      if (service === undefined) return undefined;
+      const path = servicePath(roots, serviceId);
+      const { value, version = 0 } = tree.get(path) ?? {};
+      const properties = value?.is === 'service' ? value.service.properties : {};
+      const hasNatives = index.isNative(serviceId);
+      return { serviceId, name: service.name, properties, hasNatives, path, version };
+    });
 
   return {
-    async ensureService(service, originCluster, signal) {
-      signal.throwIfAborted();
-      const refused = refusalOf(service);
-      if (refused !== undefined) return refused;
-      const serviceId = serviceIdOf(service);
-      return tryWrite<EnsuredService>(parts, pathOf(serviceId), signal, async (isFresh) => {
-        if (index.service(serviceId) !== undefined) {
-          if (!isFresh) return undefined;
-          const ours = !index.isNative(serviceId);
-          return { ok: true, value: { serviceId, created: false, ours } };
-        }
-        const data = dataOf({ ...service, serviceId }, originCluster);
+    kind: 'stored',
+    validate: validateNames,
+    find: (key, signal) => get(serviceIdOf(key), signal),
+    get: ({ serviceId }, signal) => get(serviceId, signal),
+    lacks: (key) => tree.isSynced && index.service(serviceIdOf(key)) === undefined,
+
+    create: (service, signal) =>
+      tryWrite(context, signal, async () => {
+        const serviceId = serviceIdOf(service);
+        const data = encodeService({ ...service, serviceId });
         if ('ok' in data) return data;
-        await store.write([{ kind: 'create', path: pathOf(serviceId), data }]);
+        await store.write([{ kind: 'create', path: servicePath(roots, serviceId), data }]);
         return { ok: true, value: { serviceId, created: true, ours: true } };
-      });
-    },
+      }),
 
-    async updateService(service, originCluster, signal) {
-      const serviceId = serviceIdOf(service);
-      return tryWrite(parts, pathOf(serviceId), signal, async (isFresh) => {
-        if (!isFresh) return undefined;
-        if (index.isNative(serviceId))
-          return notOurs(`service ${service.name} is an application's`);
-        const there = tree.get(pathOf(serviceId));
-        if (there === undefined) return serviceGone(serviceId);
-        const data = dataOf({ ...service, serviceId }, originCluster);
+    update: ({ path, version }, service, signal) =>
+      tryWrite(context, signal, async () => {
+        const data = encodeService(service);
         if ('ok' in data) return data;
-        const { path, version } = there;
         await store.write([{ kind: 'set', path, data, version }]);
-        return done;
-      });
-    },
-
-    releaseService: ({ serviceId }, signal) =>
-      tryWrite(parts, pathOf(serviceId), signal, async (isFresh) => {
-        if (!isFresh) return undefined;
-        if (index.service(serviceId) === undefined) return serviceGone(serviceId);
-        if (!index.isNative(serviceId)) {
-          return conflict(`service ${serviceId} has no instance of an application`);
-        }
-        // An application's own instance has made the service native, so our record could only
-        // contradict it.
-        const there = tree.get(pathOf(serviceId));
-        if (there !== undefined) await store.write([{ kind: 'delete', path: there.path }]);
         return done;
       }),
 
-    removeService: ({ serviceId }, signal) =>
-      tryWrite(parts, pathOf(serviceId), signal, async (isFresh) => {
-        if (!isFresh) return undefined;
-        const there = tree.get(pathOf(serviceId));
-        if (there === undefined) {
-          return index.isNative(serviceId)
-            ? notOurs(`service ${serviceId} is an application's`)
-            : done;
+    release: ({ serviceId, path, hasNatives }, signal) =>
+      tryWrite(context, signal, async () => {
+        if (hasNatives !== true) {
+          return conflict(`service ${serviceId} has no instance of an application`);
         }
-        if (index.hasInstances(serviceId)) {
-          return conflict(`service ${serviceId} has instances`);
-        }
-        await store.write([{ kind: 'delete', path: there.path, version: there.version }]);
+        // The application's instance defines the service now, so our record could only contradict it.
+        await store.write([{ kind: 'delete', path }]);
+        return done;
+      }),
+
+    delete: ({ serviceId, path, version }, signal) =>
+      tryWrite(context, signal, async () => {
+        if (index.hasInstances(serviceId)) return conflict(`service ${serviceId} has instances`);
+        await store.write([{ kind: 'delete', path, version }]);
         return done;
       }),
   };
-}
-
-/**
- * Calls `attempt` until it returns a result. `isFresh` means that everything was just read. If not,
- * `attempt` can return `undefined` to request that.
- */
-function tryWrite<T>(
-  { tree, lock, failed }: Pick<Context, 'tree' | 'lock' | 'failed'>,
-  key: string,
-  signal: AbortSignal,
-  attempt: (isFresh: boolean) => Promise<WriteResult<T> | undefined>,
-): Promise<WriteResult<T>> {
-  return lock.run(key, async () => {
-    for (let looks = 0; ; looks += 1) {
-      signal.throwIfAborted();
-      const isFresh = looks > 0 || !tree.isSynced;
-      try {
-        if (isFresh) await tree.refresh();
-        const result = await attempt(isFresh);
-        if (result !== undefined) return result;
-      } catch (error) {
-        if (error instanceof TypeError) throw error;
-        if (!isOutdated(error) || looks === mostLooks) return failed(error);
-      }
-    }
-  });
 }
 
 /** Returns the path of a service's record. */
@@ -129,18 +82,17 @@ export function servicePath({ own }: Roots, serviceId: string): string {
   return `${own}/services/${nodeName(serviceId)}`;
 }
 
-/** Returns the record of a service that was made from `originCluster`. */
-export function dataOf(service: Service, originCluster: string): Buffer | Failed {
-  const properties = stampService(service.properties, originCluster);
-  const data = Buffer.from(recordText({ is: 'service', service: { ...service, properties } }));
+/** Returns the record of a service that has our stamp. */
+export function encodeService(service: Service): Buffer | Failed {
+  const data = Buffer.from(recordText({ is: 'service', service }));
   if (data.length <= maxServiceBytes) return data;
   return tooLarge(
-    `service ${service.name} takes ${data.length} bytes; ${maxServiceBytes} are taken`,
+    `service ${service.name} takes ${data.length} bytes; the limit is ${maxServiceBytes}`,
   );
 }
 
-/** Refuses names that a folder cannot have. */
-function refusalOf({ name, app, environment }: Service): Failed | undefined {
+/** Rejects names that a folder cannot have. */
+function validateNames({ name, app, environment }: Service): Failed | undefined {
   const bad = [...name.split('/'), app, environment || '-'].find((each) => !isNodeName(each));
   if (bad === undefined) return undefined;
   const detail =

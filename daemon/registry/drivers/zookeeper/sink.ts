@@ -1,17 +1,10 @@
-// Writes copies: the syncer's own record of each, and in the same transaction the nodes that
-// consumers read. Applications' nodes are never written, because ours have their own names
-// (records.ts). registry/writer/instances.ts decides whether a copy may be written.
+// Writes copies: the record of each, and in the same transaction the projections that consumers read. Applications' nodes
+// are never written, because ours have their own names (records.ts).
 
-import { leaseSecondsOf, type Instance, type Service } from '../../../model/service.ts';
-import { readInstanceStamp, stampKeys } from '../../../model/stamp.ts';
-import {
-  createCopyWriter as createWriter,
-  refusalOfHostName,
-  type CopyWriter,
-  type Written,
-} from '../../writer/instances.ts';
+import type { Instance, Service } from '../../../model/service.ts';
+import { stampKeys } from '../../../model/stamp.ts';
+import type { Put, Sink, Written } from '../../assemble.ts';
 import { isDubboApplication } from '../../codec/dubbo.ts';
-import type { LeaseSweeper } from '../../writer/lease-sweeper.ts';
 import {
   conflict,
   done,
@@ -20,200 +13,140 @@ import {
   tooLarge,
   type Failed,
 } from '../../http/write-failure.ts';
-import type { WriteResult } from '../../driver.ts';
 import type { Write } from './client/protocol.ts';
 import type { Content, Roots } from './content.ts';
-import { isOutdated } from './failures.ts';
 import type { Context } from './context.ts';
+import { isOutdated, tryRead, tryWrite } from './failures.ts';
 import type { Projected } from './projection.ts';
 import { nodeName, recordText } from './records.ts';
-import type { Store } from './store.ts';
+import { storedServices } from './services.ts';
 import { join, parentOf, type Tree } from './tree.ts';
 
-/** Maximum size of the record of a copy, in bytes. Each consumer reads as much. */
+/** Each consumer reads as much for each copy. */
 const maxCopyBytes = 16_384;
-/**
- * Maximum size of the list of the names in a folder, in bytes. Java clients cannot read answers above 1 MB, and
- * would find nothing of the service.
- */
+/** Java clients cannot read a folder's list of names above 1 MB, and would find nothing of the service. */
 const maxListingBytes = 1_000_000;
 
-export interface CopyWriterParts extends Context {
-  readonly sweeper: () => Pick<LeaseSweeper, 'kept'>;
-}
+type Ids = Pick<Instance, 'serviceId' | 'instanceId'>;
 
-export function createCopyWriter(parts: CopyWriterParts): CopyWriter {
-  const { tree, index, store, projector, owner, sweeper, failed } = parts;
-  const pathOf = (ref: Pick<Instance, 'serviceId' | 'instanceId'>): string =>
-    recordPath(parts.roots, ref);
-
-  /**
-   * Returns the writes that change the existing nodes to those that the copy needs, or why that is
-   * impossible.
-   */
-  const writesFor = (
-    copy: Instance,
-    service: Service,
-    wanted: readonly Projected[],
-  ): readonly Write[] | Failed => {
-    const path = pathOf(copy);
-    const there = tree.get(path);
-    if (wanted.length === 0 && !isDubboApplication(copy.properties))
-      return unread(copy, projector.layouts());
-    const before =
-      there?.value.is === 'copy' ? projector.nodesSince(there.value.copy, service) : [];
-    const paths = new Set(wanted.map((each) => each.path));
-    const crowded = wanted.find(
-      (each) =>
-        tree.get(each.path) === undefined &&
-        index.bytesIn(parentOf(each.path)) + each.path.length > maxListingBytes,
-    );
-    if (crowded !== undefined) {
-      return failedAs(
-        'quota',
-        `consumers could not read the list of ${parentOf(crowded.path)} any more`,
-      );
-    }
-    const text = recordText({ is: 'copy', copy });
-    const data = Buffer.from(text);
-    const isSame = there?.value.is === 'copy' && recordText(there.value) === text;
-    const record: readonly Write[] =
-      there === undefined
-        ? [{ kind: 'create', path, data }]
-        : isSame
-          ? []
-          : [{ kind: 'set', path, data, version: there.version }];
-    return [
-      ...record,
-      ...wanted.flatMap((each) => (each.shared === true ? [] : writeOf(tree, each))),
-      ...before.flatMap((each): readonly Write[] =>
-        each.shared === true || paths.has(each.path) || tree.get(each.path) === undefined
-          ? []
-          : [{ kind: 'delete', path: each.path }],
-      ),
-    ];
+export function createSink(context: Context): Sink<Instance> {
+  const { tree, index, store, owner } = context;
+  const registered = (ref: Ids): readonly Instance[] => {
+    const instance = index.instance(ref);
+    return instance === undefined ? [] : [instance];
   };
 
-  /** Returns `overtaken` if a node has changed since it was read. */
-  const attempt = async (work: () => Promise<Written>): Promise<Written> => {
-    try {
-      return await work();
-    } catch (error) {
-      if (isOutdated(error)) return 'overtaken';
-      throw error;
-    }
-  };
-  /**
-   * Returns errors of the ensemble, and missing answers, as results. Throws only for bugs and
-   * aborted calls.
-   */
-  const settled =
-    <Given extends readonly unknown[], T>(
-      call: (...given: [...Given, AbortSignal]) => Promise<WriteResult<T>>,
-    ) =>
-    async (...given: [...Given, AbortSignal]): Promise<WriteResult<T>> => {
-      try {
-        return await call(...given);
-      } catch (error) {
-        const signal = given.at(-1) as AbortSignal;
-        if (signal.aborted || error instanceof TypeError) throw error;
-        return failed(error);
-      }
-    };
+  return {
+    get: (ref, signal) =>
+      tryRead(context, signal, async () => {
+        await tree.refresh();
+        return registered(ref);
+      }),
 
-  const writer = createWriter<{ readonly key: undefined }, Instance>({
-    lock: parts.lock,
-    // Ids are looked up in the view, so they are not parsed.
-    identityOf: () => ({ key: undefined }),
-    lockOf: (_, ref) => pathOf(ref),
-    stampIn: ({ properties }) => readInstanceStamp(properties),
-    // Each write names the version that it replaces, so outdated results do no harm.
-    remembers: true,
-
-    async find(ref, _, { to, again }) {
-      const seen = index.instance(ref);
-      const isEnough = !again && tree.isSynced && (to === 'put' || seen !== undefined);
-      if (!isEnough) await tree.refresh();
-      return { ok: true, value: isEnough ? seen : index.instance(ref) };
+    // Each write names the version that it replaces, so a stale tree does no harm. Only "already gone" needs a read.
+    peek(ref, intent) {
+      const found = registered(ref);
+      return tree.isSynced && (intent === 'put' || found.length > 0) ? found : undefined;
     },
 
-    writeOf(copy) {
-      const refusal = refusalOf(copy);
-      if (refusal !== undefined) return refusal;
-      return (_there, _signal, isSure) =>
-        attempt(async () => {
-          const service = index.service(copy.serviceId);
-          if (service === undefined) return isSure ? serviceGone(copy.serviceId) : 'overtaken';
-          const full = { ...copy, version: service.version };
-          const nodes = projector.nodesOf(full, service);
-          const writes = writesFor(full, service, nodes);
-          if ('ok' in writes) return isSure ? writes : 'overtaken';
-          // If the record stays the same, no write names its version, and ZooKeeper could not refuse
-          // an outdated one. So everything must be read first.
-          if (!isSure && writes[0]?.path !== pathOf(copy)) return 'overtaken';
-          await writeShared(store, tree, parts.roots, nodes);
-          await store.write(writes);
-          await owner.claim();
-          return done;
-        });
-    },
+    decode: (instance) => instance,
+    validate: validateSize,
+    put: (put, signal) => tryWrite(context, signal, () => putCopy(context, put)),
 
-    remove: (_there, ref) =>
-      attempt(async () => {
-        await store.write(removalOf(parts, pathOf(ref)));
+    delete: (_instance, ref, signal) =>
+      tryWrite(context, signal, async () => {
+        await store.write(removalOf(context, ref));
         return done;
       }),
 
-    async renew(refs) {
-      await tree.refresh();
-      await owner.claim();
-      const missing = refs.filter((ref) => tree.get(pathOf(ref))?.value.is !== 'copy');
-      return { ok: true, value: missing };
-    },
-    async read(ref) {
-      await tree.refresh();
-      return { ok: true, value: index.instance(ref) };
-    },
+    renew: (refs, signal) =>
+      tryRead(context, signal, async () => {
+        await tree.refresh();
+        await owner.claim();
+        return refs.filter((ref) => index.copy(ref) === undefined);
+      }),
 
-    kept(ref, leaseMs) {
-      const there = index.instance(ref);
-      sweeper().kept(ref, leaseMs ?? (there && leaseSecondsOf(there) * 1_000));
+    services: storedServices(context),
+    leases: {
+      isOwner: (signal) =>
+        tryRead(context, signal, async () => {
+          await tree.refresh();
+          return owner.isOwner;
+        }),
     },
-  });
-  return {
-    putInstance: settled(writer.putInstance),
-    removeInstance: settled(writer.removeInstance),
-    renew: settled(writer.renew),
-    readInstance: settled(writer.readInstance),
   };
 }
 
-/** Returns the path of a copy's record. */
-export function recordPath(
-  { own }: Roots,
-  { serviceId, instanceId }: Pick<Instance, 'serviceId' | 'instanceId'>,
-): string {
+async function putCopy(context: Context, { copy, confirmed }: Put<Instance>): Promise<Written> {
+  const { index, roots, store, projector, owner } = context;
+  const service = index.service(copy.serviceId);
+  if (service === undefined) return confirmed ? serviceGone(copy.serviceId) : 'overtaken';
+  const versioned = { ...copy, version: service.version };
+  const nodes = projector.nodesOf(versioned, service);
+  const writes = writesFor(context, versioned, service, nodes);
+  if ('ok' in writes) return confirmed ? writes : 'overtaken';
+  // If the record stays the same, no write names its version, and ZooKeeper could not reject a stale one.
+  if (!confirmed && writes[0]?.path !== recordPath(roots, copy)) return 'overtaken';
+  await writeShared(context, nodes);
+  await store.write(writes);
+  await owner.claim();
+  return done;
+}
+
+/** Returns the writes that change the existing nodes to those that the copy needs, or why that is impossible. */
+function writesFor(
+  { tree, index, roots, projector }: Context,
+  copy: Instance,
+  service: Service,
+  wanted: readonly Projected[],
+): readonly Write[] | Failed {
+  if (wanted.length === 0 && !isDubboApplication(copy.properties)) {
+    return unreadable(copy, projector.layouts());
+  }
+  const crowded = wanted.find(
+    ({ path }) =>
+      tree.get(path) === undefined && index.bytesIn(parentOf(path)) + path.length > maxListingBytes,
+  );
+  if (crowded !== undefined) {
+    const folder = parentOf(crowded.path);
+    return failedAs('quota', `consumers could not read the list of ${folder} any more`);
+  }
+  const path = recordPath(roots, copy);
+  const existing = tree.get(path);
+  const before = existing?.value.is === 'copy' ? existing.value.copy : undefined;
+  const text = recordText({ is: 'copy', copy });
+  const data = Buffer.from(text);
+  const writes: Write[] = [];
+  if (existing === undefined) writes.push({ kind: 'create', path, data });
+  else if (before === undefined || recordText({ is: 'copy', copy: before }) !== text) {
+    writes.push({ kind: 'set', path, data, version: existing.version });
+  }
+  for (const node of wanted) if (node.shared !== true) writes.push(...writeOf(tree, node));
+  const paths = new Set(wanted.map((node) => node.path));
+  const old = before === undefined ? [] : projector.nodesSince(before, service);
+  const obsolete = old.filter((node) => !paths.has(node.path));
+  return [...writes, ...deletionsOf(tree, obsolete)];
+}
+
+function recordPath({ own }: Roots, { serviceId, instanceId }: Ids): string {
   return [own, 'copies', nodeName(serviceId), nodeName(instanceId)].join('/');
 }
 
-/** Returns the writes that remove a copy, with everything that consumers read of it. */
-export function removalOf(
-  { tree, index, projector }: Pick<Context, 'tree' | 'index' | 'projector'>,
-  path: string,
-): readonly Write[] {
-  const there = tree.get(path);
-  if (there?.value.is !== 'copy') return [];
-  const { copy } = there.value;
-  const service = index.service(copy.serviceId);
-  const nodes = service === undefined ? [] : projector.nodesSince(copy, service);
-  return [
-    { kind: 'delete', path, version: there.version },
-    ...nodes.flatMap((each): readonly Write[] =>
-      each.shared === true || tree.get(each.path) === undefined
-        ? []
-        : [{ kind: 'delete', path: each.path }],
-    ),
-  ];
+/** Returns the writes that remove a copy with its projections. */
+function removalOf({ tree, index, roots, projector }: Context, ref: Ids): readonly Write[] {
+  const path = recordPath(roots, ref);
+  const existing = tree.get(path);
+  if (existing?.value.is !== 'copy') return [];
+  const service = index.service(ref.serviceId);
+  const nodes = service === undefined ? [] : projector.nodesSince(existing.value.copy, service);
+  return [{ kind: 'delete', path, version: existing.version }, ...deletionsOf(tree, nodes)];
+}
+
+/** Shared nodes are left to the reconciler. */
+function deletionsOf(tree: Tree<Content>, nodes: readonly Projected[]): readonly Write[] {
+  return nodes
+    .filter(({ path, shared }) => shared !== true && tree.get(path) !== undefined)
+    .map(({ path }) => ({ kind: 'delete', path }));
 }
 
 /** Returns the writes that one of our nodes needs to get this content. */
@@ -229,16 +162,14 @@ export function writeOf(tree: Tree<Content>, { path, data }: Projected): readonl
  * folders of these nodes, so a record next to the copies marks them as ours.
  */
 export async function writeShared(
-  store: Store,
-  tree: Tree<Content>,
-  { own }: Roots,
+  { store, tree, roots }: Context,
   nodes: readonly Projected[],
 ): Promise<void> {
   for (const { path, data, shared } of nodes) {
-    const note = sharedRecordPath(own, path);
-    if (shared !== true || tree.get(note) !== undefined) continue;
+    const record = sharedRecordPath(roots.own, path);
+    if (shared !== true || tree.get(record) !== undefined) continue;
     const writes: readonly Write[] = [
-      { kind: 'create', path: note, data: Buffer.alloc(0) },
+      { kind: 'create', path: record, data: Buffer.alloc(0) },
       { kind: 'create', path, data: Buffer.from(data) },
     ];
     // Another copy has written the same node at the same time.
@@ -253,15 +184,14 @@ export function sharedRecordPath(own: string, path: string): string {
   return join(`${own}/metadata`, encodeURIComponent(path));
 }
 
-function refusalOf(copy: Instance): Failed | undefined {
+function validateSize(copy: Instance): Failed | undefined {
   const bytes = Buffer.byteLength(recordText({ is: 'copy', copy }));
-  const isLong = bytes > maxCopyBytes;
-  const size = `${copy.instanceId} takes ${bytes} bytes; ${maxCopyBytes} are taken`;
-  return refusalOfHostName(copy) ?? (isLong ? tooLarge(size) : undefined);
+  if (bytes <= maxCopyBytes) return undefined;
+  return tooLarge(`${copy.instanceId} takes ${bytes} bytes; the limit is ${maxCopyBytes}`);
 }
 
 /** Returns the failure for a copy that no application here could read. */
-function unread(copy: Instance, layouts: readonly string[]): Failed {
+function unreadable(copy: Instance, layouts: readonly string[]): Failed {
   const where = copy.properties[stampKeys.originCluster] ?? '';
   return conflict(
     `nobody could read the copy of ${where}/${copy.properties[stampKeys.originInstance] ?? ''}: ` +

@@ -2,21 +2,17 @@
 
 import type { Instance, Service } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
-import { systemClock } from '../../../support/clock.ts';
 import { silentLogger } from '../../../support/logger.ts';
-import { BackgroundWrites } from '../../writer/background-writes.ts';
-import { createKeyedLock } from '../../../support/keyed-lock.ts';
-import { createReconciler } from './reconciler.ts';
-import { createContents, type Content } from './content.ts';
-import { createCopyWriter } from './sink.ts';
-import { failureOf } from './failures.ts';
-import { createOwner } from './owner.ts';
+import { seededRandom } from '../../../support/random.ts';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { assembleDriver } from '../../assemble.ts';
+import { BackgroundWrites } from '../../background-writes.ts';
+import { createContext } from './context.ts';
 import type { FakeServer } from './fake-server.fixture.ts';
-import { createProjector, type LayoutName } from './projection.ts';
-import { createServiceWriter } from './services.ts';
-import { createStore } from './store.ts';
-import { Tree } from './tree.ts';
-import { NodeIndex } from './node-index.ts';
+import type { LayoutName } from './projection.ts';
+import { createReconciler } from './reconciler.ts';
+import { createSink } from './sink.ts';
+import { ZooKeeperSource } from './source.ts';
 
 export const never = new AbortController().signal;
 export const roots = {
@@ -27,70 +23,58 @@ export const roots = {
 };
 export const orderApi = 'com.example.shop.OrderApi';
 
-/** Returns the parts of the driver, connected to `memory`. They read only when `look` is called. */
-export function syncerAt(server: FakeServer, wanted: readonly LayoutName[] = []) {
-  let nowMs = 0;
+/** Returns the driver at a fake server. Unless a test starts the driver, it only reads in `reconcile` and for writes. */
+export function syncerAt(server: FakeServer, layouts: readonly LayoutName[] = []) {
   /** Milliseconds since 1970. */
   const wall = { ms: 1_797_700_000_000 };
-  const clock = { ...systemClock, monotonicMs: () => nowMs };
-  const index: NodeIndex = new NodeIndex(() => tree, roots);
-  const tree: Tree<Content> = new Tree<Content>({
+  const clock = new VirtualClock();
+  const background = new BackgroundWrites();
+  const environment = { clock, background, random: seededRandom(1), logger: silentLogger };
+  const context = createContext({
     client: server,
-    roots: Object.values(roots),
-    ...createContents(roots),
-    onDirty: () => undefined,
-    added: (node) => index.added(node),
-    removed: (node) => index.removed(node),
+    roots,
+    layouts,
+    user: undefined,
+    permissionsHelp: 'permissions',
+    nowMs: () => wall.ms,
+    onDirty: () => driver.wake(),
   });
+  const { tree, index } = context;
   server.onEvent = (event) => tree.onEvent(event);
   server.connected = () => tree.reconnected();
-  const store = createStore({ client: server, tree, roots, user: undefined });
-  const projector = createProjector({
-    tree,
-    roots,
-    wanted,
-    index,
-    nowMs: () => wall.ms,
-  });
-  const owner = createOwner({
-    path: `${roots.own}/keeper`,
-    tree,
-    client: server,
-    store,
-  });
-  const background = new BackgroundWrites();
-  const parts = {
-    tree,
-    index,
-    roots,
-    store,
-    projector,
-    owner,
-    lock: createKeyedLock(),
-    clock,
-    logger: silentLogger,
-    background,
-    sweeper: () => ({ kept: () => undefined }),
-    failed: (error: unknown) => failureOf(error, 'rights'),
-  };
-  const reconciler = createReconciler(parts);
-  const writer = { ...createServiceWriter(parts), ...createCopyWriter(parts) };
+  const reconciler = createReconciler(context, environment);
+  const session = { address: 'http://zk:2181', version: 'unknown', error: undefined };
+  const settings = { kind: 'zookeeper', pollMinMs: 100, ownersWaitMs: 60_000 };
+  const driver = assembleDriver<Instance, Instance>(environment, settings, ({ informer }) => ({
+    source: new ZooKeeperSource(context, {
+      ...environment,
+      ...settings,
+      session,
+      informer,
+      reconciler,
+    }),
+    sink: createSink(context),
+  }));
   return {
+    ...driver,
+    context,
     index,
     tree,
     wall,
+    clock,
     background,
-    ...writer,
+    services: () => [...index.serviceIds()].flatMap((id) => index.service(id) ?? []),
+    instances: () => [...index.serviceIds()].flatMap((id) => [...index.instancesOf(id)]),
     /** Registers a copy like the engine. */
     async put(service: Service, instance: Instance) {
-      const ensured = await writer.ensureService(service, 'b', never);
+      const ensured = await driver.ensureService(service, 'b', never);
       if (!ensured.ok) throw new Error(ensured.failure.detail);
-      return writer.putInstance(service, copyOf(instance, ensured.value.serviceId), never);
+      return driver.putInstance(service, copyOf(instance, ensured.value.serviceId), never);
     },
-    async look() {
-      nowMs += 5_000;
+    async reconcile() {
+      await clock.advanceAsync(5_000);
       await tree.refresh();
-      await reconciler.look();
+      if (reconciler.isNeeded) await reconciler.reconcile();
       await tree.refresh();
     },
   };

@@ -13,12 +13,12 @@ beforeEach(() => {
 
 it('an application of Spring Cloud with an empty status is UP, as for its own consumers', async () => {
   server.put('/services/stock/6a156682', springInstance.replace('"UP"', '""'));
-  await syncer.look();
-  expect(syncer.index.snapshot.instances).toMatchObject([{ status: 'UP' }]);
+  await syncer.reconcile();
+  expect(syncer.instances()).toMatchObject([{ status: 'UP' }]);
 });
 
 it('a read ends although others change something all the time', async () => {
-  await syncer.look();
+  await syncer.reconcile();
   const exists = server.exists.bind(server);
   let port = 1;
   server.exists = async (path, watch) => {
@@ -28,12 +28,12 @@ it('a read ends although others change something all the time', async () => {
   server.put(`${providers}/${url(1)}`, '');
   await syncer.tree.refresh();
   expect(port).toBeLessThan(100);
-  expect(syncer.index.snapshot.instances).not.toEqual([]);
+  expect(syncer.instances()).not.toEqual([]);
 });
 
 it('a folder that does not exist is reported, and nothing is written there', async () => {
   server.remove('/');
-  await expect(syncer.look()).rejects.toThrow('registry.addresses');
+  await expect(syncer.reconcile()).rejects.toThrow('registry.addresses');
   expect(await syncer.ensureService(plain, 'b', never)).toMatchObject({ ok: false });
 });
 
@@ -41,23 +41,21 @@ it.each([false, true])(
   'an application of Spring Cloud with a prefix is found (server before 3.6: %s)',
   async (isLegacy) => {
     server.isLegacy = isLegacy;
-    if (isLegacy) await expect(syncer.look()).rejects.toThrow('closed the connection');
+    if (isLegacy) await expect(syncer.reconcile()).rejects.toThrow('closed the connection');
     const put = (id: string): void =>
       server.put(
         `/services/prod/stock/${id}`,
         springInstance.replace('"stock"', '"/prod/stock"').replace('6a156682', id),
       );
     const found = async (): Promise<readonly string[]> => {
-      await syncer.look();
-      return syncer.index.snapshot.instances.map(
-        ({ serviceId, instanceId }) => `${serviceId} ${instanceId}`,
-      );
+      await syncer.reconcile();
+      return syncer.instances().map(({ serviceId, instanceId }) => `${serviceId} ${instanceId}`);
     };
     put('1');
     expect(await found()).toEqual(['prod%2Fstock 1']);
     put('2');
     expect(await found()).toEqual(['prod%2Fstock 1', 'prod%2Fstock 2']);
-    expect(syncer.index.snapshot.services).toMatchObject([{ name: 'prod/stock' }]);
+    expect(syncer.services()).toMatchObject([{ name: 'prod/stock' }]);
     expect(syncer.index.others).toBe(0);
     server.remove('/services/prod/stock/1');
     expect(await found()).toEqual(['prod%2Fstock 2']);
@@ -66,14 +64,12 @@ it.each([false, true])(
 
 it('a server without recursive watches is read with one watch for each node', async () => {
   server.isLegacy = true;
-  await expect(syncer.look()).rejects.toThrow('closed the connection');
-  await syncer.look();
+  await expect(syncer.reconcile()).rejects.toThrow('closed the connection');
+  await syncer.reconcile();
   const idsAfter = async (change: () => void): Promise<readonly string[]> => {
     change();
-    await syncer.look();
-    return syncer.index.snapshot.instances.map(
-      ({ instanceId, status }) => `${instanceId} ${status}`,
-    );
+    await syncer.reconcile();
+    return syncer.instances().map(({ instanceId, status }) => `${instanceId} ${status}`);
   };
   const path = '/services/stock/6a156682';
   const away = springInstance.replace('"UP"', '"DOWN"');
