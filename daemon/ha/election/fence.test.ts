@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { stampKeys } from '../../model/stamp.ts';
-import { BackgroundWrites } from '../../registry/writer/background-writes.ts';
+import { BackgroundWrites } from '../../registry/background-writes.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import { systemClock } from '../../support/clock.ts';
 import { fenceDriver } from './fence.ts';

@@ -2,7 +2,7 @@
 // `create`, it is plain data that can be sent between threads.
 
 import type { Login, RegistryAccess } from '../access.ts';
-import type { BackgroundWrites } from '../writer/background-writes.ts';
+import type { BackgroundWrites } from '../background-writes.ts';
 import type { DriverEnvironment, RegistryDriver } from '../driver.ts';
 import type { AddressFacts, DriverOption, LocalText } from '../option-types.ts';
 import type { ContentRules } from './content-rules.ts';

@@ -1,7 +1,7 @@
 // Runs a built-in driver in the syncer's own thread, because it is trusted.
 
 import type { RegistryAccess } from '../access.ts';
-import { BackgroundWrites } from '../writer/background-writes.ts';
+import { BackgroundWrites } from '../background-writes.ts';
 import type { DriverEnvironment, RegistryDriver } from '../driver.ts';
 import { readSettings, type KindDescription } from '../settings.ts';
 import { applyContentRules, lossesByRules } from './content-rules.ts';

@@ -32,17 +32,6 @@ export function stampOf(copy: Instance): InstanceStamp {
   return stamp;
 }
 
-/** How a refusal names a copy that is another's, and what a newer writer has written. */
-export interface RefusalWords {
-  readonly foreign: (theirs: InstanceStamp) => string;
-  readonly newer: (theirs: number, ours: number) => string;
-}
-const usualWords: RefusalWords = {
-  foreign: ({ originCluster, originInstance }) =>
-    `is the copy of ${originCluster}/${originInstance}`,
-  newer: (theirs, ours) => `was written in epoch ${theirs}, ours is ${ours}`,
-};
-
 /**
  * Returns why the existing instance is not ours, if it is not. Without `originInstance`, every copy from the cluster is
  * ours.
@@ -50,14 +39,15 @@ const usualWords: RefusalWords = {
 export function refusalOfOwner(
   { instanceId, stamp }: Existing,
   ours: Pick<InstanceStamp, 'originCluster'> & Partial<InstanceStamp>,
-  { foreign } = usualWords,
 ): Failed | undefined {
   if (stamp === undefined) return notOurs(`${instanceId} was registered by an application`);
   const { originCluster, originInstance } = stamp;
   const isOurs =
     originCluster === ours.originCluster &&
     originInstance === (ours.originInstance ?? originInstance);
-  return isOurs ? undefined : notOurs(`${instanceId} ${foreign(stamp)}`);
+  return isOurs
+    ? undefined
+    : notOurs(`${instanceId} is the copy of ${originCluster}/${originInstance}`);
 }
 
 /** Whether a later leader, or a later run of this syncer, has written the copy since `epoch`. */
@@ -68,14 +58,16 @@ export function isWrittenAfter(
   return stamp !== undefined && stamp.epoch > epoch;
 }
 
-/** Why a copy of ours is not to be replaced by this writer any more. */
+/** Rejects the replacement of a copy that a later epoch has written. */
 export function refusalOfEpoch(
   { instanceId, stamp }: Existing,
   ours: Pick<InstanceStamp, 'epoch'>,
-  { newer } = usualWords,
 ): Failed | undefined {
   if (!isWrittenAfter(stamp, ours.epoch)) return undefined;
-  return failedAs('fenced', `${instanceId} ${newer(stamp.epoch, ours.epoch)}`);
+  return failedAs(
+    'fenced',
+    `${instanceId} was written in epoch ${stamp.epoch}, ours is ${ours.epoch}`,
+  );
 }
 
 function existingOf({ instanceId, properties }: NonNullable<Found>): Existing {
