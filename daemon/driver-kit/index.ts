@@ -92,7 +92,7 @@ export {
   serviceGone,
   tooLarge,
   type Failed,
-} from '../registry/http/write-failure.ts';
+} from '../registry/write-failure.ts';
 export { classifyError, type CallFailure } from '../registry/http/call-failure.ts';
 export { backoff, type Backoff } from '../support/backoff.ts';
 export { sleep, systemClock, type Clock, type Timer } from '../support/clock.ts';

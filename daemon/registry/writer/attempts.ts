@@ -2,7 +2,7 @@
 
 import { readInstanceStamp, type InstanceStamp } from '../../model/stamp.ts';
 import type { WriteResult } from '../driver.ts';
-import { done, failedAs, failedBy, type Failed } from '../http/write-failure.ts';
+import { done, failedAs, failedBy, type Failed } from '../write-failure.ts';
 import type { Sink, SinkResult, Written } from './sink.ts';
 
 /** A write that is overtaken this often in a row fails, and the engine retries it later. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { done } from '../http/write-failure.ts';
+import { done } from '../write-failure.ts';
 import { copyOf, native, refOf, service, setUp, signal } from './writer.fixture.ts';
 
 const changed = { ...service, description: 'new' };

@@ -7,9 +7,9 @@ import { createKeyedLock } from '../../support/keyed-lock.ts';
 import { contentIn, contentTextOf, type ServiceContent } from '../codec/service-content.ts';
 import type { WriteResult } from '../driver.ts';
 import { eachLimited } from '../each-limited.ts';
-import { conflict, done, notOurs, serviceGone } from '../http/write-failure.ts';
+import { conflict, done, notOurs, serviceGone } from '../write-failure.ts';
 import { stampIn, toFailure } from './attempts.ts';
-import type { InstanceWriter } from './instance-writer.ts';
+import type { InstanceWriter } from './instances.ts';
 import type { CarriedService, ImpliedServices, ServiceWriter, Sink } from './sink.ts';
 
 /** Requests in flight while the copies of a service are rewritten. */

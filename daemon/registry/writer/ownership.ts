@@ -3,7 +3,7 @@
 
 import type { Instance } from '../../model/service.ts';
 import { readInstanceStamp, type InstanceStamp } from '../../model/stamp.ts';
-import { failedAs, notOurs, type Failed } from '../http/write-failure.ts';
+import { failedAs, notOurs, type Failed } from '../write-failure.ts';
 
 type Found = Pick<Instance, 'instanceId' | 'properties'> | undefined;
 

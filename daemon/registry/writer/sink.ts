@@ -11,7 +11,7 @@ import type {
   ServiceRef,
   WriteResult,
 } from '../driver.ts';
-import type { Failed } from '../http/write-failure.ts';
+import type { Failed } from '../write-failure.ts';
 import type { RegistryError, Result } from '../result.ts';
 
 /** A sink may pass on the result of a request as it is. The writer converts the error to a `WriteFailure`. */

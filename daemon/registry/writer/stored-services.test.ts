@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Service } from '../../model/service.ts';
 import { readServiceStamp, stampService } from '../../model/stamp.ts';
-import { done } from '../http/write-failure.ts';
+import { done } from '../write-failure.ts';
 import type { StoredServices } from './sink.ts';
 import { copyOf, ok, refOf, service, setUp, signal } from './writer.fixture.ts';
 

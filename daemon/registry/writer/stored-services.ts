@@ -4,7 +4,7 @@ import { serviceKeyText, type ServiceKey } from '../../model/service.ts';
 import { readServiceStamp, stampService } from '../../model/stamp.ts';
 import { createKeyedLock } from '../../support/keyed-lock.ts';
 import type { EnsuredService, ServiceRef, WriteResult } from '../driver.ts';
-import { done, failedAs, notOurs, serviceGone } from '../http/write-failure.ts';
+import { done, failedAs, notOurs, serviceGone } from '../write-failure.ts';
 import { retryOvertaken, toDone, toFailure } from './attempts.ts';
 import type { ServiceWriter, Sink, StoredService, StoredServices } from './sink.ts';
 

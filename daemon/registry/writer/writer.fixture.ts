@@ -7,8 +7,8 @@ import { silentLogger } from '../../support/logger.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { serviceFrom } from '../codec/service-content.ts';
 import type { InstanceRef } from '../driver.ts';
-import { done } from '../http/write-failure.ts';
-import { fenced } from './background-writes.fixture.ts';
+import { done } from '../write-failure.ts';
+import { fenced } from '../background-writes.fixture.ts';
 import type { ImpliedServices, Sink } from './sink.ts';
 import { createWriter } from './writer.ts';
 

@@ -12,11 +12,11 @@ import {
   ServiceCatalog,
   type CachedServices,
 } from './implied-services.ts';
-import { InstanceWriter } from './instance-writer.ts';
+import { InstanceWriter } from './instances.ts';
 import type { ServiceWriter, Sink, Traits } from './sink.ts';
 import { StaleCopies } from './stale-copies.ts';
 import { createStoredServiceWriter } from './stored-services.ts';
-import { LeaseSweeper, type CachedCopies } from './sweeper.ts';
+import { LeaseSweeper, type CachedCopies } from './lease-sweeper.ts';
 
 /** What the writer needs from the informer. */
 export interface WriterCache extends CachedServices, CachedCopies {

@@ -2,7 +2,7 @@
 // server has a problem (consul.md, "Errors"). Only the message tells them apart.
 
 import type { RegistryError } from '../../result.ts';
-import { conflict, failedAs, failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
+import { conflict, failedAs, failedBy, tooLarge, type Failed } from '../../write-failure.ts';
 
 /** Consul's messages are truncated to this length, because they repeat what was sent. */
 const maxMessageLength = 300;

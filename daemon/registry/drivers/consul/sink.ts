@@ -11,7 +11,7 @@ import {
   type Written,
 } from '../../assemble.ts';
 import type { InstanceRef } from '../../driver.ts';
-import { done, failedAs, notOurs, tooLarge, type Failed } from '../../http/write-failure.ts';
+import { done, failedAs, notOurs, tooLarge, type Failed } from '../../write-failure.ts';
 import { printable, quoted, type ConsulApi } from './api.ts';
 import {
   checkIdOf,

@@ -9,7 +9,7 @@ import type { InformerContext, Put, Replicas, Sink, Written } from '../../assemb
 import { contentKeys } from '../../codec/metadata-keys.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { untilTrouble } from '../../each-limited.ts';
-import { done, failedAs, failedBy, tooLarge, type Failed } from '../../http/write-failure.ts';
+import { done, failedAs, failedBy, tooLarge, type Failed } from '../../write-failure.ts';
 import { isUnreachableId, type EurekaApi } from './api.ts';
 import {
   decodeInstance,

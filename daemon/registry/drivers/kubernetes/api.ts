@@ -1,6 +1,6 @@
 // The paths of the objects that the driver writes, and what the API server's errors mean.
 
-import { failedAs, failedBy, type Failed } from '../../http/write-failure.ts';
+import { failedAs, failedBy, type Failed } from '../../write-failure.ts';
 import type { RegistryError, Result } from '../../result.ts';
 import type { ObjectName } from './service-id.ts';
 import { serviceLabel } from './wire.ts';

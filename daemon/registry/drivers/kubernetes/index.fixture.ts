@@ -13,7 +13,7 @@ import { systemClock } from '../../../support/clock.ts';
 import { useDns } from '../../../support/dns.fixture.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { systemRandom } from '../../../support/random.ts';
-import { fenced } from '../../writer/background-writes.fixture.ts';
+import { fenced } from '../../background-writes.fixture.ts';
 import type { RegistryDriver, RegistryMemory } from '../../driver.ts';
 import { completeOptions } from '../../plugin/option-values.ts';
 import { driver } from './index.ts';

@@ -4,7 +4,7 @@
 import type { Timer } from '../../../support/clock.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';
 import type { WriteResult } from '../../driver.ts';
-import { failedAs } from '../../http/write-failure.ts';
+import { failedAs } from '../../write-failure.ts';
 import type { BuiltInEnvironment } from '../../plugin/definition.ts';
 import type { Result } from '../../result.ts';
 import { collectionPath, isConflict, kubernetesFailure, objectPath, slicesPath } from './api.ts';

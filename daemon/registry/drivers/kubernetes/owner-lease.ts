@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import type { Clock } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
-import { detailOf } from '../../http/write-failure.ts';
+import { detailOf } from '../../write-failure.ts';
 import type { Result } from '../../result.ts';
 import { isConflict, isNotFound } from './api.ts';
 import type { Client } from './client.ts';

@@ -5,7 +5,7 @@ import type { Instance } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
 import type { ImpliedServices, InformerContext, Put, Sink, Written } from '../../assemble.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
-import { done, failedAs, tooLarge } from '../../http/write-failure.ts';
+import { done, failedAs, tooLarge } from '../../write-failure.ts';
 import type { Result } from '../../result.ts';
 import {
   collectionPath,

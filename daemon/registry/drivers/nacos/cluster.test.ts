@@ -1,7 +1,7 @@
 // Tests copies in a cluster, for each version, as consumers see them.
 
 import { describe, expect, it } from 'vitest';
-import { fenced } from '../../writer/background-writes.fixture.ts';
+import { fenced } from '../../background-writes.fixture.ts';
 import { encodeInstance } from './codec.ts';
 import { identityFor } from './service-id.ts';
 import { copyOf, found, limit, never, orders, putAll, refOf, site } from './site.fixture.ts';

@@ -7,14 +7,7 @@ import { boundedMap } from '../../../support/expiring-map.ts';
 import type { BuiltInEnvironment } from '../../plugin/definition.ts';
 import { createKeyedLock } from '../../../support/keyed-lock.ts';
 import type { Result, RegistryError } from '../../result.ts';
-import {
-  conflict,
-  done,
-  failedAs,
-  failedBy,
-  tooLarge,
-  type Failed,
-} from '../../http/write-failure.ts';
+import { conflict, done, failedAs, failedBy, tooLarge, type Failed } from '../../write-failure.ts';
 import type { WriteResult } from '../../driver.ts';
 import type { NacosApi } from './api.ts';
 import { unpark, idOf, isCopy, keyOf, sameRegistration, stampIn, isParked } from './codec.ts';

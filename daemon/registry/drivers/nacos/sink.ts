@@ -4,7 +4,7 @@ import type { Service } from '../../../model/service.ts';
 import type { DriverContext, ImpliedServices, Replicas, Sink } from '../../assemble.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { eachLimited } from '../../each-limited.ts';
-import { failedAs, tooLarge, type Failed } from '../../http/write-failure.ts';
+import { failedAs, tooLarge, type Failed } from '../../write-failure.ts';
 import type { RegistryError, Result } from '../../result.ts';
 import type { NacosApi } from './api.ts';
 import {

@@ -6,7 +6,7 @@ import type { WriteResult } from '../../driver.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
 import { equalMaps } from './content.ts';
 import type { ListedService } from './wire.ts';
-import { done } from '../../http/write-failure.ts';
+import { done } from '../../write-failure.ts';
 import { failedBy } from './write-failure.ts';
 
 /**

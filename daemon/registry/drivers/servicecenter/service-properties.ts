@@ -5,7 +5,7 @@ import type { StringMap } from '../../../model/service.ts';
 import type { WriteResult } from '../../driver.ts';
 import type { ServiceCenterApi } from './api.ts';
 import type { ListedService } from './wire.ts';
-import { done, failedAs, tooLarge } from '../../http/write-failure.ts';
+import { done, failedAs, tooLarge } from '../../write-failure.ts';
 import { failedBy } from './write-failure.ts';
 
 /** Limit of the server for a body (§14), in bytes. */

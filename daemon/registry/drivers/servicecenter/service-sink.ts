@@ -11,7 +11,7 @@ import type { Logger } from '../../../support/logger.ts';
 import type { StoredServices } from '../../assemble.ts';
 import type { EnsuredService, ServiceRef, WriteResult } from '../../driver.ts';
 import { objectOf } from '../../http/json.ts';
-import { conflict, done } from '../../http/write-failure.ts';
+import { conflict, done } from '../../write-failure.ts';
 import type { Result } from '../../result.ts';
 import { codes, isRefusal, decodeAnswer, type ServiceCenterApi } from './api.ts';
 import type { Capabilities } from './capabilities.ts';

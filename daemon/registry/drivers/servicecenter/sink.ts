@@ -10,7 +10,7 @@ import type { InstanceRef, WriteResult } from '../../driver.ts';
 import { untilTrouble } from '../../each-limited.ts';
 import type { Answer } from '../../http/answer.ts';
 import { listIn, objectOf } from '../../http/json.ts';
-import { done, failedAs, tooLarge } from '../../http/write-failure.ts';
+import { done, failedAs, tooLarge } from '../../write-failure.ts';
 import { codes, isRefusal, decodeAnswer, type ServiceCenterApi } from './api.ts';
 import type { Capabilities } from './capabilities.ts';
 import { isUnscoped } from './client.ts';

@@ -18,7 +18,7 @@ import type {
   Step,
 } from '../../assemble.ts';
 import type { DriverEnvironment, RegistryFacts, RegistryMemory, ServiceRef } from '../../driver.ts';
-import { detailOf } from '../../http/write-failure.ts';
+import { detailOf } from '../../write-failure.ts';
 import { isAway, type RegistryError } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
 import { findCapabilities, findingsOf, type Capabilities } from './capabilities.ts';

@@ -1,7 +1,7 @@
 // The meaning of refused writes, by ServiceCenter's own error codes (servicecenter.md §2, §14).
 // Everything else is the same for all registries.
 
-import { failedAs, failedBy as failedByAnswer, type Failed } from '../../http/write-failure.ts';
+import { failedAs, failedBy as failedByAnswer, type Failed } from '../../write-failure.ts';
 import type { RegistryError } from '../../result.ts';
 import { codes } from './api.ts';
 

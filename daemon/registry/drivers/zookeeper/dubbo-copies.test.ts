@@ -2,7 +2,7 @@
 
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../../model/service.ts';
-import { fenced } from '../../writer/background-writes.fixture.ts';
+import { fenced } from '../../background-writes.fixture.ts';
 import { FakeServer } from './fake-server.fixture.ts';
 import {
   dubboInstance,

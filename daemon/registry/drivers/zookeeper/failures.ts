@@ -3,7 +3,7 @@
 import { classifyError } from '../../http/call-failure.ts';
 import type { ReadError, Written } from '../../assemble.ts';
 import type { WriteResult } from '../../driver.ts';
-import type { Failed } from '../../http/write-failure.ts';
+import type { Failed } from '../../write-failure.ts';
 import { errors, ZooKeeperError } from './client/protocol.ts';
 
 export type ReadFailure = Extract<ReadError, { interrupts: boolean }>;

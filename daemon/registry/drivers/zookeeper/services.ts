@@ -3,7 +3,7 @@
 
 import type { Service } from '../../../model/service.ts';
 import type { StoredService, StoredServices } from '../../assemble.ts';
-import { conflict, done, failedAs, tooLarge, type Failed } from '../../http/write-failure.ts';
+import { conflict, done, failedAs, tooLarge, type Failed } from '../../write-failure.ts';
 import type { Node, Roots } from './content.ts';
 import type { Context } from './context.ts';
 import { tryRead, tryWrite } from './failures.ts';

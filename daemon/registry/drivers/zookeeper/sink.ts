@@ -12,7 +12,7 @@ import {
   serviceGone,
   tooLarge,
   type Failed,
-} from '../../http/write-failure.ts';
+} from '../../write-failure.ts';
 import type { Write } from './client/protocol.ts';
 import type { Content, Roots } from './content.ts';
 import type { Context } from './context.ts';

@@ -1,8 +1,8 @@
 // Converts a rejected or unanswered write to a failure for the caller. Drivers of registries with their own error codes
 // check these first.
 
-import type { WriteFailure, WriteResult } from '../driver.ts';
-import type { RegistryError } from '../result.ts';
+import type { WriteFailure, WriteResult } from './driver.ts';
+import type { RegistryError } from './result.ts';
 
 /** A write that did not happen. */
 export interface Failed {

@@ -5,7 +5,7 @@ import { serviceKeyText, type Instance, type ServiceKey } from '../../model/serv
 import { readInstanceStamp, type InstanceStamp } from '../../model/stamp.ts';
 import { createKeyedLock } from '../../support/keyed-lock.ts';
 import type { InstanceRef, WriteResult } from '../driver.ts';
-import { done, failedAs, type Failed } from '../http/write-failure.ts';
+import { done, failedAs, type Failed } from '../write-failure.ts';
 import { retryOvertaken, stampIn, toDone, toFailure } from './attempts.ts';
 import { refusalOfEpoch, refusalOfOwner, stampOf } from './ownership.ts';
 import type { CarriedService, Intent, Put, Sink, Traits } from './sink.ts';

@@ -1,4 +1,4 @@
-import { BackgroundWrites } from '../background-writes.ts';
+import { BackgroundWrites } from './background-writes.ts';
 
 /** Puts background writes behind a fence whose term a test can end and begin. */
 export function fenced(background = new BackgroundWrites()) {

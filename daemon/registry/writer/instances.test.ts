@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Instance } from '../../model/service.ts';
-import { done, notOurs, tooLarge } from '../http/write-failure.ts';
+import { done, notOurs, tooLarge } from '../write-failure.ts';
 import { copyOf, key, native, ok, refOf, setUp, signal } from './writer.fixture.ts';
 
 it.each([
