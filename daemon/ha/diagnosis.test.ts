@@ -68,9 +68,9 @@ describe('one more machine', () => {
     expect(of(2, 3)).toBe('members');
     expect(of(2, 2)).toBe('members');
     expect(of(3, 3, 1)).toBe('alone');
-    const trouble = reason({ etcd: quorum });
+    const problem = reason({ etcd: quorum });
     expect(
-      faultToleranceOf({ problem: trouble, replicas: 3, etcd: { answering: 1, members: 3 } }).type,
+      faultToleranceOf({ problem, replicas: 3, etcd: { answering: 1, members: 3 } }).type,
     ).toBe('already');
     expect(faultToleranceOf({ problem: undefined, replicas: 2, etcd: undefined }).type).toBe(
       'foreign',

@@ -3,7 +3,7 @@
 
 /** Why etcd does not answer. */
 export type EtcdProblem =
-  /** Its members are not founded yet, which takes two replicas. */
+  /** Its members are not bootstrapped yet, which takes two replicas. */
   | { readonly type: 'forming'; readonly replicas: number }
   | { readonly type: 'quorum'; readonly answering: number; readonly members: number }
   /** `detail` is the error of etcd or of the connection. */
@@ -29,9 +29,7 @@ export type ClusterProblem =
   | { readonly code: 'waits-for-single'; readonly single: string }
   /** Nobody leads. */
   | { readonly code: 'no-leader'; readonly reason: NoLeaderReason }
-  /**
-   * A leader is known, but it writes no content, because etcd cannot confirm that it still leads.
-   */
+  /** A leader is known, but it writes no content, because etcd cannot confirm that it still leads. */
   | { readonly code: 'etcd-away'; readonly leader: string; readonly reason: EtcdProblem };
 
 export type NoLeaderReason =
@@ -62,8 +60,8 @@ export function faultToleranceOf(facts: {
   /** Our own etcd members. `undefined` if the etcd is not ours. */
   readonly etcd: { readonly answering: number; readonly members: number } | undefined;
 }): FaultTolerance {
-  const { problem: trouble, replicas, etcd } = facts;
-  if (trouble !== undefined) return { type: 'already' };
+  const { problem, replicas, etcd } = facts;
+  if (problem !== undefined) return { type: 'already' };
   if (replicas < 2) return { type: 'alone' };
   if (etcd === undefined) return { type: 'foreign' };
   return etcd.answering - 1 > etcd.members / 2 ? { type: 'yes' } : { type: 'members', ...etcd };
@@ -71,15 +69,7 @@ export function faultToleranceOf(facts: {
 
 /** Returns why nobody leads or the leader may not write, or `undefined` if all is well. */
 export function diagnoseCluster(facts: ClusterFacts): ClusterProblem | undefined {
-  const {
-    leader,
-    single,
-    etcd,
-    foreign,
-    isRegistryReachable: reaches,
-    reachableFromOthers: othersReach,
-    others,
-  } = facts;
+  const { leader, single, etcd, foreign, isRegistryReachable, reachableFromOthers, others } = facts;
   if (single !== undefined) return { code: 'waits-for-single', single };
   if (etcd !== undefined) {
     return leader === undefined
@@ -90,8 +80,8 @@ export function diagnoseCluster(facts: ClusterFacts): ClusterProblem | undefined
   if (foreign !== undefined) {
     return { code: 'no-leader', reason: { type: 'foreign', detail: foreign } };
   }
-  if (reaches) return { code: 'no-leader', reason: { type: 'electing' } };
-  const away = others.filter((node) => othersReach.get(node) === false).length;
+  if (isRegistryReachable) return { code: 'no-leader', reason: { type: 'electing' } };
+  const away = others.filter((node) => reachableFromOthers.get(node) === false).length;
   return {
     code: 'no-leader',
     reason: { type: 'registry', replicas: away + 1, all: away === others.length },

@@ -1,6 +1,7 @@
 // The keys in etcd that several parts of the cluster read, besides those of the mapping.
 
 import { ownPrefix } from '../store/etcd/mapping.ts';
+import type { EtcdGuard } from '../support/etcd/kv.ts';
 
 /** Names the leader. Bound to the leader's lease, and guards what the leader writes. */
 export const leaderKey = `${ownPrefix}leader`;
@@ -8,3 +9,5 @@ export const leaderKey = `${ownPrefix}leader`;
 export const clusterKey = `${ownPrefix}cluster`;
 /** The syncer in single mode that runs beside the replicas, or was running when last seen. */
 export const standaloneKey = `${ownPrefix}single`;
+/** No term can be won unless this guard holds. */
+export const noStandalone: EtcdGuard = { key: standaloneKey, createdRevision: 0 };

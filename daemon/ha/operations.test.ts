@@ -7,11 +7,11 @@ import type { LeaderEntry } from './election/election.ts';
 import type { EtcdClient, EtcdMemberEntry } from '../support/etcd/client.ts';
 import { createOperations } from './operations.ts';
 
-function place(more: { readonly leader?: string; readonly dead?: readonly string[] } = {}) {
+function setUp(more: { readonly leader?: string; readonly dead?: readonly string[] } = {}) {
   const clock = new VirtualClock();
-  const orders: string[] = [];
+  const calls: string[] = [];
   const names = ['one', 'two', 'three'];
-  const refusals: string[] = [];
+  const rejections: string[] = [];
   const entry = (node: string, epoch: number): LeaderEntry => ({
     node,
     epoch,
@@ -23,7 +23,7 @@ function place(more: { readonly leader?: string; readonly dead?: readonly string
     foreign: undefined,
     leaderlessMs: more.leader === undefined ? 700 : undefined,
     async handOver() {
-      orders.push('hand over');
+      calls.push('hand over');
       clock.after(200, () => (leadership.leader = entry('two', 2)));
       return true;
     },
@@ -36,12 +36,12 @@ function place(more: { readonly leader?: string; readonly dead?: readonly string
   const etcd = {
     members: async () => members,
     async removeMember(id: string) {
-      const refusal = refusals.shift();
+      const refusal = rejections.shift();
       if (refusal !== undefined) throw new Error(refusal);
-      orders.push(`remove ${id}`);
+      calls.push(`remove ${id}`);
     },
     async commit() {
-      orders.push('forget');
+      calls.push('forget');
       return { succeeded: true, revision: 1 };
     },
   } as unknown as EtcdClient;
@@ -52,7 +52,7 @@ function place(more: { readonly leader?: string; readonly dead?: readonly string
       return { responses: [{ from: 'two', payload: Buffer.from('done') }] };
     },
     async forceLeave(node: string) {
-      orders.push(`force-leave ${node}`);
+      calls.push(`force-leave ${node}`);
     },
   } as unknown as GossipPool;
   const replicas = names.map((name, index): PoolMember => ({
@@ -105,12 +105,12 @@ function place(more: { readonly leader?: string; readonly dead?: readonly string
     expect(await clock.runUntil(() => over, 60_000)).toBe(true);
     return promise;
   };
-  return { operations, orders, refusals, members, settle, clock };
+  return { operations, calls, rejections, members, settle, clock };
 }
 
 describe('the operations of a cluster', () => {
   it('shows the state of every replica in the election and in etcd', () => {
-    const { operations, members } = place({ leader: 'two', dead: ['three'] });
+    const { operations, members } = setUp({ leader: 'two', dead: ['three'] });
     members[0] = { ...members[0]!, name: '' };
     const { replicas, leader } = operations.view();
     expect(leader?.node).toBe('two');
@@ -124,42 +124,42 @@ describe('the operations of a cluster', () => {
   it.each(['one', 'two'])(
     'hands over the lead of %s and returns the next leader',
     async (leader) => {
-      const { operations, orders, settle } = place({ leader });
-      const outcome = await settle(operations.transferLeader());
-      expect(outcome).toEqual({ from: leader, to: 'two' });
-      expect(orders).toEqual(['hand over']);
+      const { operations, calls, settle } = setUp({ leader });
+      const result = await settle(operations.transferLeader());
+      expect(result).toEqual({ from: leader, to: 'two' });
+      expect(calls).toEqual(['hand over']);
     },
   );
 
   it('refuses a hand-over if nobody leads or no other replica is alive', async () => {
-    const nobody = place().operations.transferLeader();
+    const nobody = setUp().operations.transferLeader();
     await expect(nobody).rejects.toMatchObject({ code: 'cluster.no-leader' });
-    const alone = place({ leader: 'one', dead: ['two', 'three'] }).operations.transferLeader();
+    const alone = setUp({ leader: 'one', dead: ['two', 'three'] }).operations.transferLeader();
     await expect(alone).rejects.toMatchObject({ code: 'cluster.nobody-else' });
   });
 
   it('forgets only a replica that has stopped', async () => {
-    const { operations, orders } = place({ leader: 'one', dead: ['three'] });
+    const { operations, calls } = setUp({ leader: 'one', dead: ['three'] });
     const running = operations.remove('two', false);
     await expect(running).rejects.toMatchObject({ code: 'cluster.still-alive' });
     await operations.remove('three', false);
-    expect(orders).toEqual(['remove 2', 'forget', 'force-leave three']);
+    expect(calls).toEqual(['remove 2', 'forget', 'force-leave three']);
     const unknown = operations.remove('nine', false);
     await expect(unknown).rejects.toMatchObject({ code: 'request.not-found' });
   });
 
   it('replaces the leader only after the lead has moved', async () => {
-    const { operations, orders, settle } = place({ leader: 'one' });
+    const { operations, calls, settle } = setUp({ leader: 'one' });
     await settle(operations.remove('one', true));
-    expect(orders).toEqual(['hand over', 'remove 0', 'forget']);
+    expect(calls).toEqual(['hand over', 'remove 0', 'forget']);
   });
 
   it('waits while etcd is unhealthy, and passes on its refusals', async () => {
-    const { operations, orders, refusals, settle } = place({ leader: 'one', dead: ['three'] });
-    refusals.push('etcdserver: unhealthy cluster', 'etcdserver: unhealthy cluster');
+    const { operations, calls, rejections, settle } = setUp({ leader: 'one', dead: ['three'] });
+    rejections.push('etcdserver: unhealthy cluster', 'etcdserver: unhealthy cluster');
     await settle(operations.remove('three', false));
-    expect(orders[0]).toBe('remove 2');
-    refusals.push('etcdserver: re-configuration failed due to not enough started members');
+    expect(calls[0]).toBe('remove 2');
+    rejections.push('etcdserver: re-configuration failed due to not enough started members');
     const refused = settle(operations.remove('three', false));
     await expect(refused).rejects.toMatchObject({ code: 'cluster.etcd-refused' });
   });

@@ -27,9 +27,7 @@ export interface ReplicaRow {
   readonly node: string;
   /** RPC address. Empty if it is not in the pool. */
   readonly address: string;
-  /**
-   * Its state in the pool: `alive`, `leaving`, `left` or `failed`. `absent` if only etcd knows it.
-   */
+  /** Its state in the pool: `alive`, `leaving`, `left` or `failed`. `absent` if only etcd knows it. */
   readonly status: string;
   readonly self: boolean;
   readonly leads: boolean;
@@ -45,7 +43,7 @@ export interface ClusterView {
   readonly etcd: {
     /** `forming`: it does not run yet. `away`: it does not answer. */
     readonly state: 'forming' | 'answering' | 'away';
-    /** The reason for the state, for people. Empty while it answers. */
+    /** The reason for the state. Empty while it answers. */
     readonly detail: string;
     readonly version: string;
     readonly members: number;
@@ -92,7 +90,7 @@ export interface OperationsOptions {
   readonly ownsEtcd: boolean;
   /** Whether our own etcd has been started. */
   readonly etcdRuns: () => boolean;
-  /** What the forming of the cluster waits for, for people. */
+  /** What the bootstrap of the cluster waits for. */
   readonly startupDetail: () => string;
   /** Why our own etcd does not run. `undefined` if it runs, as far as is known. */
   readonly memberError: () => string | undefined;
@@ -107,49 +105,46 @@ export interface OperationsOptions {
 }
 
 const handOverQuery = 'syncer-hand-over';
-const queryMs = 2_000;
+const queryTimeoutMs = 2_000;
 /** How long to wait for the next leader. */
-const nextLeaderMs = 15_000;
-/**
- * etcd refuses to remove a member until it has heard all members for 5 s (its strict
- * reconfiguration check).
- */
-const removeTries = 10;
-const forgetTries = 5;
+const nextLeaderTimeoutMs = 15_000;
+/** etcd refuses to remove a member until it has heard all members for 5 s (its strict reconfiguration check). */
+const removeAttempts = 10;
+const forgetAttempts = 5;
 
 /** Returns the operations. From now on this replica also answers hand-over queries. */
-export function createOperations(parts: OperationsOptions): ClusterOperations {
-  const { node, pool, clock, logger } = parts;
+export function createOperations(options: OperationsOptions): ClusterOperations {
+  const { node, pool, clock, logger } = options;
   const alive = (): readonly PoolMember[] =>
-    parts.replicas().filter(({ status }) => status === 'alive');
+    options.replicas().filter(({ status }) => status === 'alive');
 
   pool.answer(handOverQuery, ({ from }) => {
     if (!alive().some(({ name }) => name === from)) return undefined;
     // Answer at once, because the hand-over may take longer than the query. The other side sees the
     // result in etcd.
-    void parts.leadership()?.handOver();
+    void options.leadership()?.handOver();
     return Buffer.from('understood');
   });
 
   const view = (): ClusterView => {
-    const etcd = parts.etcdView();
-    const leader = parts.leadership()?.leader;
+    const etcd = options.etcdView();
+    const leader = options.leadership()?.leader;
     const members = etcd?.members ?? [];
-    const known = parts.replicas();
+    const known = options.replicas();
     const names = new Set([
       ...known.map(({ name }) => name),
-      ...(parts.ownsEtcd ? members.map(({ name }) => name).filter((name) => name !== '') : []),
+      ...(options.ownsEtcd ? members.map(({ name }) => name).filter((name) => name !== '') : []),
     ]);
     const trouble = diagnoseCluster({
       leader: leader?.node,
-      single: parts.single(),
-      etcd: etcdTrouble(etcd),
-      foreign: parts.leadership()?.foreign,
-      isRegistryReachable: parts.reach().own,
-      reachableFromOthers: parts.reach().others,
+      single: options.single(),
+      etcd: etcdProblem(etcd),
+      foreign: options.leadership()?.foreign,
+      isRegistryReachable: options.reach().own,
+      reachableFromOthers: options.reach().others,
       others: alive()
         .map(({ name }) => name)
-        .filter((name) => name !== node && name !== parts.single()),
+        .filter((name) => name !== node && name !== options.single()),
     });
     const unstarted = members.filter(({ name }) => name === '').map(({ peerUrls }) => peerUrls[0]);
     return {
@@ -167,141 +162,147 @@ export function createOperations(parts: OperationsOptions): ClusterOperations {
           status: at?.status ?? 'absent',
           self: name === node,
           leads: leader?.node === name,
-          etcd: !parts.ownsEtcd ? 'foreign' : isMember ? 'started' : isUnstarted ? 'added' : 'none',
+          etcd: !options.ownsEtcd
+            ? 'foreign'
+            : isMember
+              ? 'started'
+              : isUnstarted
+                ? 'added'
+                : 'none',
           version: tags?.version ?? '',
         };
       }),
       etcd: {
         state: etcd === undefined ? 'forming' : etcd.error === undefined ? 'answering' : 'away',
-        detail: etcd === undefined ? parts.startupDetail() : (etcd.error ?? ''),
+        detail: etcd === undefined ? options.startupDetail() : (etcd.error ?? ''),
         version: etcd?.version ?? '',
         members: members.length,
         bytes: etcd?.dbBytes ?? 0,
       },
-      encryption: parts.encryption(),
-      mapping: parts.mapping(),
+      encryption: options.encryption(),
+      mapping: options.mapping(),
       trouble,
       spare: faultToleranceOf({
         problem: trouble,
         replicas: alive().length,
-        etcd: parts.ownsEtcd
+        etcd: options.ownsEtcd
           ? { answering: etcd?.answering ?? 0, members: members.length }
           : undefined,
       }),
-      leaderlessMs: parts.leadership()?.leaderlessMs,
+      leaderlessMs: options.leadership()?.leaderlessMs,
     };
   };
 
-  const etcdTrouble = (etcd: EtcdView | undefined): EtcdProblem | undefined => {
+  const etcdProblem = (etcd: EtcdView | undefined): EtcdProblem | undefined => {
     if (etcd === undefined) {
-      return parts.ownsEtcd && !parts.etcdRuns() && parts.memberError() === undefined
+      return options.ownsEtcd && !options.etcdRuns() && options.memberError() === undefined
         ? { type: 'forming', replicas: alive().length }
-        : { type: 'away', detail: parts.startupDetail() };
+        : { type: 'away', detail: options.startupDetail() };
     }
     if (etcd.error === undefined) return undefined;
     const members = etcd.members.length;
     const { answering = members } = etcd;
     return answering <= members / 2 && members > 0
       ? { type: 'quorum', answering, members }
-      : { type: 'away', detail: parts.memberError() ?? etcd.error };
+      : { type: 'away', detail: options.memberError() ?? etcd.error };
   };
 
   const transferLeader: ClusterOperations['transferLeader'] = async () => {
-    const leadership = parts.leadership();
+    const leadership = options.leadership();
     const before = leadership?.leader;
     if (leadership === undefined || before === undefined)
       throw new SyncerError('cluster.no-leader');
     if (alive().filter(({ name }) => name !== before.node).length === 0) {
       throw new SyncerError('cluster.nobody-else', { node: before.node });
     }
-    let isTold = before.node === node;
-    if (isTold) await leadership.handOver();
-    const endMs = clock.monotonicMs() + nextLeaderMs;
+    let isRequested = before.node === node;
+    if (isRequested) await leadership.handOver();
+    const endMs = clock.monotonicMs() + nextLeaderTimeoutMs;
     for (;;) {
       const { leader } = leadership;
       if (leader !== undefined && leader.lease !== before.lease) {
         return { from: before.node, to: leader.node };
       }
       if (clock.monotonicMs() >= endMs) {
-        throw isTold
+        throw isRequested
           ? new SyncerError('cluster.no-leader')
           : new SyncerError('cluster.no-answer', { node: before.node });
       }
-      if (!isTold) {
+      if (!isRequested) {
         // Gossip may lose a query. A repeated one has no further effect.
-        const options = { timeoutMs: queryMs, filterNodes: [before.node] };
+        const options = { timeoutMs: queryTimeoutMs, filterNodes: [before.node] };
         const { responses } = await pool.query(handOverQuery, new Uint8Array(), options);
-        isTold = responses.length > 0;
+        isRequested = responses.length > 0;
       }
       await sleep(clock, 50);
     }
   };
 
   const remove: ClusterOperations['remove'] = async (name, rejoin) => {
-    const etcd = parts.etcd();
-    if (!rejoin && etcd !== undefined && (await isForgotten(etcd, name))) return;
-    if (!parts.ownsEtcd) throw new SyncerError('cluster.foreign-etcd');
+    const etcd = options.etcd();
+    if (!rejoin && etcd !== undefined && (await tryForgetStandalone(etcd, name))) return;
+    if (!options.ownsEtcd) throw new SyncerError('cluster.foreign-etcd');
     if (etcd === undefined)
-      throw new SyncerError('cluster.etcd-away', { reason: parts.startupDetail() });
+      throw new SyncerError('cluster.etcd-away', { reason: options.startupDetail() });
     const members = await etcd.members().catch((cause: unknown) => {
-      throw new SyncerError('cluster.etcd-away', { reason: textOf(cause) }, cause);
+      throw new SyncerError('cluster.etcd-away', { reason: errorMessage(cause) }, cause);
     });
     const member = members.find((one) => one.name === name);
-    const at = parts.replicas().find((one) => one.name === name);
+    const at = options.replicas().find((one) => one.name === name);
     if (member === undefined && (rejoin || at === undefined)) {
       throw new SyncerError('request.not-found', { kind: 'replica', name });
     }
     const runs = at?.status === 'alive';
     if (!rejoin && runs) throw new SyncerError('cluster.still-alive', { node: name });
-    if (parts.leadership()?.leader?.node === name && runs) await transferLeader();
+    if (options.leadership()?.leader?.node === name && runs) await transferLeader();
     if (member !== undefined) {
-      await takeOut(etcd, name, member.id);
-      await forgetSoon(etcd, name);
+      await removeMember(etcd, name, member.id);
+      await deleteAdmission(etcd, name);
       logger.warn({ replica: name, rejoin }, `the etcd member of ${name} was taken out`);
     }
     if (!rejoin && at !== undefined) await pool.forceLeave(name, true);
   };
 
-  /**
-   * Handles a syncer in single mode that stopped without leaving: a person confirms that it is
-   * gone.
-   */
-  const isForgotten = async (etcd: EtcdClient, name: string): Promise<boolean> => {
-    if (parts.single() !== name) return false;
-    if (parts.replicas().some((one) => one.name === name && one.status === 'alive')) {
+  /** Handles a syncer in single mode that stopped without leaving: a person confirms that it is gone. */
+  const tryForgetStandalone = async (etcd: EtcdClient, name: string): Promise<boolean> => {
+    if (options.single() !== name) return false;
+    if (options.replicas().some((one) => one.name === name && one.status === 'alive')) {
       throw new SyncerError('cluster.still-alive', { node: name });
     }
     const isGone = await forgetStandalone(etcd, name).catch((cause: unknown) => {
-      throw new SyncerError('cluster.etcd-away', { reason: textOf(cause) }, cause);
+      throw new SyncerError('cluster.etcd-away', { reason: errorMessage(cause) }, cause);
     });
     if (!isGone) return false;
     logger.warn({ single: name }, `${name}, which ran alone, was confirmed to have stopped`);
-    if (parts.replicas().some((one) => one.name === name)) await pool.forceLeave(name, true);
+    if (options.replicas().some((one) => one.name === name)) await pool.forceLeave(name, true);
     return true;
   };
 
   /** Retries, because etcd may be electing a leader. A record that remains does no harm. */
-  const forgetSoon = async (etcd: EtcdClient, name: string): Promise<void> => {
-    for (let tries = 1; tries <= forgetTries; tries += 1) {
+  const deleteAdmission = async (etcd: EtcdClient, name: string): Promise<void> => {
+    for (let attempt = 1; attempt <= forgetAttempts; attempt += 1) {
       try {
         await forgetAdmission(etcd, name);
         return;
       } catch (error) {
-        logger.debug({ replica: name, error: textOf(error) }, 'could not delete its record yet');
+        logger.debug(
+          { replica: name, error: errorMessage(error) },
+          'could not delete its record yet',
+        );
         await sleep(clock, 500);
       }
     }
   };
 
-  const takeOut = async (etcd: EtcdClient, name: string, id: string): Promise<void> => {
-    for (let tries = 1; ; tries += 1) {
+  const removeMember = async (etcd: EtcdClient, name: string, id: string): Promise<void> => {
+    for (let attempt = 1; ; attempt += 1) {
       try {
         await etcd.removeMember(id);
         return;
       } catch (cause) {
-        const reason = textOf(cause);
+        const reason = errorMessage(cause);
         if (reason.includes('member not found')) return;
-        if (tries >= removeTries || !reason.includes('unhealthy cluster')) {
+        if (attempt >= removeAttempts || !reason.includes('unhealthy cluster')) {
           throw new SyncerError('cluster.etcd-refused', { node: name, reason }, cause);
         }
         await sleep(clock, 1_000);
@@ -310,8 +311,4 @@ export function createOperations(parts: OperationsOptions): ClusterOperations {
   };
 
   return { view, transferLeader, remove };
-}
-
-function textOf(error: unknown): string {
-  return errorMessage(error);
 }

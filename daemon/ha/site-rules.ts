@@ -1,5 +1,5 @@
-// Shares the rules of a site between its replicas, as one value among the orders in etcd (store/etcd/overrides.ts). Beside
-// it, each replica reports in which keys its own settings differ.
+// Shares the rules of a site between its replicas, as one value among the overrides in etcd (store/etcd/overrides.ts).
+// Beside it, each replica reports in which keys its own settings differ.
 
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -24,11 +24,11 @@ import { epochKey } from './election/terms.ts';
 const rulesKey = 'rules';
 const reportPrefix = 'rules-differ/';
 /** How long a replica waits for the others to report. One that has not by then runs an older version, or is cut off. */
-const reportWithinMs = 10_000;
+const reportTimeoutMs = 10_000;
 /** Once this many replicas have reported, the settings of a new one no longer count. */
-const founders = 3;
+const initialReplicas = 3;
 /** Longer values are compressed, because etcd accepts 1.5 MiB. */
-const plainLength = 65_536;
+const maxUncompressedLength = 65_536;
 
 export interface SiteRulesOptions {
   readonly node: string;
@@ -45,45 +45,45 @@ export interface SiteRulesOptions {
 }
 
 /** From now on, `rules` follows the site, and shares its changes. */
-export function shareRules(parts: SiteRulesOptions): void {
-  const sharing = new SiteRulesSharing(parts);
-  parts.overrides.extendWith(sharing);
-  parts.rules.shareWith(sharing);
+export function shareRules(options: SiteRulesOptions): void {
+  const sharing = new SiteRulesSharing(options);
+  options.overrides.extendWith(sharing);
+  options.rules.shareWith(sharing);
 }
 
 /** Returns the rules in etcd, if there are any. Rejects with `cluster.rules-unshared`. */
 export async function readSiteRules(etcd: EtcdKv): Promise<SiteRules | undefined> {
-  const { entry } = await answered(etcd.get(overridesPrefix + rulesKey));
+  const { entry } = await orUnshared(etcd.get(overridesPrefix + rulesKey));
   return decode(entry && Buffer.from(entry.value).toString());
 }
 
 class SiteRulesSharing implements OverrideExtension, RuleSharing {
-  readonly #parts: SiteRulesOptions;
+  readonly #options: SiteRulesOptions;
   /** The value in etcd at the last reading. `site` is missing if there is none, or it is damaged. */
-  #there: { readonly text?: string | undefined; readonly site?: SiteRules | undefined } = {};
+  #stored: { readonly text?: string | undefined; readonly site?: SiteRules | undefined } = {};
   /** When this replica had first offered its rules and reported, on the monotonic clock. */
   #joinedMs: number | undefined;
   #hasWaited = false;
   #isUnreadable = false;
 
-  constructor(parts: SiteRulesOptions) {
-    this.#parts = parts;
+  constructor(options: SiteRulesOptions) {
+    this.#options = options;
   }
 
   /** The first leader waits a moment for the others, whose rules may take precedence. */
   get isCurrent(): boolean {
     if (this.#joinedMs === undefined || this.#isUnreadable) return false;
-    const isAwaiting = this.#parts.rules.site?.awaited !== undefined;
+    const isAwaiting = this.#options.rules.site?.awaited !== undefined;
     this.#hasWaited ||= isAwaiting || this.#isOverdue || this.#unreported().length === 0;
     return this.#hasWaited;
   }
 
   status(): ReturnType<RuleSharing['status']> {
-    const { overrides: orders, node, single } = this.#parts;
-    const others = this.#parts.replicas().filter((name) => name !== node);
-    const hasAny = hasRules(this.#parts.rules.values);
+    const { overrides, node, single } = this.#options;
+    const others = this.#options.replicas().filter((name) => name !== node);
+    const hasAny = hasRules(this.#options.rules.values);
     return {
-      otherFiles: others.filter((name) => (orders.shared.get(reportPrefix + name) ?? '') !== ''),
+      otherFiles: others.filter((name) => (overrides.shared.get(reportPrefix + name) ?? '') !== ''),
       oldReplicas:
         this.#isOverdue && hasAny ? this.#unreported().filter((name) => name !== single()) : [],
       isUnreadable: this.#isUnreadable,
@@ -91,17 +91,17 @@ class SiteRulesSharing implements OverrideExtension, RuleSharing {
   }
 
   changed(): void {
-    const text = this.#parts.overrides.shared.get(rulesKey);
-    if (text !== this.#there.text) this.#there = { text, site: decode(text) };
+    const text = this.#options.overrides.shared.get(rulesKey);
+    if (text !== this.#stored.text) this.#stored = { text, site: decode(text) };
     if (this.#joinedMs !== undefined) this.#adopt();
   }
 
   leads(): void {
-    const { rules, logger } = this.#parts;
+    const { rules, logger } = this.#options;
     const { site } = rules;
     if (site?.awaited === undefined || site.awaited.withheld !== undefined) return;
     const { node } = site.awaited;
-    const withheld = [...this.#parts.withheld()];
+    const withheld = [...this.#options.withheld()];
     // `maintain` writes it to etcd, because its revision is higher.
     rules.adopt({ ...site, revision: site.revision + 1, awaited: { node, withheld } });
     if (withheld.length === 0) return;
@@ -110,108 +110,111 @@ class SiteRulesSharing implements OverrideExtension, RuleSharing {
   }
 
   async maintain(etcd: EtcdKv): Promise<void> {
-    const { overrides: orders, rules, node, clock } = this.#parts;
+    const { overrides, rules, node, clock } = this.#options;
     const former = await this.#formerLeader(etcd);
-    const { text, site: there } = this.#there;
-    const wanted = this.#awaiting(this.#preferred(there, former), former);
-    if (wanted !== there && !(await orders.replace(rulesKey, text, encode(wanted)))) {
+    const { text, site: stored } = this.#stored;
+    const wanted = this.#awaiting(this.#preferred(stored, former), former);
+    if (wanted !== stored && !(await overrides.replace(rulesKey, text, encode(wanted)))) {
       throw new Error('another replica has changed the rules');
     }
     this.#adopt();
     if (this.#joinedMs === undefined && !this.#isUnreadable) await rules.takeExport();
     const [key, report] = [reportPrefix + node, rules.overridden.join()];
-    const reported = orders.shared.get(key);
-    if (reported !== report) await orders.replace(key, reported, report);
+    const reported = overrides.shared.get(key);
+    if (reported !== report) await overrides.replace(key, reported, report);
     this.#joinedMs ??= clock.monotonicMs();
   }
 
   async refresh(): Promise<void> {
-    await answered(this.#parts.overrides.refresh());
+    await orUnshared(this.#options.overrides.refresh());
     if (this.#joinedMs === undefined) throw unshared('this replica is still starting');
     if (this.#isUnreadable) throw unshared('the rules of the site need a newer version');
   }
 
   async publish(site: SiteRules): Promise<void> {
-    const { text, site: there } = this.#there;
-    const isNext = site.revision > (there?.revision ?? 0);
-    if (!isNext || !(await answered(this.#parts.overrides.replace(rulesKey, text, encode(site))))) {
+    const { text, site: stored } = this.#stored;
+    const isNext = site.revision > (stored?.revision ?? 0);
+    if (
+      !isNext ||
+      !(await orUnshared(this.#options.overrides.replace(rulesKey, text, encode(site))))
+    ) {
       throw unshared('another replica has changed the rules at the same time');
     }
     this.#adopt();
   }
 
   get #isOverdue(): boolean {
-    return this.#parts.clock.monotonicMs() - (this.#joinedMs ?? Infinity) >= reportWithinMs;
+    return this.#options.clock.monotonicMs() - (this.#joinedMs ?? Infinity) >= reportTimeoutMs;
   }
 
   #hasReported(node: string): boolean {
-    return this.#parts.overrides.shared.has(reportPrefix + node);
+    return this.#options.overrides.shared.has(reportPrefix + node);
   }
 
   #unreported(): readonly string[] {
-    return this.#parts.replicas().filter((name) => !this.#hasReported(name));
+    return this.#options.replicas().filter((name) => !this.#hasReported(name));
   }
 
   /** Applies the rules in etcd, unless ours take precedence. */
   #adopt(): void {
-    const { site } = this.#there;
+    const { site } = this.#stored;
     if (site === undefined || this.#remembered(site) !== undefined) return;
-    this.#isUnreadable = !this.#parts.rules.adopt(site);
+    this.#isUnreadable = !this.#options.rules.adopt(site);
   }
 
   /** Returns the syncer that led last, if its rules were never shared. */
   async #formerLeader(etcd: EtcdKv): Promise<string | undefined> {
-    const single = this.#parts.single();
+    const single = this.#options.single();
     if (single !== undefined) return single;
     if (this.#joinedMs !== undefined && this.#unreported().length === 0) return undefined;
     const { entry } = await etcd.get(epochKey);
     const node = entry && nodeOfTerm(entry);
     if (node === undefined || this.#hasReported(node)) return undefined;
     // A replica reports before it leads, but the watch may not have delivered its report yet.
-    await this.#parts.overrides.refresh();
+    await this.#options.overrides.refresh();
     return this.#hasReported(node) ? undefined : node;
   }
 
   /** Returns the rules that we remember, if they are newer than those in etcd: it was lost, or restored. */
-  #remembered(there: SiteRules): SiteRules | undefined {
-    const { site } = this.#parts.rules;
-    return site?.id === there.id && site.revision > there.revision ? site : undefined;
+  #remembered(stored: SiteRules): SiteRules | undefined {
+    const { site } = this.#options.rules;
+    return site?.id === stored.id && site.revision > stored.revision ? site : undefined;
   }
 
   /** Returns the rules that the site should have: those in etcd, or ours. */
-  #preferred(there: SiteRules | undefined, former: string | undefined): SiteRules {
-    const { node, rules, overrides: orders } = this.#parts;
+  #preferred(stored: SiteRules | undefined, former: string | undefined): SiteRules {
+    const { node, rules, overrides } = this.#options;
     const { values, site: known } = rules;
-    if (there === undefined) {
+    if (stored === undefined) {
       const isFromLeader = former === node;
       return known ?? { values, id: randomUUID(), revision: 1, isFromLeader, decided: [], node };
     }
     const revised = (ours: RuleValues): SiteRules => ({
-      ...there,
-      values: { ...ours, ...pickValues(there.values, there.decided) },
-      revision: Math.max(there.revision, known?.id === there.id ? known.revision : 0) + 1,
+      ...stored,
+      values: { ...ours, ...pickValues(stored.values, stored.decided) },
+      revision: Math.max(stored.revision, known?.id === stored.id ? known.revision : 0) + 1,
       node,
     });
     const isJoining = this.#joinedMs === undefined;
-    if (there.awaited?.node === node || (isJoining && former === node)) {
-      const ours = there.isFromLeader ? stricterValues(there.values, values) : values;
+    if (stored.awaited?.node === node || (isJoining && former === node)) {
+      const ours = stored.isFromLeader ? stricterValues(stored.values, values) : values;
       const { awaited: _over, ...site } = revised(ours);
       return { ...site, isFromLeader: true };
     }
-    const reports = [...orders.shared.keys()].filter((key) => key.startsWith(reportPrefix));
-    const isFounder = isJoining && !this.#hasReported(node) && reports.length < founders;
-    if (!isFounder || there.isFromLeader || known?.id === there.id) {
-      return this.#remembered(there) ?? there;
+    const reports = [...overrides.shared.keys()].filter((key) => key.startsWith(reportPrefix));
+    const isInitial = isJoining && !this.#hasReported(node) && reports.length < initialReplicas;
+    if (!isInitial || stored.isFromLeader || known?.id === stored.id) {
+      return this.#remembered(stored) ?? stored;
     }
     // etcd was lost, and a new replica was the first in the new one.
-    if (known !== undefined && there.decided.length === 0) return known;
-    const site = revised(stricterValues(there.values, values));
-    return isDeepStrictEqual(site.values, there.values) ? there : site;
+    if (known !== undefined && stored.decided.length === 0) return known;
+    const site = revised(stricterValues(stored.values, values));
+    return isDeepStrictEqual(site.values, stored.values) ? stored : site;
   }
 
   /** Notes that the rules of the former leader take precedence once it has become a replica of this version. */
   #awaiting(site: SiteRules, former: string | undefined): SiteRules {
-    const { node, single } = this.#parts;
+    const { node, single } = this.#options;
     if (former === undefined || former === node || former === site.awaited?.node) return site;
     const next = { ...site, revision: site.revision + 1, awaited: { node: former } };
     // The rules of a single syncer replace those of an earlier cluster.
@@ -231,7 +234,7 @@ function nodeOfTerm(entry: EtcdEntry): string | undefined {
 
 function encode(site: SiteRules): string {
   const text = JSON.stringify(site);
-  return text.length <= plainLength ? text : gzipSync(text).toString('base64');
+  return text.length <= maxUncompressedLength ? text : gzipSync(text).toString('base64');
 }
 
 function decode(text: string | undefined): SiteRules | undefined {
@@ -248,9 +251,9 @@ function unshared(reason: string, cause?: unknown): SyncerError {
   return new SyncerError('cluster.rules-unshared', { reason }, cause);
 }
 
-async function answered<T>(asked: Promise<T>): Promise<T> {
+async function orUnshared<T>(request: Promise<T>): Promise<T> {
   try {
-    return await asked;
+    return await request;
   } catch (cause) {
     throw unshared(grpcReason(cause), cause);
   }

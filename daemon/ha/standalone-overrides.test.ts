@@ -16,32 +16,33 @@ it('replicas know the pauses of the single syncer before it stops, and which hav
     (node) => node === 'replica',
   );
   const query: GossipPool['query'] = async (name, payload) => {
-    const said = (await answer({ name, payload, from: 'replica' })) as Uint8Array;
-    expect(said.length).toBeLessThan(1_000);
-    return { acks: [], responses: [{ from: 'single', payload: said }], asked: 1 };
+    const response = (await answer({ name, payload, from: 'replica' })) as Uint8Array;
+    expect(response.length).toBeLessThan(1_000);
+    return { acks: [], responses: [{ from: 'single', payload: response }], asked: 1 };
   };
-  const orders = new Map<string, string>();
+  const overrides = new Map<string, string>();
   const stopping = new AbortController();
   let single: string | undefined = 'single';
   followStandaloneOverrides(
     {
       pool: { query },
       single: () => single,
-      adopt: (key, value) => (value === undefined ? orders.delete(key) : orders.set(key, value)),
+      adopt: (key, value) =>
+        value === undefined ? overrides.delete(key) : overrides.set(key, value),
       clock,
       logger: silentLogger,
     },
     stopping.signal,
   );
   await clock.advanceAsync(1_000);
-  expect([orders.size, orders.get('paused/site-39')]).toEqual([30, '{"sinceMs":1}']);
+  expect([overrides.size, overrides.get('paused/site-39')]).toEqual([30, '{"sinceMs":1}']);
   state.delete('paused/site-39');
   await clock.advanceAsync(5_000);
-  expect(orders.size).toBe(29);
+  expect(overrides.size).toBe(29);
   single = undefined;
   state.clear();
   await clock.advanceAsync(10_000);
-  expect(orders.size).toBe(29);
+  expect(overrides.size).toBe(29);
   stopping.abort();
   expect(await answer({ name: '', payload: new Uint8Array(), from: 'stranger' })).toBeUndefined();
 });

@@ -6,34 +6,36 @@ import { isOverride, overrideKeys } from '../store/overrides.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 
-type Orders = ReadonlyMap<string, string>;
+type Overrides = ReadonlyMap<string, string>;
 
-/** The payload is the last order that the asker knows, and the answer contains the next ones. */
+/** The payload is the last override that the asker knows, and the answer contains the next ones. */
 const query = 'syncer-single-orders';
-const queryMs = 1_500;
-/** How late the replicas learn of an order. A lower value asks more often. */
-const everyMs = 5_000;
+const queryTimeoutMs = 1_500;
+/** How late the replicas learn of an override. */
+const pollIntervalMs = 5_000;
 /** Gossip allows 1,024. */
-const answerBytes = 900;
+const maxResponseBytes = 900;
 
 /** Answers the replicas of our cluster; `state` returns what is stored. */
 export function serveOverrides(
   pool: Pick<GossipPool, 'answer'>,
-  state: () => Promise<Orders>,
+  state: () => Promise<Overrides>,
   isReplica: (node: string) => boolean,
 ): void {
   pool.answer(query, async ({ from, payload }) => {
     if (!isReplica(from)) return undefined;
     const known = Buffer.from(payload).toString();
-    const next = [...(await state())].filter(([key]) => isTaken(key) && key > known).sort();
-    while (Buffer.byteLength(JSON.stringify(next)) > answerBytes) next.pop();
+    const next = [...(await state())].filter(([key]) => isAdopted(key) && key > known).sort();
+    while (Buffer.byteLength(JSON.stringify(next)) > maxResponseBytes) next.pop();
     return Buffer.from(JSON.stringify(next));
   });
 }
 
-/** Asks the syncer in single mode until `signal` aborts, and calls `adopt` with each order, and when it has ended. */
+/**
+ * Asks the syncer in single mode until `signal` aborts, and calls `adopt` with each override, and when it has ended.
+ */
 export function followStandaloneOverrides(
-  parts: {
+  options: {
     readonly pool: Pick<GossipPool, 'query'>;
     /** Its name, while there is one. */
     readonly single: () => string | undefined;
@@ -43,28 +45,28 @@ export function followStandaloneOverrides(
   },
   signal: AbortSignal,
 ): void {
-  const { pool, single, adopt, clock, logger } = parts;
-  let known: Orders = new Map();
+  const { pool, single, adopt, clock, logger } = options;
+  let known: Overrides = new Map();
 
   /** Returns `undefined` without an answer: it is frozen, or its version is older. */
-  const ask = async (node: string): Promise<Orders | undefined> => {
+  const fetchOverrides = async (node: string): Promise<Overrides | undefined> => {
     const found = new Map<string, string>();
     for (let last = ''; ;) {
-      const options = { timeoutMs: queryMs, filterNodes: [node] };
+      const options = { timeoutMs: queryTimeoutMs, filterNodes: [node] };
       const { responses } = await pool.query(query, Buffer.from(last), options);
       const answer = responses.find(({ from }) => from === node);
       if (answer === undefined) return undefined;
       const next = JSON.parse(Buffer.from(answer.payload).toString()) as [string, string][];
-      for (const [key, value] of next) if (isTaken(key)) found.set(key, value);
+      for (const [key, value] of next) if (isAdopted(key)) found.set(key, value);
       const newest = next.at(-1)?.[0] ?? '';
       if (newest <= last) return found;
       last = newest;
     }
   };
 
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     const node = single();
-    const now = node === undefined ? undefined : await ask(node);
+    const now = node === undefined ? undefined : await fetchOverrides(node);
     if (now === undefined || signal.aborted) return;
     for (const [key, value] of now) adopt(key, value);
     for (const key of known.keys()) if (!now.has(key)) adopt(key, undefined);
@@ -73,16 +75,19 @@ export function followStandaloneOverrides(
 
   const tick = (): void => {
     if (signal.aborted) return;
-    look()
+    poll()
       .catch((error: unknown) => {
-        logger.debug({ error: String(error) }, 'could not ask for the orders of the single syncer');
+        logger.debug(
+          { error: String(error) },
+          'could not ask for the overrides of the single syncer',
+        );
       })
-      .finally(() => clock.after(everyMs, tick));
+      .finally(() => clock.after(pollIntervalMs, tick));
   };
   tick();
 }
 
 /** Closed sites are left out: their copies are gone, and the replicas have never heard of them. */
-function isTaken(key: string): boolean {
+function isAdopted(key: string): boolean {
   return isOverride(key) && !key.startsWith(overrideKeys.retired);
 }

@@ -3,10 +3,10 @@
 // deleted when the syncer has left the pool or is a replica itself. If gossip reports it as failed,
 // the record stays, because the syncer may only be cut off and still write.
 
-import type { EtcdGuard, EtcdKv, EtcdWrite } from '../support/etcd/kv.ts';
-import type { Clock } from '../support/clock.ts';
+import type { EtcdKv, EtcdWrite } from '../support/etcd/kv.ts';
+import { every, type Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
-import { standaloneKey } from './keys.ts';
+import { noStandalone, standaloneKey } from './keys.ts';
 
 /** A syncer of our cluster as the pool shows it. */
 export interface PoolSyncer {
@@ -16,15 +16,12 @@ export interface PoolSyncer {
   readonly isSingle: boolean;
 }
 
-/** No term can be won unless this guard holds. */
-export const noStandalone: EtcdGuard = { key: standaloneKey, createdRevision: 0 };
-
 /** Returns the write that records `node` as running in single mode. */
 export function standaloneWrite(node: string): EtcdWrite {
   return { type: 'put', key: standaloneKey, value: JSON.stringify({ node }) };
 }
 
-function readSingle(value: Uint8Array | undefined): string | undefined {
+function readRecord(value: Uint8Array | undefined): string | undefined {
   if (value === undefined) return undefined;
   return (JSON.parse(Buffer.from(value).toString()) as { node: string }).node;
 }
@@ -45,24 +42,18 @@ export function decideStandaloneRecord(
 }
 
 export interface StandaloneWatch {
-  /**
-   * The syncer that runs in single mode, according to the pool or else to etcd. `undefined` if
-   * there is none.
-   */
+  /** The syncer that runs in single mode, according to the pool or else to etcd. `undefined` if there is none. */
   readonly node: string | undefined;
-  /** Called when the pool has changed. */
+  /** Compares the record with the pool now. */
   check(): void;
 }
 
-/** How often the record is read. A higher value delays the first term after the syncer has left. */
-const lookMs = 1_000;
+/** How often the record is read. */
+const pollIntervalMs = 1_000;
 
-/**
- * Keeps the record up to date until `signal` aborts. Calls `changed` when it names another syncer
- * or none.
- */
+/** Keeps the record up to date until `signal` aborts. Calls `changed` when it names another syncer or none. */
 export function watchStandalone(
-  parts: {
+  options: {
     readonly etcd: Pick<EtcdKv, 'get' | 'commit'>;
     readonly pool: () => readonly PoolSyncer[];
     readonly changed: () => void;
@@ -71,27 +62,27 @@ export function watchStandalone(
   },
   signal: AbortSignal,
 ): StandaloneWatch {
-  const { etcd, pool, changed, clock, logger } = parts;
+  const { etcd, pool, changed, clock, logger } = options;
   let recorded: string | undefined;
-  let looking = false;
+  let isUpdating = false;
 
   const shown = (): string | undefined =>
     pool().find(({ status, isSingle }) => status === 'alive' && isSingle)?.name ?? recorded;
 
-  const look = async (): Promise<void> => {
+  const update = async (): Promise<void> => {
     const { entry } = await etcd.get(standaloneKey);
     const before = recorded;
-    recorded = readSingle(entry?.value);
-    const verdict = decideStandaloneRecord(recorded, pool());
+    recorded = readRecord(entry?.value);
+    const decision = decideStandaloneRecord(recorded, pool());
     // Guarded by what was read, because another replica may have written meanwhile.
     const guard =
       entry === undefined
         ? noStandalone
         : { key: standaloneKey, changedRevision: entry.changedRevision };
-    if (verdict.type === 'record') {
-      await etcd.commit([guard], [standaloneWrite(verdict.node)]);
-      recorded = verdict.node;
-    } else if (verdict.type === 'clear') {
+    if (decision.type === 'record') {
+      await etcd.commit([guard], [standaloneWrite(decision.node)]);
+      recorded = decision.node;
+    } else if (decision.type === 'clear') {
       const { succeeded } = await etcd.commit([guard], [{ type: 'delete', key: standaloneKey }]);
       if (succeeded) {
         logger.info(
@@ -104,27 +95,24 @@ export function watchStandalone(
     if (before !== recorded) changed();
   };
 
-  const now = (): void => {
-    if (looking || signal.aborted) return;
-    looking = true;
-    look()
+  const check = (): void => {
+    if (isUpdating || signal.aborted) return;
+    isUpdating = true;
+    update()
       .catch((error: unknown) => {
         logger.debug({ error: String(error) }, 'could not read from etcd which syncer runs alone');
       })
-      .finally(() => (looking = false));
+      .finally(() => (isUpdating = false));
   };
 
-  const tick = (): void => {
-    if (signal.aborted) return;
-    now();
-    clock.after(lookMs, tick);
-  };
-  tick();
+  const timer = every(clock, pollIntervalMs, check);
+  signal.addEventListener('abort', () => timer.cancel());
+  check();
   return {
     get node() {
       return shown();
     },
-    check: now,
+    check,
   };
 }
 
@@ -137,7 +125,7 @@ export async function forgetStandalone(
   node: string,
 ): Promise<boolean> {
   const { entry } = await etcd.get(standaloneKey);
-  if (entry === undefined || readSingle(entry.value) !== node) return false;
+  if (entry === undefined || readRecord(entry.value) !== node) return false;
   const guard = { key: standaloneKey, changedRevision: entry.changedRevision };
   const { succeeded } = await etcd.commit([guard], [{ type: 'delete', key: standaloneKey }]);
   return succeeded;

@@ -18,8 +18,8 @@ export function sampleHeld(number: number, heldSinceMs = 1_700_000_000_000): Hel
   };
 }
 
-/** A place that keeps a list until `end`. */
-export interface HeldPlace {
+/** Keeps a list until `end`. */
+export interface HeldFixture {
   /** Opens the list there as one that may hold removals. Ends the one that was opened before. */
   readonly open: () => Promise<HeldList>;
   readonly end: () => Promise<void>;
@@ -29,10 +29,13 @@ const listed = ({ all }: HeldList): readonly HeldRemoval[] =>
   [...all.values()].sort((one, other) => (one.id < other.id ? -1 : 1));
 
 /** Declares the tests of the interface for one implementation. */
-export function describeHeldContract(name: string, place: () => Promise<HeldPlace>): void {
+export function describeHeldContract(
+  name: string,
+  createFixture: () => Promise<HeldFixture>,
+): void {
   describe(`${name} keeps the contract of held removals`, () => {
     it('still has its removals and decisions after reopening', async () => {
-      const { open, end } = await place();
+      const { open, end } = await createFixture();
       const list = await open();
       for (let number = 0; number < 300; number += 1) list.put(sampleHeld(number));
       const approved = { ...sampleHeld(1), decision: 'approved' } as const;
@@ -52,7 +55,7 @@ export function describeHeldContract(name: string, place: () => Promise<HeldPlac
     });
 
     it('applies a decision only to the removal that it was made for', async () => {
-      const { open, end } = await place();
+      const { open, end } = await createFixture();
       const list = await open();
       list.put(sampleHeld(1));
       const late = { ...sampleHeld(1), decision: 'approved' } as const;
@@ -68,7 +71,7 @@ export function describeHeldContract(name: string, place: () => Promise<HeldPlac
     });
 
     it('lets people change their decision', async () => {
-      const { open, end } = await place();
+      const { open, end } = await createFixture();
       const list = await open();
       list.put(sampleHeld(1));
       await list.decide([{ ...sampleHeld(1), decision: 'keep', keepUntilMs: 5 }]);

@@ -44,10 +44,7 @@ export async function openHeldList(
   };
 }
 
-/**
- * Returns whether this is the same removal. If an instance returns and is missing again, a new
- * decision is needed.
- */
+/** Returns whether this is the same removal. If an instance returns and is missing again, a new decision is needed. */
 export function isSameRemoval(held: HeldRemoval | undefined, other: HeldRemoval): boolean {
   return held?.id === other.id && held.heldSinceMs === other.heldSinceMs;
 }

@@ -1,5 +1,5 @@
-// Orders that apply until further notice: paused links and closed sites. Every replica of a cluster
-// must know them, because each may become the next leader.
+// Overrides that apply until further notice: paused links and closed sites. Every replica of a cluster must know them,
+// because each may become the next leader.
 
 import type { StateStore } from './ports.ts';
 
@@ -17,16 +17,16 @@ export function isOverride(key: string): boolean {
   );
 }
 
-/** `value` is `undefined` if the order has ended. */
+/** `value` is `undefined` if the override has ended. */
 export type OverrideListener = (key: string, value: string | undefined) => void;
 
-/** The orders of one syncer, or of all replicas of a cluster (etcd/overrides.ts). */
+/** The overrides of one syncer, or of all replicas of a cluster (etcd/overrides.ts). */
 export interface OverrideStore extends Pick<StateStore, 'putState' | 'deleteState'> {
-  /** Calls `listener` with the orders of other replicas. */
+  /** Calls `listener` with the overrides of other replicas. */
   onChange(listener: OverrideListener): () => void;
 }
 
-/** Returns the orders of a single syncer, in its own store. */
+/** Returns the overrides of a single syncer, in its own store. */
 export function localOverrides(store: Pick<StateStore, 'putState' | 'deleteState'>): OverrideStore {
   return {
     putState: (key, value) => store.putState(key, value),

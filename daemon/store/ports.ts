@@ -17,10 +17,7 @@ export interface Mapping {
   readonly originInstanceId: string;
   readonly serviceId: string;
   readonly instanceId: string;
-  /**
-   * `hash52` of the copy's content as last written. 0 if unknown, because the mapping was rebuilt
-   * from a stamp.
-   */
+  /** `hash52` of the copy's content as last written. 0 if unknown, because the mapping was rebuilt from a stamp. */
   readonly hash: number;
   /** Duration of the copy's lease in seconds. */
   readonly leaseSeconds: number;
@@ -82,10 +79,7 @@ export interface HeldRemoval {
   readonly originInstanceId: string;
   readonly heldSinceMs: number;
   readonly reason: Reason;
-  /**
-   * `keep`: the copy stays until its origin exports it again. `approved`: it is removed as soon as
-   * there is proof.
-   */
+  /** `keep`: the copy stays until its origin exports it again. `approved`: it is removed as soon as there is proof. */
   readonly decision: 'waiting' | 'keep' | 'approved';
   /** End of a `keep` in milliseconds since 1970, if it has one. */
   readonly keepUntilMs?: number;
@@ -110,7 +104,7 @@ export interface HeldList {
    */
   readonly isOpen: boolean;
   put(held: HeldRemoval): void;
-  /** Called when the removal was made or is no longer needed. */
+  /** Drops a removal that was made or is no longer needed. */
   delete(id: string): void;
   /**
    * Stores decisions about removals that are still held unchanged, and returns those. Rejects with `store.unwritable`
@@ -121,10 +115,7 @@ export interface HeldList {
   onChange(listener: (clusters: ReadonlySet<string>) => void): () => void;
 }
 
-/**
- * Small values that survive a restart, such as paused links, the writer's epoch and last-seen times
- * of peers.
- */
+/** Small values that survive a restart, such as paused links, the writer's epoch and last-seen times of peers. */
 export interface StateStore {
   loadState(): Promise<ReadonlyMap<string, string>>;
   putState(key: string, value: string): void;
@@ -140,7 +131,7 @@ export interface AuditEntry {
   readonly instance: string;
   /** The reason with its evidence. */
   readonly reason: Reason;
-  /** The person who ordered it, if any. */
+  /** The person who caused it, if any. */
   readonly by?: Person | undefined;
 }
 
@@ -167,7 +158,7 @@ export interface Store extends MappingStore, ExportStateStore, HeldStore, StateS
   readonly origin: {
     readonly kind: 'fresh' | 'opened' | 'rebuilt';
     readonly detail: string;
-    /** Whether a rebuilt file got the orders back from their second copy. */
+    /** Whether a rebuilt file got the overrides back from their second copy. */
     readonly hasOverrides?: boolean;
   };
   /** Why the disk refuses writes, if it does. They wait in memory meanwhile. */

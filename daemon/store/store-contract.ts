@@ -9,9 +9,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { because, verbatim } from '../model/reason.ts';
 import type { AuditEntry, ExportedKey, HeldRemoval, Mapping, Store, Tombstone } from './ports.ts';
 
-/**
- * Opens the store that keeps its state in this directory. Opening it again finds the same state.
- */
+/** Opens the store that keeps its state in this directory. Opening it again finds the same state. */
 export type OpenStore = (directory: string) => Promise<Store>;
 
 interface Model {

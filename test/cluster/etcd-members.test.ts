@@ -27,7 +27,7 @@ interface Replica {
   readonly directory: string;
   readonly member: EtcdMember;
   readonly client: EtcdClient;
-  readonly formation: Bootstrap;
+  readonly bootstrap: Bootstrap;
   stop(): Promise<void>;
 }
 
@@ -76,7 +76,7 @@ async function start(name: string, version?: string): Promise<Replica> {
       return { responses: responses.filter((one) => one.payload !== undefined) };
     },
   } as unknown as GossipPool;
-  const formation = createBootstrap({
+  const bootstrap = createBootstrap({
     cluster: 'west',
     node: name,
     pool,
@@ -87,7 +87,7 @@ async function start(name: string, version?: string): Promise<Replica> {
     version: async () => version ?? (await findEtcd('etcd')).version,
     signal: AbortSignal.timeout(90_000),
   });
-  await formation.initialCluster();
+  await bootstrap.initialCluster();
   const member = await startEtcdMember(
     {
       program: () => 'etcd',
@@ -95,8 +95,8 @@ async function start(name: string, version?: string): Promise<Replica> {
       name,
       listenHost: '127.0.0.1',
       token: 'west',
-      initialCluster: () => formation.initialCluster(),
-      lost: (how) => formation.lost(how),
+      initialCluster: () => bootstrap.initialCluster(),
+      lost: (how) => bootstrap.lost(how),
       failed: (error) => expect(error).toBeUndefined(),
       peerUrl: peerUrlOf(memberOf(name), false),
     },
@@ -108,7 +108,7 @@ async function start(name: string, version?: string): Promise<Replica> {
     directory,
     member,
     client,
-    formation,
+    bootstrap,
     async stop() {
       alive.delete(name);
       client.close();
@@ -230,21 +230,21 @@ describe('the etcd of a cluster', () => {
     await takesWrites(others[0].client, 'all were away');
     const again = await starting;
     await reads(again.client, 'all were away');
-    const formation = JSON.parse(
+    const bootstrap = JSON.parse(
       readFileSync(path.join(again.directory, 'formation.json'), 'utf8'),
     ) as { formed: { initialState: string } };
-    expect(formation.formed.initialState).toBe('existing');
+    expect(bootstrap.formed.initialState).toBe('existing');
   });
 
   it('says what to do if two of three have lost their data', async () => {
     for (const replica of running.values()) await replica.stop();
     for (const name of ['two', 'three']) rmSync(running.get(name)!.directory, { recursive: true });
     const one = await start('one');
-    expect(one.formation.permanentError).toBeUndefined();
+    expect(one.bootstrap.permanentError).toBeUndefined();
     const others = [start('two'), start('three')];
-    await poll(() => one.formation.permanentError, 60_000);
-    expect(one.formation.permanentError).toContain(`three, two came without the data of this etcd`);
-    expect(one.formation.permanentError).toContain(`delete ${one.directory}`);
+    await poll(() => one.bootstrap.permanentError, 60_000);
+    expect(one.bootstrap.permanentError).toContain(`three, two came without the data of this etcd`);
+    expect(one.bootstrap.permanentError).toContain(`delete ${one.directory}`);
     await one.stop();
     rmSync(one.directory, { recursive: true });
     const again = await start('one');

@@ -20,7 +20,7 @@ import { systemRandom } from '../../daemon/support/random.ts';
 import { startLoneEtcd } from '../support/lone-etcd.ts';
 import { poll } from '../support/poll.ts';
 
-const parts = { clock: systemClock, random: systemRandom, logger: silentLogger };
+const context = { clock: systemClock, random: systemRandom, logger: silentLogger };
 let root: string;
 let member: EtcdMember;
 let client: EtcdClient;
@@ -63,7 +63,7 @@ function within(space: string): EtcdKv {
 }
 
 async function open(directory: string, etcd = within(directory)): Promise<EtcdStore> {
-  const store = await createEtcdStore(await openSqliteStore({ directory }, parts), parts);
+  const store = await createEtcdStore(await openSqliteStore({ directory }, context), context);
   store.attach(etcd);
   return store;
 }
@@ -126,18 +126,18 @@ it('gives a late follower no revision before its changes', async () => {
   for (let number = 0; number < 1_200; number += 1) {
     await etcd.commit([], [{ type: 'put', key: `/behind/${number}`, value: '' }]);
   }
-  const told: number[] = [];
+  const reported: number[] = [];
   const watch = etcd.watch('/behind/', first, {
     changed: (changes, revision) => {
       expect(revision).toBe(changes.at(-1)?.changedRevision);
-      told.push(changes.length);
+      reported.push(changes.length);
     },
     ended: ({ reason }) => expect.fail(reason),
   });
-  const sum = (): number => told.reduce((before, count) => before + count, 0);
+  const sum = (): number => reported.reduce((before, count) => before + count, 0);
   await poll(() => (sum() === 1_200 ? true : undefined), 20_000);
   // More than one part, or this test would show nothing.
-  expect(told.length).toBeGreaterThan(1);
+  expect(reported.length).toBeGreaterThan(1);
   watch.stop();
 }, 60_000);
 
@@ -149,7 +149,7 @@ it('ends with the last of many quick changes to a mapping, in etcd and on every 
     watch: (prefix, from, listener) =>
       etcd.watch(prefix, from, {
         ...listener,
-        changed: (...told) => void setTimeout(() => listener.changed(...told), 40),
+        changed: (...reported) => void setTimeout(() => listener.changed(...reported), 40),
       }),
   };
   const [leader, follower] = [await open(directory(), late), await open(directory(), etcd)];

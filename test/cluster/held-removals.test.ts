@@ -19,7 +19,7 @@ import { MemoryDisk, MemoryStore } from '../simulation/memory-store.ts';
 import { startLoneEtcd } from '../support/lone-etcd.ts';
 import { poll } from '../support/poll.ts';
 
-const parts = { clock: systemClock, random: systemRandom, logger: silentLogger };
+const context = { clock: systemClock, random: systemRandom, logger: silentLogger };
 let root: string;
 let member: EtcdMember;
 let client: EtcdClient;
@@ -39,7 +39,7 @@ afterAll(async () => {
 
 /** The list of one replica with its own disk. */
 async function replica(etcd: EtcdKv = client, disk = new MemoryDisk()): Promise<EtcdHeldList> {
-  const list = await EtcdHeldList.open(new MemoryStore(disk, systemClock), parts);
+  const list = await EtcdHeldList.open(new MemoryStore(disk, systemClock), context);
   lists.push(list);
   list.attach(etcd);
   return list;

@@ -19,29 +19,29 @@ async function replica(state = new Map<string, string>(), watchHangs = false) {
     putState: (key: string, value: string) => void state.set(key, value),
     deleteState: (key: string) => void state.delete(key),
   };
-  const parts = { clock, random: seededRandom(1), logger: silentLogger };
-  const orders = await EtcdOverrides.open(store, parts);
-  onTestFinished(() => orders.close());
-  const told: unknown[] = [];
-  orders.onChange((key, value) => told.push([key, value]));
-  orders.attach(etcd.client(() => watchHangs));
-  return { orders, state, told };
+  const context = { clock, random: seededRandom(1), logger: silentLogger };
+  const overrides = await EtcdOverrides.open(store, context);
+  onTestFinished(() => overrides.close());
+  const changes: unknown[] = [];
+  overrides.onChange((key, value) => changes.push([key, value]));
+  overrides.attach(etcd.client(() => watchHangs));
+  return { overrides, state, changes };
 }
 
-it('an order given at one replica applies at all of them, and so does its end', async () => {
+it('an override set at one replica applies at all of them, and so does its end', async () => {
   const [one, other] = [await replica(), await replica()];
   await clock.advanceAsync(5_000);
-  one.orders.putState('paused/beijing', '{}');
+  one.overrides.putState('paused/beijing', '{}');
   await clock.advanceAsync(3_000);
-  expect(other.told).toEqual([['paused/beijing', '{}']]);
+  expect(other.changes).toEqual([['paused/beijing', '{}']]);
   expect(other.state.get('paused/beijing')).toBe('{}');
-  other.orders.deleteState('paused/beijing');
+  other.overrides.deleteState('paused/beijing');
   await clock.advanceAsync(3_000);
-  expect(one.told).toEqual([['paused/beijing', undefined]]);
+  expect(one.changes).toEqual([['paused/beijing', undefined]]);
   expect(one.state.has('paused/beijing')).toBe(false);
 });
 
-it('the orders of a single syncer become those of its cluster', async () => {
+it('the overrides of a single syncer become those of its cluster', async () => {
   const first = await replica(
     new Map([
       ['withdrawn', 'true'],
@@ -52,22 +52,25 @@ it('the orders of a single syncer become those of its cluster', async () => {
   const second = await replica(new Map([['retired/old', 'true']]));
   await clock.advanceAsync(5_000);
   expect([...second.state].filter(([key]) => isOverride(key))).toEqual([['withdrawn', 'true']]);
-  expect(first.told).toEqual([]);
+  expect(first.changes).toEqual([]);
 });
 
-it('an order of the single syncer that they replace applies at all replicas', async () => {
+it('an override of the single syncer that they replace applies at all replicas', async () => {
   const [one, other] = [await replica(), await replica()];
   await clock.advanceAsync(5_000);
-  for (let times = 0; times < 2; times++) one.orders.adopt('paused/beijing', '{}');
+  for (let times = 0; times < 2; times++) one.overrides.adopt('paused/beijing', '{}');
   await clock.advanceAsync(3_000);
-  expect([one.told, other.told]).toEqual([[['paused/beijing', '{}']], [['paused/beijing', '{}']]]);
+  expect([one.changes, other.changes]).toEqual([
+    [['paused/beijing', '{}']],
+    [['paused/beijing', '{}']],
+  ]);
 });
 
-it('an order given while etcd is away applies here at once, and at the others once etcd is back', async () => {
+it('an override set while etcd is away applies here at once, and at the others once etcd is back', async () => {
   const [one, other] = [await replica(), await replica()];
   await clock.advanceAsync(5_000);
   etcd.away = true;
-  one.orders.putState('paused-all', '{}');
+  one.overrides.putState('paused-all', '{}');
   await clock.advanceAsync(10_000);
   expect(one.state.get('paused-all')).toBe('{}');
   etcd.away = false;
@@ -75,52 +78,52 @@ it('an order given while etcd is away applies here at once, and at the others on
   expect(other.state.get('paused-all')).toBe('{}');
 });
 
-it('a replica that returns does not count as current before it knows which orders have ended', async () => {
+it('a replica that returns does not count as current before it knows which overrides have ended', async () => {
   await replica();
   await clock.advanceAsync(5_000);
   etcd.away = true;
-  const { orders, told } = await replica(new Map([['withdrawn', 'true']]));
+  const { overrides, changes } = await replica(new Map([['withdrawn', 'true']]));
   await clock.advanceAsync(5_000);
-  expect(orders.isCurrent).toBe(false);
+  expect(overrides.isCurrent).toBe(false);
   etcd.away = false;
   await clock.advanceAsync(300);
-  expect([orders.isCurrent, told]).toEqual([true, [['withdrawn', undefined]]]);
+  expect([overrides.isCurrent, changes]).toEqual([true, [['withdrawn', undefined]]]);
 });
 
-it('an order that etcd has not confirmed is reported, and survives a restart', async () => {
+it('an override that etcd has not confirmed is reported, and survives a restart', async () => {
   const [one, other] = [await replica(), await replica()];
   await clock.advanceAsync(5_000);
   etcd.away = true;
-  one.orders.putState('paused-all', '{}');
-  const flushed = one.orders.flush().catch(String);
+  one.overrides.putState('paused-all', '{}');
+  const flushed = one.overrides.flush().catch(String);
   await clock.advanceAsync(5_000);
   expect(await flushed).toContain('timed out');
-  one.orders.close();
+  one.overrides.close();
   etcd.away = false;
   await replica(one.state);
   await clock.advanceAsync(3_000);
   expect([one.state.get('paused-all'), other.state.get('paused-all')]).toEqual(['{}', '{}']);
 });
 
-it('a new leader knows an order that was given just before its term', async () => {
+it('a new leader knows an override that was set just before its term', async () => {
   const [one, other] = [await replica(), await replica(new Map(), true)];
   await clock.advanceAsync(4_500);
-  one.orders.putState('paused-all', '{}');
+  one.overrides.putState('paused-all', '{}');
   await clock.advanceAsync(50);
-  expect(other.told).toEqual([]);
+  expect(other.changes).toEqual([]);
   const known: unknown[] = [];
-  other.orders.lead({ key: 'leader', createdRevision: 7 }, () => known.push(...other.told));
-  expect(other.orders.isReadInTerm).toBe(false);
+  other.overrides.lead({ key: 'leader', createdRevision: 7 }, () => known.push(...other.changes));
+  expect(other.overrides.isReadInTerm).toBe(false);
   await clock.advanceAsync(50);
-  expect([other.orders.isReadInTerm, known]).toEqual([true, [['paused-all', '{}']]]);
+  expect([other.overrides.isReadInTerm, known]).toEqual([true, [['paused-all', '{}']]]);
 });
 
 it('a pause survives the loss of etcd, even if a new replica is the first in the new one', async () => {
   const old = await replica();
   await clock.advanceAsync(1_000);
-  old.orders.putState('paused-all', '{}');
+  old.overrides.putState('paused-all', '{}');
   await clock.advanceAsync(1_000);
-  old.orders.close();
+  old.overrides.close();
   etcd = new MemoryEtcd(clock);
   const fresh = await replica();
   await clock.advanceAsync(1_000);

@@ -43,7 +43,7 @@ describe('a site of three', () => {
     for (let seed = 1; seed <= 10; seed += 1) {
       const site = await Site.begin(seed);
       await site.clock.advanceAsync(6_000);
-      const { etcdLink } = site.place(site.leader);
+      const { etcdLink } = site.machine(site.leader);
       etcdLink.isCut = true;
       await site.clock.advanceAsync(1_700);
       // It may no longer write, so removals wait.
@@ -60,10 +60,10 @@ describe('a site of three', () => {
     const site = await Site.begin(0);
     const story: readonly [() => void, number][] = [
       [() => site.change(2, 0, 0), 266],
-      [() => site.place(site.leader).replica?.process.pause(), 1_234],
+      [() => site.machine(site.leader).replica?.process.pause(), 1_234],
       [() => site.vanish(1), 237],
       [() => site.change(2, 0, 0), 451],
-      [() => (site.place('one').registryLink.isCut = true), 144],
+      [() => (site.machine('one').registryLink.isCut = true), 144],
       [() => site.change(2, 0, 0), 268],
       [() => site.change(2, 0, 0), 363],
       [() => site.decide('one', 'approved', 0.01), 1_518],
@@ -89,7 +89,7 @@ describe('a site of three', () => {
       site.vanish(4);
       await site.clock.advanceAsync(1_500);
       // It can neither carry out decisions nor notice that a question is settled.
-      site.place(leader).registryLink.isCut = true;
+      site.machine(leader).registryLink.isCut = true;
       await site.clock.advanceAsync(1_700);
       site.decide(other, 'approved', 1);
       await site.clock.advanceAsync(400);

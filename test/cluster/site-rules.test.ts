@@ -185,9 +185,9 @@ describe('the first rules of a site', () => {
     const a = await site.machine('a').start();
     site.alive.add('b');
     await site.clock.advanceAsync(5_000);
-    expect(a.running.orders.isCurrent).toBe(false);
+    expect(a.running.overrides.isCurrent).toBe(false);
     await site.settle();
-    expect(a.running.orders.isCurrent).toBe(true);
+    expect(a.running.overrides.isCurrent).toBe(true);
   });
 
   it.each([0, 1, 2])(
@@ -236,7 +236,7 @@ describe('the first rules of a site', () => {
   it('do not hide from the election that something else has written its term', async () => {
     await site.done(site.etcd.client().commit([], [{ type: 'put', key: epochKey, value: '?' }]));
     const [a] = await site.three();
-    expect(a.running.orders.isCurrent).toBe(true);
+    expect(a.running.overrides.isCurrent).toBe(true);
   });
 
   it('come with a warning about a replica that does not follow them', async () => {
@@ -257,7 +257,7 @@ describe('the rules of a site', () => {
 
   it.each([fileHiding(), fileHiding('lab')])('are not changed by a new replica', async (text) => {
     const added = await site.machine('d', text).start();
-    expect(added.running.orders.isCurrent).toBe(false);
+    expect(added.running.overrides.isCurrent).toBe(false);
     await expectHidden([...all, added], 'payments');
   });
 
@@ -287,7 +287,7 @@ describe('the rules of a site', () => {
     const values = { 'rules.export': [{ match: { planet: 'mars' }, action: 'exclude' }] };
     await putRules(JSON.stringify({ ...all[0].running.rules.site, revision: 99, values }));
     await expectHidden(all, 'payments');
-    expect(all[1].running.orders.isCurrent).toBe(false);
+    expect(all[1].running.overrides.isCurrent).toBe(false);
     expect(all[1].conditions).toContain('config-too-new');
   });
 

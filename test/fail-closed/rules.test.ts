@@ -111,7 +111,7 @@ row('rules', {
     async () => {
       const [, b] = await replicas();
       lose(b.dataDir);
-      expect((await b.start()).running.orders.isCurrent).toBe(false);
+      expect((await b.start()).running.overrides.isCurrent).toBe(false);
       await site.settle();
       expect(await b.lead()).toEqual(hidden);
       const one = await single();

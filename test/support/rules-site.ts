@@ -84,7 +84,7 @@ export class RulesSite {
 interface Running {
   readonly rules: ActiveRules;
   readonly access: FollowedConfig;
-  readonly orders: EtcdOverrides;
+  readonly overrides: EtcdOverrides;
   readonly unfollow: () => void;
 }
 
@@ -151,7 +151,7 @@ export class RulesMachine {
   async start(mode: 'single' | 'cluster' = 'cluster'): Promise<this> {
     const { input, node } = this;
     const site = this.#site;
-    const surroundings = { clock: site.clock, logger: silentLogger, random: seededRandom(1) };
+    const context = { clock: site.clock, logger: silentLogger, random: seededRandom(1) };
     this.kill();
     const loaded = loadChecked(input);
     if (loaded.config === undefined) throw new Error(loaded.problems[0]?.code);
@@ -167,29 +167,29 @@ export class RulesMachine {
     });
     const ignore = (): undefined => undefined;
     const store = { loadState: async () => new Map(), putState: ignore, deleteState: ignore };
-    const orders = await EtcdOverrides.open(store, surroundings);
+    const overrides = await EtcdOverrides.open(store, context);
     if (mode === 'cluster') {
       shareRules({
         node,
-        overrides: orders,
+        overrides,
         rules,
-        ...surroundings,
+        ...context,
         replicas: () => [...site.alive],
         single: () => site.single,
         withheld: () => site.withheld,
       });
-      orders.attach(this.#etcd());
+      overrides.attach(this.#etcd());
     }
     rules.started();
     site.alive.add(node);
-    this.#running = { rules, access, orders, unfollow: followConfig(access, surroundings) };
+    this.#running = { rules, access, overrides, unfollow: followConfig(access, context) };
     return this;
   }
 
   /** Ends it without letting it write anything. */
   kill(): void {
     this.#running?.unfollow();
-    this.#running?.orders.close();
+    this.#running?.overrides.close();
     this.#running = undefined;
     this.#site.alive.delete(this.node);
   }
@@ -198,7 +198,7 @@ export class RulesMachine {
   lead(): Promise<RulesMachine['hidden']> {
     const guard = { key: 'leader', createdRevision: this.#site.clock.monotonicMs() };
     return this.#site.done(
-      new Promise((resolve) => this.running.orders.lead(guard, () => resolve(this.hidden))),
+      new Promise((resolve) => this.running.overrides.lead(guard, () => resolve(this.hidden))),
     );
   }
 

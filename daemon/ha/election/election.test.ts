@@ -28,10 +28,7 @@ class Model {
   leaseEndsMs = 0;
   /** When the leader of the newest term last renewed its lease. */
   renewedMs = 0;
-  /**
-   * The newest term as etcd stores it; `over` is the lease of the last term that was given back
-   * (`terms.ts`).
-   */
+  /** The newest term as etcd stores it; `over` is the lease of the last term that was given back (`terms.ts`). */
   last: Term | undefined;
   over = '';
   leads = 0;
@@ -138,7 +135,7 @@ class Model {
         };
         return;
       }
-      case 'depose':
+      case 'evict':
       case 'revoke':
         if (this.leader?.lease !== leaseOf(effect)) return;
         this.revision += 1;
@@ -186,7 +183,7 @@ const action = fc.record({
       'keep',
       'keep',
       'keep-lost',
-      'doubt',
+      'suspect',
       'wait',
       'wait',
       'long',
@@ -249,10 +246,10 @@ describe('the election', () => {
               // etcd renews the lease, but the answer is lost.
               model.keep(who, false);
               break;
-            case 'doubt':
+            case 'suspect':
               if (state.leader === undefined) break;
-              model.feed(who, { type: 'doubt', node: state.leader.node });
-              model.feed(who, { type: 'doubt-confirmed', lease: state.leader.lease });
+              model.feed(who, { type: 'suspect', node: state.leader.node });
+              model.feed(who, { type: 'suspicion-confirmed', lease: state.leader.lease });
               break;
             case 'wait':
             case 'long':
@@ -284,14 +281,16 @@ describe('the election', () => {
     expect(leads).toBeGreaterThan(800);
   });
 
-  it('probes a doubted leader once, and deposes it only after the second sign', () => {
+  it('probes a suspected leader once, and evicts it only after the confirmation', () => {
     const leader = { node: 'one', epoch: 1, lease: 'l', createdRevision: 2 };
     const seen = step(following('two'), { type: 'seen', leader, revision: 2 }).state;
-    const doubted = step(seen, { type: 'doubt', node: 'one' });
-    expect(doubted.effects).toEqual([{ type: 'probe', leader }]);
-    expect(step(doubted.state, { type: 'doubt', node: 'one' }).effects).toEqual([]);
-    const confirmed = step(doubted.state, { type: 'doubt-confirmed', lease: 'l' });
-    expect(confirmed.effects).toEqual([{ type: 'depose', leader }]);
-    expect(step(doubted.state, { type: 'doubt-confirmed', lease: 'other' }).effects).toEqual([]);
+    const suspected = step(seen, { type: 'suspect', node: 'one' });
+    expect(suspected.effects).toEqual([{ type: 'probe', leader }]);
+    expect(step(suspected.state, { type: 'suspect', node: 'one' }).effects).toEqual([]);
+    const confirmed = step(suspected.state, { type: 'suspicion-confirmed', lease: 'l' });
+    expect(confirmed.effects).toEqual([{ type: 'evict', leader }]);
+    expect(step(suspected.state, { type: 'suspicion-confirmed', lease: 'other' }).effects).toEqual(
+      [],
+    );
   });
 });

@@ -60,9 +60,7 @@ export type ElectionEvent =
       readonly leader: LeaderEntry | undefined;
       readonly revision: number;
     }
-  /**
-   * Whether this replica could lead, because it has read its registry. Repeated from time to time.
-   */
+  /** Whether this replica could lead, because it has read its registry. Repeated from time to time. */
   | { readonly type: 'able'; readonly able: boolean }
   | {
       readonly type: 'won';
@@ -88,11 +86,11 @@ export type ElectionEvent =
   /** etcd has stored that no earlier leader can write. */
   | { readonly type: 'cleared'; readonly lease: string }
   | { readonly type: 'lease-gone'; readonly lease: string }
-  /** A first sign that the leader is lost. It only starts a probe. */
-  | { readonly type: 'doubt'; readonly node: string }
-  /** The second, independent sign. */
-  | { readonly type: 'doubt-confirmed'; readonly lease: string }
-  | { readonly type: 'doubt-refuted'; readonly lease: string }
+  /** A suspicion that the leader is lost. It only starts a probe. */
+  | { readonly type: 'suspect'; readonly node: string }
+  /** An independent check has confirmed the suspicion. */
+  | { readonly type: 'suspicion-confirmed'; readonly lease: string }
+  | { readonly type: 'suspicion-refuted'; readonly lease: string }
   /** Hands the lead to another replica and keeps running. */
   | { readonly type: 'yield' }
   /** Gives the lead up for good, because this replica stops. */
@@ -106,26 +104,20 @@ export type ElectionEffect =
   | { readonly type: 'follow'; readonly reason: string }
   | { readonly type: 'probe'; readonly leader: LeaderEntry }
   /** Removes the key of a leader that is dead or silent. */
-  | { readonly type: 'depose'; readonly leader: LeaderEntry }
+  | { readonly type: 'evict'; readonly leader: LeaderEntry }
   | { readonly type: 'revoke'; readonly lease: string };
 
 /**
  * How long a leader may write after its last renewal. No other replica writes before that. A higher
- * value tolerates a slower etcd. Together with `underWayMs` it is one second, the silence after
+ * value tolerates a slower etcd. Together with `inFlightMs` it is one second, the silence after
  * which a leader is replaced, so the next leader usually need not wait.
  */
 export const writeValidityMs = 750;
-/**
- * The same for versions that do not store it, and for a leader whose etcd is slow. The next leader
- * waits longer.
- */
+/** The same for versions that do not store it, and for a leader whose etcd is slow. The next leader waits longer. */
 export const longValidityMs = 1_500;
 
-/**
- * How long a request to the registry may still be under way after its leader may no longer write. A
- * higher value suits slower registries, but delays the failover from a silent machine.
- */
-const underWayMs = 250;
+/** How long a request to the registry may still be under way after its leader may no longer write. */
+const inFlightMs = 250;
 
 export function following(node: string): ElectionState {
   return {
@@ -182,7 +174,7 @@ export function step(
       }
       const seenRevision = Math.max(state.seenRevision, leader.createdRevision);
       const won = { ...state, phase: 'leading', leader, etcdAway: false, seenRevision } as const;
-      const writesFromMs = isOver ? sentMs : earlierUntilMs + underWayMs;
+      const writesFromMs = isOver ? sentMs : earlierUntilMs + inFlightMs;
       const begun = { writesFromMs, cleared: isOver, doubted: undefined };
       return {
         state: { ...won, validUntilMs: validUntil(leader, sentMs, ttlMs), ...begun },
@@ -220,7 +212,7 @@ export function step(
     case 'lease-gone':
       if (state.phase !== 'leading' || state.leader?.lease !== event.lease) return stay;
       return stepDown(state, undefined, 'etcd has ended the lease');
-    case 'doubt': {
+    case 'suspect': {
       const { leader } = state;
       if (state.phase !== 'following' || leader?.node !== event.node) return stay;
       if (state.suspectedLease === leader.lease) return stay;
@@ -229,10 +221,10 @@ export function step(
         effects: [{ type: 'probe', leader }],
       };
     }
-    case 'doubt-confirmed':
+    case 'suspicion-confirmed':
       if (state.leader?.lease !== event.lease || state.phase !== 'following') return stay;
-      return { state, effects: [{ type: 'depose', leader: state.leader }] };
-    case 'doubt-refuted':
+      return { state, effects: [{ type: 'evict', leader: state.leader }] };
+    case 'suspicion-refuted':
       return state.suspectedLease === event.lease
         ? { ...stay, state: { ...state, suspectedLease: undefined } }
         : stay;

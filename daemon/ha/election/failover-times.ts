@@ -1,5 +1,5 @@
-// Measures the steps of a hand-over, from the first sign that the leader is lost. They are logged
-// with the line that names the new leader.
+// Measures the steps of a hand-over, from the suspicion that the leader is lost. They are logged with the line that
+// names the new leader.
 
 import type { Clock } from '../../support/clock.ts';
 
@@ -18,7 +18,7 @@ export class FailoverTimes {
     this.#clock = clock;
   }
 
-  /** Notes the first sign about this leader. With `undefined`, no leader is in doubt any more. */
+  /** Notes the suspicion about this leader. With `undefined`, no leader is suspected any more. */
   suspected(lease: string | undefined): void {
     if (lease === undefined) this.#steps = undefined;
     else if (this.#steps?.lease !== lease) {
@@ -26,15 +26,12 @@ export class FailoverTimes {
     }
   }
 
-  /** Notes that the second sign was found (`certainMs`), or the key removed (`freeMs`). */
+  /** Notes that the suspicion was confirmed (`certainMs`), or the key removed (`freeMs`). */
   reached(step: 'certainMs' | 'freeMs', lease: string): void {
     if (this.#steps?.lease === lease) this.#steps[step] ??= this.#clock.monotonicMs();
   }
 
-  /**
-   * Returns the steps in milliseconds and resets them. `writesFromMs` is when this replica may
-   * write (monotonic).
-   */
+  /** Returns the steps in milliseconds and resets them. `writesFromMs` is when this replica may write (monotonic). */
   take(writesFromMs: number): object {
     const steps = this.#steps;
     this.#steps = undefined;

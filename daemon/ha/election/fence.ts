@@ -7,10 +7,7 @@ import type { RegistryDriver, WriteResult } from '../../registry/driver.ts';
 import type { WritePermit } from './permits.ts';
 
 export interface Fence {
-  /**
-   * Waits until a write may begin. Returns `undefined` if this replica no longer leads, or `signal`
-   * aborts first.
-   */
+  /** Waits until a write may begin. Returns `undefined` if this replica no longer leads, or `signal` aborts first. */
   begin(signal: AbortSignal): Promise<WritePermit | undefined>;
   mayRenew(): boolean;
 }
@@ -51,10 +48,7 @@ export function fenceDriver(driver: RegistryDriver, fence: Fence): RegistryDrive
       permit.end();
     }
   };
-  /**
-   * A delayed removal is refused, because the instance may have returned. The caller plans it
-   * again.
-   */
+  /** A delayed removal is refused, because the instance may have returned. The caller plans it again. */
   const removing = (
     signal: AbortSignal,
     remove: (permit: WritePermit) => Promise<WriteResult<void>>,
@@ -63,23 +57,23 @@ export function fenceDriver(driver: RegistryDriver, fence: Fence): RegistryDrive
   return {
     // Reading and everything else needs no permit.
     ...driver,
-    ensureService: (service, cluster, asking) =>
-      guarded(asking, ({ signal }) => driver.ensureService(service, cluster, signal)),
-    updateService: (service, cluster, asking) =>
-      guarded(asking, ({ signal }) => driver.updateService(service, cluster, signal)),
-    releaseService: (ref, asking) =>
-      guarded(asking, ({ signal }) => driver.releaseService(ref, signal)),
-    removeService: (ref, asking) =>
-      removing(asking, ({ signal }) => driver.removeService(ref, signal)),
-    putInstance: (key, copy, asking) =>
-      guarded(asking, async ({ signal, epoch }) =>
+    ensureService: (service, cluster, caller) =>
+      guarded(caller, ({ signal }) => driver.ensureService(service, cluster, signal)),
+    updateService: (service, cluster, caller) =>
+      guarded(caller, ({ signal }) => driver.updateService(service, cluster, signal)),
+    releaseService: (ref, caller) =>
+      guarded(caller, ({ signal }) => driver.releaseService(ref, signal)),
+    removeService: (ref, caller) =>
+      removing(caller, ({ signal }) => driver.removeService(ref, signal)),
+    putInstance: (key, copy, caller) =>
+      guarded(caller, async ({ signal, epoch }) =>
         // A copy with an older epoch was planned in an earlier term.
         readInstanceStamp(copy.properties)?.epoch === epoch
           ? driver.putInstance(key, copy, signal)
           : fenced,
       ),
-    removeInstance: (ref, cluster, asking) =>
-      removing(asking, ({ signal }) => driver.removeInstance(ref, cluster, signal)),
+    removeInstance: (ref, cluster, caller) =>
+      removing(caller, ({ signal }) => driver.removeInstance(ref, cluster, signal)),
     renew: async (refs, signal) => (fence.mayRenew() ? driver.renew(refs, signal) : fenced),
   };
 }

@@ -11,9 +11,9 @@ import { ForeignValue, readLeader } from './leader-values.ts';
 
 /** A higher value saves reads, but if the watch hangs, a lost leader is noticed later. */
 const readEveryMs = 2_000;
-const watchAgainMs = 300;
+const retryMs = 300;
 
-interface LeaderKeyParts {
+interface LeaderKeyOptions {
   readonly etcd: Pick<EtcdClient, 'get' | 'watch'>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -24,7 +24,7 @@ interface LeaderKeyParts {
 }
 
 export class LeaderKey {
-  readonly #parts: LeaderKeyParts;
+  readonly #options: LeaderKeyOptions;
   #watch: EtcdWatch | undefined;
   #stopped = false;
   #reading = false;
@@ -33,8 +33,8 @@ export class LeaderKey {
   #revisions: readonly [number, number] = [0, 0];
   #foreign: string | undefined;
 
-  constructor(parts: LeaderKeyParts) {
-    this.#parts = parts;
+  constructor(options: LeaderKeyOptions) {
+    this.#options = options;
   }
 
   /** The revision of etcd at the read before the last one. */
@@ -48,12 +48,12 @@ export class LeaderKey {
 
   /** Reads the key and watches it from there. Starts again if the watch ends. */
   async follow(): Promise<void> {
-    const { etcd, clock, answered } = this.#parts;
-    const again = (): void => void clock.after(watchAgainMs, () => void this.follow());
+    const { etcd, clock, answered } = this.#options;
+    const retry = (): void => void clock.after(retryMs, () => void this.follow());
     const revision = await this.read();
     if (this.#stopped) return;
     if (revision === undefined) {
-      again();
+      retry();
       return;
     }
     this.#watch = etcd.watch(leaderKey, revision + 1, {
@@ -64,7 +64,7 @@ export class LeaderKey {
         }
         answered();
       },
-      ended: again,
+      ended: retry,
     });
   }
 
@@ -75,14 +75,14 @@ export class LeaderKey {
 
   /** Reads the key if it was not read for a while. */
   poll(): void {
-    const sinceMs = this.#parts.clock.monotonicMs() - this.#readMs;
+    const sinceMs = this.#options.clock.monotonicMs() - this.#readMs;
     if (!this.#reading && sinceMs >= readEveryMs) void this.read();
   }
 
   /** Reads the key. Returns etcd's revision, or `undefined` if etcd did not answer. */
   async read(): Promise<number | undefined> {
     if (this.#stopped) return undefined;
-    const { etcd, clock, logger, answered } = this.#parts;
+    const { etcd, clock, logger, answered } = this.#options;
     this.#reading = true;
     try {
       const { entry, revision } = await etcd.get(leaderKey);
@@ -104,7 +104,7 @@ export class LeaderKey {
     try {
       const leader = entry === undefined ? undefined : readLeader(entry);
       this.noteOwn(leaderKey);
-      this.#parts.seen(leader, revision);
+      this.#options.seen(leader, revision);
     } catch (error) {
       this.noteForeign(error);
     }
@@ -119,7 +119,7 @@ export class LeaderKey {
   noteForeign(error: unknown): void {
     if (!(error instanceof ForeignValue)) return;
     const { key, message } = error;
-    if (key !== this.#foreign) this.#parts.logger.error({ key }, message);
+    if (key !== this.#foreign) this.#options.logger.error({ key }, message);
     this.#foreign = key;
   }
 }

@@ -226,7 +226,7 @@ describe('leadership', () => {
     await leader(first, 1_000);
   });
 
-  it('stays when the doubted leader answers', async () => {
+  it('stays when the suspected leader answers', async () => {
     const { clock, replicas, leader, leaders } = cluster('answers');
     const first = await leader();
     for (let round = 0; round < 10; round += 1) {
@@ -323,10 +323,10 @@ describe('leadership', () => {
     await clock.advanceAsync(5_000);
     // The commits of the others reach etcd late, and the first leader may be heard until then.
     for (const replica of replicas) if (replica !== first) replica.commitsLateMs = 1_200;
-    const doubting = replicas.find((one) => one !== first)!;
+    const suspecting = replicas.find((one) => one !== first)!;
     const renewedMs = clock.monotonicMs();
     first.cut = true;
-    doubting.leadership.suspect(first.node);
+    suspecting.leadership.suspect(first.node);
     const second = await leader(first);
     await mayWrite(second, 10_000);
     expect(clock.monotonicMs()).toBeGreaterThanOrEqual(renewedMs + 1_200 + writeValidityMs);
@@ -377,7 +377,7 @@ describe('leadership', () => {
     const first = await leader();
     memory.latencyMs = 230;
     await clock.advanceAsync(10_000);
-    for (let look = 0; look < 20; look += 1) {
+    for (let tick = 0; tick < 20; tick += 1) {
       await clock.advanceAsync(173);
       expect(await mayWrite(first, 10)).toBe(0);
     }
@@ -400,7 +400,7 @@ describe('leadership', () => {
     // Without etcd, leases may always be renewed. With a slow etcd, they may not while the right to
     // write has run out.
     const mayRenew = new Set<boolean>();
-    for (let look = 0; look < 50; look += 1) {
+    for (let tick = 0; tick < 50; tick += 1) {
       await clock.advanceAsync(41);
       mayRenew.add(first.leadership.mayRenew());
     }

@@ -1,5 +1,5 @@
-// Performs the effects of the election (`election.ts`): the leader's key and lease in etcd, the
-// timers, and the probe of a doubted leader.
+// Performs the effects of the election (`election.ts`): the leader's key and lease in etcd, the timers, and the probe
+// of a suspected leader.
 
 import type { EtcdGuard } from '../../support/etcd/kv.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
@@ -24,20 +24,15 @@ import type { Verdict } from '../failure-detector/confirmation.ts';
 import { epochKey, guardOf, Terms, type TermsEtcd } from './terms.ts';
 
 /** How often a leader renews its right to write, well within `writeValidityMs`. */
-const keepEveryMs = 250;
-/**
- * After this many slow answers in a row, a leader records that it writes for longer after each
- * renewal.
- */
+const renewEveryMs = 250;
+/** After this many slow answers in a row, a leader records that it writes for longer after each renewal. */
 const slowAnswersLimit = 4;
 /** How long a replica that handed the lead over does not campaign. */
 const yieldMs = 5_000;
 /** How long a stop waits for a campaign under way. After that, its lease ends by itself. */
 const campaignEndsMs = 1_000;
 /**
- * How long a leader that gives the lead back waits for its writes under way, and then again for
- * their last requests. A higher value allows a hand-over without a pause with a slower registry,
- * but the hand-over takes longer if the registry does not answer.
+ * How long a leader that gives the lead back waits for its writes under way, and then again for their last requests.
  */
 const drainMs = 250;
 
@@ -46,20 +41,14 @@ export interface LeadershipOptions {
   readonly etcd: TermsEtcd;
   /** Whether this replica could lead, because it has read its registry. */
   readonly isEligible: () => boolean;
-  /**
-   * The newest epoch known from elsewhere, such as stamps or earlier runs. The next one will be
-   * higher.
-   */
+  /** The newest epoch known from elsewhere, such as stamps or earlier runs. The next one will be higher. */
   readonly newestEpoch: () => number;
-  /** Checks a doubted leader in another way than the first sign. */
+  /** Checks a suspected leader independently of what raised the suspicion. */
   readonly probe: (node: string) => Promise<Verdict>;
-  /** Whether the first sign that the leader is lost still holds. Asked repeatedly. */
+  /** Whether the suspicion that the leader is lost still holds. Asked repeatedly. */
   readonly suspects: (leader: LeaderEntry) => boolean;
   readonly changed: (leader: LeaderEntry | undefined, leads: boolean) => void;
-  /**
-   * Resolves when everything written is in etcd, or after a moment. Called before the lead is given
-   * back.
-   */
+  /** Resolves when everything written is in etcd, or after a moment. Called before the lead is given back. */
   readonly flushed: () => Promise<unknown>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -70,7 +59,7 @@ export class Leadership implements Fence {
   #state;
   #timer: Timer | undefined;
   #stopped = false;
-  #keeping = false;
+  #isRenewing = false;
   #slowAnswers = 0;
   /** No campaign begins before this time, because the lead was handed over. */
   #yieldsUntilMs = Number.NEGATIVE_INFINITY;
@@ -96,9 +85,9 @@ export class Leadership implements Fence {
       seen: (leader, revision) => {
         // Our own key, which is about to be deleted.
         if (!this.leads && leader !== undefined && leader.lease === this.#ending) return;
-        this.#feed({ type: 'seen', leader, revision });
+        this.#dispatch({ type: 'seen', leader, revision });
       },
-      answered: () => this.#able(),
+      answered: () => this.#checkEligible(),
     });
     this.#changedMs = this.#nowMs;
     this.#permits = new WritePermits({
@@ -151,7 +140,7 @@ export class Leadership implements Fence {
     this.#stopped = true;
     this.#timer?.cancel();
     this.#key.stop();
-    await this.#giveBack({ type: 'resign' });
+    await this.#release({ type: 'resign' });
     await Promise.race([
       this.#campaigning,
       new Promise<void>((resolve) => void this.#options.clock.after(campaignEndsMs, resolve)),
@@ -162,7 +151,7 @@ export class Leadership implements Fence {
   async handOver(): Promise<boolean> {
     if (!this.leads) return false;
     this.#yieldsUntilMs = this.#nowMs + yieldMs;
-    await this.#giveBack({ type: 'yield' });
+    await this.#release({ type: 'yield' });
     return true;
   }
 
@@ -171,19 +160,19 @@ export class Leadership implements Fence {
    * once. It is not recorded if a write of this or an earlier leader may still be under way; then
    * the next leader waits.
    */
-  async #giveBack(event: ElectionEvent): Promise<void> {
-    const { etcd, flushed: settled } = this.#options;
+  async #release(event: ElectionEvent): Promise<void> {
+    const { etcd, flushed } = this.#options;
     const lease = this.leads ? this.#state.leader?.lease : undefined;
     let isDrained = false;
     if (lease !== undefined) {
       this.#ending = lease;
       this.#permits.wake();
       isDrained = await this.#permits.drained(drainMs);
-      await settled();
+      await flushed();
     }
     const { guard } = this;
     const { leader, cleared } = this.#state;
-    this.#feed(event, false);
+    this.#dispatch(event, false);
     // The lead was lost meanwhile, or never held.
     if (guard === undefined || lease === undefined || leader?.lease !== lease) return;
     // From now on, writes end with the request that they have sent.
@@ -195,16 +184,16 @@ export class Leadership implements Fence {
     await etcd.revoke(lease).catch(() => undefined);
   }
 
-  /** Called when `isEligible` may give another answer. */
+  /** Campaigns now if this replica has become eligible. */
   reconsider(): void {
-    if (!this.leads) this.#able();
+    if (!this.leads) this.#checkEligible();
   }
 
-  /** Reports a first sign that a replica is dead. */
+  /** Reports a suspicion that a replica is dead. */
   suspect(node: string): void {
     const { leader } = this.#state;
     if (leader?.node === node) this.#times.suspected(leader.lease);
-    this.#feed({ type: 'doubt', node });
+    this.#dispatch({ type: 'suspect', node });
   }
 
   begin(signal: AbortSignal): Promise<WritePermit | undefined> {
@@ -215,7 +204,7 @@ export class Leadership implements Fence {
     return mayRenew(this.#state, this.#nowMs);
   }
 
-  #feed(event: ElectionEvent, perform = true): void {
+  #dispatch(event: ElectionEvent, perform = true): void {
     const before = this.#state;
     const { state, effects } = step(before, event);
     this.#state = state;
@@ -245,10 +234,10 @@ export class Leadership implements Fence {
           { epoch: effect.leader.epoch, ...this.#times.take(this.#state.writesFromMs) },
           `${node} leads`,
         );
-        if (!this.#keeping) void this.#keep();
+        if (!this.#isRenewing) void this.#keepAlive();
         return;
-      case 'depose':
-        void this.#depose(effect.leader);
+      case 'evict':
+        void this.#evict(effect.leader);
         return;
       case 'clear':
         void this.#clear(effect.leader);
@@ -267,28 +256,28 @@ export class Leadership implements Fence {
     }
   }
 
-  #able(): void {
+  #checkEligible(): void {
     if (this.#stopped || this.#nowMs < this.#yieldsUntilMs) return;
-    this.#feed({ type: 'able', able: this.#options.isEligible() });
+    this.#dispatch({ type: 'able', able: this.#options.isEligible() });
   }
 
   #tick(): void {
     if (this.#stopped) return;
-    this.#able();
+    this.#checkEligible();
     const { leader } = this.#state;
     if (!this.leads && leader !== undefined && this.#options.suspects(leader)) {
       this.suspect(leader.node);
     }
-    if (this.leads && !this.#keeping) void this.#keep();
+    if (this.leads && !this.#isRenewing) void this.#keepAlive();
     if (!this.leads) this.#key.poll();
-    this.#timer = this.#options.clock.after(keepEveryMs, () => this.#tick());
+    this.#timer = this.#options.clock.after(renewEveryMs, () => this.#tick());
   }
 
-  async #keep(): Promise<void> {
+  async #keepAlive(): Promise<void> {
     const sentMs = this.#nowMs;
-    this.#keeping = true;
-    if (await this.#renew(sentMs)) await this.#pace(this.#nowMs - sentMs);
-    this.#keeping = false;
+    this.#isRenewing = true;
+    if (await this.#renew(sentMs)) await this.#adaptValidity(this.#nowMs - sentMs);
+    this.#isRenewing = false;
   }
 
   /** Renews the lease and the right to write. Returns false if that failed. */
@@ -298,7 +287,7 @@ export class Leadership implements Fence {
     try {
       const seconds = await etcd.keepAlive(lease);
       if (seconds <= 0) {
-        this.#feed({ type: 'lease-gone', lease });
+        this.#dispatch({ type: 'lease-gone', lease });
         return false;
       }
       // The order matters: a replica that removes the key then asks when the lease was last renewed,
@@ -306,16 +295,16 @@ export class Leadership implements Fence {
       // lease does not.
       const { entry, revision } = await etcd.get(leaderKey);
       this.#key.take(entry, revision);
-      this.#feed({ type: 'kept', lease, sentMs, ttlMs: seconds * 1000 });
+      this.#dispatch({ type: 'kept', lease, sentMs, ttlMs: seconds * 1000 });
       return true;
     } catch {
-      this.#feed({ type: 'keep-failed' });
+      this.#dispatch({ type: 'keep-failed' });
       return false;
     }
   }
 
   /** If etcd is slow repeatedly, the right to write would end before it is renewed. */
-  async #pace(tookMs: number): Promise<void> {
+  async #adaptValidity(tookMs: number): Promise<void> {
     const { leader } = this.#state;
     const { logger } = this.#options;
     this.#slowAnswers = tookMs > writeValidityMs / 2 ? this.#slowAnswers + 1 : 0;
@@ -328,7 +317,7 @@ export class Leadership implements Fence {
       logger.debug({ error: String(error) }, 'could not record in etcd that this leader is slow');
       return;
     }
-    this.#feed({ type: 'valid-for', lease: leader.lease, validityMs: longValidityMs });
+    this.#dispatch({ type: 'valid-for', lease: leader.lease, validityMs: longValidityMs });
     logger.info(
       { tookMs: Math.round(tookMs) },
       'etcd answers slowly: a hand-over from this leader would take longer',
@@ -338,7 +327,7 @@ export class Leadership implements Fence {
   async #clear(leader: LeaderEntry): Promise<void> {
     const { lease } = leader;
     try {
-      if (await this.#terms.clear(leader)) this.#feed({ type: 'cleared', lease });
+      if (await this.#terms.clear(leader)) this.#dispatch({ type: 'cleared', lease });
     } catch (error) {
       // Repeated after the next renewal.
       this.#options.logger.debug(
@@ -353,44 +342,44 @@ export class Leadership implements Fence {
     const verdict = await probe(leader.node);
     if (verdict === 'answers') {
       this.#times.suspected(undefined);
-      this.#feed({ type: 'doubt-refuted', lease: leader.lease });
+      this.#dispatch({ type: 'suspicion-refuted', lease: leader.lease });
       return;
     }
-    // An unconfirmed leader is deposed too, as soon as etcd answers: etcd may have lost its own leader
-    // on the same machine.
+    // An unconfirmed leader is evicted too, as soon as etcd answers: etcd may have lost its own leader on the same
+    // machine.
     const text =
       verdict === 'unconfirmed' ? 'does not answer, and neither does etcd' : `is ${verdict}`;
     logger.warn({ leader: leader.node, verdict }, `the leader ${leader.node} ${text}`);
     if (verdict === 'dead') this.#terms.noteDead(leader);
     this.#times.reached('certainMs', leader.lease);
-    this.#feed({ type: 'doubt-confirmed', lease: leader.lease });
+    this.#dispatch({ type: 'suspicion-confirmed', lease: leader.lease });
   }
 
   /** Removes the key of a leader that is dead or silent, and campaigns at once. */
-  async #depose(leader: LeaderEntry): Promise<void> {
+  async #evict(leader: LeaderEntry): Promise<void> {
     const { lease } = leader;
     const revision = await this.#terms.evict(leader).catch(() => undefined);
     this.#times.reached('freeMs', lease);
     if (typeof revision === 'number') {
-      this.#feed({ type: 'seen', leader: undefined, revision });
-      this.#able();
+      this.#dispatch({ type: 'seen', leader: undefined, revision });
+      this.#checkEligible();
       return;
     }
     // Allows another probe if it still leads.
-    this.#feed({ type: 'doubt-refuted', lease });
+    this.#dispatch({ type: 'suspicion-refuted', lease });
     void this.#key.read();
   }
 
   async #campaign(): Promise<void> {
     const { newestEpoch, logger } = this.#options;
     try {
-      const outcome = await this.#terms.campaign(newestEpoch());
+      const result = await this.#terms.campaign(newestEpoch());
       this.#key.noteOwn(epochKey);
-      this.#feed(outcome);
+      this.#dispatch(result);
     } catch (error) {
       logger.debug({ error: String(error) }, 'campaigning failed');
       this.#key.noteForeign(error);
-      this.#feed({ type: 'not-won' });
+      this.#dispatch({ type: 'not-won' });
     }
   }
 }

@@ -11,7 +11,7 @@ export interface WritePermit {
   readonly signal: AbortSignal;
   /** The permit was not given at once, so the reason for the write may no longer hold. */
   readonly isLate: boolean;
-  /** Must be called when the write is over. */
+  /** Marks the write as finished. */
   end(): void;
 }
 
@@ -27,21 +27,18 @@ export interface PermitRules {
 }
 
 /** How often a waiting write checks again by itself. */
-const againMs = 100;
+const recheckMs = 100;
 
 export class WritePermits {
   readonly #rules: PermitRules;
-  #underWay = 0;
+  #inFlight = 0;
   #waiters: (() => void)[] = [];
 
   constructor(rules: PermitRules) {
     this.#rules = rules;
   }
 
-  /**
-   * Waits until a write may begin. Returns `undefined` if the term has ended, or `signal` aborts
-   * first.
-   */
+  /** Waits until a write may begin. Returns `undefined` if the term has ended, or `signal` aborts first. */
   async begin(signal: AbortSignal): Promise<WritePermit | undefined> {
     const { term, mayBegin } = this.#rules;
     const begun = term();
@@ -49,49 +46,49 @@ export class WritePermits {
     while (begun !== undefined && term()?.lease === begun.lease && !signal.aborted) {
       if (mayBegin()) return this.#permit(begun, signal, isLate);
       isLate = true;
-      await this.#changed(againMs);
+      await this.#changed(recheckMs);
     }
     return undefined;
   }
 
-  /** Called when the rules may give other answers. */
+  /** Lets waiting writes check the rules again. */
   wake(): void {
     for (const waiter of this.#waiters.splice(0)) waiter();
   }
 
-  /** Waits until no write is under way. Returns false if one still is after `limitMs`. */
-  async drained(limitMs: number): Promise<boolean> {
+  /** Waits until no write is under way. Returns false if one still is after `timeoutMs`. */
+  async drained(timeoutMs: number): Promise<boolean> {
     const { clock } = this.#rules;
-    const endMs = clock.monotonicMs() + limitMs;
-    while (this.#underWay > 0 && clock.monotonicMs() < endMs) {
+    const endMs = clock.monotonicMs() + timeoutMs;
+    while (this.#inFlight > 0 && clock.monotonicMs() < endMs) {
       await this.#changed(endMs - clock.monotonicMs());
     }
-    return this.#underWay === 0;
+    return this.#inFlight === 0;
   }
 
   #permit(
     { epoch, lease }: { epoch: number; lease: string },
-    asking: AbortSignal,
+    caller: AbortSignal,
     isLate: boolean,
   ): WritePermit {
-    const { mayContinue: mayGoOn } = this.#rules;
+    const { mayContinue } = this.#rules;
     const controller = new AbortController();
     const { signal } = controller;
-    const follow = (): void => controller.abort(asking.reason);
-    asking.addEventListener('abort', follow, { once: true });
+    const follow = (): void => controller.abort(caller.reason);
+    caller.addEventListener('abort', follow, { once: true });
     // Each request reads `aborted` before it begins (support/deadline.ts). A timer would be too
     // late: a process that wakes up handles the answers that have arrived before its timers.
-    let aborted = asking.aborted;
+    let aborted = caller.aborted;
     Object.defineProperty(signal, 'aborted', {
       get: () => {
-        if (!aborted && (asking.aborted || !mayGoOn(lease))) {
+        if (!aborted && (caller.aborted || !mayContinue(lease))) {
           aborted = true;
-          controller.abort(asking.aborted ? asking.reason : new Error('the term is over'));
+          controller.abort(caller.aborted ? caller.reason : new Error('the term is over'));
         }
         return aborted;
       },
     });
-    this.#underWay += 1;
+    this.#inFlight += 1;
     let ended = false;
     return {
       epoch,
@@ -100,17 +97,17 @@ export class WritePermits {
       end: () => {
         if (ended) return;
         ended = true;
-        asking.removeEventListener('abort', follow);
-        this.#underWay -= 1;
+        caller.removeEventListener('abort', follow);
+        this.#inFlight -= 1;
         this.wake();
       },
     };
   }
 
-  /** Resolves at the next change, or after `limitMs`. */
-  #changed(limitMs: number): Promise<void> {
+  /** Resolves at the next change, or after `timeoutMs`. */
+  #changed(timeoutMs: number): Promise<void> {
     return new Promise((resolve) => {
-      const timer = this.#rules.clock.after(limitMs, resolve);
+      const timer = this.#rules.clock.after(timeoutMs, resolve);
       this.#waiters.push(() => {
         timer.cancel();
         resolve();

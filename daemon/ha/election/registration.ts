@@ -21,9 +21,9 @@ export interface Registrant {
 
 const replicaPrefix = `${ownPrefix}replicas/`;
 const maxReplicas = 3;
-/** How long a dead replica keeps its place. A higher value tolerates longer failures of etcd. */
+/** How long a dead replica keeps its slot. */
 const leaseSeconds = 30;
-const keepMs = 5_000;
+const renewEveryMs = 5_000;
 const retryMs = 500;
 
 type RegistrationEtcd = Pick<
@@ -32,7 +32,7 @@ type RegistrationEtcd = Pick<
 >;
 
 export interface Registration {
-  /** Frees the place at once for another replica. Never rejects. */
+  /** Frees the slot at once for another replica. Never rejects. */
   leave(): Promise<void>;
 }
 
@@ -44,24 +44,24 @@ export interface Registration {
 export async function register(
   etcd: RegistrationEtcd,
   who: Registrant,
-  parts: { readonly clock: Clock; readonly logger: Logger; readonly signal: AbortSignal },
+  context: { readonly clock: Clock; readonly logger: Logger; readonly signal: AbortSignal },
 ): Promise<Registration> {
-  const { clock, logger, signal } = parts;
-  let said = '';
+  const { clock, logger, signal } = context;
+  let logged = '';
   for (;;) {
     try {
-      return keep(etcd, who, await enter(etcd, who), parts);
+      return keepRegistered(etcd, who, await createEntry(etcd, who), context);
     } catch (error) {
       if (error instanceof SyncerError) throw error;
       const text = grpcReason(error);
-      if (text !== said) logger.warn({ error: text }, `could not register in etcd: ${text}`);
-      said = text;
+      if (text !== logged) logger.warn({ error: text }, `could not register in etcd: ${text}`);
+      logged = text;
     }
     await sleep(clock, retryMs, signal);
   }
 }
 
-function keep(
+function keepRegistered(
   etcd: RegistrationEtcd,
   who: Registrant,
   first: string,
@@ -71,18 +71,18 @@ function keep(
   const renew = async (): Promise<void> => {
     try {
       // The lease is gone: etcd was away for longer than it lasts, or lost its data.
-      if ((await etcd.keepAlive(lease)) <= 0) lease = await enter(etcd, who);
+      if ((await etcd.keepAlive(lease)) <= 0) lease = await createEntry(etcd, who);
     } catch (error) {
       logger.debug({ error: String(error) }, 'could not renew the registration in etcd');
     }
-    if (!signal.aborted) clock.after(keepMs, () => void renew());
+    if (!signal.aborted) clock.after(renewEveryMs, () => void renew());
   };
-  clock.after(keepMs, () => void renew());
+  clock.after(renewEveryMs, () => void renew());
   return { leave: () => etcd.revoke(lease).catch(() => undefined) };
 }
 
 /** Writes the replica's entry and checks the others. Returns its lease. */
-async function enter(etcd: RegistrationEtcd, who: Registrant): Promise<string> {
+async function createEntry(etcd: RegistrationEtcd, who: Registrant): Promise<string> {
   const { version } = await etcd.status();
   if (version !== '' && !isSupportedEtcd(version)) {
     throw new SyncerError('etcd.unsupported', { binary: '--etcd-addr', version });
@@ -101,7 +101,7 @@ async function enter(etcd: RegistrationEtcd, who: Registrant): Promise<string> {
     const { registry } = who;
     const value = JSON.stringify({ registry });
     await etcd.commit([], [{ type: 'put', key: replicaPrefix + who.node, value, lease }]);
-    judge((await etcd.read(replicaPrefix)).entries, who);
+    checkAdmissible((await etcd.read(replicaPrefix)).entries, who);
     return lease;
   } catch (error) {
     await etcd.revoke(lease).catch(() => undefined);
@@ -110,7 +110,7 @@ async function enter(etcd: RegistrationEtcd, who: Registrant): Promise<string> {
 }
 
 /** Throws if this replica may not stay. Of several that register at once, the earlier ones stay. */
-function judge(entries: readonly EtcdEntry[], who: Registrant): void {
+function checkAdmissible(entries: readonly EtcdEntry[], who: Registrant): void {
   const own = entries.find(({ key }) => key === replicaPrefix + who.node);
   const before = entries.filter(
     (one) => own !== undefined && one.createdRevision < own.createdRevision,

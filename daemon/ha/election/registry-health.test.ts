@@ -6,7 +6,7 @@ import { VirtualClock } from '../../support/virtual-clock.ts';
 import { isServed, watchRegistryHealth } from './registry-health.ts';
 
 /** Three replicas, with `one` as the first leader. The tests choose who reaches the registry. */
-function place() {
+function setUp() {
   const clock = new VirtualClock();
   const names = ['one', 'two', 'three'];
   const reaching = new Set(names);
@@ -45,8 +45,8 @@ function place() {
 }
 
 describe('a leader that does not reach its registry', () => {
-  it('hands over to a replica that does, after some patience', async () => {
-    const { clock, reaching, state } = place();
+  it('hands over to a replica that does, after a timeout', async () => {
+    const { clock, reaching, state } = setUp();
     reaching.delete('one');
     await clock.advanceAsync(2_000);
     expect(state.leader).toBe('one');
@@ -55,7 +55,7 @@ describe('a leader that does not reach its registry', () => {
   });
 
   it('stays while no other replica reaches it, asks again, and stays when the registry is back', async () => {
-    const { clock, reaching, state } = place();
+    const { clock, reaching, state } = setUp();
     reaching.clear();
     await clock.advanceAsync(20_000);
     expect(state).toMatchObject({ leader: 'one' });
@@ -75,7 +75,7 @@ describe('a leader that does not reach its registry', () => {
   });
 
   it('asks nobody during a short absence', async () => {
-    const { clock, reaching, state } = place();
+    const { clock, reaching, state } = setUp();
     for (let round = 0; round < 5; round += 1) {
       reaching.delete('one');
       await clock.advanceAsync(2_000);
@@ -86,7 +86,7 @@ describe('a leader that does not reach its registry', () => {
   });
 
   it('answers only replicas of its cluster', () => {
-    const { answers } = place();
+    const { answers } = setUp();
     expect(answers.get('one')?.({ from: 'stranger' } as IncomingQuery)).toBeUndefined();
   });
 });

@@ -4,9 +4,9 @@
 
 import type { GossipPool } from '../../mesh/gossip/pool.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
-import type { Clock } from '../../support/clock.ts';
+import { every, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { isAway } from '../../sync/plan/guard.ts';
+import { isAway } from '../../sync/local/condition.ts';
 
 export interface RegistryHealthOptions {
   readonly pool: Pick<GossipPool, 'answer' | 'query'>;
@@ -23,16 +23,16 @@ export interface RegistryHealthOptions {
 }
 
 const query = 'syncer-registry-reach';
-const queryMs = 1_500;
-const lookMs = 500;
+const queryTimeoutMs = 1_500;
+const checkIntervalMs = 500;
 /**
  * How long the registry must be away before the leader looks for another one. A higher value
  * tolerates longer restarts of the registry, but it must stay far below the shortest lease of a
  * copy (30 s).
  */
-const patienceMs = 3_000;
+const awayTimeoutMs = 3_000;
 /** How long to wait before the others are asked again. */
-const againMs = 5_000;
+const retryMs = 5_000;
 const yes = 'reached';
 
 /**
@@ -50,45 +50,44 @@ export interface RegistryHealth {
 
 /** Watches until `signal` aborts, and answers the same question of other replicas. */
 export function watchRegistryHealth(
-  parts: RegistryHealthOptions,
+  options: RegistryHealthOptions,
   signal: AbortSignal,
 ): RegistryHealth {
-  const { pool, clock, logger } = parts;
+  const { pool, clock, logger } = options;
   let awaySinceMs: number | undefined;
   let askFromMs = 0;
-  const heard = new Map<string, boolean>();
+  const answers = new Map<string, boolean>();
 
   pool.answer(query, ({ from }) =>
-    parts.others().includes(from) ? Buffer.from(parts.reaches() ? yes : 'away') : undefined,
+    options.others().includes(from) ? Buffer.from(options.reaches() ? yes : 'away') : undefined,
   );
 
   const offer = async (): Promise<void> => {
-    const filterNodes = parts.others();
+    const filterNodes = options.others();
     if (filterNodes.length === 0) return;
     const { responses } = await pool.query(query, new Uint8Array(), {
-      timeoutMs: queryMs,
+      timeoutMs: queryTimeoutMs,
       filterNodes,
     });
-    heard.clear();
+    answers.clear();
     for (const { from, payload } of responses) {
-      heard.set(from, Buffer.from(payload).toString() === yes);
+      answers.set(from, Buffer.from(payload).toString() === yes);
     }
-    const better = responses.find(({ from }) => heard.get(from) === true);
-    if (better === undefined || !parts.leads() || parts.reaches()) return;
+    const better = responses.find(({ from }) => answers.get(from) === true);
+    if (better === undefined || !options.leads() || options.reaches()) return;
     logger.warn(
       { replica: better.from },
       `the registry does not answer this leader, and answers ${better.from}: the lead is handed over`,
     );
-    await parts.handOver();
+    await options.handOver();
   };
 
-  const look = (): void => {
-    if (signal.aborted) return;
+  const check = (): void => {
     const nowMs = clock.monotonicMs();
-    if (parts.reaches() || !(parts.leads() || parts.nobodyLeads())) awaySinceMs = undefined;
+    if (options.reaches() || !(options.leads() || options.nobodyLeads())) awaySinceMs = undefined;
     else awaySinceMs ??= nowMs;
-    if (awaySinceMs !== undefined && nowMs - awaySinceMs >= patienceMs && nowMs >= askFromMs) {
-      askFromMs = nowMs + againMs;
+    if (awaySinceMs !== undefined && nowMs - awaySinceMs >= awayTimeoutMs && nowMs >= askFromMs) {
+      askFromMs = nowMs + retryMs;
       offer().catch((error: unknown) => {
         logger.debug(
           { error: String(error) },
@@ -96,8 +95,9 @@ export function watchRegistryHealth(
         );
       });
     }
-    clock.after(lookMs, look);
   };
-  look();
-  return { others: heard };
+  const timer = every(clock, checkIntervalMs, check);
+  signal.addEventListener('abort', () => timer.cancel());
+  check();
+  return { others: answers };
 }

@@ -15,31 +15,21 @@ import {
   type Term,
 } from './election.ts';
 import { retryHedged } from '../etcd-member/retry.ts';
-import { leaderKey } from '../keys.ts';
+import { leaderKey, noStandalone } from '../keys.ts';
 import { readTerm } from './leader-values.ts';
-import { noStandalone } from '../standalone.ts';
 
 /** The newest term (`Term`). */
 export const epochKey = `${ownPrefix}epoch`;
-/**
- * The lease of the last leader that has certainly stopped writing, because it gave the lead back or
- * is dead.
- */
+/** The lease of the last leader that has certainly stopped writing, because it gave the lead back or is dead. */
 const overKey = `${ownPrefix}over`;
 /** The lease of the last leader that writes for `longValidityMs` after a renewal. */
-const patientKey = `${ownPrefix}patient`;
-/**
- * Duration of the leader's lease. A higher value tolerates longer failures, but delays the end of a
- * dead leader that nobody has noticed.
- */
+const slowLeaderKey = `${ownPrefix}patient`;
+/** Duration of the leader's lease. */
 const leaseSeconds = 6;
-/**
- * For how long a call is repeated during a hand-over. A higher value makes a stop without etcd take
- * longer.
- */
-const insistMs = 400;
+/** For how long a call is repeated during a hand-over. */
+const retryTimeoutMs = 400;
 /** The same for removing the key of a lost leader. etcd's members may have to elect first. */
-const deposeMs = 3_000;
+const evictTimeoutMs = 3_000;
 
 const gone = { type: 'delete', key: leaderKey } as const;
 
@@ -87,10 +77,10 @@ export class Terms {
     try {
       // The order does not matter: a term that is over stays over, and the newest term is guarded
       // below.
-      const [{ entry: known }, { entry: over }, { entry: patient }] = await Promise.all([
+      const [{ entry: known }, { entry: over }, { entry: slowLeader }] = await Promise.all([
         etcd.get(epochKey),
         etcd.get(overKey),
-        etcd.get(patientKey),
+        etcd.get(slowLeaderKey),
         id.then((granted) => void (lease = granted)),
       ]);
       const last = known === undefined ? undefined : readTerm(known);
@@ -122,13 +112,13 @@ export class Terms {
         .catch(async (error: unknown) => {
           // etcd may have made the commit anyway. If nobody knew of that term, the next leader
           // would have to wait for it.
-          const entry = (await retryHedged(this.#clock, () => etcd.get(leaderKey), insistMs))
+          const entry = (await retryHedged(this.#clock, () => etcd.get(leaderKey), retryTimeoutMs))
             ?.entry;
           if (entry?.lease !== lease) throw error;
           return { succeeded: true, revision: entry.createdRevision };
         });
       if (!succeeded) {
-        this.#giveUp(lease);
+        this.#revoke(lease);
         return { type: 'not-won' };
       }
       return {
@@ -137,13 +127,13 @@ export class Terms {
         sentMs,
         earlierUntilMs: clear
           ? this.#nowMs
-          : await this.#earlierUntil(last, begunMs, overLease, textOf(patient?.value)),
+          : await this.#earlierUntil(last, begunMs, overLease, textOf(slowLeader?.value)),
         ttlMs: leaseSeconds * 1000,
         isOver: clear,
       };
     } catch (error) {
       // etcd may have made the commit without answering.
-      if (lease !== '') this.#giveUp(lease);
+      if (lease !== '') this.#revoke(lease);
       throw error;
     }
   }
@@ -163,26 +153,26 @@ export class Terms {
     // Sent together, so that the next campaign need not wait for its lease.
     this.#ahead = this.#grant();
     const marker = { type: 'put', key: overKey, value: lease } as const;
-    const outcome = await retryHedged(
+    const result = await retryHedged(
       this.#clock,
       () => this.#etcd.commit([guardOf(leader)], isDead ? [gone, marker] : [gone]),
-      deposeMs,
+      evictTimeoutMs,
     );
-    return outcome?.succeeded === true ? outcome.revision : outcome && false;
+    return result?.succeeded === true ? result.revision : result && false;
   }
 
-  /**
-   * Gives the key back and records that this term is over, so that the next leader need not wait.
-   */
+  /** Gives the key back and records that this term is over, so that the next leader need not wait. */
   async release(guard: EtcdGuard, lease: string): Promise<void> {
     const marker = { type: 'put', key: overKey, value: lease } as const;
     // In one transaction, so that the next leader need not wait until the lease is revoked.
-    await retryHedged(this.#clock, () => this.#etcd.commit([guard], [marker, gone]), insistMs);
+    await retryHedged(
+      this.#clock,
+      () => this.#etcd.commit([guard], [marker, gone]),
+      retryTimeoutMs,
+    );
   }
 
-  /**
-   * Records that no earlier leader can write any more. Returns false if this replica does not lead.
-   */
+  /** Records that no earlier leader can write any more. Returns false if this replica does not lead. */
   async clear({ node, epoch, lease, validityMs, ...key }: LeaderEntry): Promise<boolean> {
     const term: Term = {
       node,
@@ -195,12 +185,9 @@ export class Terms {
     return (await this.#etcd.commit([guardOf(key)], [write])).succeeded;
   }
 
-  /**
-   * Records that this leader writes for `longValidityMs` after a renewal. Returns false if it no
-   * longer leads.
-   */
+  /** Records that this leader writes for `longValidityMs` after a renewal. Returns false if it no longer leads. */
   async extendValidity({ lease, ...key }: LeaderEntry): Promise<boolean> {
-    const write = { type: 'put', key: patientKey, value: lease } as const;
+    const write = { type: 'put', key: slowLeaderKey, value: lease } as const;
     return (await this.#etcd.commit([guardOf(key)], [write])).succeeded;
   }
 
@@ -213,7 +200,7 @@ export class Terms {
     last: Term | undefined,
     begunMs: number | undefined,
     over: string,
-    patient: string,
+    slowLeader: string,
   ): Promise<number> {
     const latestMs = this.#nowMs + longValidityMs;
     if (last?.validityMs === undefined) return latestMs;
@@ -222,7 +209,7 @@ export class Terms {
     const beforeLastMs = last.clear || begunMs === undefined ? 0 : begunMs + longValidityMs;
     if (hasStopped(last, over, this.#node)) return beforeLastMs;
     const unheardMs = await this.#etcd.unheardMs(last.lease).catch(() => undefined);
-    const validityMs = last.lease === patient ? longValidityMs : last.validityMs;
+    const validityMs = last.lease === slowLeader ? longValidityMs : last.validityMs;
     return Math.max(beforeLastMs, this.#nowMs - (unheardMs ?? 0) + validityMs);
   }
 
@@ -235,7 +222,7 @@ export class Terms {
   }
 
   /** Revokes a lease. If this fails, the lease expires by itself. */
-  #giveUp(lease: string): void {
+  #revoke(lease: string): void {
     this.#etcd.revoke(lease).catch(() => undefined);
   }
 

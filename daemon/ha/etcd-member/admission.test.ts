@@ -7,7 +7,7 @@ import type { EtcdMemberEntry } from '../../support/etcd/client.ts';
 
 const joiner = { name: 'three', peerUrl: 'http://three:1', incarnation: 'a' };
 
-function place(names: readonly string[], scheme = 'http') {
+function setUp(names: readonly string[], scheme = 'http') {
   let members: EtcdMemberEntry[] = names.map((name) => ({
     id: `id-${name}`,
     name,
@@ -55,7 +55,7 @@ function place(names: readonly string[], scheme = 'http') {
 
 describe('admission', () => {
   it('admits the third replica once, however often it asks', async () => {
-    const { ask, starts, removed, members } = place(['one', 'two']);
+    const { ask, starts, removed, members } = setUp(['one', 'two']);
     const first = await ask('a');
     expect(first).toMatchObject({ type: 'admitted', initialCluster: [{}, {}, { name: 'three' }] });
     expect(await ask('a')).toEqual(first);
@@ -67,7 +67,7 @@ describe('admission', () => {
   });
 
   it('replaces the member of a replica that lost its data', async () => {
-    const { ask, starts, removed } = place(['one', 'two', 'three']);
+    const { ask, starts, removed } = setUp(['one', 'two', 'three']);
     await ask('b');
     expect(removed).toEqual(['id-three']);
     starts();
@@ -78,13 +78,13 @@ describe('admission', () => {
   });
 
   it('refuses a fourth', async () => {
-    const { ask, removed } = place(['one', 'two', 'four']);
+    const { ask, removed } = setUp(['one', 'two', 'four']);
     expect(await ask('a')).toEqual({ type: 'refused', members: 'one, two, four' });
     expect(removed).toEqual([]);
   });
 
   it('never lets encrypted members dial a new one in plain text', async () => {
-    const admission = await place(['one', 'two'], 'https').ask('a');
+    const admission = await setUp(['one', 'two'], 'https').ask('a');
     expect(admission).toHaveProperty('initialCluster.2.peerUrl', 'https://three:1');
   });
 });

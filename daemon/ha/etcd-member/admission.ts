@@ -18,23 +18,20 @@ export type Admission =
   | { readonly type: 'admitted'; readonly initialCluster: BootstrapPlan }
   | { readonly type: 'refused'; readonly members: string };
 
-/**
- * The member that an incarnation was admitted as. Stored before the joiner gets the answer, so
- * before it starts.
- */
-interface Taken {
+/** The member that an incarnation was admitted as. Stored before the joiner gets the answer, so before it starts. */
+interface AdmissionRecord {
   readonly incarnation: string;
   readonly memberId: string;
 }
 
 export const maxMembers = 3;
-const takenPrefix = `${ownPrefix}members/`;
+const recordPrefix = `${ownPrefix}members/`;
 
 /** Decides what to do with a joiner. */
-function judgeJoiner(
+function decideAdmission(
   members: readonly EtcdMemberEntry[],
   joiner: Joiner,
-  taken: Taken | undefined,
+  record: AdmissionRecord | undefined,
 ):
   | { readonly type: 'add' }
   /** It was admitted before, as this member. */
@@ -48,8 +45,8 @@ function judgeJoiner(
   if (same === undefined) return { type: members.length < maxMembers ? 'add' : 'refuse' };
   if (same.name !== joiner.name && same.name !== '') return { type: 'refuse' };
   const isItself =
-    taken?.memberId === same.id
-      ? taken.incarnation === joiner.incarnation
+    record?.memberId === same.id
+      ? record.incarnation === joiner.incarnation
       : // Another replica added it a moment ago. It has no name before it starts.
         same.name === '';
   return isItself && same.peerUrls.includes(joiner.peerUrl)
@@ -60,33 +57,33 @@ function judgeJoiner(
 /** Admits the joiner or refuses it. Rejects if etcd does not answer. */
 export async function admit(
   etcd: Pick<EtcdClient, 'members' | 'addMember' | 'removeMember' | 'get' | 'commit'>,
-  asking: Joiner,
+  requested: Joiner,
   logger: Logger,
 ): Promise<Admission> {
-  const key = takenPrefix + asking.name;
+  const key = recordPrefix + requested.name;
   // The order matters: the entry of a running member was stored before the member started.
   let members = await etcd.members();
   const { entry } = await etcd.get(key);
   // Once a member uses TLS, no new one is dialled in plain text.
   const joiner = members.some(isTlsMember)
-    ? { ...asking, peerUrl: withScheme(asking.peerUrl, true) }
-    : asking;
-  const verdict = judgeJoiner(members, joiner, readTaken(entry?.value));
-  if (verdict.type === 'refuse') {
+    ? { ...requested, peerUrl: withScheme(requested.peerUrl, true) }
+    : requested;
+  const decision = decideAdmission(members, joiner, readRecord(entry?.value));
+  if (decision.type === 'refuse') {
     return { type: 'refused', members: members.map(({ name }) => name).join(', ') };
   }
-  if (verdict.type === 'replace') {
+  if (decision.type === 'replace') {
     logger.warn(
       { ...joiner },
       `${joiner.name} comes without its data: its etcd member is replaced`,
     );
-    await etcd.removeMember(verdict.id);
+    await etcd.removeMember(decision.id);
   }
-  if (verdict.type !== 'known') members = await etcd.addMember(joiner.peerUrl);
+  if (decision.type !== 'known') members = await etcd.addMember(joiner.peerUrl);
   const own = members.find(({ peerUrls }) => peerUrls.includes(joiner.peerUrl));
   if (own === undefined) throw new Error(`etcd has no member at ${joiner.peerUrl}`);
-  const taken: Taken = { incarnation: joiner.incarnation, memberId: own.id };
-  await etcd.commit([], [{ type: 'put', key, value: JSON.stringify(taken) }]);
+  const record: AdmissionRecord = { incarnation: joiner.incarnation, memberId: own.id };
+  await etcd.commit([], [{ type: 'put', key, value: JSON.stringify(record) }]);
   return {
     type: 'admitted',
     initialCluster: members.map(({ id, name, peerUrls }) => ({
@@ -102,9 +99,11 @@ export async function forgetAdmission(
   etcd: Pick<EtcdClient, 'commit'>,
   name: string,
 ): Promise<void> {
-  await etcd.commit([], [{ type: 'delete', key: takenPrefix + name }]);
+  await etcd.commit([], [{ type: 'delete', key: recordPrefix + name }]);
 }
 
-function readTaken(value: Uint8Array | undefined): Taken | undefined {
-  return value === undefined ? undefined : (JSON.parse(Buffer.from(value).toString()) as Taken);
+function readRecord(value: Uint8Array | undefined): AdmissionRecord | undefined {
+  return value === undefined
+    ? undefined
+    : (JSON.parse(Buffer.from(value).toString()) as AdmissionRecord);
 }

@@ -23,8 +23,10 @@ const programEnding = process.platform === 'win32' ? '.exe' : '';
 export function missingEtcd(binary: string): SyncerError | undefined {
   const folders = /[/\\]/.test(binary) ? [''] : (process.env.PATH ?? '').split(path.delimiter);
   const ends = ['', programEnding];
-  const places = folders.flatMap((folder) => ends.map((end) => path.join(folder, binary + end)));
-  if (places.some(isProgram)) return undefined;
+  const candidates = folders.flatMap((folder) =>
+    ends.map((end) => path.join(folder, binary + end)),
+  );
+  if (candidates.some(isProgram)) return undefined;
   if (binary === anyEtcd && packagedEtcd() !== undefined) return undefined;
   return missing(binary, 'there is no such program');
 }
@@ -45,15 +47,15 @@ function missing(binary: string, reason: string, cause?: unknown): SyncerError {
 /** Finds a supported etcd. Rejects with `etcd.missing` or `etcd.unsupported`. */
 export async function findEtcd(binary: string): Promise<EtcdProgram> {
   try {
-    return await ask(binary);
+    return await inspect(binary);
   } catch (error) {
     const packaged = binary === anyEtcd ? packagedEtcd() : undefined;
     if (packaged === undefined) throw error;
-    return ask(packaged);
+    return inspect(packaged);
   }
 }
 
-async function ask(binary: string): Promise<EtcdProgram> {
+async function inspect(binary: string): Promise<EtcdProgram> {
   let text: string;
   try {
     // A virus scanner may read the whole program before its first start.
@@ -74,7 +76,7 @@ async function ask(binary: string): Promise<EtcdProgram> {
 /** Returns the etcd of the package, beside `daemon` or, in a checkout, in `dist`. */
 function packagedEtcd(): string | undefined {
   return ['../etcd/etcd', '../../etcd/etcd', '../../../dist/etcd/etcd']
-    .map((place) => fileURLToPath(new URL(place + programEnding, import.meta.url)))
+    .map((candidate) => fileURLToPath(new URL(candidate + programEnding, import.meta.url)))
     .find(isProgram);
 }
 

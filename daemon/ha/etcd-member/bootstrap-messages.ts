@@ -1,6 +1,6 @@
-// The questions and answers by which replicas found their etcd and join it. They travel over gossip, where every site
-// of the pool can claim any name. So a replica with a key signs them, and once its etcd is encrypted it ignores those
-// that no replica of its site has signed.
+// The requests and responses by which replicas bootstrap their etcd and join it. They travel over gossip, where every
+// site of the pool can claim any name. So a replica with a key signs them, and once its etcd is encrypted it ignores
+// those that no replica of its site has signed.
 
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
 import type { RootId } from '../../mesh/trust/site-key.ts';
@@ -32,9 +32,9 @@ export interface MessageOptions {
   readonly replicas: () => readonly PoolMember[];
   /** `undefined` in an open pool. */
   readonly certificates: Pick<EtcdCertificates, 'sign' | 'signerOf'> | undefined;
-  /** `signer` is the root that has signed the question, if any. */
+  /** `signer` is the root that has signed the request, if any. */
   readonly answer: (
-    question: BootstrapRequest,
+    request: BootstrapRequest,
     signer: RootId | undefined,
   ) => Promise<BootstrapResponse>;
   readonly isEncrypted: () => boolean;
@@ -44,28 +44,30 @@ export interface MessageOptions {
 }
 
 export type Ask = (
-  question: BootstrapRequest,
+  request: BootstrapRequest,
 ) => Promise<readonly { readonly from: string; readonly answer: BootstrapResponse }[]>;
 
 const queryName = 'syncer-etcd-formation';
-const queryMs = 1_500;
+const queryTimeoutMs = 1_500;
 
 /** Answers the other replicas from now on, and returns the function that asks them. */
 export function exchangeMessages(options: MessageOptions): Ask {
   const { node, pool, certificates, isEncrypted, logger } = options;
   /** The prefix keeps a signature from counting for anything else that the key signs. */
-  const signedText = (content: object): string => `${queryName} ${JSON.stringify(content)}`;
+  const signedString = (content: object): string => `${queryName} ${JSON.stringify(content)}`;
 
   const write = (message: BootstrapRequest | BootstrapResponse): Buffer => {
     const content = { ...message, ...(isEncrypted() ? { tls: true } : {}) };
-    const signature = certificates?.sign(signedText(content));
+    const signature = certificates?.sign(signedString(content));
     return Buffer.from(JSON.stringify({ ...content, signature }));
   };
 
   const read = (payload: Uint8Array) => {
     const { signature, ...content } = JSON.parse(Buffer.from(payload).toString()) as Envelope;
     const signer =
-      signature === undefined ? undefined : certificates?.signerOf(signedText(content), signature);
+      signature === undefined
+        ? undefined
+        : certificates?.signerOf(signedString(content), signature);
     return { content, signer };
   };
 
@@ -73,7 +75,7 @@ export function exchangeMessages(options: MessageOptions): Ask {
     try {
       if (!options.replicas().some(({ name }) => name === from)) return undefined;
       const { content, signer } = read(payload);
-      // So two replicas that were downgraded found a new etcd. Beside a third one, they would be a second cluster.
+      // So two replicas that were downgraded bootstrap a new etcd. Beside a third one, they would be a second cluster.
       const isSurplus = 'founding' in content && options.replicas().length > maxMembers;
       if (signer === undefined && isEncrypted() && !isSurplus) return undefined;
       return write(await options.answer(content as BootstrapRequest, signer));
@@ -83,11 +85,11 @@ export function exchangeMessages(options: MessageOptions): Ask {
     }
   });
 
-  return async (question) => {
+  return async (request) => {
     const filterNodes = options.replicas().flatMap(({ name }) => (name === node ? [] : [name]));
     if (filterNodes.length === 0) return [];
-    const { responses } = await pool.query(queryName, write(question), {
-      timeoutMs: queryMs,
+    const { responses } = await pool.query(queryName, write(request), {
+      timeoutMs: queryTimeoutMs,
       filterNodes,
     });
     const answers = responses.map(({ from, payload }) => ({ from, ...read(payload) }));

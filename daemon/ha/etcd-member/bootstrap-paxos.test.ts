@@ -27,7 +27,7 @@ interface Proposer {
   decided?: BootstrapPlan;
 }
 
-describe('founding', () => {
+describe('the bootstrap', () => {
   it('makes at most one decision, whatever is lost, repeated or started concurrently', () => {
     let decisions = 0;
     const step = fc.record({
@@ -69,14 +69,13 @@ describe('founding', () => {
               if (next.type === 'decided') {
                 const plan = JSON.stringify(next.plan);
                 chosen.add(plan);
-                // Only replicas that voted start as founders. They must be a majority of etcd's
-                // members.
-                const founders = states.filter(
+                // Only replicas that voted start as initial members. They must be a majority of etcd's members.
+                const initialMembers = states.filter(
                   ({ accepted }, index) =>
                     next.plan.some(({ name }) => name === nodes[index]) &&
                     JSON.stringify(accepted?.plan) === plan,
                 );
-                expect(founders.length).toBeGreaterThan(next.plan.length / 2);
+                expect(initialMembers.length).toBeGreaterThan(next.plan.length / 2);
               }
             }
             continue;
@@ -89,8 +88,8 @@ describe('founding', () => {
           states[a] = answer.state;
           // An acceptor's repeated answer to a proposer counts once per phase.
           const others = current.replies.filter(({ from }) => from !== nodes[a]);
-          const told = { from: nodes[a]!, reply: answer.reply };
-          if (what === 'deliver') current.replies = [...others, told];
+          const received = { from: nodes[a]!, reply: answer.reply };
+          if (what === 'deliver') current.replies = [...others, received];
         }
         decisions += chosen.size;
         expect(chosen.size).toBeLessThanOrEqual(1);

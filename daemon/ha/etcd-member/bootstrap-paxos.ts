@@ -1,6 +1,5 @@
-// The replicas agree with Paxos on the etcd members that found the cluster. There is one decision
-// for ever, and a majority is two of at most three. These functions are pure; `bootstrap.ts`
-// exchanges the messages over gossip.
+// The replicas agree with Paxos on the etcd members that bootstrap the cluster. There is one decision for ever, and a
+// majority is two of at most three. These functions are pure; `bootstrap.ts` exchanges the messages over gossip.
 
 export interface InitialMember {
   readonly name: string;
@@ -99,9 +98,8 @@ export interface FromReplica {
 }
 
 /**
- * Returns the result of an `accept` of `plan`. Only votes of its members count: only replicas that
- * voted start as founders (bootstrap.ts), and these must be a majority of etcd's members, or nobody
- * could admit the others.
+ * Returns the result of an `accept` of `plan`. Only votes of its members count: only replicas that voted start as
+ * initial members (bootstrap.ts), and these must be a majority of etcd's members, or nobody could admit the others.
  */
 export function afterAccept(
   plan: BootstrapPlan,

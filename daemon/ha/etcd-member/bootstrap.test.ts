@@ -1,4 +1,5 @@
-// Whom a replica with an encrypted etcd listens to. Founding and joining with real members: test/cluster/etcd-members.
+// Whom a replica with an encrypted etcd listens to. Bootstrapping and joining with real members:
+// test/cluster/etcd-members.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -65,7 +66,7 @@ describe('a replica with an encrypted etcd', () => {
   ])('neither answers nor believes a syncer with %s', async (_, stranger) => {
     expect((await talk(stranger, encrypted)).isAnswered).toBe(false);
     expect((await talk(encrypted, stranger)).isAnswered).toBe(false);
-    // Before the change-over, replicas of older versions sign nothing.
+    // Before the TLS migration, replicas of older versions sign nothing.
     expect((await talk(stranger, { pool: west.one })).isAnswered).toBe(true);
   });
 
@@ -74,7 +75,7 @@ describe('a replica with an encrypted etcd', () => {
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const formed = { initialCluster: [], initialState: 'new' };
     writeFileSync(path.join(directory, 'formation.json'), JSON.stringify({ formed, tls: true }));
-    const formation = createBootstrap({
+    const bootstrap = createBootstrap({
       cluster: 'west',
       node: 'one',
       directory,
@@ -87,7 +88,7 @@ describe('a replica with an encrypted etcd', () => {
       version: async () => '3.5.36',
       signal: AbortSignal.abort(new Error('still waiting at the stop')),
     });
-    await expect(formation.initialCluster()).rejects.toThrow('still waiting at the stop');
-    expect(formation.permanentError).toContain('“syncer join” here');
+    await expect(bootstrap.initialCluster()).rejects.toThrow('still waiting at the stop');
+    expect(bootstrap.permanentError).toContain('“syncer join” here');
   });
 });

@@ -1,5 +1,5 @@
-// How a replica gets its etcd member: from its disk, by founding a cluster over gossip
-// (`bootstrap-paxos.ts`), or by joining a running one. The result is on disk before etcd starts.
+// How a replica gets its etcd member: from its disk, by bootstrapping a cluster over gossip (`bootstrap-paxos.ts`), or
+// by joining a running one. The result is on disk before etcd starts.
 
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -39,14 +39,15 @@ export interface InitialCluster {
   readonly initialState: 'new' | 'existing';
 }
 
-interface Kept {
+/** The content of `formation.json`. Released versions read it too, so its field names are fixed. */
+interface StoredState {
   /** Created with the data directory. A new value means that the old data is lost. */
   readonly incarnation: string;
   readonly founding: AcceptorState;
   readonly formed: InitialCluster | undefined;
   /** The etcd that last ran on the data, if known. */
   readonly version?: string | undefined;
-  /** Its etcd member was removed or never started. It has to join, and may not found a cluster. */
+  /** Its etcd member was removed or never started. It has to join, and may not bootstrap a cluster. */
   readonly outside: boolean;
   /** Its member listens with TLS. Nothing takes this back, except a person who deletes the directory. */
   readonly tls?: boolean;
@@ -74,16 +75,16 @@ export interface BootstrapOptions {
 
 const fileName = 'formation.json';
 /**
- * How long two replicas wait for a third. A higher value founds more clusters with three members at
- * once, which keep their quorum when one fails. A cluster of two waits this long once.
+ * How long two replicas wait for a third. A higher value starts more clusters with three members at once, which keep
+ * their quorum when one fails. A cluster of two waits this long once.
  */
-const settleMs = 6_000;
-const roundMs = 500;
+const waitForThirdMs = 6_000;
+const pollIntervalMs = 500;
 /** A replica that waits to be admitted asks again within this time. */
-const askedAgainMs = 30_000;
+const joinRetryMs = 30_000;
 
 export interface Bootstrap {
-  /** What `initialCluster` is waiting for, for people. */
+  /** What `initialCluster` is waiting for. */
   readonly waitsFor: string;
   /**
    * Why our etcd will never have a quorum again, and what to do: most of its members are back without their data, or
@@ -98,49 +99,46 @@ export interface Bootstrap {
   /** From its next start on, the member listens with TLS. Throws if that cannot be stored. */
   encrypt(): void;
   /**
-   * Called if etcd could not start as it was formed. The next `initialCluster` asks the others again. With
+   * Called if etcd could not start with its initial cluster. The next `initialCluster` asks the others again. With
    * `removed`, its member was removed from the cluster and its data is useless.
    */
   lost(how: 'removed' | 'never-started'): void;
 }
 
-/** Returns the formation, which answers the other replicas from now on. */
+/** Returns the bootstrap, which answers the other replicas from now on. */
 export function createBootstrap(options: BootstrapOptions): Bootstrap {
   const { cluster, node, pool, certificates, clock, logger, signal } = options;
   const file = path.join(options.directory, fileName);
   mkdirSync(options.directory, { recursive: true, mode: 0o700 });
-  let kept = load(file, options.random);
+  let stored = load(file, options.random);
   let waitsFor = 'a second replica of this cluster';
   /** When replicas without data last asked our etcd in vain to admit them. */
   const notAdmitted = new Map<string, number>();
 
-  const keep = (changed: Partial<Kept>): void => {
-    replaceFile(file, JSON.stringify({ ...kept, ...changed }, undefined, 2));
-    kept = { ...kept, ...changed };
+  const store = (changed: Partial<StoredState>): void => {
+    replaceFile(file, JSON.stringify({ ...stored, ...changed }, undefined, 2));
+    stored = { ...stored, ...changed };
   };
   const encrypt = (): void => {
-    if (kept.tls !== true) keep({ tls: true });
+    if (stored.tls !== true) store({ tls: true });
   };
-  const lacksKey = (): boolean => kept.tls === true && certificates === undefined;
+  const lacksKey = (): boolean => stored.tls === true && certificates === undefined;
 
-  const answer = async (
-    question: BootstrapRequest,
-    signer?: RootId,
-  ): Promise<BootstrapResponse> => {
-    if (question.cluster !== cluster) return { nothing: true };
-    if ('join' in question) {
+  const answer = async (request: BootstrapRequest, signer?: RootId): Promise<BootstrapResponse> => {
+    if (request.cluster !== cluster) return { nothing: true };
+    if ('join' in request) {
       const etcd = options.etcd();
       if (etcd === undefined) return { nothing: true };
       // A member that ours does not trust yet could not start, and might cost the quorum.
       const isTrusted = certificates?.loaded.some((root) => root === signer) === true;
-      if (kept.tls === true && !isTrusted) return { nothing: true };
-      notAdmitted.set(question.join.name, clock.monotonicMs());
-      const admission = await admit(etcd, question.join, logger);
+      if (stored.tls === true && !isTrusted) return { nothing: true };
+      notAdmitted.set(request.join.name, clock.monotonicMs());
+      const admission = await admit(etcd, request.join, logger);
       notAdmitted.clear();
       return { admission };
     }
-    const { state, reply } = answerPaxos(kept.founding, question.founding);
-    if (state !== kept.founding) keep({ founding: state });
+    const { state, reply } = answerPaxos(stored.founding, request.founding);
+    if (state !== stored.founding) store({ founding: state });
     return { founding: reply };
   };
 
@@ -151,11 +149,11 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
     answer,
     logger,
     replicas: options.replicas,
-    isEncrypted: () => kept.tls === true,
+    isEncrypted: () => stored.tls === true,
     learnEncrypted: encrypt,
   });
 
-  const askFounding = async (founding: PaxosRequest): Promise<readonly FromReplica[]> => {
+  const broadcastPaxos = async (founding: PaxosRequest): Promise<readonly FromReplica[]> => {
     const own = { from: node, answer: await answer({ cluster, founding }) };
     const others = await ask({ cluster, founding });
     return [own, ...others].flatMap((one) =>
@@ -164,8 +162,8 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
   };
 
   const decide = (plan: BootstrapPlan): void => {
-    if (kept.founding.decided === undefined) {
-      keep({ founding: answerPaxos(kept.founding, { type: 'decided', plan }).state });
+    if (stored.founding.decided === undefined) {
+      store({ founding: answerPaxos(stored.founding, { type: 'decided', plan }).state });
     }
     logger.info({ plan }, 'the etcd cluster is agreed on');
   };
@@ -175,19 +173,19 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
     const { areEncrypted } = await checkPeers({
       node,
       version,
-      before: kept.version,
+      before: stored.version,
       replicas: options.replicas(),
       directory: options.directory,
-      founders: kept.formed?.initialCluster ?? [],
+      initialMembers: stored.formed?.initialCluster ?? [],
       tls: certificates?.peerTls,
     });
-    // Also after a restore from before the change-over, the member must not open its port again.
+    // Also after a restore from before the TLS migration, the member must not open its port again.
     if (areEncrypted) encrypt();
   };
 
   /** A new etcd is encrypted from the start, unless a replica is not able to. Another site cannot pose as one. */
-  const foundsEncrypted = (): boolean => {
-    if (kept.tls === true) return true;
+  const startsEncrypted = (): boolean => {
+    if (stored.tls === true) return true;
     if (certificates === undefined) return false;
     return options
       .replicas()
@@ -196,13 +194,13 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
   };
 
   /**
-   * Tries once to found the cluster. Fails if another replica has a higher ballot or a majority is
-   * missing. Returns the highest round that was seen.
+   * Tries once to bootstrap the cluster. Fails if another replica has a higher ballot or a majority is missing. Returns
+   * the highest round that was seen.
    */
   const propose = async (round: number): Promise<number> => {
-    const own = planOf(compatibleReplicas(options.replicas()), foundsEncrypted());
+    const own = planOf(compatibleReplicas(options.replicas()), startsEncrypted());
     const ballot = { round, node };
-    const promises = await askFounding({ type: 'prepare', ballot });
+    const promises = await broadcastPaxos({ type: 'prepare', ballot });
     const prepared = afterPrepare(
       own,
       promises.map(({ reply }) => reply),
@@ -213,18 +211,18 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
       return round;
     }
     const { plan } = prepared;
-    const outcome = afterAccept(plan, await askFounding({ type: 'accept', ballot, plan }));
-    if (outcome.type === 'failed') return outcome.highest;
-    decide(outcome.plan);
-    await askFounding({ type: 'decided', plan: outcome.plan });
+    const result = afterAccept(plan, await broadcastPaxos({ type: 'accept', ballot, plan }));
+    if (result.type === 'failed') return result.highest;
+    decide(result.plan);
+    await broadcastPaxos({ type: 'decided', plan: result.plan });
     return round;
   };
 
   const join = async (): Promise<InitialCluster | undefined> => {
     const self = options.replicas().find(({ name }) => name === node);
     if (self === undefined) return undefined;
-    const { incarnation } = kept;
-    const joiner = { name: node, peerUrl: peerUrlOf(self, kept.tls === true), incarnation };
+    const { incarnation } = stored;
+    const joiner = { name: node, peerUrl: peerUrlOf(self, stored.tls === true), incarnation };
     const answers = await ask({ cluster, join: joiner });
     for (const { answer: one } of answers) {
       if (!('admission' in one)) continue;
@@ -237,37 +235,37 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
     return undefined;
   };
 
-  const form = async (): Promise<InitialCluster> => {
+  const bootstrap = async (): Promise<InitialCluster> => {
     const version = await options.version();
     let round = 0;
-    let companySinceMs: number | undefined;
+    let quorumSinceMs: number | undefined;
     for (;;) {
-      await sleep(clock, roundMs, signal);
+      await sleep(clock, pollIntervalMs, signal);
       await check(version);
-      const { decided } = kept.founding;
+      const { decided } = stored.founding;
       // A replica that did not vote for the decision may have lost the data of a member that ran
       // before.
-      const founds = !kept.outside && hasAgreed(kept.founding, node);
-      if (decided !== undefined && founds) {
-        keep({ formed: { initialCluster: decided, initialState: 'new' } });
+      const isInitialMember = !stored.outside && hasAgreed(stored.founding, node);
+      if (decided !== undefined && isInitialMember) {
+        store({ formed: { initialCluster: decided, initialState: 'new' } });
       } else {
         // A running cluster may admit us.
         const joined = await join();
-        if (joined !== undefined) keep({ formed: joined });
+        if (joined !== undefined) store({ formed: joined });
       }
-      if (kept.formed !== undefined) return kept.formed;
+      if (stored.formed !== undefined) return stored.formed;
       const names = compatibleReplicas(options.replicas()).map(({ name }) => name);
       if (names.length < bootstrapQuorum) {
-        companySinceMs = undefined;
+        quorumSinceMs = undefined;
         continue;
       }
-      companySinceMs ??= clock.monotonicMs();
+      quorumSinceMs ??= clock.monotonicMs();
       waitsFor = `the agreement of ${names.join(', ')}`;
       // The first replica by name proposes. The others only do so if it does not.
-      const patienceMs = settleMs + 6_000 * names.indexOf(node);
-      const waitedMs = clock.monotonicMs() - companySinceMs;
-      if (names.length < maxMembers && waitedMs < settleMs) continue;
-      if (decided !== undefined || (names[0] !== node && waitedMs < patienceMs)) continue;
+      const proposeAfterMs = waitForThirdMs + 6_000 * names.indexOf(node);
+      const waitedMs = clock.monotonicMs() - quorumSinceMs;
+      if (names.length < maxMembers && waitedMs < waitForThirdMs) continue;
+      if (decided !== undefined || (names[0] !== node && waitedMs < proposeAfterMs)) continue;
       round = Math.max(await propose(round + 1), round + 1);
     }
   };
@@ -283,7 +281,7 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
           `and “syncer join” here. To go back to plain text, stop all replicas, and delete ${options.directory} on each`
         );
       }
-      const sinceMs = clock.monotonicMs() - askedAgainMs;
+      const sinceMs = clock.monotonicMs() - joinRetryMs;
       const names = [...notAdmitted].flatMap(([name, atMs]) => (atMs > sinceMs ? [name] : []));
       // One of three without its data is admitted by the other two.
       if (names.length < maxMembers - 1) return undefined;
@@ -293,14 +291,14 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
       );
     },
     async initialCluster() {
-      const formed = kept.formed ?? (await form());
+      const formed = stored.formed ?? (await bootstrap());
       if (formed.initialCluster.some(({ peerUrl }) => isTlsUrl(peerUrl))) encrypt();
       // The daemon keeps running, so that `syncer join` can give it a key. That restarts it.
-      while (lacksKey()) await sleep(clock, roundMs, signal);
+      while (lacksKey()) await sleep(clock, pollIntervalMs, signal);
       const version = await options.version();
       await check(version);
-      if (version !== kept.version) keep({ version });
-      return { ...formed, tls: kept.tls === true };
+      if (version !== stored.version) store({ version });
+      return { ...formed, tls: stored.tls === true };
     },
     encrypt,
     lost(how) {
@@ -309,9 +307,9 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
         rmSync(`${member}.removed`, { recursive: true, force: true });
         renameWithRetry(member, `${member}.removed`);
       }
-      const incarnation = how === 'removed' ? newIncarnation(options.random) : kept.incarnation;
-      const version = how === 'removed' ? undefined : kept.version;
-      keep({ incarnation, version, formed: undefined, outside: true });
+      const incarnation = how === 'removed' ? newIncarnation(options.random) : stored.incarnation;
+      const version = how === 'removed' ? undefined : stored.version;
+      store({ incarnation, version, formed: undefined, outside: true });
     },
   };
 }
@@ -334,7 +332,7 @@ function planOf(replicas: readonly PoolMember[], tls: boolean): BootstrapPlan {
     .slice(0, maxMembers);
 }
 
-/** Returns the host by which the other etcd members know ours. `undefined` before it has been formed. */
+/** Returns the host by which the other etcd members know ours. `undefined` before the bootstrap. */
 export function storedPeerHost(
   directory: string,
   node: string,
@@ -345,9 +343,9 @@ export function storedPeerHost(
   return own && readAddress(own.peerUrl).host;
 }
 
-function load(file: string, random: Random): Kept {
+function load(file: string, random: Random): StoredState {
   try {
-    return JSON.parse(readFileSync(file, 'utf8')) as Kept;
+    return JSON.parse(readFileSync(file, 'utf8')) as StoredState;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
       const incarnation = newIncarnation(random);

@@ -24,7 +24,7 @@ import type { EtcdView } from './maintenance.ts';
 export interface EncryptionView {
   /** Whether all members use TLS; of an existing etcd, whether our connections do. `undefined` if it is not known. */
   readonly encrypted: boolean | undefined;
-  /** What the change-over waits for. Once encrypted: what keeps replicas out. `open`: the pool is not closed. */
+  /** What the TLS migration waits for. Once encrypted: what keeps replicas out. `open`: the pool is not closed. */
   readonly reason: Wait['reason'] | 'open' | 'foreign' | 'none';
   readonly nodes: readonly string[];
 }
@@ -46,7 +46,7 @@ export interface EncryptionOptions {
   readonly logger: Logger;
 }
 
-const lookMs = 1_000;
+const pollIntervalMs = 1_000;
 /** Held by the replica that restarts its member. */
 const lockKey = `${ownPrefix}tls/restart`;
 /** After this time, the lock of a replica that crashed is free again. */
@@ -54,7 +54,7 @@ const lockSeconds = 20;
 /** By replica: the roots that its running member trusts. */
 const trustPrefix = `${ownPrefix}tls/trusts/`;
 /** Lets a new leader move etcd's lead (maintenance.ts), and the member that restarted last catch up. */
-const settleMs = 1_000;
+const restartDelayMs = 1_000;
 /** If etcd has had no quorum for this long, a restart loses nothing, and outdated roots may be the cause. */
 const noQuorumMs = 6_000;
 
@@ -77,7 +77,7 @@ export function keepEncrypted(
     if (replica === undefined || readTags(replica)?.etcdTls === true) return undefined;
     return certificates.isAdmitted(name) ? 'version' : 'certificate';
   };
-  const unableReplicas = (): Wait | undefined =>
+  const unreadyReplicas = (): Wait | undefined =>
     waitForUnready(options.replicas().map(({ name }) => ({ node: name, lacks: lacksOf(name) })));
 
   const publishTrust = async (): Promise<void> => {
@@ -88,8 +88,8 @@ export function keepEncrypted(
   };
 
   /**
-   * Tells etcd where a member listens that has changed over or moved. Every replica does this for all, because a member
-   * that the others cannot dial may never catch up. An address is never changed back to plain text.
+   * Tells etcd where a member listens that has switched to TLS or moved. Every replica does this for all, because a
+   * member that the others cannot dial may never catch up. An address is never changed back to plain text.
    */
   const correctAddresses = async (): Promise<void> => {
     const members = await etcd.members();
@@ -136,10 +136,10 @@ export function keepEncrypted(
   const handOver = async (): Promise<void> => {
     // With a single other member, there is no quorum during the restart, whoever leads.
     if ((await answeringOthers()).length > 1) await options.handOver();
-    await sleep(clock, settleMs);
+    await sleep(clock, restartDelayMs);
   };
 
-  /** Call it last before a restart, because a new leader may just have moved etcd's lead here. */
+  /** The last step before a restart, because a new leader may just have moved etcd's lead here. */
   const moveEtcdLead = async (): Promise<void> => {
     const others = await answeringOthers();
     const { memberId, leaderId } = await etcd.status();
@@ -157,7 +157,7 @@ export function keepEncrypted(
   };
 
   /** Does nothing while another replica holds the lock. Holds it until our member is back. */
-  const inTurn = async (run: () => Promise<void>): Promise<void> => {
+  const withRestartLock = async (run: () => Promise<void>): Promise<void> => {
     const lease = await etcd.grant(lockSeconds);
     const endMs = clock.monotonicMs() + lockSeconds * 1_000;
     try {
@@ -173,11 +173,11 @@ export function keepEncrypted(
     }
   };
 
-  const changeOver = async (): Promise<void> => {
-    const step = unableReplicas() ?? (await readStep());
+  const migrateToTls = async (): Promise<void> => {
+    const step = unreadyReplicas() ?? (await readStep());
     waiting = step.type === 'wait' ? step : undefined;
     if (step.type === 'wait') return;
-    await inTurn(async () => {
+    await withRestartLock(async () => {
       await handOver();
       // Another member may have stopped meanwhile.
       const { type } = await readStep();
@@ -195,7 +195,7 @@ export function keepEncrypted(
     if (loaded.some((root) => !wanted.includes(root))) await restart('without an expelled root');
     else if (clock.monotonicMs() - answeredMs > noQuorumMs) await restart('with a new root');
     else {
-      await inTurn(async () => {
+      await withRestartLock(async () => {
         await handOver();
         await moveEtcdLead();
         await restart('with a new root');
@@ -203,16 +203,16 @@ export function keepEncrypted(
     }
   };
 
-  const look = async (): Promise<void> => {
-    const { error: trouble, members, answering: count } = options.etcdView();
-    if (trouble === undefined) answeredMs = clock.monotonicMs();
+  const reconcile = async (): Promise<void> => {
+    const { error: etcdError, members, answering: count } = options.etcdView();
+    if (etcdError === undefined) answeredMs = clock.monotonicMs();
     if (member.isEncrypted) {
       waiting = undefined;
       await followRoots();
     }
-    if (trouble === undefined) await publishTrust();
+    if (etcdError === undefined) await publishTrust();
     if (count !== members.length) await correctAddresses();
-    if (!member.isEncrypted) await changeOver();
+    if (!member.isEncrypted) await migrateToTls();
   };
 
   const renew = (): void => {
@@ -231,10 +231,10 @@ export function keepEncrypted(
   void (async () => {
     while (!signal.aborted) {
       renew();
-      await look().catch((error: unknown) => {
-        logger.debug({ error: grpcReason(error) }, 'could not look after the encryption of etcd');
+      await reconcile().catch((error: unknown) => {
+        logger.debug({ error: grpcReason(error) }, 'could not maintain the encryption of etcd');
       });
-      await sleep(clock, lookMs);
+      await sleep(clock, pollIntervalMs);
     }
   })();
 
@@ -242,7 +242,7 @@ export function keepEncrypted(
     const { members } = options.etcdView();
     if (members.length === 0) return { encrypted: undefined, reason: 'none', nodes: [] };
     const plain = members.filter((one) => !isTlsMember(one)).map(({ name }) => name);
-    const { reason, nodes } = unableReplicas() ??
+    const { reason, nodes } = unreadyReplicas() ??
       waiting ?? { reason: plain.length === 0 ? 'none' : 'turn', nodes: plain.sort() };
     return { encrypted: member.isEncrypted && plain.length === 0, reason, nodes };
   };

@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => void peer.close());
 
 /** Returns who was made etcd's leader, and how many members answer. */
-async function look(leads: boolean, leaderId: string, refuses = '') {
+async function run(leads: boolean, leaderId: string, refuses = '') {
   const alive = `http://127.0.0.1:${(peer.address() as AddressInfo).port}`;
   const members = [
     { id: '1', name: 'one', peerUrls: [alive] },
@@ -23,7 +23,7 @@ async function look(leads: boolean, leaderId: string, refuses = '') {
     { id: '4', name: 'four', peerUrls: [alive] },
   ];
   const moved: string[] = [];
-  const upkeep = startMaintenance({
+  const maintenance = startMaintenance({
     etcd: {
       get: async () => ({ entry: undefined, revision: 1 }),
       members: async () => members,
@@ -49,18 +49,18 @@ async function look(leads: boolean, leaderId: string, refuses = '') {
     logger: silentLogger,
   });
   const isDue = leads && leaderId === '1';
-  while (upkeep.view.answering === undefined || (isDue && moved.length === 0)) {
+  while (maintenance.view.answering === undefined || (isDue && moved.length === 0)) {
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
   // Wait long enough to notice a move that should not happen.
   if (!isDue) await new Promise((resolve) => setTimeout(resolve, 50));
-  upkeep.stop();
-  return { moved, answering: upkeep.view.answering };
+  maintenance.stop();
+  return { moved, answering: maintenance.view.answering };
 }
 
 it("moves etcd's lead to an answering member that is not beside our leader", async () => {
-  expect(await look(true, '1')).toEqual({ moved: ['3'], answering: 3 });
-  expect((await look(true, '1', '3')).moved).toEqual(['4']);
-  expect((await look(true, '3')).moved).toEqual([]);
-  expect((await look(false, '1')).moved).toEqual([]);
+  expect(await run(true, '1')).toEqual({ moved: ['3'], answering: 3 });
+  expect((await run(true, '1', '3')).moved).toEqual(['4']);
+  expect((await run(true, '3')).moved).toEqual([]);
+  expect((await run(false, '1')).moved).toEqual([]);
 });

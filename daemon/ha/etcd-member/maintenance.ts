@@ -1,5 +1,5 @@
-// Looks after a replica's etcd: who its members are, where its leader is, and the size of its file,
-// which only shrinks when it is defragmented.
+// Maintains a replica's etcd: who its members are, where its leader is, and the size of its file, which only shrinks
+// when it is defragmented.
 
 import { ownPrefix } from '../../store/etcd/mapping.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
@@ -12,7 +12,7 @@ import { reachableMembers } from './peers.ts';
 
 /** etcd as this replica sees it. */
 export interface EtcdView {
-  /** Why it does not answer, for people. `undefined` if it answers. */
+  /** Why it does not answer. `undefined` if it answers. */
   readonly error: string | undefined;
   /** How many members answer their peers. `undefined` if they are not ours. */
   readonly answering: number | undefined;
@@ -27,10 +27,10 @@ export interface Maintenance {
   stop(): void;
 }
 
-/** How often etcd is asked for its members. A higher value shows an older list. */
-const lookMs = 2_000;
+/** How often etcd is asked for its members. */
+const pollIntervalMs = 2_000;
 /** How often our leader checks whether etcd's leader is on the same machine. */
-const moveMs = 500;
+const leaderCheckMs = 500;
 const noMember = { memberId: '', leaderId: '' };
 const defragmentEveryMs = 3_600_000;
 /** A smaller file is not worth the pause for defragmenting. */
@@ -39,21 +39,15 @@ const smallBytes = 64 * 1024 * 1024;
  * The file is defragmented when it is this many times larger than its content. The leader waits
  * longer, because defragmenting delays it.
  */
-const looseFactor = { follower: 2, leader: 4 };
+const fragmentationFactor = { follower: 2, leader: 4 };
 
-/** For people, because we cannot repair an etcd that is not ours. */
-const fullWords =
+/** Tells the operator what to do, because we cannot repair an etcd that is not ours. */
+const quotaMessage =
   'its database has reached its quota: defragment it, and run "etcdctl alarm disarm"';
-/**
- * How often a full member of our own is defragmented. Without this limit it could be busy with
- * nothing else.
- */
+/** How often a full member of our own is defragmented. Without this limit it could be busy with nothing else. */
 const makeRoomEveryMs = 60_000;
 
-/**
- * Looks after etcd until stopped. `own` means that the member is ours, so that we maintain its
- * file.
- */
+/** Maintains etcd until stopped. `own` means that the member is ours, so that we maintain its file. */
 export function startMaintenance(options: {
   readonly etcd: Pick<
     EtcdClient,
@@ -89,7 +83,7 @@ export function startMaintenance(options: {
   const countAnswering = async (members: readonly EtcdMemberEntry[]) =>
     own && members.length > 0 ? (await reached(members)).length : undefined;
 
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     try {
       const [members, { version, dbBytes, usedBytes }, , isFull] = await Promise.all([
         etcd.members(),
@@ -99,10 +93,10 @@ export function startMaintenance(options: {
         etcd.isFull(),
       ]);
       const before = namesOf(view.members);
-      const trouble = isFull ? fullWords : undefined;
-      if (isFull && trouble !== view.error) logger.error({ dbBytes }, fullWords);
+      const reason = isFull ? quotaMessage : undefined;
+      if (isFull && reason !== view.error) logger.error({ dbBytes }, quotaMessage);
       view = {
-        error: trouble,
+        error: reason,
         answering: await countAnswering(members),
         members,
         version,
@@ -111,10 +105,10 @@ export function startMaintenance(options: {
       if (namesOf(members) !== before) {
         logger.info({ members, version }, `the members of etcd: ${namesOf(members)}`);
       }
-      const loose = looseFactor[leads() ? 'leader' : 'follower'];
+      const factor = fragmentationFactor[leads() ? 'leader' : 'follower'];
       if (own && clock.monotonicMs() >= defragmentAtMs) {
         defragmentAtMs = clock.monotonicMs() + defragmentEveryMs;
-        if (dbBytes > smallBytes && dbBytes > loose * usedBytes) await defragment(dbBytes);
+        if (dbBytes > smallBytes && dbBytes > factor * usedBytes) await defragment(dbBytes);
       }
       if (own && isFull && clock.monotonicMs() >= makeRoomAtMs) {
         makeRoomAtMs = clock.monotonicMs() + makeRoomEveryMs;
@@ -122,11 +116,12 @@ export function startMaintenance(options: {
         await etcd.endFull();
       }
     } catch (error) {
-      const trouble = grpcReason(error);
-      if (trouble !== view.error) logger.warn({ trouble }, `etcd does not answer: ${trouble}`);
-      view = { ...view, error: trouble, answering: await countAnswering(view.members) };
+      const reason = grpcReason(error);
+      if (reason !== view.error)
+        logger.warn({ trouble: reason }, `etcd does not answer: ${reason}`);
+      view = { ...view, error: reason, answering: await countAnswering(view.members) };
     }
-    if (!stopped) timer = clock.after(lookMs, () => void look());
+    if (!stopped) timer = clock.after(pollIntervalMs, () => void poll());
   };
 
   /** The member that was to lead etcd last. */
@@ -135,7 +130,7 @@ export function startMaintenance(options: {
    * Moves etcd's lead away from the machine of our leader. If both were lost together, etcd would
    * first elect for a second before a replica could lead.
    */
-  const leadElsewhere = async (): Promise<void> => {
+  const moveLeaderAway = async (): Promise<void> => {
     try {
       const { memberId, leaderId } = leads() ? await etcd.status() : noMember;
       if (memberId !== '' && memberId === leaderId) {
@@ -151,7 +146,7 @@ export function startMaintenance(options: {
     } catch (error) {
       logger.debug({ error: grpcReason(error) }, 'could not move the lead of etcd');
     }
-    if (!stopped) moving = clock.after(moveMs, () => void leadElsewhere());
+    if (!stopped) moving = clock.after(leaderCheckMs, () => void moveLeaderAway());
   };
 
   const defragment = async (dbBytes: number): Promise<void> => {
@@ -161,7 +156,7 @@ export function startMaintenance(options: {
     logger.info({ dbBytes, tookMs }, `etcd was defragmented in ${tookMs} ms`);
   };
 
-  void look().then(() => (own ? leadElsewhere() : undefined));
+  void poll().then(() => (own ? moveLeaderAway() : undefined));
   return {
     get view() {
       return view;

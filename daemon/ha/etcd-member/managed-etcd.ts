@@ -1,4 +1,4 @@
-// The etcd that replicas run themselves, as one of them sees it: the program, the formation, the member, and its
+// The etcd that replicas run themselves, as one of them sees it: the program, the bootstrap, the member, and its
 // encryption in a closed pool.
 
 import path from 'node:path';
@@ -42,15 +42,17 @@ export interface ManagedEtcd {
   /** `undefined` if the pool is open. */
   readonly certificates: EtcdCertificates | undefined;
   readonly hasStarted: boolean;
-  /** Why the member does not run or will never have a quorum, for people. */
+  /** Why the member does not run or will never have a quorum. */
   readonly error: string | undefined;
-  /** What its first start waits for, for people. */
+  /** What its first start waits for. */
   readonly waitsFor: string;
   readonly encryption: EncryptionView;
-  /** Forms the cluster or joins it, starts the member, and returns the access to it. */
+  /** Bootstraps the cluster or joins it, starts the member, and returns the access to it. */
   start(pool: GossipPool): Promise<EtcdAccess>;
-  /** Call it after `start`. Does nothing in an open pool. */
-  keepEncrypted(parts: Pick<EncryptionOptions, 'etcd' | 'etcdView' | 'leader' | 'handOver'>): void;
+  /** Does nothing before `start`, or in an open pool. */
+  keepEncrypted(
+    dependencies: Pick<EncryptionOptions, 'etcd' | 'etcdView' | 'leader' | 'handOver'>,
+  ): void;
   stop(): Promise<void>;
 }
 
@@ -68,7 +70,7 @@ export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<M
     return [...hosts];
   };
   const certificates = closedPool && new EtcdCertificates(closedPool, directory, knownHosts, clock);
-  let formation: Bootstrap | undefined;
+  let bootstrap: Bootstrap | undefined;
   let member: EtcdMember | undefined;
   let encryption: (() => EncryptionView) | undefined;
 
@@ -80,10 +82,10 @@ export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<M
       return member !== undefined;
     },
     get error() {
-      return member?.error ?? formation?.permanentError;
+      return member?.error ?? bootstrap?.permanentError;
     },
     get waitsFor() {
-      return formation?.waitsFor ?? 'starting';
+      return bootstrap?.waitsFor ?? 'starting';
     },
     get encryption(): EncryptionView {
       return certificates === undefined && member !== undefined
@@ -92,7 +94,7 @@ export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<M
     },
 
     async start(pool) {
-      const forming = createBootstrap({
+      const created = createBootstrap({
         cluster,
         node,
         pool,
@@ -110,8 +112,8 @@ export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<M
           return program.version;
         },
       });
-      formation = forming;
-      await forming.initialCluster();
+      bootstrap = created;
+      await created.initialCluster();
       const own = self();
       if (own === undefined) throw new Error('this replica is not in its own pool');
       member = await startEtcdMember(
@@ -124,19 +126,19 @@ export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<M
           token: cluster,
           program: () => program.file,
           tlsFlags: certificates && (() => certificates.prepareStart(program.version)),
-          initialCluster: () => forming.initialCluster(),
-          lost: (how) => forming.lost(how),
+          initialCluster: () => created.initialCluster(),
+          lost: (how) => created.lost(how),
         },
         options,
       );
       return memberAccess(directory);
     },
 
-    keepEncrypted(parts) {
+    keepEncrypted(dependencies) {
       if (certificates === undefined || member === undefined) return;
-      const encrypt = (): void => formation?.encrypt();
+      const encrypt = (): void => bootstrap?.encrypt();
       encryption = keepEncrypted(
-        { ...parts, node, certificates, member, encrypt, replicas, clock, logger },
+        { ...dependencies, node, certificates, member, encrypt, replicas, clock, logger },
         signal,
       );
     },

@@ -16,7 +16,7 @@ import { spawnEtcd, type EtcdProcess } from './process.ts';
 import type { BootstrapPlan } from './bootstrap-paxos.ts';
 
 export interface EtcdMemberSettings {
-  /** Called before each start, after `initialCluster`. */
+  /** The path of etcd, which may change between starts. */
   readonly program: () => string;
   /** `etcd` below the data directory: member data, log, process id. */
   readonly directory: string;
@@ -30,12 +30,12 @@ export interface EtcdMemberSettings {
   /** The cluster to start with, called before each start. etcd uses it only if it has no data. */
   readonly initialCluster: () => Promise<{
     readonly initialCluster: BootstrapPlan;
-    /** `new` founds the cluster, `existing` joins one that has added this member. */
+    /** `new` bootstraps the cluster, `existing` joins one that has added this member. */
     readonly initialState: 'new' | 'existing';
     /** Whether it listens for the other members with TLS. */
     readonly tls?: boolean;
   }>;
-  /** Called if it cannot start as it was formed (`Formation.lost`). */
+  /** Called if it cannot start with its initial cluster (`Bootstrap.lost`). */
   readonly lost: (how: 'removed' | 'never-started') => void;
   /** Called if it will not start, because `initialCluster` has rejected. */
   readonly failed: (error: unknown) => void;
@@ -45,11 +45,11 @@ export interface EtcdMemberSettings {
 export interface EtcdMember {
   /** The address at which this daemon reaches it. */
   readonly clientUrl: string;
-  /** Why it does not run, for people. `undefined` if it runs. */
+  /** Why it does not run. `undefined` if it runs. */
   readonly error: string | undefined;
   /** Whether it was last started with TLS on its peer port. */
   readonly isEncrypted: boolean;
-  /** Ends it at once, and starts it as it is formed now. */
+  /** Ends it at once, and starts it with its present configuration. */
   restart(): Promise<void>;
   stop(): Promise<void>;
 }
@@ -60,7 +60,7 @@ export const clientUrlFile = 'client-url';
 const maxLogBytes = 16 * 1024 * 1024;
 
 /** What etcd logs when the member itself was removed, and not another one. */
-const removedWords = /has been permanently removed from the cluster|ID removed/i;
+const removedPattern = /has been permanently removed from the cluster|ID removed/i;
 
 /** Returns the access to the member that runs in `directory`. Throws if none has ever run there. */
 export function memberAccess(directory: string): EtcdAccess {
@@ -72,25 +72,25 @@ export function memberAccess(directory: string): EtcdAccess {
 /** Starts the member and keeps it running. Rejects if `initialCluster` does. */
 export async function startEtcdMember(
   settings: EtcdMemberSettings,
-  parts: { readonly clock: Clock; readonly random: Random; readonly logger: Logger },
+  context: { readonly clock: Clock; readonly random: Random; readonly logger: Logger },
 ): Promise<EtcdMember> {
-  const { clock, logger } = parts;
+  const { clock, logger } = context;
   // Even on loopback, it must be closed to the other users of this machine.
   const scheme = settings.tlsFlags === undefined ? 'http' : 'https';
   const clientUrl = `${scheme}://127.0.0.1:${await freePort()}`;
   const logFile = path.join(settings.directory, 'etcd.log');
-  const waits = backoff({ initialMs: 200, maxMs: 10_000, factor: 2 }, parts.random);
+  const restartDelay = backoff({ initialMs: 200, maxMs: 10_000, factor: 2 }, context.random);
   let running: EtcdProcess | undefined;
   let stopped = false;
   /** The process that `restart` ends. */
   let replaced: EtcdProcess | undefined;
-  let trouble: string | undefined;
+  let lastError: string | undefined;
   let timer: Timer | undefined;
   let startedMs = 0;
   /** Where the log of this run begins. */
   let logStart = 0;
 
-  let formed = await settings.initialCluster();
+  let cluster = await settings.initialCluster();
 
   const start = (): void => {
     if (stopped) return;
@@ -98,35 +98,35 @@ export async function startEtcdMember(
     logStart = boundLog(logFile);
     const run = spawnEtcd(
       settings.program(),
-      [...argumentsOf(settings, formed, clientUrl), ...(settings.tlsFlags?.() ?? [])],
+      [...argumentsOf(settings, cluster, clientUrl), ...(settings.tlsFlags?.() ?? [])],
       { log: logFile, pid: path.join(settings.directory, 'etcd.pid') },
     );
     running = run;
     void run.ended.then((how) => (run === replaced ? undefined : ended(how)));
-    trouble = undefined;
+    lastError = undefined;
   };
 
   const ended = (how: string): void => {
     running = undefined;
     if (stopped) return;
-    if (clock.monotonicMs() - startedMs > 30_000) waits.reset();
-    const said = readLog(logFile, logStart);
-    trouble = `${how}: ${lastWords(said) ?? `see ${logFile}`}`;
-    logger.warn({ log: logFile }, `etcd does not run: ${trouble}`);
+    if (clock.monotonicMs() - startedMs > 30_000) restartDelay.reset();
+    const output = readLog(logFile, logStart);
+    lastError = `${how}: ${lastLoggedError(output) ?? `see ${logFile}`}`;
+    logger.warn({ log: logFile }, `etcd does not run: ${lastError}`);
     const hasData = existsSync(path.join(settings.directory, 'member', 'member', 'wal'));
-    if (hasData && removedWords.test(said)) settings.lost('removed');
-    else if (!hasData && formed.initialState === 'existing') settings.lost('never-started');
-    timer = clock.after(waits.nextMs(), () => void again());
+    if (hasData && removedPattern.test(output)) settings.lost('removed');
+    else if (!hasData && cluster.initialState === 'existing') settings.lost('never-started');
+    timer = clock.after(restartDelay.nextMs(), () => void restart());
   };
 
   /** Starts it again. If it still runs, it is ended only at the last moment: `initialCluster` may take seconds. */
-  const again = async (): Promise<void> => {
+  const restart = async (): Promise<void> => {
     replaced = running;
     try {
       const next = await settings.initialCluster();
       await running?.stop('KILL');
       running = undefined;
-      formed = next;
+      cluster = next;
     } catch (error) {
       if (!stopped) settings.failed(error);
       return;
@@ -135,9 +135,9 @@ export async function startEtcdMember(
       start();
     } catch (error) {
       // A full disk must neither end the daemon, nor let etcd start with outdated roots.
-      trouble = String(error);
-      logger.warn({}, `etcd does not run: ${trouble}`);
-      timer = clock.after(waits.nextMs(), () => void again());
+      lastError = String(error);
+      logger.warn({}, `etcd does not run: ${lastError}`);
+      timer = clock.after(restartDelay.nextMs(), () => void restart());
     }
   };
 
@@ -146,14 +146,14 @@ export async function startEtcdMember(
   return {
     clientUrl,
     get error() {
-      return trouble;
+      return lastError;
     },
     get isEncrypted() {
-      return formed.tls === true;
+      return cluster.tls === true;
     },
     async restart() {
       // Otherwise it is about to start anyway.
-      if (running !== undefined) await again();
+      if (running !== undefined) await restart();
     },
     async stop() {
       stopped = true;
@@ -203,9 +203,7 @@ function boundLog(file: string): number {
   }
 }
 
-/**
- * Returns the log of the last run, at most its last 256 KiB. The reason may be in its first lines.
- */
+/** Returns the log of the last run, at most its last 256 KiB. The reason may be in its first lines. */
 function readLog(file: string, start: number): string {
   try {
     return readFileSync(file).subarray(start).toString('utf8').slice(-262_144);
@@ -215,12 +213,12 @@ function readLog(file: string, start: number): string {
 }
 
 /** Returns the newest error in a log of etcd. */
-function lastWords(log: string): string | undefined {
+function lastLoggedError(log: string): string | undefined {
   for (const line of log.trimEnd().split('\n').reverse()) {
     try {
       const { level, msg, error } = JSON.parse(line) as Record<string, string | undefined>;
-      const isComplaint = level === 'fatal' || level === 'panic' || level === 'error';
-      if (isComplaint || msg === 'server error') {
+      const isError = level === 'fatal' || level === 'panic' || level === 'error';
+      if (isError || msg === 'server error') {
         return `${msg ?? ''}${error === undefined ? '' : `: ${error}`}`;
       }
     } catch {

@@ -38,28 +38,25 @@ export async function reachableMembers(
   return members.filter((_, index) => versions[index] !== undefined);
 }
 
-/**
- * Returns the replicas without those whose etcd is incompatible with the others. Those end by
- * themselves.
- */
+/** Returns the replicas without those whose etcd is incompatible with the others. Those end by themselves. */
 export function compatibleReplicas(replicas: readonly PoolMember[]): readonly PoolMember[] {
   const etcds = replicas.flatMap((member): ReplicaEtcd[] => {
     const version = readTags(member)?.etcd;
     return version === undefined ? [] : [{ node: member.name, version, runs: false }];
   });
-  const apart = etcds.filter(
+  const incompatible = etcds.filter(
     (one) =>
       findIncompatible(
         one,
         etcds.filter((other) => other !== one),
       ) !== undefined,
   );
-  return replicas.filter(({ name }) => apart.every(({ node }) => node !== name));
+  return replicas.filter(({ name }) => incompatible.every(({ node }) => node !== name));
 }
 
 /**
  * Rejects with `etcd.apart` if etcd `version` is incompatible with the others, and with
- * `etcd.data-apart` if it is incompatible with our data, which `before` wrote. `founders` may run
+ * `etcd.data-apart` if it is incompatible with our data, which `before` wrote. `initialMembers` may run
  * although the pool does not know them yet. Returns whether one of the others already uses TLS.
  */
 export async function checkPeers(own: {
@@ -69,16 +66,16 @@ export async function checkPeers(own: {
   /** Where our data is. */
   readonly directory: string;
   readonly replicas: readonly PoolMember[];
-  readonly founders: BootstrapPlan;
+  readonly initialMembers: BootstrapPlan;
   /** `undefined` in an open pool. */
   readonly tls: SecureContextOptions | undefined;
 }): Promise<{ readonly areEncrypted: boolean }> {
-  const { node, version, before, replicas, founders, directory, tls } = own;
+  const { node, version, before, replicas, initialMembers, directory, tls } = own;
   if (before !== undefined && !areCompatible(version, before)) {
     throw new SyncerError('etcd.data-apart', { node, version, before, directory });
   }
   const urls = new Map([
-    ...founders.map(({ name, peerUrl }) => [name, peerUrl] as const),
+    ...initialMembers.map(({ name, peerUrl }) => [name, peerUrl] as const),
     ...replicas.map((member) => [member.name, peerUrlOf(member, false)] as const),
   ]);
   urls.delete(node);

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { spawnEtcd } from './process.ts';
 
 const forever = ['-e', 'console.log(String(process.pid)); setInterval(() => {}, 1000)'];
-const patience = { timeout: 50_000 };
+const waitOptions = { timeout: 50_000 };
 let folder = '';
 let files = { log: '', pid: '' };
 
@@ -25,7 +25,7 @@ function runningPid(): Promise<number> {
     const pid = Number(await readFile(files.pid, 'utf8'));
     expect(await readFile(files.log, 'utf8')).toBe(`${pid}\n`);
     return pid;
-  }, patience);
+  }, waitOptions);
 }
 
 function expectGone(pid: number): void {
@@ -67,5 +67,5 @@ it('does not survive a daemon that is killed', async () => {
   onTestFinished(() => void daemon.kill('SIGKILL'));
   const pid = await runningPid();
   daemon.kill('SIGKILL');
-  await vi.waitFor(() => expectGone(pid), patience);
+  await vi.waitFor(() => expectGone(pid), waitOptions);
 });

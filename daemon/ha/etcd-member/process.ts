@@ -4,7 +4,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, closeSync, existsSync, openSync, writeFileSync } from 'node:fs';
 
 export interface EtcdProcess {
-  /** Resolves with the reason, for people, once the process has ended and its log is complete. */
+  /** Resolves with the reason, once the process has ended and its log is complete. */
   readonly ended: Promise<string>;
   /** `KILL` ends it at once, which its write-ahead log makes safe. With `TERM`, it waits for its clients. */
   stop(signal?: 'TERM' | 'KILL'): Promise<void>;

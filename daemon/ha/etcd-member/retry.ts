@@ -4,28 +4,28 @@
 
 import { sleep, type Clock } from '../../support/clock.ts';
 
-const againMs = 50;
+const retryMs = 50;
 /** How long to wait for an answer before the call is repeated. */
-const impatienceMs = 250;
+const hedgeAfterMs = 250;
 
 /**
  * Returns the first answer to `call`, which may be made several times, or `undefined` if there is
- * none within `forMs`.
+ * none within `timeoutMs`.
  */
 export async function retryHedged<T>(
   clock: Clock,
   call: () => Promise<T>,
-  forMs: number,
+  timeoutMs: number,
 ): Promise<T | undefined> {
-  const untilMs = clock.monotonicMs() + forMs;
+  const deadlineMs = clock.monotonicMs() + timeoutMs;
   let answer: { readonly value: T } | undefined;
   for (;;) {
-    const asked = call().then(
+    const attempt = call().then(
       (value) => void (answer ??= { value }),
-      () => sleep(clock, againMs),
+      () => sleep(clock, retryMs),
     );
-    await Promise.race([asked, sleep(clock, impatienceMs)]);
-    if (answer === undefined && clock.monotonicMs() >= untilMs) await asked;
-    if (answer !== undefined || clock.monotonicMs() >= untilMs) return answer?.value;
+    await Promise.race([attempt, sleep(clock, hedgeAfterMs)]);
+    if (answer === undefined && clock.monotonicMs() >= deadlineMs) await attempt;
+    if (answer !== undefined || clock.monotonicMs() >= deadlineMs) return answer?.value;
   }
 }

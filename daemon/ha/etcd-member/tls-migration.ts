@@ -1,5 +1,5 @@
 // Decides what an etcd member that still listens in plain text does next on its way to TLS. A pure function of what
-// etcd and gossip report, so a change-over that was interrupted continues wherever it stopped.
+// etcd and gossip report, so a TLS migration that was interrupted continues wherever it stopped.
 
 export interface ReplicaFacts {
   readonly node: string;

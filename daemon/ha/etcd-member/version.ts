@@ -33,12 +33,12 @@ export function findIncompatible(
   own: ReplicaEtcd,
   others: readonly ReplicaEtcd[],
 ): ReplicaEtcd | undefined {
-  const company = (one: ReplicaEtcd): number =>
+  const compatibleCount = (one: ReplicaEtcd): number =>
     [own, ...others].filter((other) => areCompatible(one.version, other.version)).length;
   return others.find((other) => {
     if (areCompatible(own.version, other.version)) return false;
     if (own.runs !== other.runs) return other.runs;
-    const difference = company(own) - company(other);
+    const difference = compatibleCount(own) - compatibleCount(other);
     return difference === 0 ? minorOf(own.version) > minorOf(other.version) : difference < 0;
   });
 }
@@ -48,8 +48,8 @@ export function areCompatible(one: string, other: string): boolean {
   return Math.abs(minorOf(one) - minorOf(other)) <= 1;
 }
 
-/** How long a member has to answer its peers. A higher value counts a slower one as alive. */
-const peerMs = 1_000;
+/** How long a member has to answer its peers. */
+const peerTimeoutMs = 1_000;
 
 /**
  * Returns the version of the member at this peer address, or `undefined` if it does not answer. An `https` address
@@ -61,7 +61,7 @@ export async function fetchVersion(
 ): Promise<string | undefined> {
   try {
     const get = peerUrl.startsWith('https:') ? httpsGet : httpGet;
-    const options = { ...tls, agent: false, signal: AbortSignal.timeout(peerMs) };
+    const options = { ...tls, agent: false, signal: AbortSignal.timeout(peerTimeoutMs) };
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
       get(`${peerUrl}/version`, options, resolve).on('error', reject);
     });

@@ -30,13 +30,13 @@ async function doubt(
   const since = clock.monotonicMs();
   const verdicts: Record<string, Verdict> = {};
   const ended: Record<string, number> = {};
-  for (const [node, pulse] of Object.entries(found)) {
+  for (const [node, liveness] of Object.entries(found)) {
     const ask = createConfirmation({
       etcd,
       node,
       clock,
-      probe: () => Promise.resolve(pulse),
-      isSilent: () => pulse === 'silent',
+      probe: () => Promise.resolve(liveness),
+      isSilent: () => liveness === 'silent',
       leader: () => ({ node: 'one', epoch: 1, lease, createdRevision: 2 }),
       revisionBefore: () => 1,
       replicas: () => ['one', ...Object.keys(found)],

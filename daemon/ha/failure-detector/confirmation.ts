@@ -1,16 +1,20 @@
-// Finds out whether a doubted leader is dead, silent or alive. One sign is never enough to replace
-// it. A connection that only this replica is refused does not prove its death either, because a
-// firewall refuses in the same way.
+// Finds out whether a suspected leader is dead, silent or alive. A suspicion alone is never enough to replace it. A
+// connection that only this replica is refused does not prove its death either, because a firewall refuses in the same
+// way.
 
 import { ownPrefix } from '../../store/etcd/mapping.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import type { EtcdClient } from '../../support/etcd/client.ts';
-import type { LeaderEntry } from '../election/election.ts';
 import { retryHedged } from '../etcd-member/retry.ts';
 import type { Liveness } from './tcp-probe.ts';
 
 /** `unconfirmed`: neither the leader nor etcd answers, so nothing confirms that the leader is lost. */
 export type Verdict = Liveness | 'unconfirmed';
+
+interface Leader {
+  readonly node: string;
+  readonly lease: string;
+}
 
 export interface ConfirmationOptions {
   readonly etcd: Pick<EtcdClient, 'commit' | 'get' | 'unheardMs'>;
@@ -18,7 +22,7 @@ export interface ConfirmationOptions {
   readonly probe: (node: string) => Promise<Liveness>;
   /** Returns whether the last connection to it got no answer. */
   readonly isSilent: (node: string) => boolean;
-  readonly leader: () => LeaderEntry | undefined;
+  readonly leader: () => Leader | undefined;
   /** The revision of etcd some seconds ago. */
   readonly revisionBefore: () => number;
   /** Names of all known replicas. */
@@ -30,53 +34,48 @@ export interface ConfirmationOptions {
 /** Followed by a replica's name. Holds the lease of the leader that refused it last. */
 const refusedPrefix = `${ownPrefix}refused/`;
 /** For how long writing that key is retried. etcd's members may have to elect first. */
-const sayMs = 3_000;
+const reportTimeoutMs = 3_000;
 /** How much later than us the other replicas may be refused. */
-const othersMs = 500;
-const othersAgainMs = 30;
-/**
- * How long etcd must not have heard a silent leader. A higher value mistakes fewer slow leaders for
- * silent ones.
- */
+const othersTimeoutMs = 500;
+const othersPollMs = 30;
+/** How long etcd must not have heard a silent leader. */
 const silenceMs = 1_000;
 /** A leader that renews its lease within this time is alive. */
-const patienceMs = 1_300;
-const againMs = 100;
+const renewalTimeoutMs = 1_300;
+const renewalPollMs = 100;
 
-/** Returns the function that looks for the second sign about a leader. */
+/** Returns the function that confirms or refutes a suspicion about a leader. */
 export function createConfirmation(
-  parts: ConfirmationOptions,
+  options: ConfirmationOptions,
 ): (leader: string) => Promise<Verdict> {
-  const { etcd, probe: ask, isSilent, node, clock } = parts;
+  const { etcd, probe, isSilent, node, clock } = options;
 
-  /**
-   * Returns whether another replica was refused just now, too. Without another replica, nothing can
-   * confirm it.
-   */
-  const isConfirmed = async ({ node: leader, lease }: LeaderEntry): Promise<boolean> => {
-    const others = parts.replicas().filter((name) => name !== node && name !== leader);
+  /** Returns whether another replica was refused just now, too. Without another replica, nothing can confirm it. */
+  const isConfirmed = async ({ node: leader, lease }: Leader): Promise<boolean> => {
+    const others = options.replicas().filter((name) => name !== node && name !== leader);
     if (others.length === 0) return false;
-    const before = parts.revisionBefore();
+    const before = options.revisionBefore();
     const own = { type: 'put', key: refusedPrefix + node, value: lease } as const;
-    if ((await retryHedged(clock, () => etcd.commit([], [own]), sayMs)) === undefined) return false;
-    const untilMs = clock.monotonicMs() + othersMs;
-    while (clock.monotonicMs() < untilMs) {
-      const said = await Promise.all(others.map((name) => etcd.get(refusedPrefix + name)));
-      const isSaid = said.some(
+    if ((await retryHedged(clock, () => etcd.commit([], [own]), reportTimeoutMs)) === undefined)
+      return false;
+    const deadlineMs = clock.monotonicMs() + othersTimeoutMs;
+    while (clock.monotonicMs() < deadlineMs) {
+      const reports = await Promise.all(others.map((name) => etcd.get(refusedPrefix + name)));
+      const isReported = reports.some(
         ({ entry }) =>
           entry !== undefined &&
           entry.changedRevision > before &&
           Buffer.from(entry.value).toString() === lease,
       );
-      if (isSaid) return true;
-      await sleep(clock, othersAgainMs);
+      if (isReported) return true;
+      await sleep(clock, othersPollMs);
     }
     return false;
   };
 
   /** If etcd still hears the leader, it is slow, or only cut off from here. */
-  const askEtcd = async ({ lease }: LeaderEntry): Promise<Verdict> => {
-    const untilMs = clock.monotonicMs() + patienceMs;
+  const checkLease = async ({ lease }: Leader): Promise<Verdict> => {
+    const deadlineMs = clock.monotonicMs() + renewalTimeoutMs;
     for (;;) {
       let unheardMs: number | undefined;
       try {
@@ -86,19 +85,19 @@ export function createConfirmation(
       }
       // `undefined` if the lease is gone.
       if (unheardMs === undefined || unheardMs >= silenceMs) return 'silent';
-      if (clock.monotonicMs() >= untilMs) return 'answers';
-      await sleep(clock, againMs);
+      if (clock.monotonicMs() >= deadlineMs) return 'answers';
+      await sleep(clock, renewalPollMs);
     }
   };
 
   return async (name) => {
-    const leader = parts.leader();
+    const leader = options.leader();
     if (leader?.node !== name) return 'answers';
     if (!isSilent(name)) {
-      const pulse = await ask(name);
-      if (pulse === 'answers') return pulse;
-      if (pulse === 'dead' && (await isConfirmed(leader).catch(() => false))) return pulse;
+      const liveness = await probe(name);
+      if (liveness === 'answers') return liveness;
+      if (liveness === 'dead' && (await isConfirmed(leader).catch(() => false))) return liveness;
     }
-    return askEtcd(leader);
+    return checkLease(leader);
   };
 }

@@ -4,23 +4,17 @@
 import type { Clock } from '../../support/clock.ts';
 import type { Liveness } from './tcp-probe.ts';
 
-/**
- * How often the leader is asked. A higher value saves connections, but delays the replacement of a
- * silent leader.
- */
-const everyMs = 250;
+/** How often the leader is asked. */
+const probeIntervalMs = 250;
 
 export interface LivenessWatch {
-  /** Returns the result of the newest question if `node` was asked. */
+  /** Returns the result of the last probe, if that was of `node`. */
   of(node: string): Liveness | undefined;
 }
 
-/**
- * Asks until `signal` aborts. `lost` is called each time the leader does not answer, and must look
- * for a second sign.
- */
+/** Asks until `signal` aborts. `lost` is called each time the leader does not answer, and must confirm that. */
 export function watchLiveness(
-  parts: {
+  options: {
     /** Returns the leader if it is another replica. */
     readonly leader: () => string | undefined;
     readonly probe: (node: string) => Promise<Liveness>;
@@ -29,17 +23,17 @@ export function watchLiveness(
   },
   signal: AbortSignal,
 ): LivenessWatch {
-  const { leader, probe: ask, clock } = parts;
-  let asked: string | undefined;
-  let pulse: Liveness | undefined;
-  const look = async (): Promise<void> => {
+  const { leader, probe, clock } = options;
+  let probed: string | undefined;
+  let liveness: Liveness | undefined;
+  const poll = async (): Promise<void> => {
     const node = leader();
-    const found = node === undefined ? undefined : await ask(node);
-    [asked, pulse] = [node, found];
+    const found = node === undefined ? undefined : await probe(node);
+    [probed, liveness] = [node, found];
     if (signal.aborted) return;
-    if (node !== undefined && found !== 'answers') parts.lost(node);
-    clock.after(everyMs, () => void look());
+    if (node !== undefined && found !== 'answers') options.lost(node);
+    clock.after(probeIntervalMs, () => void poll());
   };
-  void look();
-  return { of: (node) => (node === asked ? pulse : undefined) };
+  void poll();
+  return { of: (node) => (node === probed ? liveness : undefined) };
 }

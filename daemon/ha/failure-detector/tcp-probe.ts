@@ -1,5 +1,5 @@
-// Connects to a process to find out whether it still listens. This sign is independent of the first
-// one.
+// Connects to a process to find out whether it still listens. This check is independent of the replication stream and
+// of gossip.
 
 import { createConnection } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -7,16 +7,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** `dead`: the process is gone. `silent`: it may still run. `answers`: it runs. */
 export type Liveness = 'dead' | 'silent' | 'answers';
 
-/**
- * How long an answer may take. A higher value mistakes fewer slow processes for silent ones, but
- * delays the replacement of a frozen one.
- */
-const patienceMs = 500;
-const againMs = 10;
-/**
- * A TLS 1.0 greeting. Modern servers refuse it at once with an answer, without the cost of a
- * handshake.
- */
+/** How long an answer may take. */
+const timeoutMs = 500;
+const retryMs = 10;
+/** A TLS 1.0 greeting. Modern servers refuse it at once with an answer, without the cost of a handshake. */
 const oldHello = Buffer.from(`160301002d010000290301${'00'.repeat(33)}000200ff0100`, 'hex');
 
 /**
@@ -25,29 +19,29 @@ const oldHello = Buffer.from(`160301002d010000290301${'00'.repeat(33)}000200ff01
  * once. So a cut connection is tried again.
  */
 export async function probeTcp(host: string, port: number, isTls = false): Promise<Liveness> {
-  const untilMs = performance.now() + patienceMs;
+  const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
-    const pulse = await knockOnce({ host, port }, isTls, untilMs - performance.now());
-    if (pulse !== 'cut') return pulse;
-    await sleep(againMs);
-    if (performance.now() >= untilMs) return 'silent';
+    const liveness = await probeOnce({ host, port }, isTls, deadlineMs - performance.now());
+    if (liveness !== 'cut') return liveness;
+    await sleep(retryMs);
+    if (performance.now() >= deadlineMs) return 'silent';
   }
 }
 
-function knockOnce(
-  place: { readonly host: string; readonly port: number },
+function probeOnce(
+  address: { readonly host: string; readonly port: number },
   isTls: boolean,
-  withinMs: number,
+  remainingMs: number,
 ): Promise<Liveness | 'cut'> {
   return new Promise((resolve) => {
-    const socket = createConnection(place);
+    const socket = createConnection(address);
     if (isTls) socket.write(oldHello);
-    const end = (pulse: Liveness | 'cut'): void => {
+    const end = (liveness: Liveness | 'cut'): void => {
       clearTimeout(timer);
       socket.destroy();
-      resolve(pulse);
+      resolve(liveness);
     };
-    const timer = setTimeout(() => end('silent'), withinMs);
+    const timer = setTimeout(() => end('silent'), remainingMs);
     socket.once('data', () => end('answers'));
     socket.once('end', () => end('cut'));
     socket.once('error', ({ code }: NodeJS.ErrnoException) =>

@@ -20,14 +20,14 @@ import { standaloneWrite } from '../standalone.ts';
 export interface MigrationStore {
   /** Rejects with `cluster.*` or `store.*` errors. */
   read(): Promise<{ readonly mappings: readonly Mapping[]; readonly unreadable: number }>;
-  /** Called before the first write. Rejects if this place may not be written to now. */
+  /** Makes the store writable. Rejects if this store may not be written to now. */
   prepare(changes: number): Promise<void>;
   /** Writes all of these changes or none. */
   write(changes: readonly MappingChange[]): Promise<void>;
   readonly changesPerWrite: number;
   /** Returns the held removals with the decisions of people. */
   readHeld(): Promise<readonly HeldRemoval[]>;
-  /** Replaces the held removals. Called after `prepare`. */
+  /** Replaces the held removals. */
   writeHeld(held: readonly HeldRemoval[]): Promise<void>;
 }
 
@@ -49,15 +49,10 @@ export interface MigrationOptions {
   readonly signal: AbortSignal;
 }
 
-/**
- * How often the two are compared and the difference written, because a running site changes
- * meanwhile.
- */
+/** How often the two are compared and the difference written, because a running site changes meanwhile. */
 const passes = 3;
 
-/**
- * Makes `to` equal to `from`. Rejects with the errors of the places, or with `request.cancelled`.
- */
+/** Makes `to` equal to `from`. Rejects with the errors of the stores, or with `request.cancelled`. */
 export async function migrateMapping(
   from: MigrationStore,
   to: MigrationStore,
@@ -99,10 +94,7 @@ async function migrateHeld(
   await to.writeHeld(source);
 }
 
-/**
- * Returns etcd as a place. It can only be written to while no replica leads, and only by its own
- * cluster.
- */
+/** Returns etcd as a store. It can only be written to while no replica leads, and only by its own cluster. */
 export function etcdMigrationStore(etcd: EtcdKv, cluster: string): MigrationStore {
   const nobodyLeads = { key: leaderKey, createdRevision: 0 };
   const refuse = async (count: number): Promise<void> => {
@@ -112,32 +104,34 @@ export function etcdMigrationStore(etcd: EtcdKv, cluster: string): MigrationStor
   return {
     changesPerWrite: batchSize,
     async read() {
-      const { entry } = await answer(etcd.get(clusterKey));
+      const { entry } = await orUnavailable(etcd.get(clusterKey));
       const other = entry === undefined ? cluster : Buffer.from(entry.value).toString();
       if (other !== cluster) throw new SyncerError('cluster.other-cluster', { cluster, other });
-      const { mappings, unreadable } = await answer(readMappings(etcd));
+      const { mappings, unreadable } = await orUnavailable(readMappings(etcd));
       return { mappings, unreadable: unreadable.length };
     },
     async prepare(changes) {
       await refuse(changes);
       const absent = { key: clusterKey, createdRevision: 0 };
-      await answer(etcd.commit([absent], [{ type: 'put', key: clusterKey, value: cluster }]));
+      await orUnavailable(
+        etcd.commit([absent], [{ type: 'put', key: clusterKey, value: cluster }]),
+      );
     },
     async write(changes) {
       const writes = mappingCodec.encode(changes.map(toWrite));
-      const { succeeded } = await answer(etcd.commit([nobodyLeads], writes));
+      const { succeeded } = await orUnavailable(etcd.commit([nobodyLeads], writes));
       if (!succeeded) await refuse(changes.length);
     },
     async readHeld() {
-      const { entries } = await answer(etcd.read(heldPrefix));
+      const { entries } = await orUnavailable(etcd.read(heldPrefix));
       return readHeldEntries(entries);
     },
     async writeHeld(held) {
-      const { entries } = await answer(etcd.read(heldPrefix));
+      const { entries } = await orUnavailable(etcd.read(heldPrefix));
       const writes = heldWrites(entries, held);
       for (let at = 0; at < writes.length; at += batchSize) {
         const part = writes.slice(at, at + batchSize);
-        const { succeeded } = await answer(
+        const { succeeded } = await orUnavailable(
           etcd.commit([nobodyLeads], [markerWrite(heldPrefix), ...part]),
         );
         if (!succeeded) await refuse(writes.length);
@@ -152,21 +146,21 @@ export function etcdMigrationStore(etcd: EtcdKv, cluster: string): MigrationStor
  */
 export async function announceSingle(etcd: EtcdKv, node: string): Promise<void> {
   const nobodyLeads = { key: leaderKey, createdRevision: 0 };
-  const { succeeded } = await answer(etcd.commit([nobodyLeads], [standaloneWrite(node)]));
+  const { succeeded } = await orUnavailable(etcd.commit([nobodyLeads], [standaloneWrite(node)]));
   if (succeeded) return;
   const leader = await leaderIn(etcd);
   throw new SyncerError('cluster.two-writers', { node: leader ?? '?', single: node });
 }
 
 async function leaderIn(etcd: EtcdKv): Promise<string | undefined> {
-  const { entry } = await answer(etcd.get(leaderKey));
+  const { entry } = await orUnavailable(etcd.get(leaderKey));
   if (entry === undefined) return undefined;
   return (JSON.parse(Buffer.from(entry.value).toString()) as { node: string }).node;
 }
 
-async function answer<T>(asked: Promise<T>): Promise<T> {
+async function orUnavailable<T>(request: Promise<T>): Promise<T> {
   try {
-    return await asked;
+    return await request;
   } catch (cause) {
     const reason = grpcReason(cause);
     throw new SyncerError('cluster.etcd-away', { reason }, cause);

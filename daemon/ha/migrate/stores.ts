@@ -1,4 +1,4 @@
-// The two places between which a mapping is moved: the state file of a data directory, and the etcd that the
+// The two stores between which a mapping is moved: the state file of a data directory, and the etcd that the
 // configuration names or that a replica runs here.
 
 import path from 'node:path';
@@ -37,7 +37,7 @@ export interface MigrationStores {
 const changesPerTransaction = 1_000;
 
 /**
- * Returns the places. The file of SQLite may be missing if it is the target. Throws `cluster.no-etcd` or
+ * Returns the stores. The file of SQLite may be missing if it is the target. Throws `cluster.no-etcd` or
  * `tls.file-unreadable`.
  */
 export function openMigrationStores(
@@ -46,7 +46,7 @@ export function openMigrationStores(
   clock: Clock,
 ): MigrationStores {
   const etcd = createEtcdEndpoints(etcdAccess(config.cluster) ?? ownMember(config.dataDir));
-  const sqlite = sqlitePlace(config, target === 'sqlite', clock);
+  const sqlite = sqliteMigrationStore(config, target === 'sqlite', clock);
   return {
     etcd: etcdMigrationStore(etcd, config.clusterName),
     sqlite,
@@ -69,7 +69,7 @@ function ownMember(dataDir: string): EtcdAccess {
 }
 
 /** Can be read while its daemon runs, but written to only while none does. */
-function sqlitePlace(
+function sqliteMigrationStore(
   { dataDir: directory, clusterName }: Pick<Config, 'dataDir' | 'clusterName'>,
   mayBeNew: boolean,
   clock: Clock,
@@ -88,8 +88,8 @@ function sqlitePlace(
     async prepare() {
       const held = holdDataDir(directory, clock.nowMs());
       rememberName(directory, clusterName);
-      const parts = { clock, random: systemRandom, logger: silentLogger };
-      const store = await openSqliteStore({ directory }, parts);
+      const context = { clock, random: systemRandom, logger: silentLogger };
+      const store = await openSqliteStore({ directory }, context);
       opened = { store, release: () => held.release() };
     },
     async write(changes) {

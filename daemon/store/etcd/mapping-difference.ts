@@ -1,15 +1,12 @@
-// Returns what has to be written so that one place holds the mapping of another. After an
-// interruption it returns what is still missing, so nothing has to be remembered.
+// Returns what has to be written so that one store holds the mapping of another. After an interruption it returns what
+// is still missing, so nothing has to be remembered.
 
 import { factsKey, mappingCodec } from './mapping.ts';
 import type { MappingChange } from '../sqlite/operations.ts';
 import type { Mapping } from '../ports.ts';
 
 export interface MappingDifference {
-  /**
-   * Deletions first: two mappings may share one of the original's keys, and the one that is put
-   * must stay.
-   */
+  /** Deletions first: two mappings may share one of the original's keys, and the one that is put must stay. */
   readonly changes: readonly MappingChange[];
   readonly puts: number;
   readonly deletes: number;

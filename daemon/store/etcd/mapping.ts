@@ -14,9 +14,7 @@ export const originalPrefix = '/syncer/v1/mappings/';
 export const ownPrefix = '/servicecenter-syncer/v1/';
 export const factsPrefix = `${ownPrefix}mappings/`;
 
-/**
- * Returns the original's key. It has no service, so two instances with the same id share it, and the last one wins.
- */
+/** Returns the original's key. It has no service, so two instances with the same id share it, and the last one wins. */
 export function originalKey({ cluster, originInstanceId }: MappingKey): string {
   return `${originalPrefix}${cluster.toWellFormed()}/${originInstanceId.toWellFormed()}`;
 }

@@ -8,9 +8,7 @@ import { openSqlite, type Database } from '../../support/sqlite.ts';
 import type { HeldRemoval, Mapping } from '../ports.ts';
 import { readHeld, readMappings } from './rows.ts';
 
-/**
- * Returns the present mapping, or `undefined` if there is no file. Throws `store.unreadable`.
- */
+/** Returns the present mapping, or `undefined` if there is no file. Throws `store.unreadable`. */
 export function readMappingFile(directory: string): readonly Mapping[] | undefined {
   return readFrom(directory, readMappings);
 }

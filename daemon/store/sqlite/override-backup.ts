@@ -1,5 +1,5 @@
-// A second copy of the orders, beside the state file. Everything else in that file can be rebuilt from the registry and
-// the other sites, but nobody else knows what a person has paused or closed.
+// A second copy of the overrides, beside the state file. Everything else in that file can be rebuilt from the registry
+// and the other sites, but nobody else knows what a person has paused or closed.
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,7 +10,7 @@ import { isOverride } from '../overrides.ts';
 import { readState } from './rows.ts';
 
 export class OverrideBackup {
-  /** The orders of the last run, as writes; `undefined` if there is no readable copy. */
+  /** The overrides of the last run, as writes; `undefined` if there is no readable copy. */
   readonly found: readonly Operation[] | undefined;
   readonly #file: StoredFile;
 
@@ -20,10 +20,10 @@ export class OverrideBackup {
     this.found = read(file);
   }
 
-  /** Copies the orders of the database. If the disk refuses, `retry` tries again. */
+  /** Copies the overrides of the database. If the disk refuses, `retry` tries again. */
   update(database: Database): void {
-    const orders = [...readState(database)].filter(([key]) => isOverride(key));
-    this.#file.save(`${JSON.stringify(Object.fromEntries(orders))}\n`);
+    const overrides = [...readState(database)].filter(([key]) => isOverride(key));
+    this.#file.save(`${JSON.stringify(Object.fromEntries(overrides))}\n`);
   }
 
   retry(): void {
@@ -33,9 +33,10 @@ export class OverrideBackup {
 
 function read(file: string): readonly Operation[] | undefined {
   try {
-    const orders = JSON.parse(readFileSync(file, 'utf8')) as Record<string, unknown>;
-    return Object.entries(orders).map(([key, value]) => {
-      if (!isOverride(key) || typeof value !== 'string') throw new Error(`${key} is no order`);
+    const overrides = JSON.parse(readFileSync(file, 'utf8')) as Record<string, unknown>;
+    return Object.entries(overrides).map(([key, value]) => {
+      if (!isOverride(key) || typeof value !== 'string')
+        throw new Error(`${key} is not an override`);
       return { type: 'put-state', key, value };
     });
   } catch {

@@ -44,11 +44,11 @@ function sumOf(cells: readonly Cell[]): number {
 }
 
 export interface OperationWriter {
-  /** Applies one operation. Call it inside a transaction. */
+  /** Applies one operation within the caller's transaction. */
   apply(operation: Operation): void;
   /** Stores a mapping as the main thread sends it. */
   putMapping(row: MappingRow): void;
-  /** Stores the highest revision of the batch. Call it before the end of the transaction. */
+  /** Stores the highest revision of the batch, as the last step of its transaction. */
   finish(): void;
 }
 
@@ -130,9 +130,9 @@ export function operationWriter(database: Database): OperationWriter {
         return;
       case 'append-audit': {
         const { timeMs, action, cluster, service, instance, reason, by } = operation.entry;
-        const ordered: OrderedReason = { ...reason, by };
+        const attributed: AttributedReason = { ...reason, by };
         // The person is stored with the reason, where earlier versions ignore it.
-        const cell = writeReason(ordered);
+        const cell = writeReason(attributed);
         append.run(timeMs, action, cluster, service, instance, cell);
         return;
       }
@@ -228,12 +228,12 @@ export function* readAudit(database: Database, filter: AuditFilter): Generator<A
   );
   const rows = statement.iterate(...cells, Math.max(0, limit));
   for (const row of rows as Iterable<Omit<AuditEntry, 'reason'> & { readonly reason: string }>) {
-    const { by, ...reason } = readReason(row.reason) as OrderedReason;
+    const { by, ...reason } = readReason(row.reason) as AttributedReason;
     yield { ...row, reason, ...(by === undefined ? {} : { by }) };
   }
 }
 
-type OrderedReason = Reason & Pick<AuditEntry, 'by'>;
+type AttributedReason = Reason & Pick<AuditEntry, 'by'>;
 
 /**
  * The actions that an import writes by the thousand. They are limited separately, so that they do
@@ -242,8 +242,8 @@ type OrderedReason = Reason & Pick<AuditEntry, 'by'>;
 const routine = `action IN ('created', 'updated', 'service-created', 'service-updated')`;
 
 /**
- * Returns a function that deletes the oldest entries, so that about `keep` routine ones and `keep` others remain.
- * Call it in a transaction, with the number of entries that this has appended.
+ * Returns a function that deletes the oldest entries, so that about `keep` routine ones and `keep` others remain. It
+ * runs within the caller's transaction, and takes the number of entries appended in it.
  */
 export function auditBound(database: Database, keep: number): (appended: number) => void {
   const kinds = [routine, `NOT ${routine}`].map((kind) => ({

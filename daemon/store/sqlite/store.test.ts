@@ -25,10 +25,9 @@ import type { SqliteStoreSettings } from './store.ts';
 import { describeStoreContract, sampleAudit, sampleMapping } from '../store-contract.ts';
 import { WriteQueue } from './write-queue.ts';
 
-const surroundings = { clock: systemClock, random: seededRandom(1), logger: silentLogger };
+const context = { clock: systemClock, random: seededRandom(1), logger: silentLogger };
 
-const open = (settings: SqliteStoreSettings): Promise<Store> =>
-  openSqliteStore(settings, surroundings);
+const open = (settings: SqliteStoreSettings): Promise<Store> => openSqliteStore(settings, context);
 
 describeStoreContract('SQLite', (directory) => open({ directory }));
 
@@ -62,9 +61,7 @@ describe('a damaged file', () => {
   const openInPlace = (where: string, nowMs = 1): OpenedDatabase =>
     openDatabase({ file: fileOf(where), maxAuditEntries: 10, maxPages: undefined, nowMs });
 
-  /**
-   * Opens the file. Expects either exactly the old state, or a new one and the old file set aside.
-   */
+  /** Opens the file. Expects either exactly the old state, or a new one and the old file set aside. */
   function expectWholeOrRebuilt(where: string): Store['origin']['kind'] {
     const { database, origin } = openInPlace(where);
     try {
@@ -139,9 +136,9 @@ describe('a damaged file', () => {
     (word) => {
       const where = copy();
       const bytes = readFileSync(fileOf(where));
-      const place = bytes.indexOf(word);
-      expect(place).toBeGreaterThan(0);
-      bytes[place + 1] = 'A'.charCodeAt(0);
+      const offset = bytes.indexOf(word);
+      expect(offset).toBeGreaterThan(0);
+      bytes[offset + 1] = 'A'.charCodeAt(0);
       writeFileSync(fileOf(where), bytes);
       expect(expectWholeOrRebuilt(where)).toBe('rebuilt');
     },
@@ -150,9 +147,9 @@ describe('a damaged file', () => {
   it('with one flipped bit inside a value is set aside, although its pages are valid', async () => {
     const where = copy();
     const bytes = readFileSync(fileOf(where));
-    const place = bytes.indexOf('origin-instance-77');
-    expect(place).toBeGreaterThan(0);
-    bytes[place + 16] = (bytes[place + 16] ?? 0) ^ 1;
+    const offset = bytes.indexOf('origin-instance-77');
+    expect(offset).toBeGreaterThan(0);
+    bytes[offset + 16] = (bytes[offset + 16] ?? 0) ^ 1;
     writeFileSync(fileOf(where), bytes);
     const store = await open({ directory: where });
     expect(store.origin).toMatchObject({ kind: 'rebuilt' });

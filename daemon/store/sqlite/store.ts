@@ -25,13 +25,10 @@ import { WorkerClient } from './worker-client.ts';
 import type { Batch, Request, WorkerSettings } from './worker-protocol.ts';
 import { WriteQueue } from './write-queue.ts';
 
-/**
- * How long writes are gathered. A higher value makes fewer, larger transactions, but a crash loses
- * more.
- */
+/** How long writes are gathered. */
 const gatherMs = 100;
 
-/** Writes per transaction. A higher value delays a `flush` or a read that has to wait for it. */
+/** Writes per transaction. */
 const batchSize = 1000;
 
 export interface SqliteStoreSettings {
@@ -58,7 +55,7 @@ export interface StoreContext {
  */
 export async function openSqliteStore(
   settings: SqliteStoreSettings,
-  surroundings: StoreContext,
+  context: StoreContext,
 ): Promise<Store> {
   const workerSettings = {
     file: path.join(settings.directory, 'state.db'),
@@ -67,29 +64,30 @@ export async function openSqliteStore(
   };
   const client = await WorkerClient.open(workerSettings);
   if (client.origin.kind === 'rebuilt') {
-    surroundings.logger.warn({ file: workerSettings.file, ...client.origin }, 'state was damaged');
+    const { hasOverrides: hasOrders, ...origin } = client.origin;
+    context.logger.warn({ file: workerSettings.file, ...origin, hasOrders }, 'state was damaged');
   }
-  return new SqliteStore(workerSettings, client, surroundings);
+  return new SqliteStore(workerSettings, client, context);
 }
 
 class SqliteStore implements Store {
   readonly origin: Store['origin'];
   readonly audit: AuditLog;
   readonly #settings: WorkerSettings;
-  readonly #surroundings: StoreContext;
+  readonly #context: StoreContext;
   readonly #queue = new WriteQueue();
   readonly #retry: Backoff;
   #client: WorkerClient;
   #timer: Timer | undefined;
   #writing: Promise<void> | undefined;
-  #refusal: string | undefined;
+  #writeError: string | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(settings: WorkerSettings, client: WorkerClient, surroundings: StoreContext) {
+  constructor(settings: WorkerSettings, client: WorkerClient, context: StoreContext) {
     this.#settings = settings;
     this.#client = client;
-    this.#surroundings = surroundings;
-    this.#retry = backoff({ initialMs: 100, maxMs: 5000, factor: 2 }, surroundings.random);
+    this.#context = context;
+    this.#retry = backoff({ initialMs: 100, maxMs: 5000, factor: 2 }, context.random);
     this.origin = client.origin;
     this.audit = {
       append: (entry) => this.#add({ type: 'append-audit', entry }),
@@ -98,7 +96,7 @@ class SqliteStore implements Store {
   }
 
   get writeError(): string | undefined {
-    return this.#refusal;
+    return this.#writeError;
   }
 
   async loadMappings(): Promise<readonly Mapping[]> {
@@ -180,19 +178,16 @@ class SqliteStore implements Store {
   async flush(): Promise<void> {
     while (this.#queue.size > 0) {
       await this.#write();
-      if (this.#refusal !== undefined) {
+      if (this.#writeError !== undefined) {
         throw new SyncerError('store.unwritable', {
           file: this.#settings.file,
-          reason: this.#refusal,
+          reason: this.#writeError,
         });
       }
     }
   }
 
-  /**
-   * Writes everything pending, and closes the file. If the disk refuses, the rest is lost, which is
-   * logged.
-   */
+  /** Writes everything pending, and closes the file. If the disk refuses, the rest is lost, which is logged. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
@@ -205,7 +200,7 @@ class SqliteStore implements Store {
     } catch (thrown) {
       const reason = (thrown as Error).message;
       const lost = this.#queue.size;
-      this.#surroundings.logger.error(
+      this.#context.logger.error(
         { reason, lost },
         'state could not be saved before the daemon stopped',
       );
@@ -215,19 +210,19 @@ class SqliteStore implements Store {
 
   #add(operation: Operation): void {
     if (this.#closing !== undefined) {
-      this.#surroundings.logger.error(
+      this.#context.logger.error(
         { type: operation.type },
         'state changed after the store was closed',
       );
       return;
     }
     this.#queue.add(operation);
-    if (this.#writing !== undefined || this.#refusal !== undefined) return;
+    if (this.#writing !== undefined || this.#writeError !== undefined) return;
     if (this.#queue.size >= batchSize) {
       this.#timer?.cancel();
       this.#timer = undefined;
       void this.#write();
-    } else this.#timer ??= this.#surroundings.clock.after(gatherMs, () => void this.#write());
+    } else this.#timer ??= this.#context.clock.after(gatherMs, () => void this.#write());
   }
 
   /** Writes one batch, or waits for the one that is being written. Never rejects. */
@@ -244,7 +239,7 @@ class SqliteStore implements Store {
     this.#timer = undefined;
     const batch = this.#queue.take(batchSize);
     if (batch.length === 0) return;
-    const { logger } = this.#surroundings;
+    const { logger } = this.#context;
     try {
       if (this.#client.isDead) this.#client = await WorkerClient.open(this.#settings);
       const rejected = await this.#client.request(writeOf(batch));
@@ -252,15 +247,15 @@ class SqliteStore implements Store {
         logger.error({ reason }, 'the state file can never accept this write');
       this.#queue.written();
       this.#retry.reset();
-      if (this.#refusal === undefined) return;
-      this.#refusal = undefined;
+      if (this.#writeError === undefined) return;
+      this.#writeError = undefined;
       const { size: waiting, auditDropped } = this.#queue;
       logger.info({ waiting, auditDropped }, 'state is being saved again');
     } catch (thrown) {
       this.#queue.refused();
       const reason = errorMessage(thrown);
-      if (this.#refusal !== reason) logger.warn({ reason }, 'state cannot be saved');
-      this.#refusal = reason;
+      if (this.#writeError !== reason) logger.warn({ reason }, 'state cannot be saved');
+      this.#writeError = reason;
     }
   }
 
@@ -270,8 +265,8 @@ class SqliteStore implements Store {
   #schedule(): void {
     if (this.#queue.size === 0 || this.#closing !== undefined) return;
     const gathered = this.#queue.size >= batchSize ? 0 : gatherMs;
-    const delayMs = this.#refusal !== undefined ? this.#retry.nextMs() : gathered;
-    this.#timer ??= this.#surroundings.clock.after(delayMs, () => void this.#write());
+    const delayMs = this.#writeError !== undefined ? this.#retry.nextMs() : gathered;
+    this.#timer ??= this.#context.clock.after(delayMs, () => void this.#write());
   }
 
   async #readAudit(filter: AuditFilter): Promise<readonly AuditEntry[]> {
@@ -289,8 +284,8 @@ function writeOf(batch: readonly Operation[]): Extract<Request, { readonly type:
     if (operation.type === 'put-mapping') puts.push(rowOfMapping(operation.mapping));
     else operations.push(operation);
   }
-  const whole: Batch = { puts, operations };
-  return { type: 'write', batch: JSON.stringify(whole) };
+  const message: Batch = { puts, operations };
+  return { type: 'write', batch: JSON.stringify(message) };
 }
 
 function matches(entry: AuditEntry, filter: AuditFilter): boolean {

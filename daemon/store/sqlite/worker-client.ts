@@ -33,9 +33,7 @@ export class WorkerClient {
     worker.unref();
   }
 
-  /**
-   * Starts the worker and opens the file. Rejects with `store.newer-version` or `store.unwritable`.
-   */
+  /** Starts the worker and opens the file. Rejects with `store.newer-version` or `store.unwritable`. */
   static async open(settings: WorkerSettings): Promise<WorkerClient> {
     const worker = new Worker(workerUrl, { workerData: settings, name: 'store' });
     const first = await new Promise<Reply>((resolve, reject) => {

@@ -26,10 +26,7 @@ export interface Batch {
 }
 
 export type Request =
-  /**
-   * `batch` is a `Batch` as JSON. Sending a string costs the main thread a fraction of sending its
-   * objects.
-   */
+  /** `batch` is a `Batch` as JSON. Sending a string costs the main thread a fraction of sending its objects. */
   | { readonly type: 'write'; readonly batch: string }
   | { readonly type: 'read-mappings' }
   | { readonly type: 'read-export-head' }
@@ -39,10 +36,7 @@ export type Request =
   | { readonly type: 'read-audit'; readonly filter: AuditFilter }
   | { readonly type: 'close' };
 
-/**
- * The type of the rows that answer each request. For `write`, the operations that can never be
- * applied.
- */
+/** The type of the rows that answer each request. For `write`, the operations that can never be applied. */
 export interface Rows {
   readonly write: string;
   readonly 'read-mappings': MappingRow;

@@ -17,50 +17,55 @@ import { rowsPerPart } from './worker-protocol.ts';
 import type { Batch, Failure, Reply, Request, WorkerSettings } from './worker-protocol.ts';
 
 /** Errors of the disk, which may end by themselves. All others are bugs of ours, and final. */
-const passing = /^SQLITE_(FULL|READONLY|IOERR|BUSY|LOCKED|CANTOPEN|NOMEM|PERM|CORRUPT|NOTADB|AUTH)/;
+const transientCode =
+  /^SQLITE_(FULL|READONLY|IOERR|BUSY|LOCKED|CANTOPEN|NOMEM|PERM|CORRUPT|NOTADB|AUTH)/;
 
 const port = parentPort;
 if (port === null) throw new Error('worker.ts is a worker; SqliteStore starts it');
 const settings = workerData as WorkerSettings;
-const say = (reply: Reply): void => port.postMessage(reply);
+const send = (reply: Reply): void => port.postMessage(reply);
 
 try {
   const opened = openDatabase({ ...settings, nowMs: Date.now() });
   const { database } = opened;
-  const hands = {
+  const dependencies = {
     writer: operationWriter(database),
     bound: auditBound(database, settings.maxAuditEntries),
-    orders: new OverrideBackup(settings.file),
+    backup: new OverrideBackup(settings.file),
   };
-  const origin = recoverOrders(database, hands, opened.origin);
+  const origin = recoverOverrides(database, dependencies, opened.origin);
   port.on('message', (request: Request) => {
     try {
       if (request.type === 'close') database.close();
-      else sendParts(answer(database, hands, request));
-      say({ type: 'done' });
+      else sendParts(answer(database, dependencies, request));
+      send({ type: 'done' });
       // After the answer, because a closed port delivers nothing.
       if (request.type === 'close') port.close();
     } catch (thrown) {
-      say({ type: 'failed', failure: asFailure(thrown) });
+      send({ type: 'failed', failure: asFailure(thrown) });
     }
   });
-  say({ type: 'opened', origin });
+  send({ type: 'opened', origin });
 } catch (thrown) {
-  say({ type: 'not-opened', failure: asFailure(thrown) });
+  send({ type: 'not-opened', failure: asFailure(thrown) });
 }
 
-interface Hands {
+interface Dependencies {
   readonly writer: OperationWriter;
   readonly bound: ReturnType<typeof auditBound>;
-  readonly orders: OverrideBackup;
+  readonly backup: OverrideBackup;
 }
 
-/** Gives a new file the orders of the one that it replaces, and returns its origin. */
-function recoverOrders(database: Database, hands: Hands, origin: Store['origin']): Store['origin'] {
-  const { found } = hands.orders;
+/** Gives a new file the overrides of the one that it replaces, and returns its origin. */
+function recoverOverrides(
+  database: Database,
+  dependencies: Dependencies,
+  origin: Store['origin'],
+): Store['origin'] {
+  const { found } = dependencies.backup;
   const isReplaced = origin.kind !== 'opened' && found !== undefined;
-  if (isReplaced) write(database, hands, { puts: [], operations: found });
-  hands.orders.update(database);
+  if (isReplaced) write(database, dependencies, { puts: [], operations: found });
+  dependencies.backup.update(database);
   if (!isReplaced) return origin;
   const detail = origin.kind === 'fresh' ? 'the file was missing' : origin.detail;
   return { kind: 'rebuilt', detail, hasOverrides: true };
@@ -68,12 +73,12 @@ function recoverOrders(database: Database, hands: Hands, origin: Store['origin']
 
 function answer(
   database: Database,
-  hands: Hands,
+  dependencies: Dependencies,
   request: Exclude<Request, { readonly type: 'close' }>,
 ): Iterable<unknown> {
   switch (request.type) {
     case 'write':
-      return write(database, hands, JSON.parse(request.batch) as Batch);
+      return write(database, dependencies, JSON.parse(request.batch) as Batch);
     case 'read-mappings':
       return readMappingRows(database);
     case 'read-export-head': {
@@ -94,12 +99,12 @@ function answer(
 /** Writes a batch in one transaction. Returns the operations that SQLite will never accept, which are left out. */
 function write(
   database: Database,
-  { writer, bound, orders }: Hands,
+  { writer, bound, backup }: Dependencies,
   { puts, operations }: Batch,
 ): readonly string[] {
-  const hasOrder = operations.some(isOrderChange);
+  const hasOverride = operations.some(isOverrideChange);
   // A person is told that a decision is stored, so it has to survive a power failure.
-  const isDecided = hasOrder || operations.some(isHeldDecision);
+  const isDecided = hasOverride || operations.some(isHeldDecision);
   pragma(database, `synchronous = ${isDecided ? 'FULL' : 'NORMAL'}`);
   const rejected: string[] = [];
   const all = database.transaction((take: (type: string, step: () => void) => void) => {
@@ -112,23 +117,23 @@ function write(
   try {
     all((_type, step) => step());
   } catch (thrown) {
-    if (isPassing(thrown)) throw thrown;
+    if (isTransient(thrown)) throw thrown;
     // One operation cannot be written, for example because a value is not a number. Write the others.
     all((type, step) => {
       try {
         database.transaction(step)();
       } catch (inner) {
-        if (isPassing(inner)) throw inner;
+        if (isTransient(inner)) throw inner;
         rejected.push(`${type}: ${asFailure(inner).message}`);
       }
     });
   }
-  if (hasOrder) orders.update(database);
-  else orders.retry();
+  if (hasOverride) backup.update(database);
+  else backup.retry();
   return rejected;
 }
 
-function isOrderChange(operation: Operation): boolean {
+function isOverrideChange(operation: Operation): boolean {
   return (
     (operation.type === 'put-state' || operation.type === 'delete-state') &&
     isOverride(operation.key)
@@ -144,14 +149,14 @@ function sendParts(rows: Iterable<unknown>): void {
   for (const row of rows) {
     part.push(row);
     if (part.length < rowsPerPart) continue;
-    say({ type: 'part', rows: part });
+    send({ type: 'part', rows: part });
     part = [];
   }
-  if (part.length > 0) say({ type: 'part', rows: part });
+  if (part.length > 0) send({ type: 'part', rows: part });
 }
 
-function isPassing(thrown: unknown): boolean {
-  return passing.test(asFailure(thrown).code);
+function isTransient(thrown: unknown): boolean {
+  return transientCode.test(asFailure(thrown).code);
 }
 
 function asFailure(thrown: unknown): Failure {

@@ -42,10 +42,10 @@ export class WriteQueue {
   }
 
   /** Returns the next writes. They are in flight until `written` or `refused`. */
-  take(atMost: number): readonly Operation[] {
+  take(max: number): readonly Operation[] {
     if (this.#inFlight.size > 0) throw new Error('a batch is in flight already');
     for (const [key, operation] of this.#waiting) {
-      if (this.#inFlight.size === atMost) break;
+      if (this.#inFlight.size === max) break;
       this.#inFlight.set(key, operation);
       this.#waiting.delete(key);
       if (operation.type === 'append-audit') this.#auditWaiting -= 1;
@@ -54,15 +54,12 @@ export class WriteQueue {
     return [...this.#inFlight.values()];
   }
 
-  /** Called when the batch in flight is on the disk. */
+  /** Drops the batch in flight, which is on the disk. */
   written(): void {
     this.#inFlight.clear();
   }
 
-  /**
-   * Called when the disk refused the batch. It is queued in front again, except for items with
-   * newer writes.
-   */
+  /** Queues a batch that the disk refused in front again, except for items with newer writes. */
   refused(): void {
     const newer = this.#waiting;
     const epochStarted = newer.has('epoch');

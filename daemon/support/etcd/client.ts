@@ -63,7 +63,7 @@ export interface EtcdClient extends EtcdKv {
   close(): void;
 }
 
-/** The longest wait for an answer. With a higher value, a hanging member is noticed later. */
+/** The longest wait for an answer. */
 const callMs = 2_000;
 /** A login needs a connection of its own, and etcd checks the password with bcrypt: seconds on a busy machine. */
 const loginMs = 10_000;
@@ -71,11 +71,11 @@ const loginMs = 10_000;
 const longCallMs = 30_000;
 const pageSize = 5_000;
 /**
- * A connection that is silent for `aliveEveryMs` is checked, and has `aliveWithinMs` to answer. etcd refuses checks
- * more often than every 5 s. A higher value leaves a dead watch unnoticed for longer.
+ * A connection that is silent for `keepaliveMs` is checked, and has `keepaliveTimeoutMs` to answer. etcd refuses checks
+ * more often than every 5 s.
  */
-const aliveEveryMs = 10_000;
-const aliveWithinMs = 3_000;
+const keepaliveMs = 10_000;
+const keepaliveTimeoutMs = 3_000;
 
 /** etcd3's own retries would hide how long a call takes. We decide ourselves. */
 const once = {
@@ -108,8 +108,8 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
       'grpc.max_reconnect_backoff_ms': 1_000,
       'grpc.max_receive_message_length': -1,
       // If a machine disappears, its connections never end, and its watches would be silent for ever.
-      'grpc.keepalive_time_ms': aliveEveryMs,
-      'grpc.keepalive_timeout_ms': aliveWithinMs,
+      'grpc.keepalive_time_ms': keepaliveMs,
+      'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
       ...(serverName === undefined ? {} : { 'grpc.ssl_target_name_override': serverName }),
     },
     faultHandling: { host: () => once, global: once } as unknown as NonNullable<
@@ -294,9 +294,9 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
  * local etcd. This sets a variable, because etcd3 requests its token over a connection that takes no options.
  */
 function keepFromProxy(endpoints: readonly string[]): void {
-  const { no_grpc_proxy: own, no_proxy: usual = '' } = process.env;
+  const { no_grpc_proxy: own, no_proxy: general = '' } = process.env;
   const hosts = endpoints.map((endpoint) => new URL(endpoint).hostname.replace(/^\[|\]$/g, ''));
-  const known = (own ?? usual).split(',').filter((host) => host !== '');
+  const known = (own ?? general).split(',').filter((host) => host !== '');
   process.env.no_grpc_proxy = [...new Set([...known, ...hosts])].join(',');
 }
 

@@ -21,10 +21,10 @@ const grpcOfEtcd3 = createRequire(createRequire(import.meta.url).resolve('etcd3'
 const staleToken = 'revision of auth store is old';
 
 /** Errors of a connection that failed or was closed at once, for example because a certificate was refused. */
-const cutWords =
+const connectionErrorPattern =
   /SSL|TLS|certificate|ECONNRESET|hang up|before secure|connection (?:dropped|closed)/i;
 
-interface PoolInside {
+interface PoolInternals {
   readonly authenticator: object & { invalidateMetadata(): void };
   readonly hosts: readonly object[];
 }
@@ -38,7 +38,7 @@ export class EtcdConnection extends Etcd3 {
     this.#tls = tls;
     if (tls !== undefined) {
       const get = credentialsOf(tls);
-      const { authenticator, hosts } = this.#inside;
+      const { authenticator, hosts } = this.#internals;
       Object.defineProperty(authenticator, 'credentials', { get });
       for (const host of hosts) Object.defineProperty(host, 'channelCredentials', { get });
     }
@@ -46,15 +46,15 @@ export class EtcdConnection extends Etcd3 {
     this.pool.exec = (...call: unknown[]) => this.#withFreshToken(() => exec(...call));
   }
 
-  get #inside(): PoolInside {
-    return this.pool as unknown as PoolInside;
+  get #internals(): PoolInternals {
+    return this.pool as unknown as PoolInternals;
   }
 
   /** Returns the error, or what is wrong with our certificate if that explains it. */
   #explained(error: unknown): unknown {
-    if (this.#tls === undefined || !cutWords.test(String(error))) return error;
-    const trouble = certificateProblem(this.#tls, Date.now());
-    return trouble === undefined ? error : new Error(trouble, { cause: error });
+    if (this.#tls === undefined || !connectionErrorPattern.test(String(error))) return error;
+    const problem = certificateProblem(this.#tls, Date.now());
+    return problem === undefined ? error : new Error(problem, { cause: error });
   }
 
   /** Calls again with a new token if etcd no longer accepts the old one. */
@@ -65,7 +65,7 @@ export class EtcdConnection extends Etcd3 {
       const isStale =
         error instanceof EtcdInvalidAuthTokenError || String(error).includes(staleToken);
       if (!isStale) throw this.#explained(error);
-      this.#inside.authenticator.invalidateMetadata();
+      this.#internals.authenticator.invalidateMetadata();
       return call();
     }
   }

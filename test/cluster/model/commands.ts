@@ -34,32 +34,32 @@ const deeds = {
   start: (site, { node }) => site.start(node),
   loseDisk: async (site, { node }) => {
     site.kill(node);
-    site.place(node).disk.wipe();
+    site.machine(node).disk.wipe();
     await site.start(node);
   },
-  pause: (site, { node }) => site.place(node).replica?.process.pause(),
-  resume: (site, { node }) => site.place(node).replica?.process.resume(),
-  handOver: (site, { node }) => void site.place(node).replica?.leadership.handOver(),
-  cutFromEtcd: (site, { node }) => void (site.place(node).etcdLink.isCut = true),
-  cutFromPeers: (site, { node }) => void (site.place(node).peersCut = true),
-  cutFromRegistry: (site, { node }) => void (site.place(node).registryLink.isCut = true),
+  pause: (site, { node }) => site.machine(node).replica?.process.pause(),
+  resume: (site, { node }) => site.machine(node).replica?.process.resume(),
+  handOver: (site, { node }) => void site.machine(node).replica?.leadership.handOver(),
+  cutFromEtcd: (site, { node }) => void (site.machine(node).etcdLink.isCut = true),
+  cutFromPeers: (site, { node }) => void (site.machine(node).peersCut = true),
+  cutFromRegistry: (site, { node }) => void (site.machine(node).registryLink.isCut = true),
   /** Cuts it off from the other two and from etcd. It still reaches the registry. */
   isolate: (site, { node }) => {
-    site.place(node).etcdLink.isCut = true;
-    site.place(node).peersCut = true;
+    site.machine(node).etcdLink.isCut = true;
+    site.machine(node).peersCut = true;
   },
   slowRegistry: (site, { node, size }) => {
-    site.place(node).registryLink.travelMs = 25 + size * 200;
+    site.machine(node).registryLink.travelMs = 25 + size * 200;
   },
   mend: (site, { node }) => {
-    const place = site.place(node);
-    place.etcdLink.isCut = false;
-    place.registryLink.isCut = false;
-    place.peersCut = false;
+    const machine = site.machine(node);
+    machine.etcdLink.isCut = false;
+    machine.registryLink.isCut = false;
+    machine.peersCut = false;
   },
-  hangWatches: (site, { node }) => void (site.place(node).etcdLink.watchesHang = true),
+  hangWatches: (site, { node }) => void (site.machine(node).etcdLink.watchesHang = true),
   breakWatches: (site, { node }) => {
-    const { etcdLink } = site.place(node);
+    const { etcdLink } = site.machine(node);
     etcdLink.watchesHang = false;
     site.etcd.breakWatches(etcdLink);
   },
@@ -69,9 +69,9 @@ const deeds = {
   quickEtcd: (site) => void (site.etcd.slowMs = 0),
   compact: (site) => site.etcd.compact(),
   stepClock: (site, { node, size }) => {
-    const place = site.place(node);
-    place.wallOffsetMs = size < 0.5 ? -hourMs : hourMs;
-    if (place.replica !== undefined) place.replica.process.wallOffsetMs = place.wallOffsetMs;
+    const machine = site.machine(node);
+    machine.wallOffsetMs = size < 0.5 ? -hourMs : hourMs;
+    if (machine.replica !== undefined) machine.replica.process.wallOffsetMs = machine.wallOffsetMs;
   },
   putForeign: (site) => site.putForeign(),
 } as const satisfies Record<string, Deed>;

@@ -11,7 +11,7 @@ import type { ModelProcess } from './process.ts';
 
 /** Deadline of a call, as in `daemon/support/etcd/client.ts`. */
 const callMs = 2_000;
-const lookMs = 100;
+const tickMs = 100;
 const watchLagMs = 40;
 /** How long a dead connection may go unnoticed (`daemon/support/etcd/client.ts`). */
 const deadMs = 13_000;
@@ -63,8 +63,8 @@ export class ModelEtcd {
           if (endsMs <= clock.monotonicMs()) this.#end(lease);
         }
       }
-      for (const watch of this.#watches) this.#look(watch);
-      clock.after(lookMs, expire);
+      for (const watch of this.#watches) this.#checkWatch(watch);
+      clock.after(tickMs, expire);
     };
     expire();
   }
@@ -102,9 +102,9 @@ export class ModelEtcd {
       read: (prefix) => ask(() => ({ entries: this.entries(prefix), revision: this.#revision })),
       commit: (guards, writes) =>
         ask(() => {
-          const outcome = this.#commit(guards, writes);
-          if (outcome.succeeded) this.#judge(node, writes);
-          return outcome;
+          const result = this.#commit(guards, writes);
+          if (result.succeeded) this.#judge(node, writes);
+          return result;
         }),
       grant: (ttlSeconds) =>
         ask(() => {
@@ -147,7 +147,7 @@ export class ModelEtcd {
           }
           this.#watches.add(watch);
           process.hear(() => listener.started?.());
-          this.#tell(watch);
+          this.#deliver(watch);
         };
         this.#clock.after(5, begin);
         return {
@@ -216,16 +216,16 @@ export class ModelEtcd {
     }
     this.#history.push({ revision: this.#revision, changes });
     for (const watch of this.#watches) {
-      this.#clock.after(1 + this.#random.next() * watchLagMs, () => this.#tell(watch));
+      this.#clock.after(1 + this.#random.next() * watchLagMs, () => this.#deliver(watch));
     }
   }
 
   /** The keep-alive reveals a dead connection. A cut one continues afterwards. */
-  #look(watch: Watch): void {
+  #checkWatch(watch: Watch): void {
     const isSilent = watch.link.isCut || watch.link.watchesHang;
     if (!isSilent) {
       watch.silentSinceMs = undefined;
-      if (watch.next <= this.#revision) this.#tell(watch);
+      if (watch.next <= this.#revision) this.#deliver(watch);
       return;
     }
     const nowMs = this.#clock.monotonicMs();
@@ -234,15 +234,15 @@ export class ModelEtcd {
   }
 
   /** Sends a watch everything that it has missed. */
-  #tell(watch: Watch): void {
+  #deliver(watch: Watch): void {
     const { link, process, prefix, listener } = watch;
     if (watch.isOver || link.watchesHang || link.isCut) return;
     if (watch.next <= this.#compacted) {
       this.#over(watch, 'etcdserver: mvcc: required revision has been compacted', true);
       return;
     }
-    const news = this.#history.filter(({ revision }) => revision >= watch.next);
-    const changes = news
+    const missed = this.#history.filter(({ revision }) => revision >= watch.next);
+    const changes = missed
       .flatMap(({ changes: all }) => all)
       .filter(({ key }) => key.startsWith(prefix));
     const revision = this.#revision;

@@ -8,7 +8,7 @@ import { isSameRemoval } from '../../../daemon/store/held-list.ts';
 import type { HeldRemoval } from '../../../daemon/store/ports.ts';
 
 /** What a site knows of its registry and the other site. */
-export interface QuestionParts {
+export interface QuestionOptions {
   /** Instances that the origin names. */
   readonly wanted: ReadonlyMap<string, number>;
   readonly hasCopy: (id: string) => boolean;
@@ -20,25 +20,25 @@ export class Questions {
   /** Instances that their origin no longer names, without having seen them leave. */
   readonly missing = new Map<string, number>();
   /** As etcd has them, by id. */
-  readonly standing = new Map<string, HeldRemoval>();
+  readonly stored = new Map<string, HeldRemoval>();
   /** Number of questions, accepted decisions, and copies removed because of them. */
   readonly counts = { asked: 0, decided: 0, removed: 0 };
-  readonly #parts: QuestionParts;
+  readonly #options: QuestionOptions;
   /** By instance, the questions that were ever approved. */
   readonly #approved = new Map<string, Set<string>>();
   /** By question, all decisions ever made. */
-  readonly #said = new Map<string, Set<HeldRemoval['decision']>>();
+  readonly #decisions = new Map<string, Set<HeldRemoval['decision']>>();
   /** By replica, the questions that it has seen settled, because the instance was named again. */
   readonly #settled = new Map<string, Set<string>>();
 
-  constructor(parts: QuestionParts) {
-    this.#parts = parts;
+  constructor(options: QuestionOptions) {
+    this.#options = options;
   }
 
   /** A replica looks at its list, and notices settled questions. */
   seen(node: string, list: Iterable<HeldRemoval>): void {
     for (const held of list) {
-      if (!this.#parts.wanted.has(held.id)) continue;
+      if (!this.#options.wanted.has(held.id)) continue;
       const settled = this.#settled.get(node) ?? new Set();
       this.#settled.set(node, settled.add(nameOf(held)));
     }
@@ -53,8 +53,8 @@ export class Questions {
   answered(node: string, taken: readonly HeldRemoval[]): void {
     for (const held of taken) {
       this.counts.decided += 1;
-      if (this.#said.get(nameOf(held))?.has(held.decision) === true) continue;
-      this.#parts.fault(`${node} said "${held.decision}" of ${held.id}, and etcd never had it`);
+      if (this.#decisions.get(nameOf(held))?.has(held.decision) === true) continue;
+      this.#options.fault(`${node} said "${held.decision}" of ${held.id}, and etcd never had it`);
     }
   }
 
@@ -63,9 +63,9 @@ export class Questions {
     for (const write of writes) {
       const id = write.key.startsWith(heldPrefix) ? readHeldKey(write.key) : undefined;
       if (id === undefined) continue;
-      const before = this.standing.get(id);
+      const before = this.stored.get(id);
       if (write.type === 'delete') {
-        this.standing.delete(id);
+        this.stored.delete(id);
         if (before !== undefined) this.#forgotten(node, before);
         continue;
       }
@@ -74,18 +74,18 @@ export class Questions {
         this.counts.asked += 1;
         if (before !== undefined) this.#forgotten(node, before);
       } else if (before?.decision !== 'waiting' && held.decision === 'waiting') {
-        this.#parts.fault(`${node} took back "${before?.decision ?? ''}" of ${id}`);
+        this.#options.fault(`${node} took back "${before?.decision ?? ''}" of ${id}`);
       }
-      this.standing.set(id, held);
-      add(this.#said, nameOf(held), held.decision);
+      this.stored.set(id, held);
+      add(this.#decisions, nameOf(held), held.decision);
       if (held.decision === 'approved') add(this.#approved, id, nameOf(held));
     }
   }
 
   /** A replica begins to remove a copy. */
   removes(node: string, id: string): void {
-    if (this.#parts.wanted.has(id)) {
-      this.#parts.fault(`${node} begins to remove ${id}, which its origin names`);
+    if (this.#options.wanted.has(id)) {
+      this.#options.fault(`${node} begins to remove ${id}, which its origin names`);
     }
     if (!this.missing.has(id)) return;
     this.counts.removed += 1;
@@ -93,15 +93,15 @@ export class Questions {
     const approved = [...(this.#approved.get(id) ?? [])];
     if (approved.some((name) => settled?.has(name) !== true)) return;
     const why = approved.length === 0 ? 'nobody approved' : 'was approved before it came back';
-    this.#parts.fault(`${node} begins to remove ${id}, which ${why}`);
+    this.#options.fault(`${node} begins to remove ${id}, which ${why}`);
   }
 
   /** The decision is gone together with the question, so the question must have been settled. */
   #forgotten(node: string, held: HeldRemoval): void {
-    const isOver = !this.missing.has(held.id) || !this.#parts.hasCopy(held.id);
+    const isOver = !this.missing.has(held.id) || !this.#options.hasCopy(held.id);
     if (held.decision === 'waiting' || isOver) return;
     if (this.#settled.get(node)?.has(nameOf(held)) === true) return;
-    this.#parts.fault(`${node} forgot "${held.decision}" of ${held.id}, which is missing still`);
+    this.#options.fault(`${node} forgot "${held.decision}" of ${held.id}, which is missing still`);
   }
 }
 

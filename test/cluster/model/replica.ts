@@ -23,12 +23,12 @@ import type { Questions } from './questions.ts';
 import { stampedCopy, type ModelCopy, type ModelRegistry } from './registry-model.ts';
 
 /** How often a replica reads its registry and looks for work. */
-const roundMs = 250;
+const tickMs = 250;
 const writesAtOnce = 8;
 /** After this time without an answer, a registry counts as unreachable. */
 const reachMs = 1_500;
 
-export interface ReplicaParts {
+export interface ReplicaOptions {
   readonly node: string;
   readonly clock: VirtualClock;
   readonly random: Random;
@@ -52,7 +52,7 @@ export class ModelReplica {
   readonly store: EtcdStore;
   readonly held: HeldRemovals;
   readonly #list: EtcdHeldList;
-  readonly #parts: ReplicaParts;
+  readonly #options: ReplicaOptions;
   readonly #driver: RegistryDriver;
   readonly #memory: MemoryStore;
   readonly #stopping = new AbortController();
@@ -66,14 +66,14 @@ export class ModelReplica {
   readonly #busy = new Set<string>();
 
   private constructor(
-    parts: ReplicaParts,
+    options: ReplicaOptions,
     process: ModelProcess,
     memory: MemoryStore,
     store: EtcdStore,
     list: EtcdHeldList,
   ) {
-    const { node, etcd, etcdLink, registry, registryLink } = parts;
-    this.#parts = parts;
+    const { node, etcd, etcdLink, registry, registryLink } = options;
+    this.#options = options;
     this.process = process;
     this.#memory = memory;
     this.store = store;
@@ -84,17 +84,17 @@ export class ModelReplica {
     this.leadership = new Leadership({
       node,
       etcd: client,
-      probe: parts.probe,
+      probe: options.probe,
       clock: process,
       logger: silentLogger,
       isEligible: () => this.#view !== undefined && this.#reaches(),
       newestEpoch: () => Math.max(0, ...[...(this.#view ?? [])].map(([, { epoch }]) => epoch)),
-      suspects: (leader) => leader.node !== node && parts.suspects(leader.node),
+      suspects: (leader) => leader.node !== node && options.suspects(leader.node),
       flushed: () => store.flushed(1_000),
       changed: (leader, leads) => {
         store.lead(this.leadership.guard);
         list.lead(this.leadership.guard);
-        if (leads && leader !== undefined) parts.leads(leader.epoch);
+        if (leads && leader !== undefined) options.leads(leader.epoch);
       },
     });
     const epoch = (): number => this.leadership.leader?.epoch ?? 0;
@@ -103,28 +103,28 @@ export class ModelReplica {
       this.leadership,
     );
     const reach = {
-      pool: parts.pool(process),
+      pool: options.pool(process),
       reaches: () => this.#reaches(),
       leads: () => this.leadership.leads,
       nobodyLeads: () => this.leadership.leader === undefined,
-      others: parts.others,
+      others: options.others,
       handOver: () => this.leadership.handOver(),
     };
     watchRegistryHealth({ ...reach, clock: process, logger: silentLogger }, this.#stopping.signal);
     store.attach(client);
     list.attach(client);
     this.leadership.start();
-    this.#round();
+    this.#tick();
   }
 
   /** Starts it on its disk. */
-  static async start(parts: ReplicaParts): Promise<ModelReplica> {
-    const process = new ModelProcess(parts.clock);
-    const memory = new MemoryStore(parts.disk, process);
-    const surroundings = { clock: process, random: parts.random, logger: silentLogger };
-    const store = await createEtcdStore(memory, surroundings);
-    const list = await EtcdHeldList.open(memory, surroundings);
-    return new ModelReplica(parts, process, memory, store, list);
+  static async start(options: ReplicaOptions): Promise<ModelReplica> {
+    const process = new ModelProcess(options.clock);
+    const memory = new MemoryStore(options.disk, process);
+    const context = { clock: process, random: options.random, logger: silentLogger };
+    const store = await createEtcdStore(memory, context);
+    const list = await EtcdHeldList.open(memory, context);
+    return new ModelReplica(options, process, memory, store, list);
   }
 
   /** SIGKILL. */
@@ -147,15 +147,15 @@ export class ModelReplica {
     return this.process.monotonicMs() - this.#readMs < reachMs;
   }
 
-  #round(): void {
+  #tick(): void {
     if (!this.#reading) void this.#read();
     this.#settle();
     this.#work();
-    this.process.after(roundMs, () => this.#round());
+    this.process.after(tickMs, () => this.#tick());
   }
 
   async #read(): Promise<void> {
-    const { registry, registryLink } = this.#parts;
+    const { registry, registryLink } = this.#options;
     const [writes, since] = [this.#writes, this.#term];
     this.#reading = true;
     try {
@@ -196,7 +196,7 @@ export class ModelReplica {
 
   /** Starts the necessary writes. */
   #work(): void {
-    const { wanted } = this.#parts.registry;
+    const { wanted } = this.#options.registry;
     const lease = this.#term;
     // Nothing is written before the mapping matches the registry.
     if (lease === '' || lease !== this.#rebuilt.lease) return;
@@ -211,7 +211,7 @@ export class ModelReplica {
 
   /** Decides like the engine about a mass absence (sync/reconciler.ts). */
   #mayGo(id: string): boolean {
-    if (!this.#parts.questions.missing.has(id)) return true;
+    if (!this.#options.questions.missing.has(id)) return true;
     if (this.held.mayGo(id) && this.held.isApproved(id)) return true;
     const origin = { cluster: 'east', originServiceId: 's', originInstanceId: id };
     this.held.hold({ id, ...origin, reason: because('absent', { cluster: 'east' }) }, 's');
@@ -220,7 +220,7 @@ export class ModelReplica {
 
   /** Drops settled questions, whether it leads or not. */
   #settle(): void {
-    const { questions, registry, node } = this.#parts;
+    const { questions, registry, node } = this.#options;
     const list = this.held.list();
     questions.seen(node, list);
     if (!this.#reaches()) return;

@@ -26,7 +26,7 @@ const quickMs = 25;
 type Answer = (query: IncomingQuery) => Uint8Array | undefined | Promise<Uint8Array | undefined>;
 
 /** What outlives the process of a replica. */
-export interface Place {
+export interface Machine {
   readonly node: string;
   readonly disk: MemoryDisk;
   readonly etcdLink: EtcdLink;
@@ -43,7 +43,7 @@ export class Site {
   readonly etcd: ModelEtcd;
   readonly registry: ModelRegistry;
   readonly questions: Questions;
-  readonly places: readonly Place[];
+  readonly machines: readonly Machine[];
   /** The leader of each term. */
   readonly terms = new Map<number, string>();
   readonly #random: Random;
@@ -70,7 +70,7 @@ export class Site {
       fault: (text) => this.registry.faults.push(text),
     });
     this.registry.removes = (node, id) => this.questions.removes(node, id);
-    this.places = names.map((node) => ({
+    this.machines = names.map((node) => ({
       node,
       disk: new MemoryDisk(),
       peersCut: false,
@@ -85,7 +85,7 @@ export class Site {
   /** Starts three replicas. */
   static async begin(seed: number): Promise<Site> {
     const site = new Site(seed);
-    for (const { node } of site.places) await site.start(node);
+    for (const { node } of site.machines) await site.start(node);
     site.#change();
     return site;
   }
@@ -97,10 +97,10 @@ export class Site {
     this.clock.after(20 + this.#random.next() * 150, () => this.#change());
   }
 
-  place(node: string): Place {
-    const place = this.places.find((one) => one.node === node);
-    if (place === undefined) throw new Error(`no place for ${node}`);
-    return place;
+  machine(node: string): Machine {
+    const machine = this.machines.find((one) => one.node === node);
+    if (machine === undefined) throw new Error(`no place for ${node}`);
+    return machine;
   }
 
   get #leaderInEtcd(): string | undefined {
@@ -115,11 +115,11 @@ export class Site {
   }
 
   async start(node: string): Promise<void> {
-    const place = this.place(node);
-    if (place.replica !== undefined) return;
-    const { disk, etcdLink, registryLink } = place;
+    const machine = this.machine(node);
+    if (machine.replica !== undefined) return;
+    const { disk, etcdLink, registryLink } = machine;
     this.questions.forget(node);
-    place.replica = await ModelReplica.start({
+    machine.replica = await ModelReplica.start({
       node,
       clock: this.clock,
       random: this.#random,
@@ -132,21 +132,21 @@ export class Site {
       others: () => names.filter((one) => one !== node && this.#hears(node, one)),
       suspects: (leader) => !this.#hears(node, leader),
       probe: (leader) => this.#probe(node, leader),
-      pool: (process) => this.#pool(place, process),
+      pool: (process) => this.#pool(machine, process),
       leads: (epoch) => this.#leads(node, epoch),
     });
-    place.replica.process.wallOffsetMs = place.wallOffsetMs;
+    machine.replica.process.wallOffsetMs = machine.wallOffsetMs;
   }
 
   kill(node: string): void {
-    const place = this.place(node);
-    place.replica?.kill();
-    place.replica = undefined;
+    const machine = this.machine(node);
+    machine.replica?.kill();
+    machine.replica = undefined;
   }
 
   /** SIGTERM; waits for it as a service manager does. */
   async stop(node: string): Promise<void> {
-    const { replica } = this.place(node);
+    const { replica } = this.machine(node);
     if (replica?.process.runs !== true) return;
     let ended = false;
     void replica.stop().finally(() => (ended = true));
@@ -200,7 +200,7 @@ export class Site {
 
   /** A person decides about some of the questions of a replica, which may refuse that for now. */
   decide(node: string, decision: 'approved' | 'keep', part: number): void {
-    const replica = this.place(node).replica;
+    const replica = this.machine(node).replica;
     if (replica?.process.runs !== true) return;
     const list = replica.held.list().map(({ id }) => id);
     const ids = list.slice(0, Math.ceil(part * list.length));
@@ -231,17 +231,17 @@ export class Site {
     this.#isHealed = true;
     this.etcd.hasQuorum = true;
     this.etcd.slowMs = 0;
-    for (const place of this.places) {
-      place.etcdLink.isCut = false;
-      place.registryLink.isCut = false;
-      place.registryLink.travelMs = quickMs;
-      place.peersCut = false;
-      if (place.etcdLink.watchesHang) {
-        place.etcdLink.watchesHang = false;
-        this.etcd.breakWatches(place.etcdLink);
+    for (const machine of this.machines) {
+      machine.etcdLink.isCut = false;
+      machine.registryLink.isCut = false;
+      machine.registryLink.travelMs = quickMs;
+      machine.peersCut = false;
+      if (machine.etcdLink.watchesHang) {
+        machine.etcdLink.watchesHang = false;
+        this.etcd.breakWatches(machine.etcdLink);
       }
-      place.replica?.process.resume();
-      await this.start(place.node);
+      machine.replica?.process.resume();
+      await this.start(machine.node);
     }
   }
 
@@ -259,7 +259,7 @@ export class Site {
   /** Returns everything that is wrong after the end of all faults. */
   async #wrong(): Promise<string[]> {
     const wrong: string[] = [];
-    const leaders = this.places.filter(({ replica }) => replica?.leadership.leads === true);
+    const leaders = this.machines.filter(({ replica }) => replica?.leadership.leads === true);
     if (leaders.length !== 1) wrong.push(`leaders: ${leaders.map(({ node }) => node).join(', ')}`);
     if (this.etcd.entries(leaderKey).length !== 1) wrong.push('etcd has no leader');
     const copies = [...this.registry.copies.values()].map(({ id, version }) => `${id}=${version}`);
@@ -281,8 +281,8 @@ export class Site {
       if (!inEtcd.unreadable.includes(key)) wrong.push(`${key}, which is no mapping, was not kept`);
     }
     const asked = [...this.registry.copies.keys()].filter((id) => this.questions.missing.has(id));
-    differ(wrong, 'the list of questions', [...this.questions.standing.keys()], asked);
-    for (const { node, replica } of this.places) {
+    differ(wrong, 'the list of questions', [...this.questions.stored.keys()], asked);
+    for (const { node, replica } of this.machines) {
       if (replica?.store.mapping.state !== 'following') {
         wrong.push(`the store of ${node} is ${replica?.store.mapping.state ?? 'not there'}`);
         continue;
@@ -293,7 +293,7 @@ export class Site {
         (await replica.store.loadMappings()).map(textOf),
         expected,
       );
-      const questions = [...this.questions.standing.values()].map(questionOf);
+      const questions = [...this.questions.stored.values()].map(questionOf);
       differ(wrong, `the list of ${node}`, replica.held.list().map(questionOf), questions);
     }
     return wrong;
@@ -301,9 +301,9 @@ export class Site {
 
   /** The copies that should exist: of named instances, and of missing ones whose removal was not approved. */
   #expected(): ReadonlyMap<string, number> {
-    const { missing, standing } = this.questions;
+    const { missing, stored } = this.questions;
     const kept = [...this.registry.copies.values()].filter(
-      ({ id }) => missing.has(id) && standing.get(id)?.decision !== 'approved',
+      ({ id }) => missing.has(id) && stored.get(id)?.decision !== 'approved',
     );
     return new Map([...this.#wanted, ...kept.map(({ id, version }) => [id, version] as const)]);
   }
@@ -325,16 +325,16 @@ export class Site {
 
   /** Whether two replicas can talk: both run, and neither is cut off. */
   #hears(node: string, other: string): boolean {
-    const [here, there] = [this.place(node), this.place(other)];
+    const [here, there] = [this.machine(node), this.machine(other)];
     return !here.peersCut && !there.peersCut && there.replica?.process.runs === true;
   }
 
   #probe(node: string, leader: string): Promise<'dead' | 'silent' | 'answers'> {
-    const process = this.place(node).replica?.process;
+    const process = this.machine(node).replica?.process;
     return new Promise((resolve) => {
       // Like `replica.ts`: a refusal is noticed sooner than silence.
-      const { replica, peersCut } = this.place(leader);
-      const isCut = peersCut || this.place(node).peersCut;
+      const { replica, peersCut } = this.machine(leader);
+      const isCut = peersCut || this.machine(node).peersCut;
       const verdict =
         isCut || replica?.process.isPaused === true
           ? 'silent'
@@ -345,10 +345,10 @@ export class Site {
     });
   }
 
-  #pool(place: Place, process: ModelProcess) {
-    place.answers.clear();
+  #pool(machine: Machine, process: ModelProcess) {
+    machine.answers.clear();
     return {
-      answer: (name: string, handler: Answer): void => void place.answers.set(name, handler),
+      answer: (name: string, handler: Answer): void => void machine.answers.set(name, handler),
       query: async (
         name: string,
         payload: Uint8Array,
@@ -356,9 +356,9 @@ export class Site {
       ): Promise<QueryResult> => {
         const responses: { from: string; payload: Uint8Array }[] = [];
         for (const from of filterNodes) {
-          if (!this.#hears(place.node, from)) continue;
-          const query = { name, payload, from: place.node };
-          const answered = await this.place(from).answers.get(name)?.(query);
+          if (!this.#hears(machine.node, from)) continue;
+          const query = { name, payload, from: machine.node };
+          const answered = await this.machine(from).answers.get(name)?.(query);
           if (answered !== undefined) responses.push({ from, payload: answered });
         }
         await new Promise<void>((resolve) => {
