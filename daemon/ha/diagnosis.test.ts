@@ -14,7 +14,7 @@ const quorum = { type: 'quorum', answering: 1, members: 3 } as const;
 const reason = (facts: Partial<ClusterFacts>) =>
   diagnoseCluster({ ...well, leader: undefined, ...facts });
 
-describe('the trouble of a cluster', () => {
+describe('the diagnosis of a cluster', () => {
   it('is none while somebody leads and etcd answers', () => {
     expect(diagnoseCluster(well)).toBeUndefined();
     // The registry does not answer this replica, but the leader is another one.

@@ -43,7 +43,7 @@ afterAll(async () => {
   rmSync(root, { recursive: true, force: true });
 }, 60_000);
 
-interface Wish {
+interface StartOptions {
   readonly flags?: readonly string[];
   readonly port?: number;
   readonly registry?: string;
@@ -52,7 +52,7 @@ interface Wish {
 
 async function start(
   node: string,
-  { flags = [], port, registry: at, env }: Wish,
+  { flags = [], port, registry: at, env }: StartOptions,
 ): Promise<TestDaemon> {
   const daemon = await startDaemon({
     cluster: 'beijing',

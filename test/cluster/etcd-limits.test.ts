@@ -86,7 +86,7 @@ it('continues with a new token when somebody changes the users of etcd', async (
 
 it('reports that the database is full, and makes room if it is allowed to', async () => {
   const asRoot = createEtcdClient({ endpoints: [endpoint], user: 'root', password: 'secret' });
-  const upkeepOf = (own: boolean) =>
+  const maintain = (own: boolean) =>
     startMaintenance({
       etcd: asRoot,
       own,
@@ -95,7 +95,7 @@ it('reports that the database is full, and makes room if it is allowed to', asyn
       random: systemRandom,
       logger: silentLogger,
     });
-  const watching = upkeepOf(false);
+  const watching = maintain(false);
   try {
     await expect(
       (async () => {
@@ -108,9 +108,9 @@ it('reports that the database is full, and makes room if it is allowed to', asyn
     const { header } = await newer.kv.range({ key: Buffer.from('/large') });
     await newer.kv.compact({ revision: header.revision, physical: true });
     newer.close();
-    const tending = upkeepOf(true);
+    const maintaining = maintain(true);
     await poll(async () => ((await asRoot.isFull()) ? undefined : true), 20_000);
-    tending.stop();
+    maintaining.stop();
     await put('/way', 'again');
   } finally {
     watching.stop();

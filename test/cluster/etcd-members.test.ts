@@ -46,14 +46,14 @@ function memberOf(name: string): PoolMember {
     api: 1,
     clusterPort: ports.get(name) ?? 0,
   });
-  const place = {
+  const fields = {
     address: '127.0.0.1',
     port: 1,
     status: 'alive',
     roundTripMs: 1,
     sinceMs: 0,
   } as const;
-  return { name, tags, ...place };
+  return { name, tags, ...fields };
 }
 
 /** `version` is the version that it claims to have, if not its own. */
@@ -219,7 +219,7 @@ describe('the etcd of a cluster', () => {
     await reads(three.client, 'taken out');
   });
 
-  it('never restarts from nothing a member that did not take part in the founding', async () => {
+  it('never restarts from nothing a member that did not take part in the bootstrap', async () => {
     // Like a replica that lost its data before it could ask: the others know what was decided.
     const three = running.get('three')!;
     await three.stop();

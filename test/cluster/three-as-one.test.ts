@@ -34,14 +34,14 @@ let farSite: ReplicaSite;
 let far: TestDaemon;
 
 const startFar = (): Promise<TestDaemon> => {
-  const place = farSite.places.get('syncer021')!;
+  const machine = farSite.places.get('syncer021')!;
   return startDaemon({
     cluster: farSite.cluster,
     node: 'syncer021',
     registries: [farSite.registry.url],
-    dataDir: place.dataDir,
-    gossipPort: place.gossip,
-    rpcPort: place.rpc,
+    dataDir: machine.dataDir,
+    gossipPort: machine.gossip,
+    rpcPort: machine.rpc,
     flags: ['--profile', 'local'],
   });
 };

@@ -175,7 +175,7 @@ export function step(
       const seenRevision = Math.max(state.seenRevision, leader.createdRevision);
       const won = { ...state, phase: 'leading', leader, etcdAway: false, seenRevision } as const;
       const writesFromMs = isOver ? sentMs : earlierUntilMs + inFlightMs;
-      const begun = { writesFromMs, cleared: isOver, doubted: undefined };
+      const begun = { writesFromMs, cleared: isOver, suspectedLease: undefined };
       return {
         state: { ...won, validUntilMs: validUntil(leader, sentMs, ttlMs), ...begun },
         effects: [{ type: 'lead', leader }],

@@ -10,7 +10,7 @@ const { signal } = new AbortController();
 const epoch = 7;
 
 /** A driver that records the calls that reach it. */
-function place(may: { write: boolean; renew: boolean; late?: boolean }) {
+function setUp(may: { write: boolean; renew: boolean; late?: boolean }) {
   const reached: string[] = [];
   let ended = 0;
   const values = ['kind', 'renewBatchSize', 'writesPerCall', 'longestLeaseSeconds'];
@@ -69,7 +69,7 @@ const others: Readonly<Record<string, Call>> = {
 
 describe('the fence', () => {
   it.each(Object.entries(writes))('lets %s through when it may write', async (name, call) => {
-    const { fenced, reached, asked, ended } = place({ write: true, renew: false });
+    const { fenced, reached, asked, ended } = setUp({ write: true, renew: false });
     expect(await call(fenced)).toMatchObject({ ok: true });
     expect(reached).toEqual([name]);
     expect(asked).toEqual([signal]);
@@ -77,14 +77,14 @@ describe('the fence', () => {
   });
 
   it.each(Object.entries(writes))('keeps %s back otherwise, to be retried', async (_, call) => {
-    const { fenced, reached } = place({ write: false, renew: true });
+    const { fenced, reached } = setUp({ write: false, renew: true });
     expect(await call(fenced)).toMatchObject({ ok: false, failure: { retry: true } });
     expect(reached).toEqual([]);
   });
 
   it('asks again for each write', async () => {
     const may = { write: true, renew: true };
-    const { fenced, reached } = place(may);
+    const { fenced, reached } = setUp(may);
     await writes.putInstance?.(fenced);
     may.write = false;
     await writes.putInstance?.(fenced);
@@ -92,7 +92,7 @@ describe('the fence', () => {
   });
 
   it('keeps back a copy with the stamp of another term', async () => {
-    const { fenced, reached, ended } = place({ write: true, renew: true });
+    const { fenced, reached, ended } = setUp({ write: true, renew: true });
     expect(await fenced.putInstance(nothing, copy(epoch - 1), signal)).toMatchObject({
       ok: false,
       failure: { retry: true },
@@ -102,7 +102,7 @@ describe('the fence', () => {
   });
 
   it.each(Object.entries(writes))('removes nothing after a wait (%s)', async (name, call) => {
-    const { fenced, reached, ended } = place({ write: true, renew: true, late: true });
+    const { fenced, reached, ended } = setUp({ write: true, renew: true, late: true });
     const isRemoval = name.startsWith('remove');
     expect(await call(fenced)).toMatchObject(
       isRemoval ? { ok: false, failure: { retry: true } } : { ok: true },
@@ -113,7 +113,7 @@ describe('the fence', () => {
 
   it('renews leases while it may, even if it may not write', async () => {
     const may = { write: false, renew: true };
-    const { fenced, reached } = place(may);
+    const { fenced, reached } = setUp(may);
     expect(await fenced.renew([], signal)).toMatchObject({ ok: true });
     may.renew = false;
     expect(await fenced.renew([], signal)).toMatchObject({ ok: false });
@@ -121,7 +121,7 @@ describe('the fence', () => {
   });
 
   it.each(Object.entries(others))('passes %s on', async (name, call) => {
-    const { fenced, reached, asked } = place({ write: false, renew: false });
+    const { fenced, reached, asked } = setUp({ write: false, renew: false });
     await call(fenced);
     expect(reached).toEqual([name]);
     expect(asked).toEqual([]);
@@ -137,7 +137,7 @@ describe('the fence', () => {
       'writesPerCall',
       'longestLeaseSeconds',
     ];
-    expect(Object.keys(place({ write: true, renew: true }).fenced).sort()).toEqual(known.sort());
+    expect(Object.keys(setUp({ write: true, renew: true }).fenced).sort()).toEqual(known.sort());
   });
 });
 

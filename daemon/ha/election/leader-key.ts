@@ -9,7 +9,7 @@ import type { LeaderEntry } from './election.ts';
 import { leaderKey } from '../keys.ts';
 import { ForeignValue, readLeader } from './leader-values.ts';
 
-/** A higher value saves reads, but if the watch hangs, a lost leader is noticed later. */
+/** Bounds how late a lost leader is noticed if the watch hangs. */
 const readEveryMs = 2_000;
 const retryMs = 300;
 

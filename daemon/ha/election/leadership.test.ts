@@ -184,7 +184,7 @@ describe('leadership', () => {
     expect(next.epochs).toEqual([2]);
   });
 
-  it('passes on when two signs show that its holder is dead', async () => {
+  it('passes on when a probe confirms that its holder is dead', async () => {
     const { clock, replicas, leader, mayWrite } = cluster('dead');
     const first = await leader();
     await clock.advanceAsync(5_000);

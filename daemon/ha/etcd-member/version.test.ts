@@ -9,7 +9,7 @@ const etcd = (text: string, node: string): ReplicaEtcd => {
 
 describe('an etcd beside others', () => {
   it.each([
-    // None runs yet: the one without a compatible neighbour gives way, and of two the newer one.
+    // None runs yet: the one without a compatible peer gives way, and of two the newer one.
     ['3.4.23', ['3.4.23', '3.6.17'], undefined],
     ['3.6.17', ['3.4.23', '3.4.23'], 'a'],
     ['3.4.23', ['3.6.17', '3.6.17'], 'a'],

@@ -5,10 +5,10 @@ import type { Liveness } from './tcp-probe.ts';
 import { createConfirmation, type Verdict } from './confirmation.ts';
 
 /**
- * Lets replicas doubt the leader `one`, and returns their verdicts and how long each took. The
+ * Lets replicas suspect the leader `one`, and returns their verdicts and how long each took. The
  * leader renews its lease if `isHeard`.
  */
-async function doubt(
+async function suspect(
   found: Readonly<Record<string, Liveness>>,
   isHeard: boolean,
   isEtcdAway = false,
@@ -51,26 +51,26 @@ async function doubt(
 }
 
 it('finds a leader dead at once if two replicas are refused', async () => {
-  const { verdicts, ended } = await doubt({ two: 'dead', three: 'dead' }, false);
+  const { verdicts, ended } = await suspect({ two: 'dead', three: 'dead' }, false);
   expect(verdicts).toEqual({ two: 'dead', three: 'dead' });
   expect(Math.max(...Object.values(ended))).toBeLessThan(100);
 });
 
 it('believes a refusal of a single replica only if etcd does not hear the leader either', async () => {
-  const apart = await doubt({ two: 'dead', three: 'answers' }, true);
+  const apart = await suspect({ two: 'dead', three: 'answers' }, true);
   expect(apart.verdicts).toEqual({ two: 'answers', three: 'answers' });
-  const alone = await doubt({ two: 'dead' }, false);
+  const alone = await suspect({ two: 'dead' }, false);
   expect(alone.verdicts).toEqual({ two: 'silent' });
   expect(alone.ended.two).toBeGreaterThanOrEqual(900);
 });
 
 it('finds a leader silent if etcd has not heard it for a second', async () => {
-  expect((await doubt({ two: 'silent' }, false)).verdicts).toEqual({ two: 'silent' });
-  expect((await doubt({ two: 'silent' }, true)).verdicts).toEqual({ two: 'answers' });
+  expect((await suspect({ two: 'silent' }, false)).verdicts).toEqual({ two: 'silent' });
+  expect((await suspect({ two: 'silent' }, true)).verdicts).toEqual({ two: 'answers' });
 });
 
 it('does not call a leader silent if etcd does not answer', async () => {
-  expect((await doubt({ two: 'silent' }, false, true)).verdicts).toEqual({ two: 'unconfirmed' });
-  const refused = await doubt({ two: 'dead', three: 'dead' }, false, true);
+  expect((await suspect({ two: 'silent' }, false, true)).verdicts).toEqual({ two: 'unconfirmed' });
+  const refused = await suspect({ two: 'dead', three: 'dead' }, false, true);
   expect(refused.verdicts).toEqual({ two: 'unconfirmed', three: 'unconfirmed' });
 });

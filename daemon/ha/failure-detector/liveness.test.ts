@@ -6,7 +6,7 @@ import { watchLiveness } from './liveness.ts';
 it('reports a leader that does not answer, each time, and no other replica', async () => {
   const clock = new VirtualClock();
   const told: string[] = [];
-  const pulses = new Map<string, Liveness>([
+  const results = new Map<string, Liveness>([
     ['one', 'answers'],
     ['two', 'answers'],
   ]);
@@ -15,7 +15,7 @@ it('reports a leader that does not answer, each time, and no other replica', asy
   const watch = watchLiveness(
     {
       leader: () => leader,
-      probe: (node) => Promise.resolve(pulses.get(node) ?? 'silent'),
+      probe: (node) => Promise.resolve(results.get(node) ?? 'silent'),
       lost: (node) => void told.push(node),
       clock,
     },
@@ -25,16 +25,16 @@ it('reports a leader that does not answer, each time, and no other replica', asy
   leader = 'two';
   await clock.advanceAsync(1_000);
   expect(told).toEqual([]);
-  pulses.set('two', 'silent');
+  results.set('two', 'silent');
   await clock.advanceAsync(1_000);
   expect(told.length).toBeGreaterThanOrEqual(2);
   expect(watch.of('two')).toBe('silent');
   expect(watch.of('one')).toBeUndefined();
-  pulses.set('two', 'dead');
+  results.set('two', 'dead');
   told.length = 0;
   await clock.advanceAsync(500);
   expect(told).toContain('two');
-  pulses.set('two', 'answers');
+  results.set('two', 'answers');
   await clock.advanceAsync(500);
   expect(watch.of('two')).toBe('answers');
   stop.abort();

@@ -16,7 +16,7 @@ async function listen(take: (socket: Socket, server: Server) => void): Promise<n
 
 afterEach(() => open.splice(0).forEach((server) => server.close()));
 
-describe('knocking at a process', () => {
+describe('probing a process', () => {
   it('finds one alive that greets', async () => {
     const port = await listen((socket) => void socket.end('hello'));
     expect(await probeTcp('127.0.0.1', port)).toBe('answers');

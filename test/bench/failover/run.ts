@@ -1,7 +1,7 @@
 // Benchmark: how long a site of three replicas cannot write after its leader's machine was killed (the syncer and its
 // etcd member at once), after both froze, and after the syncer was stopped gracefully. It is measured from outside: an
 // instance is registered at another site at that moment, and the time runs until the site's own registry has its copy.
-// The limit is the same without a failure. The next leader reports how long each step took, from the first sign on
+// The limit is the same without a failure. The next leader reports how long each step took, from the suspicion on
 // (ha/election/failover-times.ts).
 
 import { readFile } from 'node:fs/promises';
@@ -156,7 +156,7 @@ type Steps = Readonly<Record<'certain' | 'free' | 'won' | 'writes', number>>;
 
 interface Failover {
   readonly tookMs: number;
-  /** Times since the first sign: the second sign, the key removed, the term won, the right to write. */
+  /** Times since the suspicion: its confirmation, the key removed, the term won, the right to write. */
   readonly stepsMs: Steps | undefined;
   /** Whether its etcd member led the others, which then also have to elect a leader. */
   readonly ledEtcd: boolean;

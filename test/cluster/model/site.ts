@@ -99,7 +99,7 @@ export class Site {
 
   machine(node: string): Machine {
     const machine = this.machines.find((one) => one.node === node);
-    if (machine === undefined) throw new Error(`no place for ${node}`);
+    if (machine === undefined) throw new Error(`no machine for ${node}`);
     return machine;
   }
 

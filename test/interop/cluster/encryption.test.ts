@@ -1,4 +1,4 @@
-// The life of an encrypted etcd, in order: an upgrade from the released version with a crash in the change-over,
+// The life of an encrypted etcd, in order: an upgrade from the released version with a crash in the TLS migration,
 // renewals, a new address, the downgrade, a replaced machine, and an expulsion.
 // @module-tag etcd
 
@@ -47,7 +47,7 @@ let released: ReplicaWish;
 const fileOf = (node: string, ...names: string[]): string =>
   path.join(dataDirOf(site, node), ...names);
 const remove = (file: string): void => rmSync(file, { recursive: true, force: true });
-const start = (node: string, wish: ReplicaWish = {}) => guide.startReplica(site, node, wish);
+const start = (node: string, options: ReplicaWish = {}) => guide.startReplica(site, node, options);
 
 async function stop(node: string, signal?: NodeJS.Signals): Promise<void> {
   await site.replicas.get(node)?.stop(signal);

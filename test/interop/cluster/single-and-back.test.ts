@@ -30,14 +30,14 @@ let etcd: EtcdMember;
 let alone: TestDaemon;
 
 async function startAlone(): Promise<TestDaemon> {
-  const place = site.places.get('syncer011')!;
+  const machine = site.places.get('syncer011')!;
   return startDaemon({
     cluster: site.cluster,
     node: 'syncer011',
     registries: [site.registry.url],
-    dataDir: place.dataDir,
-    gossipPort: place.gossip,
-    rpcPort: place.rpc,
+    dataDir: machine.dataDir,
+    gossipPort: machine.gossip,
+    rpcPort: machine.rpc,
     join: [far.gossip],
     flags: ['--profile', 'local'],
   });
