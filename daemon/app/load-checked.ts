@@ -20,7 +20,7 @@ import {
 } from '../config/load.ts';
 import type { ConfigProblem, Message } from '../config/problems.ts';
 import type { Config } from '../config/schema.ts';
-import { refusalOfSettings } from '../registry/catalog/kinds.ts';
+import { validateSettings } from '../registry/catalog/kinds.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
 import { readPem } from '../support/pem-file.ts';
 import { findPage } from '../api/web/page-files.ts';
@@ -93,7 +93,7 @@ function materialProblems(
   ];
   if (problems.length > 0) return problems;
   const settings = { ...registry.options, ...registryAccess(registry, clusterName) };
-  const refusal = refusalOfSettings(registry.kind, settings);
+  const refusal = validateSettings(registry.kind, settings);
   return refusal === undefined ? [] : [problemOfRejection(refusal, registry, entries)];
 }
 

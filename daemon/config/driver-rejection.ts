@@ -1,6 +1,6 @@
 // Turns the refusal of a built-in driver to begin with its settings into a problem with the key, the value and its line.
 
-import { WrongSetting } from '../registry/invalid-setting.ts';
+import { InvalidSettingError } from '../registry/invalid-setting.ts';
 import type { DriverName } from '../registry/driver-names.ts';
 import { kinds } from '../registry/catalog/kinds.ts';
 import { optionsKey } from './driver-options.ts';
@@ -13,7 +13,7 @@ export function problemOfRejection(
   { kind, options }: Config['registry'],
   entries: LoadedConfig['entries'],
 ): ConfigProblem {
-  const name = refusal instanceof WrongSetting ? refusal.setting : 'kind';
+  const name = refusal instanceof InvalidSettingError ? refusal.setting : 'kind';
   const isOption = Object.hasOwn(kinds[kind as DriverName].options, name);
   const key = isOption ? `${optionsKey}.${name}` : `registry.${name}`;
   const entry = entries.find((one) => one.key === (isOption ? optionsKey : key));
@@ -24,7 +24,7 @@ export function problemOfRejection(
     parameters: { key, value, source, nearest: 'none' },
     expects,
   });
-  if (!(refusal instanceof WrongSetting)) {
+  if (!(refusal instanceof InvalidSettingError)) {
     return wrongValue({ key: 'config.expects.other', parameters: { detail: refusal.message } });
   }
   const { expected } = refusal;

@@ -34,13 +34,13 @@ export type RegistryCondition =
       readonly reason: UnknownReason;
       readonly detail: string;
       /** What may be lost, which people read in their language instead of `detail`. */
-      readonly missing?: Lack | undefined;
+      readonly missing?: MissingData | undefined;
       /** The time since the last complete answer. Missing if there was none, or if that is unknown. */
       readonly silentForMs?: number;
     };
 
 /** What a registry may have lost. */
-export interface Lack {
+export interface MissingData {
   /** Not given if nobody knows what there was. */
   readonly instances?: number | undefined;
   readonly services?: number | undefined;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { eachLimited, untilTrouble } from './each-limited.ts';
+import { eachLimited, untilError } from './each-limited.ts';
 import { badAnswer } from './result.ts';
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
@@ -30,8 +30,8 @@ describe('each limited', () => {
       if (item === 3) await turn();
       return item === 2 ? error : undefined;
     };
-    expect(await untilTrouble([1, 2, 3, 4, 5, 6], 3, work)).toBe(error);
+    expect(await untilError([1, 2, 3, 4, 5, 6], 3, work)).toBe(error);
     expect(seen).toEqual([1, 2, 3, 4]);
-    expect(await untilTrouble([1, 3], 2, work)).toBeUndefined();
+    expect(await untilError([1, 3], 2, work)).toBeUndefined();
   });
 });

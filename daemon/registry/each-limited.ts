@@ -16,7 +16,7 @@ export async function eachLimited<T>(
 }
 
 /** The same, but returns the first failure and starts no more calls after it. Running calls are awaited. */
-export async function untilTrouble<T>(
+export async function untilError<T>(
   items: readonly T[],
   limit: number,
   work: (item: T) => Promise<RegistryError | undefined>,

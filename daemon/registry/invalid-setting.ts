@@ -19,7 +19,7 @@ export type Expectation =
   | { readonly is: 'usable'; readonly reason: string }
   | { readonly is: 'readable'; readonly file: string; readonly reason: string };
 
-export class WrongSetting extends Error {
+export class InvalidSettingError extends Error {
   /** An option of the driver, or a key below `registry`. */
   readonly setting: string;
   readonly expected: Expectation;

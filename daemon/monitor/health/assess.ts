@@ -7,7 +7,7 @@ import { textOfProblem } from '../../config/problems.ts';
 import type { StorageState } from './storage-conditions.ts';
 import type { ConfigStatus } from '../../config/live/types.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
-import type { Lack } from '../../registry/driver.ts';
+import type { MissingData } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Severity, TextValue } from '../../../proto/health.ts';
@@ -113,7 +113,7 @@ function registryConditions(sync: SyncStatus): readonly Condition[] {
 }
 
 /** What is missing (`known`: nothing is known of it, `counted`, or `told` in `detail`), and until when it may return. */
-function lossOf(missing: Lack | undefined): Readonly<Record<string, TextValue>> {
+function lossOf(missing: MissingData | undefined): Readonly<Record<string, TextValue>> {
   const { instances, services = 0, untilMs } = missing ?? {};
   const known = instances === undefined ? 'nothing' : 'counted';
   return {

@@ -28,7 +28,7 @@ const settings: Readonly<Record<DriverName, (given: unknown) => unknown>> = {
 };
 
 /** Returns why a built-in driver would reject these settings. `undefined` if they are valid, or the kind is external. */
-export function refusalOfSettings(kind: string, given: unknown): Error | undefined {
+export function validateSettings(kind: string, given: unknown): Error | undefined {
   if (!Object.hasOwn(settings, kind)) return undefined;
   try {
     settings[kind as DriverName](given);

@@ -8,7 +8,7 @@ import { boundedMap } from '../../support/expiring-map.ts';
 type Part = keyof ServiceKey;
 
 /** The identity of an application that does not specify it. These are the defaults of ServiceComb. */
-export const usualKey = {
+export const defaultKey = {
   domain: 'default',
   project: 'default',
   environment: '',
@@ -21,7 +21,7 @@ const versionPattern = /^\d{1,5}(\.\d{1,5}){0,3}$/;
 
 /** Returns an application's version if other registries accept it, and otherwise the default. */
 export function versionFrom(version: string | undefined): string {
-  return version !== undefined && versionPattern.test(version) ? version : usualKey.version;
+  return version !== undefined && versionPattern.test(version) ? version : defaultKey.version;
 }
 
 /** What applications commonly call their version in their metadata. */
@@ -36,7 +36,7 @@ export interface ServiceIdRules<Place extends object> {
   /** Metadata keys by which an instance names its service, in the order of the id; an application may set them too. */
   readonly keys: Readonly<Partial<Record<Part, string>>>;
   /** Returns the identity of a service at this place whose metadata specifies nothing else. */
-  usualKeyAt(place: Place): ServiceKey;
+  defaultKeyAt(place: Place): ServiceKey;
   /** The place as the first parts of an id. An empty part means the default. */
   textsOf(place: Place): readonly string[];
   /** Returns `undefined` if the parts name no place. */
@@ -78,7 +78,7 @@ export function createServiceIds<Place extends object>(
   };
 
   const serviceIdOf: ServiceIds<Place>['serviceIdOf'] = (identity) => {
-    const defaults = rules.usualKeyAt(identity);
+    const defaults = rules.defaultKeyAt(identity);
     const texts = parts.map((part) => {
       const text = identity.key[part];
       if (text === defaults[part]) return '';
@@ -94,7 +94,7 @@ export function createServiceIds<Place extends object>(
       const texts = escaped.map((text) => (text === emptyMark ? '' : decodeURIComponent(text)));
       const place = rules.placeIn(texts);
       if (place === undefined) return undefined;
-      const key = { ...rules.usualKeyAt(place) };
+      const key = { ...rules.defaultKeyAt(place) };
       const first = rules.textsOf(place).length;
       for (const [at, part] of parts.entries()) {
         if (escaped[first + at]) key[part] = texts[first + at] ?? '';
@@ -116,12 +116,12 @@ export function createServiceIds<Place extends object>(
   };
 
   return {
-    identityOf: (place, metadata, defaults = rules.usualKeyAt(place)) => ({
+    identityOf: (place, metadata, defaults = rules.defaultKeyAt(place)) => ({
       ...place,
       key: keyIn(defaults, metadata),
     }),
     identityMetadata({ key, ...place }, others) {
-      const base = keyIn(rules.usualKeyAt(place as unknown as Place), others);
+      const base = keyIn(rules.defaultKeyAt(place as unknown as Place), others);
       return Object.fromEntries(
         keyNames.flatMap(([part, name]) => (key[part] === base[part] ? [] : [[name, key[part]]])),
       );

@@ -1,6 +1,6 @@
 // Parses the addresses of a registry.
 
-import { WrongSetting } from '../invalid-setting.ts';
+import { InvalidSettingError } from '../invalid-setting.ts';
 
 /** One server whose API may be below a path. */
 export interface ServerAddress {
@@ -16,7 +16,7 @@ export function urlOf(address: string, example: string): URL {
   const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url !== undefined && /^https?:$/.test(url.protocol)) return url;
   const shown = address.replace(/\/\/[^/@]*@/, '//');
-  throw new WrongSetting('addresses', `'${shown}' is no address; write it as ${example}`, {
+  throw new InvalidSettingError('addresses', `'${shown}' is no address; write it as ${example}`, {
     is: 'base-url',
   });
 }
@@ -26,7 +26,7 @@ export function serverAt({ origin, pathname, search, hash }: URL, defaultPath = 
   const basePath = pathname.replace(/\/+$/, '') || defaultPath;
   const shown = `${origin}${basePath}`;
   if (search + hash === '') return { origin, basePath, shown };
-  throw new WrongSetting('addresses', `'${shown}' has a query or a fragment; take it away`, {
+  throw new InvalidSettingError('addresses', `'${shown}' has a query or a fragment; take it away`, {
     is: 'base-url',
   });
 }

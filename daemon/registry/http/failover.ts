@@ -1,7 +1,7 @@
 // Several addresses of one registry: one is in use, and the others are asked in turn when it cannot be
 // reached or is silent. The one that answers is in use from then on.
 
-import { signOf, watchHost, type HostWatch } from './host-probe.ts';
+import { probeHost, watchHost, type HostWatch } from './host-probe.ts';
 import { isAway, type RegistryError } from '../result.ts';
 
 export interface FailoverEvents {
@@ -44,7 +44,7 @@ export function createFailover<A extends string | { readonly origin: string }>(
   for (const address of addresses.length > 1 ? addresses : []) {
     const others = addresses.filter((each) => originOf(each) !== originOf(address));
     const findOther = async (): Promise<A | undefined> => {
-      const results = await Promise.all(others.map((each) => signOf(originOf(each))));
+      const results = await Promise.all(others.map((each) => probeHost(originOf(each))));
       return others[results.indexOf('answers')];
     };
     watches.set(

@@ -50,7 +50,7 @@ export function watchHost<A>(
       const sinceMs = systemClock.monotonicMs();
       await new Promise<void>((resolve) => systemClock.after(quietMs, resolve));
       if (waiting.size === 0 || answeredAtMs > sinceMs) continue;
-      const [state, next] = await Promise.all([signOf(origin), findOther()]);
+      const [state, next] = await Promise.all([probeHost(origin), findOther()]);
       if (state !== 'silent' || next === undefined || answeredAtMs > sinceMs) continue;
       const reason = new errors.SocketError(`${origin} is silent, and another address answers`);
       const left = [...waiting];
@@ -86,7 +86,7 @@ export function watchHost<A>(
 }
 
 /** Sends a probe. `gone`: the connection was refused, or there is no route to the host. */
-export function signOf(origin: string): Promise<'answers' | 'gone' | 'silent'> {
+export function probeHost(origin: string): Promise<'answers' | 'gone' | 'silent'> {
   return new Promise((resolve) => {
     const { protocol, hostname, port } = new URL(origin);
     // `OPTIONS *` needs no rights. The certificate does not matter, because nothing secret is sent and no content is

@@ -48,14 +48,14 @@ export function listIn(value: unknown, what: string): readonly unknown[] {
   return isMissing(value) ? emptyList : listOf(value, what);
 }
 
-export function textsIn(value: unknown, what: string): readonly string[] {
+export function stringsIn(value: unknown, what: string): readonly string[] {
   const list = listIn(value, what);
   const other = list.findIndex((each) => typeof each !== 'string');
   if (other < 0) return list as readonly string[];
   throw new AnswerError(`${what} has ${preview(list[other])}, which is no text`);
 }
 
-export function textMapIn(value: unknown, what: string): StringMap {
+export function stringMapIn(value: unknown, what: string): StringMap {
   if (isMissing(value)) return emptyMap;
   const json = objectOf(value, what);
   for (const key in json) {
@@ -66,7 +66,7 @@ export function textMapIn(value: unknown, what: string): StringMap {
   return json as StringMap;
 }
 
-export function textAt(json: Json, key: string): string {
+export function stringAt(json: Json, key: string): string {
   const value = json[key] ?? '';
   if (typeof value === 'string') return value;
   throw new AnswerError(`${key} is no text but ${preview(value)}`);

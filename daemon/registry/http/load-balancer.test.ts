@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { askAllBehind, readConnections } from './load-balancer.ts';
+import { askAllBackends, readConnections } from './load-balancer.ts';
 import { badAnswer, type Result } from '../result.ts';
 
 const failure = { ok: false, error: badAnswer('cut off') } as const;
@@ -11,7 +11,7 @@ async function search(answer: (call: number) => boolean | undefined) {
     const value = answer(calls++);
     return Promise.resolve(value === undefined ? failure : { ok: true, value });
   };
-  const outcome = await askAllBehind(ask, (all) => all.includes(true));
+  const outcome = await askAllBackends(ask, (all) => all.includes(true));
   return { outcome, calls };
 }
 

@@ -15,7 +15,7 @@ const turns = 5;
  * Repeats a call until `isEnough` accepts the answers so far, or every server has most likely answered. Returns the
  * answers, or the error of a turn without any.
  */
-export async function askAllBehind<T>(
+export async function askAllBackends<T>(
   ask: () => Promise<Result<T>>,
   isEnough: (answers: readonly T[]) => boolean,
 ): Promise<Result<readonly T[]>> {

@@ -43,7 +43,7 @@ export async function tokenIn(file: string, mayBeEmpty = false): Promise<LoggedI
   }
 }
 
-export class LoginKeeper {
+export class TokenCache {
   readonly #logIn: () => Promise<LoggedIn>;
   readonly #nowMs: () => number;
   #current:

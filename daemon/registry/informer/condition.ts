@@ -1,7 +1,7 @@
 // Derives the condition of a registry from what a read has shown.
 
 import type { Clock } from '../../support/clock.ts';
-import type { Lack, RegistryCondition, UnknownReason } from '../driver.ts';
+import type { MissingData, RegistryCondition, UnknownReason } from '../driver.ts';
 import type { ReadError } from './source.ts';
 
 /** Why a removal has to wait, and until when. */
@@ -78,6 +78,6 @@ export function conditionOfError(error: ReadError): RegistryCondition {
   return unknown(isOverloadedOrBroken ? 'server-error' : 'bad-answer', detail);
 }
 
-function unknown(reason: UnknownReason, detail: string, missing?: Lack): RegistryCondition {
+function unknown(reason: UnknownReason, detail: string, missing?: MissingData): RegistryCondition {
   return { state: 'unknown', reason, detail, missing };
 }

@@ -8,7 +8,7 @@ import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { serviceFrom } from '../codec/service-content.ts';
-import { usualKey } from '../codec/service-ids.ts';
+import { defaultKey } from '../codec/service-ids.ts';
 import type { InstanceRef, RegistryChange, RegistryCondition, RegistryMemory } from '../driver.ts';
 import { badAnswer } from '../result.ts';
 import { Informer } from './informer.ts';
@@ -45,7 +45,7 @@ export function serviceOf(serviceId: string): Service {
   const key = serviceId === 'canary' ? canaryKey : { name: serviceId };
   const { project } = refOf(serviceId);
   const origin = serviceId === 'canary' ? 'north' : undefined;
-  return serviceFrom({ ...usualKey, ...key, project }, serviceId, undefined, origin);
+  return serviceFrom({ ...defaultKey, ...key, project }, serviceId, undefined, origin);
 }
 
 /** An instance whose id begins with `copy`, or that is in the service `canary`, has a stamp. */

@@ -7,7 +7,7 @@ import { createKeyedLock } from '../../support/keyed-lock.ts';
 import type { InstanceRef, WriteResult } from '../driver.ts';
 import { done, failedAs, type Failed } from '../write-failure.ts';
 import { retryOvertaken, stampIn, toDone, toFailure } from './attempts.ts';
-import { refusalOfEpoch, refusalOfOwner, stampOf } from './ownership.ts';
+import { checkEpoch, checkOwner, stampOf } from './ownership.ts';
 import type { CarriedService, Intent, Put, Sink, Traits } from './sink.ts';
 
 /** The longest name in DNS. */
@@ -120,8 +120,7 @@ export class InstanceWriter<Raw> {
       const result = await this.#withExisting(ref, 'delete', signal, async (found, confirmed) => {
         for (const raw of found) {
           const existing = { instanceId: ref.instanceId, stamp: stampIn(this.#sink, raw) };
-          const rejection =
-            refusalOfOwner(existing, { originCluster }) ?? this.#sink.checkOwner?.(raw);
+          const rejection = checkOwner(existing, { originCluster }) ?? this.#sink.checkOwner?.(raw);
           if (rejection !== undefined) return confirmed ? rejection : 'overtaken';
           const deleted = await this.#delete(ref, raw, signal);
           if (deleted === 'overtaken' || !deleted.ok) return deleted;
@@ -206,11 +205,7 @@ export class InstanceWriter<Raw> {
 
   #checkReplace({ instanceId }: InstanceRef, raw: Raw, ours: InstanceStamp): Failed | undefined {
     const existing = { instanceId, stamp: stampIn(this.#sink, raw) };
-    return (
-      refusalOfOwner(existing, ours) ??
-      this.#sink.checkOwner?.(raw) ??
-      refusalOfEpoch(existing, ours)
-    );
+    return checkOwner(existing, ours) ?? this.#sink.checkOwner?.(raw) ?? checkEpoch(existing, ours);
   }
 
   #isLeasedHere(raw: Raw): boolean {

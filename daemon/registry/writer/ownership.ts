@@ -17,12 +17,12 @@ export interface Existing {
 export function refusalToReplace(found: Found, copy: Instance): Failed | undefined {
   const stamp = stampOf(copy);
   const existing = found && existingOf(found);
-  return existing && (refusalOfOwner(existing, stamp) ?? refusalOfEpoch(existing, stamp));
+  return existing && (checkOwner(existing, stamp) ?? checkEpoch(existing, stamp));
 }
 
 /** Returns why `found` must not be removed as a copy from `originCluster`; `undefined`: it may. */
 export function refusalToRemove(found: Found, originCluster: string): Failed | undefined {
-  return found && refusalOfOwner(existingOf(found), { originCluster });
+  return found && checkOwner(existingOf(found), { originCluster });
 }
 
 /** Throws for a copy without a stamp, which is a bug. */
@@ -36,7 +36,7 @@ export function stampOf(copy: Instance): InstanceStamp {
  * Returns why the existing instance is not ours, if it is not. Without `originInstance`, every copy from the cluster is
  * ours.
  */
-export function refusalOfOwner(
+export function checkOwner(
   { instanceId, stamp }: Existing,
   ours: Pick<InstanceStamp, 'originCluster'> & Partial<InstanceStamp>,
 ): Failed | undefined {
@@ -59,7 +59,7 @@ export function isWrittenAfter(
 }
 
 /** Rejects the replacement of a copy that a later epoch has written. */
-export function refusalOfEpoch(
+export function checkEpoch(
   { instanceId, stamp }: Existing,
   ours: Pick<InstanceStamp, 'epoch'>,
 ): Failed | undefined {

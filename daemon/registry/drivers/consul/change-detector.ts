@@ -5,7 +5,7 @@
 import type { Clock } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import type { CacheView, Read, Step } from '../../assemble.ts';
-import { untilTrouble } from '../../each-limited.ts';
+import { untilError } from '../../each-limited.ts';
 import type { RegistryError, Result } from '../../result.ts';
 import { readConcurrency, type ConsulApi } from './api.ts';
 import { summariseCatalog } from './catalog-summary.ts';
@@ -121,7 +121,7 @@ export class ChangeDetector {
       (name) => (listings.get(name)?.hasNatives ?? true) === withNatives,
     );
     const changed: string[] = [];
-    const error = await untilTrouble(names, readConcurrency, async (name) => {
+    const error = await untilError(names, readConcurrency, async (name) => {
       const index = cache.sizeOf(name) <= smallService ? undefined : await api.serviceIndex(name);
       if (index?.ok === false) return index.error;
       if (index?.value !== (listings.get(name)?.index ?? 0)) changed.push(name);

@@ -2,7 +2,7 @@
 
 import { createHttpClient, type HttpClient, type HttpRequest } from '../../http/client.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
-import { LoginKeeper, tokenIn } from '../../http/login.ts';
+import { TokenCache, tokenIn } from '../../http/login.ts';
 import type { ConsulSettings } from './options.ts';
 
 export type Client = Pick<HttpClient, 'address' | 'call' | 'close'>;
@@ -19,7 +19,7 @@ export function createClient(
   const http = createHttpClient({ settings, connections, events, headers, errorOf });
   const { credentials } = settings;
   const file = credentials && 'tokenFile' in credentials ? credentials.tokenFile : undefined;
-  const login = file === undefined ? undefined : new LoginKeeper(() => tokenIn(file), nowMs);
+  const login = file === undefined ? undefined : new TokenCache(() => tokenIn(file), nowMs);
   const fixedToken = credentials && 'token' in credentials ? credentials.token : undefined;
 
   const callWith = (request: HttpRequest, token: string | undefined) =>

@@ -3,7 +3,7 @@
 import { auditMs, fullReadMs, ownersWaitMs, requestTimeoutMs } from '../../default-options.ts';
 import { urlOf } from '../../http/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
-import { WrongSetting } from '../../invalid-setting.ts';
+import { InvalidSettingError } from '../../invalid-setting.ts';
 
 export const consul = {
   kind: 'consul',
@@ -60,14 +60,14 @@ export function consulSettings(options: unknown): ConsulSettings {
 function originOf(address: string): string {
   const { origin, username, password, pathname, search, hash } = urlOf(address, 'http://host:8500');
   if (username + password !== '') {
-    throw new WrongSetting(
+    throw new InvalidSettingError(
       'addresses',
       `'${origin}' has a user; Consul takes a token (registry.credentials.token)`,
       { is: 'base-url' },
     );
   }
   if (pathname + search + hash === '/') return origin;
-  throw new WrongSetting(
+  throw new InvalidSettingError(
     'addresses',
     `'${address}' has more than scheme, host and port; take the rest away`,
     { is: 'no-path' },

@@ -3,7 +3,7 @@
 
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
 import { identityKeys } from '../../codec/metadata-keys.ts';
-import { createServiceIds, usualKey } from '../../codec/service-ids.ts';
+import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
 
 /** A service, as its id describes it. */
 export interface Identity {
@@ -14,7 +14,7 @@ export interface Identity {
 
 const ids = createServiceIds<Pick<Identity, 'name'>>({
   keys: identityKeys,
-  usualKeyAt: ({ name }) => ({ ...usualKey, name }),
+  defaultKeyAt: ({ name }) => ({ ...defaultKey, name }),
   textsOf: ({ name }) => [name],
   placeIn: ([name = '']) => (name === '' ? undefined : { name }),
 });

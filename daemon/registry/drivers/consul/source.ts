@@ -13,9 +13,9 @@ import type {
   Source,
   SourceStatus,
 } from '../../assemble.ts';
-import { namesAlike } from '../../codec/name-collisions.ts';
+import { nameCollisions } from '../../codec/name-collisions.ts';
 import type { DriverEnvironment } from '../../driver.ts';
-import { untilTrouble } from '../../each-limited.ts';
+import { untilError } from '../../each-limited.ts';
 import type { RegistryError, Result } from '../../result.ts';
 import { permissionError, readConcurrency, type ConsulApi } from './api.ts';
 import { createBlockingWatch } from './blocking-watch.ts';
@@ -176,7 +176,7 @@ export class ConsulSource implements Source<EntryData> {
       'changes-found-by': this.#detector.method,
       'index-resets': String(this.#indexResets),
       'of-nacos-sync': String(this.#listings.ofNacosSync),
-      'names-alike': namesAlike(this.#listings.names()),
+      'names-alike': nameCollisions(this.#listings.names()),
     };
     return { version, identity, findings };
   }
@@ -232,7 +232,7 @@ export class ConsulSource implements Source<EntryData> {
     output: Output,
     consistent = false,
   ): Promise<RegistryError | undefined> {
-    return untilTrouble([...names], readConcurrency, async (name) => {
+    return untilError([...names], readConcurrency, async (name) => {
       const requestedMs = this.#options.clock.monotonicMs();
       const answer = await this.#api.service(name, { consistent });
       if (!answer.ok) return answer.error;

@@ -8,9 +8,9 @@ import {
   listOf,
   numberAt,
   objectOf,
-  textAt,
-  textMapIn,
-  textsIn,
+  stringAt,
+  stringMapIn,
+  stringsIn,
   type Json,
 } from '../../http/json.ts';
 
@@ -56,7 +56,7 @@ export function decodeNames(body: unknown): ReadonlyMap<string, string> {
     Object.entries(objectOf(body, 'answer'))
       .filter(([name]) => name !== '')
       // Consul lists the tags in another order each time.
-      .map(([name, tags]) => [name, JSON.stringify([...textsIn(tags, 'tags')].sort())]),
+      .map(([name, tags]) => [name, JSON.stringify([...stringsIn(tags, 'tags')].sort())]),
   );
 }
 
@@ -83,14 +83,14 @@ export type InstanceSummary = Pick<ConsulInstance, 'name' | 'node' | 'nodeAddres
 export function decodeSummaries(body: unknown): readonly InstanceSummary[] {
   return listOf(body, 'answer').flatMap((each) => {
     const node = objectOf(each, 'node');
-    if (textAt(node, 'PeerName') !== '') return [];
+    if (stringAt(node, 'PeerName') !== '') return [];
     return listIn(node.Services, 'Services')
       .map((one) => objectOf(one, 'service'))
-      .filter((service) => isPlain({ kind: textAt(service, 'Kind') }))
+      .filter((service) => isPlain({ kind: stringAt(service, 'Kind') }))
       .map((service) => ({
-        name: textAt(service, 'Service'),
-        node: textAt(node, 'Node'),
-        nodeAddress: textAt(node, 'Address'),
+        name: stringAt(service, 'Service'),
+        node: stringAt(node, 'Node'),
+        nodeAddress: stringAt(node, 'Address'),
         modifyIndex: numberAt(service, 'ModifyIndex'),
       }));
   });
@@ -103,7 +103,7 @@ export function isPlain({ kind }: Pick<ConsulInstance, 'kind'>): boolean {
 
 /** Parses an answer of `/status/peers`. */
 export function decodeServers(body: unknown): readonly string[] {
-  return textsIn(listOf(body, 'peers'), 'peers');
+  return stringsIn(listOf(body, 'peers'), 'peers');
 }
 
 /** Parses an answer of `/agent/self`. */
@@ -112,7 +112,7 @@ export function decodeAgent(body: unknown): {
   readonly datacenter: string;
 } {
   const config = objectOf(objectOf(body, 'answer').Config, 'Config');
-  return { version: textAt(config, 'Version'), datacenter: textAt(config, 'Datacenter') };
+  return { version: stringAt(config, 'Version'), datacenter: stringAt(config, 'Datacenter') };
 }
 
 /** Returns the metadata of this node from an answer of `/catalog/nodes`. */
@@ -120,7 +120,7 @@ export function decodeNodeMeta(body: unknown, node: string): StringMap | undefin
   const found = listOf(body, 'answer')
     .map((each) => objectOf(each, 'node'))
     .find((each) => each.Node === node);
-  return found === undefined ? undefined : textMapIn(found.Meta, 'Meta');
+  return found === undefined ? undefined : stringMapIn(found.Meta, 'Meta');
 }
 
 function decodeInstance(value: unknown, translated: boolean): ConsulInstance {
@@ -132,29 +132,29 @@ function decodeInstance(value: unknown, translated: boolean): ConsulInstance {
   const wanOf = ({ TaggedAddresses }: Json): unknown =>
     translated ? objectOf(TaggedAddresses ?? {}, 'TaggedAddresses').wan : undefined;
   const place = objectOf(wanOf(service) ?? service, 'wan');
-  const address = textAt(place, 'Address');
+  const address = stringAt(place, 'Address');
   const instance: ConsulInstance = {
-    node: textAt(node, 'Node'),
-    nodeAddress: textAt(node, 'Address'),
-    datacenter: textAt(node, 'Datacenter'),
+    node: stringAt(node, 'Node'),
+    nodeAddress: stringAt(node, 'Address'),
+    datacenter: stringAt(node, 'Datacenter'),
     zone:
       locality === undefined || locality === null
         ? ''
-        : textAt(objectOf(locality, 'Locality'), 'Zone'),
-    id: textAt(service, 'ID'),
-    name: textAt(service, 'Service'),
-    kind: textAt(service, 'Kind'),
-    address: address === '' ? textAt({ address: wanOf(node) }, 'address') : address,
+        : stringAt(objectOf(locality, 'Locality'), 'Zone'),
+    id: stringAt(service, 'ID'),
+    name: stringAt(service, 'Service'),
+    kind: stringAt(service, 'Kind'),
+    address: address === '' ? stringAt({ address: wanOf(node) }, 'address') : address,
     port: numberAt(place, 'Port') || numberAt(service, 'Port'),
-    tags: textsIn(service.Tags, 'Tags'),
-    meta: textMapIn(service.Meta, 'Meta'),
+    tags: stringsIn(service.Tags, 'Tags'),
+    meta: stringMapIn(service.Meta, 'Meta'),
     weights: { passing: weightOf(weights.Passing), warning: weightOf(weights.Warning) },
     checks: listIn(entry.Checks, 'Checks').map(decodeCheck),
     modifyIndex: numberAt(service, 'ModifyIndex'),
     registered:
-      textAt(node, 'ID') === ''
+      stringAt(node, 'ID') === ''
         ? undefined
-        : `${textAt(node, 'ID')}@${numberAt(service, 'CreateIndex')}`,
+        : `${stringAt(node, 'ID')}@${numberAt(service, 'CreateIndex')}`,
   };
   if (instance.node === '' || instance.id === '' || instance.name === '') {
     throw new AnswerError('entry without node, id or service');
@@ -165,10 +165,10 @@ function decodeInstance(value: unknown, translated: boolean): ConsulInstance {
 function decodeCheck(value: unknown): ConsulCheck {
   const check = objectOf(value, 'check');
   return {
-    node: textAt(check, 'Node'),
-    id: textAt(check, 'CheckID'),
-    status: textAt(check, 'Status'),
-    service: textAt(check, 'ServiceName'),
+    node: stringAt(check, 'Node'),
+    id: stringAt(check, 'CheckID'),
+    status: stringAt(check, 'Status'),
+    service: stringAt(check, 'ServiceName'),
   };
 }
 

@@ -3,7 +3,7 @@
 import type { Cached, Entry, Source } from '../../assemble.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
 import { eachLimited } from '../../each-limited.ts';
-import { askAllBehind } from '../../http/load-balancer.ts';
+import { askAllBackends } from '../../http/load-balancer.ts';
 import type { RegistryError, Result } from '../../result.ts';
 import { isAboutId, isUnreachableId, type EurekaApi } from './api.ts';
 import type { EurekaAddress } from './options.ts';
@@ -62,7 +62,7 @@ export function createLookUp(options: LookUpOptions): NonNullable<Source<string>
       const isDoubtful = missing.origin === undefined && !missing.deregistered;
       if (!isDoubtful || !options.isLoadBalanced() || failedSearches >= maxFailedSearches)
         return here;
-      const answers = await askAllBehind(
+      const answers = await askAllBackends(
         () => find(missing),
         (found) => found.some(Boolean),
       );

@@ -3,7 +3,7 @@
 
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
 import { identityKeys } from '../../codec/metadata-keys.ts';
-import { createServiceIds, usualKey } from '../../codec/service-ids.ts';
+import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
 
 /** A service, as its id describes it. */
 export interface Identity {
@@ -13,13 +13,13 @@ export interface Identity {
 }
 
 const usualKeyAt = ({ app }: Pick<Identity, 'app'>): ServiceKey => ({
-  ...usualKey,
+  ...defaultKey,
   name: app.toLowerCase(),
 });
 
 const ids = createServiceIds<Pick<Identity, 'app'>>({
   keys: identityKeys,
-  usualKeyAt,
+  defaultKeyAt: usualKeyAt,
   textsOf: ({ app }) => [app],
   placeIn: ([app = '']) => (app === '' || app !== app.toUpperCase() ? undefined : { app }),
 });

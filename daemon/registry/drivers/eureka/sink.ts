@@ -8,7 +8,7 @@ import { expiringMap } from '../../../support/expiring-map.ts';
 import type { InformerContext, Put, Replicas, Sink, Written } from '../../assemble.ts';
 import { contentKeys } from '../../codec/metadata-keys.ts';
 import type { InstanceRef } from '../../driver.ts';
-import { untilTrouble } from '../../each-limited.ts';
+import { untilError } from '../../each-limited.ts';
 import { done, failedAs, failedBy, tooLarge, type Failed } from '../../write-failure.ts';
 import { isUnreachableId, type EurekaApi } from './api.ts';
 import {
@@ -115,7 +115,7 @@ export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink
 
     async renew(refs, signal) {
       const missing: InstanceRef[] = [];
-      const error = await untilTrouble(refs, renewConcurrency, async (ref) => {
+      const error = await untilError(refs, renewConcurrency, async (ref) => {
         const app = parseServiceId(ref.serviceId)?.app;
         const isValid = app !== undefined && !isUnreachableId(ref.instanceId);
         const renewed = isValid ? await api.renew(app, ref.instanceId, signal) : undefined;

@@ -13,7 +13,7 @@ import type {
 } from '../../assemble.ts';
 import { contentKeys } from '../../codec/metadata-keys.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
-import { namesAlike } from '../../codec/name-collisions.ts';
+import { nameCollisions } from '../../codec/name-collisions.ts';
 import type { DriverEnvironment } from '../../driver.ts';
 import { badAnswer } from '../../result.ts';
 import type { EurekaApi } from './api.ts';
@@ -120,7 +120,7 @@ export function createSource(options: SourceOptions): Source<App> {
         ...monitor.findings,
         'full-reads-by-hash': String(repairs),
         'of-nacos-sync': String(cursor.ofNacosSync),
-        'names-alike': namesAlike([...cache.services()].map(({ key }) => key.name)),
+        'names-alike': nameCollisions([...cache.services()].map(({ key }) => key.name)),
       };
       return { version: 'unknown', findings };
     },

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { errorMessage } from '../../../../proto/error-message.ts';
 import { bracketed } from '../../../support/address.ts';
 import type { RegistryAccess } from '../../access.ts';
-import { WrongSetting } from '../../invalid-setting.ts';
+import { InvalidSettingError } from '../../invalid-setting.ts';
 import { environmentProxy } from './environment-proxy.ts';
 import {
   contextOf,
@@ -61,7 +61,7 @@ function foundContext(
     if (files.length > 0) return readKubeconfig(files, context);
   } catch (error) {
     const reason = errorMessage(error);
-    throw new WrongSetting('kubeconfig', reason, { is: 'usable', reason });
+    throw new InvalidSettingError('kubeconfig', reason, { is: 'usable', reason });
   }
   throw new Error(
     `kubeconfig: there is no way into a cluster: this is no pod with a service account, and ` +

@@ -9,7 +9,7 @@ import {
   type ServiceKey,
   type StringMap,
 } from '../../../model/service.ts';
-import { createServiceIds, usualKey } from '../../codec/service-ids.ts';
+import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
 import type { ServiceObject } from './wire.ts';
 
 const ownNamespaces = new Set(['kube-system', 'kube-public', 'kube-node-lease']);
@@ -37,7 +37,7 @@ const ids = createServiceIds<Pick<Identity, 'place'>>({
   },
   // By default, the app of an application is its namespace, because that groups what belongs
   // together.
-  usualKeyAt: ({ place: { namespace, name } }) => ({ ...usualKey, app: namespace, name }),
+  defaultKeyAt: ({ place: { namespace, name } }) => ({ ...defaultKey, app: namespace, name }),
   textsOf: ({ place: { namespace, name } }) => [namespace, name],
   placeIn: ([namespace = '', name = '']) =>
     namespace === '' || name === '' ? undefined : { place: { namespace, name } },

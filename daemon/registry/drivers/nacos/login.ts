@@ -2,7 +2,7 @@
 // log in.
 
 import type { Answer } from '../../http/answer.ts';
-import { LoginKeeper, type LoggedIn, type Login } from '../../http/login.ts';
+import { TokenCache, type LoggedIn, type Login } from '../../http/login.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 
@@ -29,11 +29,11 @@ export function createTokenCache(
   credentials: NacosSettings['credentials'],
   login: (address: NacosAddress, form: URLSearchParams) => Promise<Answer>,
 ): TokenCache {
-  const servers = new Map<string, LoginKeeper>();
+  const servers = new Map<string, TokenCache>();
   /** When a refused token last caused another login. */
   const forgottenMs = new Map<string, number>();
 
-  const keeperOf = (address: NacosAddress, name: string, password: string): LoginKeeper => {
+  const keeperOf = (address: NacosAddress, name: string, password: string): TokenCache => {
     let nextPauseMs = firstPauseMs;
     const logIn = async (): Promise<LoggedIn> => {
       const answer = await login(address, new URLSearchParams({ username: name, password }));
@@ -51,7 +51,7 @@ export function createTokenCache(
       if (!isSilent) nextPauseMs = Math.min(maxPauseMs, 2 * pauseMs);
       return { trouble: loginError(answer, name), pauseMs };
     };
-    return new LoginKeeper(logIn, () => performance.now());
+    return new TokenCache(logIn, () => performance.now());
   };
 
   return {

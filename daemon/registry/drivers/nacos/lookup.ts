@@ -2,7 +2,7 @@
 
 import type { Cached, Lookup, PageOutput } from '../../assemble.ts';
 import { eachLimited } from '../../each-limited.ts';
-import { askAllBehind } from '../../http/load-balancer.ts';
+import { askAllBackends } from '../../http/load-balancer.ts';
 import type { RegistryError, Result } from '../../result.ts';
 import type { NacosApi } from './api.ts';
 import { idOf } from './codec.ts';
@@ -73,7 +73,7 @@ async function search(
   }
   // Every server learns of a copy, so only applications can hide behind a load balancer.
   const sought = isBalanced ? unseen.filter(({ origin }) => origin === undefined) : [];
-  const repeated = await askAllBehind(
+  const repeated = await askAllBackends(
     () => list(),
     (lists) => sought.every(({ instanceId }) => lists.some((each) => each.has(instanceId))),
   );

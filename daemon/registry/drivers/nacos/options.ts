@@ -3,7 +3,7 @@
 import { ownersWaitMs, requestTimeoutMs, writeConnections } from '../../default-options.ts';
 import { serverAt, urlOf, type ServerAddress } from '../../http/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
-import { WrongSetting } from '../../invalid-setting.ts';
+import { InvalidSettingError } from '../../invalid-setting.ts';
 
 export const nacos = {
   kind: 'nacos',
@@ -78,14 +78,14 @@ const idRule = 'use letters, digits, _ and -, 128 at most';
 export function nacosSettings(options: unknown): NacosSettings {
   const { addresses, tenants = [], ...rest } = readSettings(nacos, options);
   if (!namespaceId.test(rest.namespace)) {
-    throw new WrongSetting('namespace', `'${rest.namespace}' is no id of one; ${idRule}`, {
+    throw new InvalidSettingError('namespace', `'${rest.namespace}' is no id of one; ${idRule}`, {
       is: 'namespace',
     });
   }
   const projects = new Set(tenants.flatMap((tenant) => tenant.projects));
   for (const project of projects) {
     if (namespaceId.test(project)) continue;
-    throw new WrongSetting(
+    throw new InvalidSettingError(
       'tenants',
       `the project '${project}' is no id of a namespace; ${idRule}`,
       { is: 'namespace' },
@@ -102,7 +102,7 @@ function addressOf(address: string): NacosAddress {
   const url = urlOf(address, 'http://host:8848/nacos');
   const server = serverAt(url);
   if (url.username === '') return server;
-  throw new WrongSetting(
+  throw new InvalidSettingError(
     'addresses',
     `'${server.shown}' names a user; give it as registry.credentials.account and .password`,
     { is: 'base-url' },

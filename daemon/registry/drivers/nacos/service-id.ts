@@ -3,7 +3,7 @@
 
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
 import { dubboServiceKey } from '../../codec/dubbo.ts';
-import { createServiceIds, usualKey } from '../../codec/service-ids.ts';
+import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
 import type { ServiceLocation } from './wire.ts';
 
 /** A service, as its id describes it. */
@@ -31,11 +31,11 @@ const groupPattern = /^[\w.:-]{1,128}$/;
 const ids = createServiceIds<Pick<Identity, 'location'>>({
   keys: identityKeys,
   // A group corresponds to an app.
-  usualKeyAt: ({ location: { project, group, name } }) => ({
-    ...usualKey,
+  defaultKeyAt: ({ location: { project, group, name } }) => ({
+    ...defaultKey,
     project,
     name,
-    app: group === defaultGroup ? usualKey.app : group,
+    app: group === defaultGroup ? defaultKey.app : group,
   }),
   textsOf: ({ location: { project, group, name } }) => [
     name,

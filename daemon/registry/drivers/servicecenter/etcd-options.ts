@@ -6,7 +6,7 @@ import { errorMessage } from '../../../../proto/error-message.ts';
 import type { EtcdAccess } from '../../../support/etcd/client.ts';
 import { readRenewable } from '../../../support/renewed-certificates.ts';
 import type { DriverOption } from '../../plugin/definition.ts';
-import { WrongSetting } from '../../invalid-setting.ts';
+import { InvalidSettingError } from '../../invalid-setting.ts';
 
 export const etcdOptions = {
   etcd: {
@@ -63,7 +63,7 @@ export function etcdAccessOf(settings: EtcdSettings): EtcdAccess | undefined {
   if ((user === undefined) !== (password === undefined)) {
     const [missing, of] =
       user === undefined ? ['etcdUser', 'etcdPassword'] : ['etcdPassword', 'etcdUser'];
-    throw new WrongSetting(missing, 'missing; a user has a name and a password', {
+    throw new InvalidSettingError(missing, 'missing; a user has a name and a password', {
       is: 'partner',
       of,
     });
@@ -71,7 +71,7 @@ export function etcdAccessOf(settings: EtcdSettings): EtcdAccess | undefined {
   if ((settings.etcdCert === undefined) !== (settings.etcdKey === undefined)) {
     const [missing, of] =
       settings.etcdCert === undefined ? ['etcdCert', 'etcdKey'] : ['etcdKey', 'etcdCert'];
-    throw new WrongSetting(missing, 'missing; a certificate and its key go together', {
+    throw new InvalidSettingError(missing, 'missing; a certificate and its key go together', {
       is: 'partner',
       of,
     });
@@ -91,7 +91,7 @@ function endpointOf(text: string): string {
   const address = text.includes('://') ? text : `http://${text}`;
   const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol) || !/^\/?$/.test(url.pathname)) {
-    throw new WrongSetting('etcd', `'${text}' is no address; write it as http://host:2379`, {
+    throw new InvalidSettingError('etcd', `'${text}' is no address; write it as http://host:2379`, {
       is: 'etcd-address',
     });
   }
@@ -104,7 +104,7 @@ function pemOf(name: string, file: string | undefined): string | undefined {
     return readRenewable(file);
   } catch (error) {
     const reason = errorMessage(error);
-    throw new WrongSetting(name, `${file} cannot be read: ${reason}`, {
+    throw new InvalidSettingError(name, `${file} cannot be read: ${reason}`, {
       is: 'readable',
       file,
       reason,

@@ -3,7 +3,7 @@
 // account there for 15 minutes.
 
 import type { Answer } from '../../http/answer.ts';
-import { LoginKeeper, tokenIn, type LoggedIn } from '../../http/login.ts';
+import { TokenCache, tokenIn, type LoggedIn } from '../../http/login.ts';
 import { badAnswer } from '../../result.ts';
 import type { Credentials } from './options.ts';
 
@@ -23,7 +23,7 @@ export function createLogin(
   credentials: Credentials,
   nowMs: () => number,
   login: (body: string) => Promise<Answer>,
-): LoginKeeper {
+): TokenCache {
   let nextPauseMs = pauseMs.first;
   /**
    * Keeps a token as long as the server accepts it, because it is better than none. The server
@@ -58,7 +58,7 @@ export function createLogin(
     return { trouble: { ...answer, message }, pauseMs: waitMs };
   };
 
-  return new LoginKeeper(async () => {
+  return new TokenCache(async () => {
     if ('token' in credentials) return held(credentials.token, Infinity);
     return 'tokenFile' in credentials
       ? tokenIn(credentials.tokenFile, true)

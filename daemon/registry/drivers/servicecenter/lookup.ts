@@ -4,7 +4,7 @@
 import type { Clock } from '../../../support/clock.ts';
 import type { Cached } from '../../assemble.ts';
 import type { ServiceRef } from '../../driver.ts';
-import { eachLimited, untilTrouble } from '../../each-limited.ts';
+import { eachLimited, untilError } from '../../each-limited.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
 import { noRevision, parallelReads, type ServiceCatalog } from './service-catalog.ts';
@@ -115,7 +115,7 @@ export function lookUpExported(
   for (const serviceId of exported) {
     if (catalogs.some((catalog) => catalog.nameOf(serviceId))) exported.delete(serviceId);
   }
-  return untilTrouble([...exported], parallelReads, async (serviceId) => {
+  return untilError([...exported], parallelReads, async (serviceId) => {
     for (const { tenant } of catalogs) {
       const read = await api.service(tenant, serviceId, true);
       if (!read.ok) return read.error;

@@ -10,7 +10,7 @@ import type { EtcdAccess } from '../../../support/etcd/client.ts';
 import { etcdAccessOf, etcdOptions } from './etcd-options.ts';
 import { urlOf } from '../../http/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
-import { WrongSetting } from '../../invalid-setting.ts';
+import { InvalidSettingError } from '../../invalid-setting.ts';
 
 export const servicecenter = {
   kind: 'servicecenter',
@@ -59,7 +59,7 @@ export function tenantsOf(settings: Pick<ServiceCenterSettings, 'tenants'>): rea
 function originOf(address: string): string {
   const { origin, pathname, search, username } = urlOf(address, 'http://host:30100');
   if (pathname + search + username === '/') return origin;
-  throw new WrongSetting(
+  throw new InvalidSettingError(
     'addresses',
     `'${address}' has more than scheme, host and port; take the rest away`,
     { is: 'no-path' },
@@ -69,11 +69,11 @@ function originOf(address: string): string {
 function checkedTenants(tenants: ServiceCenterSettings['tenants']): typeof tenants {
   for (const { domain, projects } of tenants) {
     if (domain === '')
-      throw new WrongSetting('tenants', `a domain is empty; the usual one is 'default'`, {
+      throw new InvalidSettingError('tenants', `a domain is empty; the usual one is 'default'`, {
         is: 'tenant',
       });
     if (projects.length === 0 || projects.includes('')) {
-      throw new WrongSetting(
+      throw new InvalidSettingError(
         'tenants',
         `domain '${domain}' has no project, or an empty one; the usual is 'default'`,
         { is: 'tenant' },
@@ -81,6 +81,8 @@ function checkedTenants(tenants: ServiceCenterSettings['tenants']): typeof tenan
     }
   }
   if (tenants.length === 0)
-    throw new WrongSetting('tenants', '[] names none; leave the key out instead', { is: 'tenant' });
+    throw new InvalidSettingError('tenants', '[] names none; leave the key out instead', {
+      is: 'tenant',
+    });
   return tenants;
 }

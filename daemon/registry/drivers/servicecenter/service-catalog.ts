@@ -4,7 +4,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { CacheView, Group, InformerContext, PageOutput } from '../../assemble.ts';
-import { eachLimited, untilTrouble } from '../../each-limited.ts';
+import { eachLimited, untilError } from '../../each-limited.ts';
 import type { RegistryError } from '../../result.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
 import { equalMaps } from './content.ts';
@@ -214,7 +214,7 @@ export class ServiceCatalog {
     output: PageOutput<undefined>,
     isCurrent: (listed: ListedService) => boolean = () => true,
   ): Promise<RegistryError | undefined> {
-    return untilTrouble(services, parallelReads, async (listed) => {
+    return untilError(services, parallelReads, async (listed) => {
       const { serviceId } = listed;
       const details = await readDetails(this.#api, this.tenant, listed);
       if (details.ok || isRefusal(details.error, codes.serviceGone)) {

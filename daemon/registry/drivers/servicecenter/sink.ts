@@ -7,7 +7,7 @@ import type { Clock } from '../../../support/clock.ts';
 import { expiringMap } from '../../../support/expiring-map.ts';
 import type { InformerContext, Sink } from '../../assemble.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
-import { untilTrouble } from '../../each-limited.ts';
+import { untilError } from '../../each-limited.ts';
 import type { Answer } from '../../http/answer.ts';
 import { listIn, objectOf } from '../../http/json.ts';
 import { done, failedAs, tooLarge } from '../../write-failure.ts';
@@ -213,7 +213,7 @@ export function createSink(options: SinkOptions): Sink<Instance> {
   ): Promise<WriteResult<readonly InstanceRef[]>> => {
     const missing: InstanceRef[] = [];
     const byService = Map.groupBy(doubtful, ({ serviceId }) => serviceId);
-    const error = await untilTrouble([...byService], listsParallel, async ([serviceId, refs]) => {
+    const error = await untilError([...byService], listsParallel, async ([serviceId, refs]) => {
       const list = await api.instances(tenant, serviceId, signal);
       if (!list.ok) return list.error;
       const there = new Set(list.value?.map(({ instanceId }) => instanceId));

@@ -19,9 +19,9 @@ import {
   listIn,
   numberAt,
   objectOf,
-  textAt,
-  textMapIn,
-  textsIn,
+  stringAt,
+  stringMapIn,
+  stringsIn,
   type Json,
 } from '../../http/json.ts';
 import { defaultHealthCheck, statuses } from '../../codec/instance-fields.ts';
@@ -44,17 +44,17 @@ export function decodeInstances(list: unknown): Instance[] {
 
 export function decodeInstance(value: unknown): Instance {
   const json = objectOf(value, 'instance');
-  const status = textAt(json, 'status');
+  const status = stringAt(json, 'status');
   return {
     serviceId: required(json, 'serviceId'),
     instanceId: required(json, 'instanceId'),
-    endpoints: textsIn(json.endpoints, 'endpoints'),
-    hostName: textAt(json, 'hostName'),
+    endpoints: stringsIn(json.endpoints, 'endpoints'),
+    hostName: stringAt(json, 'hostName'),
     status: statuses.has(status) ? (status as InstanceStatus) : 'UP',
-    properties: textMapIn(json.properties, 'properties'),
+    properties: stringMapIn(json.properties, 'properties'),
     healthCheck: decodeHealthCheck(json.healthCheck),
     dataCenterInfo: decodeDataCenter(json.dataCenterInfo),
-    version: textAt(json, 'version'),
+    version: stringAt(json, 'version'),
   };
 }
 
@@ -79,22 +79,22 @@ export function decodeService(value: unknown, tenant: Tenant): ListedService {
   return {
     domain: tenant.domain,
     project: tenant.project,
-    environment: textAt(json, 'environment'),
-    app: textAt(json, 'appId'),
+    environment: stringAt(json, 'environment'),
+    app: stringAt(json, 'appId'),
     name: required(json, 'serviceName'),
-    version: textAt(json, 'version'),
+    version: stringAt(json, 'version'),
     serviceId: required(json, 'serviceId'),
-    alias: textAt(json, 'alias'),
-    description: textAt(json, 'description'),
-    level: textAt(json, 'level'),
-    status: textAt(json, 'status'),
-    registerBy: textAt(json, 'registerBy'),
+    alias: stringAt(json, 'alias'),
+    description: stringAt(json, 'description'),
+    level: stringAt(json, 'level'),
+    status: stringAt(json, 'status'),
+    registerBy: stringAt(json, 'registerBy'),
     framework:
       framework === undefined
         ? undefined
-        : { name: textAt(framework, 'name'), version: textAt(framework, 'version') },
-    properties: textMapIn(json.properties, 'properties'),
-    schemaIds: textsIn(json.schemas, 'schemas'),
+        : { name: stringAt(framework, 'name'), version: stringAt(framework, 'version') },
+    properties: stringMapIn(json.properties, 'properties'),
+    schemaIds: stringsIn(json.schemas, 'schemas'),
     paths: listIn(json.paths, 'paths').map(decodePath),
   };
 }
@@ -106,10 +106,10 @@ export function decodeSchemas(body: unknown, ids: readonly string[]): Schema[] {
   for (const entry of listIn(list, 'schemas')) {
     const json = objectOf(entry, 'schema');
     const id = required(json, 'schemaId');
-    const schema = textAt(json, 'schema');
+    const schema = stringAt(json, 'schema');
     found.set(id, {
       id,
-      summary: textAt(json, 'summary'),
+      summary: stringAt(json, 'summary'),
       text: schema === '' ? undefined : schema,
     });
   }
@@ -118,7 +118,7 @@ export function decodeSchemas(body: unknown, ids: readonly string[]): Schema[] {
 
 /** Returns the tags of `GET .../tags`. */
 export function decodeTags(body: unknown): StringMap {
-  return textMapIn(objectOf(body ?? {}, 'tags').tags, 'tags');
+  return stringMapIn(objectOf(body ?? {}, 'tags').tags, 'tags');
 }
 
 /** Returns the body of a registration. */
@@ -189,7 +189,7 @@ function decodeHealthCheck(value: unknown): HealthCheck | undefined {
     port: numberAt(json, 'port'),
     interval: numberAt(json, 'interval', 0),
     times: numberAt(json, 'times', 0),
-    url: textAt(json, 'url'),
+    url: stringAt(json, 'url'),
   };
   // Most instances have the default, so they share one object, because there may be 150,000.
   return isDefault(check) ? defaultHealthCheck : check;
@@ -204,19 +204,19 @@ function decodeDataCenter(value: unknown): DataCenterInfo | undefined {
   if (value === undefined || value === null) return undefined;
   const json = objectOf(value, 'dataCenterInfo');
   return {
-    name: textAt(json, 'name'),
-    region: textAt(json, 'region'),
-    availableZone: textAt(json, 'availableZone'),
+    name: stringAt(json, 'name'),
+    region: stringAt(json, 'region'),
+    availableZone: stringAt(json, 'availableZone'),
   };
 }
 
 function decodePath(value: unknown): ServicePath {
   const json = objectOf(value, 'path');
-  return { path: textAt(json, 'path'), property: textMapIn(json.property, 'property') };
+  return { path: stringAt(json, 'path'), property: stringMapIn(json.property, 'property') };
 }
 
 function required(json: Json, key: string): string {
-  const value = textAt(json, key);
+  const value = stringAt(json, key);
   if (value === '') throw new AnswerError(`${key} is missing`);
   return value;
 }

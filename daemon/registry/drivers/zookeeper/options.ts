@@ -8,7 +8,7 @@ import { readSettings, type KindDescription, type SettingsOf } from '../../setti
 import { parseConnectString, serverText } from './client/connect-string.ts';
 import type { Roots } from './content.ts';
 import { layoutNames, type LayoutName } from './projection.ts';
-import { WrongSetting } from '../../invalid-setting.ts';
+import { InvalidSettingError } from '../../invalid-setting.ts';
 
 export const zookeeper = {
   kind: 'zookeeper',
@@ -70,7 +70,7 @@ export function zookeeperSettings(given: unknown): ZooKeeperSettings {
   const { addresses, tls = {}, layouts } = settings;
   const schemes = new Set(addresses.map((address) => address.startsWith('https://')));
   if (schemes.size > 1) {
-    throw new WrongSetting(
+    throw new InvalidSettingError(
       'addresses',
       'some are http and some https; ZooKeeper speaks TLS at all, or at none',
       { is: 'one-scheme' },
@@ -95,7 +95,7 @@ export function zookeeperSettings(given: unknown): ZooKeeperSettings {
 function serversOf(addresses: readonly string[]): string {
   const ensembles = addresses.map((address) => {
     if (/^\w+:\/\/[^/]*@/.test(address)) {
-      throw new WrongSetting(
+      throw new InvalidSettingError(
         'addresses',
         'one names a user; give it as registry.credentials.account and .password',
         { is: 'base-url' },
@@ -106,7 +106,7 @@ function serversOf(addresses: readonly string[]): string {
   const folders = new Set(ensembles.flatMap(({ chroot }) => (chroot === '' ? [] : [chroot])));
   if (folders.size > 1) {
     const named = [...folders].join(', ');
-    throw new WrongSetting('addresses', `they name different folders, ${named}; name one`, {
+    throw new InvalidSettingError('addresses', `they name different folders, ${named}; name one`, {
       is: 'one-folder',
       folders: named,
     });
@@ -121,18 +121,26 @@ function rootsOf(settings: SettingsOf<typeof zookeeper>): Roots {
   for (const name of names) {
     const root = settings[name];
     if (!/^(\/(?!\.{1,2}(\/|$))[^/\s]+)+$/.test(root)) {
-      throw new WrongSetting(name, `'${root}' is no folder of a ZooKeeper; write it as /services`, {
-        is: 'node-folder',
-      });
+      throw new InvalidSettingError(
+        name,
+        `'${root}' is no folder of a ZooKeeper; write it as /services`,
+        {
+          is: 'node-folder',
+        },
+      );
     }
     const other = names.find(
       (each) => each !== name && `${root}/`.startsWith(`${settings[each]}/`),
     );
     if (other !== undefined) {
-      throw new WrongSetting(name, `'${root}' lies in ${other}; give each a folder of its own`, {
-        is: 'own-folder',
-        other,
-      });
+      throw new InvalidSettingError(
+        name,
+        `'${root}' lies in ${other}; give each a folder of its own`,
+        {
+          is: 'own-folder',
+          other,
+        },
+      );
     }
   }
   const { ownRoot, dubboRoot, servicesRoot, chassisRoot } = settings;
@@ -143,7 +151,7 @@ function layoutOf(name: string): LayoutName {
   const known = layoutNames.find((each) => each === name);
   if (known !== undefined) return known;
   const words = layoutNames.join(', ');
-  throw new WrongSetting('layouts', `there is no '${name}'; there are ${words}`, {
+  throw new InvalidSettingError('layouts', `there is no '${name}'; there are ${words}`, {
     is: 'one-of',
     words,
   });

@@ -4,12 +4,12 @@
 
 import type { ServiceKey } from '../../../model/service.ts';
 import { identityKeys } from '../../codec/metadata-keys.ts';
-import { createServiceIds, usualKey } from '../../codec/service-ids.ts';
+import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
 
 const { version, app, environment, domain, project } = identityKeys;
 const ids = createServiceIds<{ readonly name: string }>({
   keys: { version, app, environment, domain, project },
-  usualKeyAt: ({ name }) => ({ ...usualKey, name }),
+  defaultKeyAt: ({ name }) => ({ ...defaultKey, name }),
   textsOf: ({ name }) => [name],
   placeIn: ([name = '']) => ({ name }),
 });

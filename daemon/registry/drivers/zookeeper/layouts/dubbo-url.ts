@@ -10,7 +10,7 @@ import { endpointPartsOf } from '../../../codec/endpoints.ts';
 import { dubboServiceKey, interfaceIn } from '../../../codec/dubbo.ts';
 import { markForNacosSync } from '../../../codec/nacos-sync.ts';
 import { nodeName } from '../records.ts';
-import { usualKey, versionFrom } from '../../../codec/service-ids.ts';
+import { defaultKey, versionFrom } from '../../../codec/service-ids.ts';
 import { nativeFrom, type Native } from './native.ts';
 
 /** A provider, as its URL describes it. */
@@ -67,8 +67,8 @@ export function readProvider(url: DubboUrl, interfaceName: string): Native | und
   const parts = [interfaceName, group, known === version ? '' : version];
   return nativeFrom({
     key: {
-      ...usualKey,
-      app: application ?? usualKey.app,
+      ...defaultKey,
+      app: application ?? defaultKey.app,
       name: parts.filter(Boolean).join('-'),
       version: known,
     },

@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import type { Instance, InstanceStatus, Service, ServiceKey } from '../../../../model/service.ts';
 import { fitVersion } from '../../../codec/fit-version.ts';
-import { usualKey, versionFrom } from '../../../codec/service-ids.ts';
+import { defaultKey, versionFrom } from '../../../codec/service-ids.ts';
 import { writeCurator, type CuratorInstance } from './curator.ts';
 import { nativeFrom, type Native } from './native.ts';
 
@@ -41,9 +41,9 @@ export function readChassis(from: CuratorInstance): Native | undefined {
   );
   return nativeFrom({
     key: {
-      ...usualKey,
+      ...defaultKey,
       environment: environment === noEnvironment ? '' : (environment ?? ''),
-      app: application ?? usualKey.app,
+      app: application ?? defaultKey.app,
       name: serviceName ?? from.name,
       version: versionFrom(version ?? undefined),
     },

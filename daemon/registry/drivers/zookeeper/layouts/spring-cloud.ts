@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import type { Instance, InstanceStatus } from '../../../../model/service.ts';
 import { dialOf, endpointAt } from '../../../codec/endpoints.ts';
-import { usualKey, versionFrom } from '../../../codec/service-ids.ts';
+import { defaultKey, versionFrom } from '../../../codec/service-ids.ts';
 import { writeCurator, type CuratorInstance } from './curator.ts';
 import { nativeFrom, type Native } from './native.ts';
 
@@ -22,7 +22,7 @@ export function readSpring(from: CuratorInstance): Native | undefined {
   // With `spring.cloud.zookeeper.prefix`, the name begins with a slash, which consumers can omit.
   const name = from.name.replace(/^\/+/, '');
   return nativeFrom({
-    key: { ...usualKey, name, version: versionFrom(properties.version) },
+    key: { ...defaultKey, name, version: versionFrom(properties.version) },
     sinceMs: from.registrationTimeUTC ?? 0,
     service: {},
     instance: {
