@@ -20,9 +20,9 @@ let site: ReplicaSite;
 let farSite: ReplicaSite;
 let far: TestDaemon;
 
-const fileOf = (node: string): string => `${site.places.get(node)!.dataDir}.yaml`;
+const fileOf = (node: string): string => `${site.machines.get(node)!.dataDir}.yaml`;
 const ask = (node: string, ...words: string[]): Promise<SyncerRun> =>
-  askSyncer(site.places.get(node)!.dataDir, words);
+  askSyncer(site.machines.get(node)!.dataDir, words);
 
 /** Waits until the other site has this many copies. */
 async function copiesAre(count: number): Promise<void> {
@@ -43,7 +43,7 @@ beforeAll(async () => {
   const flags = ['--profile', 'local'];
   far = await startDaemon({ cluster: 'shanghai', registries: [farSite.registry.url], flags });
   await Promise.all(
-    [...site.places.keys()].map((node) => {
+    [...site.machines.keys()].map((node) => {
       writeFileSync(fileOf(node), 'canary: { everySeconds: 0 }\n');
       return sites.startReplica(site, node, {
         join: [far.gossip],

@@ -34,7 +34,7 @@ let farSite: ReplicaSite;
 let far: TestDaemon;
 
 const startFar = (): Promise<TestDaemon> => {
-  const machine = farSite.places.get('syncer021')!;
+  const machine = farSite.machines.get('syncer021')!;
   return startDaemon({
     cluster: farSite.cluster,
     node: 'syncer021',
@@ -53,11 +53,11 @@ interface Held {
 
 /** Runs `syncer held …` at one replica. */
 async function held(node: string, ...words: readonly string[]): Promise<SyncerRun> {
-  return runSyncer(site.places.get(node)!.dataDir, ['held', ...words, '--json']);
+  return runSyncer(site.machines.get(node)!.dataDir, ['held', ...words, '--json']);
 }
 const decided = { code: 0, error: '' };
 const listed = async (node: string): Promise<readonly Held[]> => {
-  const { dataDir } = site.places.get(node)!;
+  const { dataDir } = site.machines.get(node)!;
   const { out, error } = await askSyncer(dataDir, ['held', 'list', '--json']);
   if (out === '') throw new Error(`${node}: ${error}`);
   const { held: list } = JSON.parse(out) as { held: readonly Held[] };
@@ -79,7 +79,9 @@ describe('a site of three', () => {
     [site, farSite] = guide.sites as [ReplicaSite, ReplicaSite];
     far = await startFar();
     await Promise.all(
-      [...site.places.keys()].map((node) => guide.startReplica(site, node, { join: [far.gossip] })),
+      [...site.machines.keys()].map((node) =>
+        guide.startReplica(site, node, { join: [far.gossip] }),
+      ),
     );
     await isWhole(site);
     await guide.inSync(120_000);
@@ -160,13 +162,13 @@ describe('a site of three', () => {
       const all = await copies();
       // They disappear while their syncer is down, and it loses its data, so nobody saw them leave.
       await far.stop('SIGKILL');
-      await rm(farSite.places.get('syncer021')!.dataDir, { recursive: true });
+      await rm(farSite.machines.get('syncer021')!.dataDir, { recursive: true });
       for (const id of farSite.applications.ids().slice(0, lost)) {
         const [serviceId = '', instanceId = ''] = id.split('/');
         await farSite.applications.remove(serviceId, instanceId);
       }
       far = await startFar();
-      const nodes = [...site.places.keys()];
+      const nodes = [...site.machines.keys()];
       const first = await poll(async () => {
         const lists = await Promise.all(nodes.map(listed));
         for (const list of lists) expect(list).toEqual(lists[0]);

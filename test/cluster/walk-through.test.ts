@@ -49,7 +49,7 @@ describe('clusters of three', () => {
     guide = await prepareSites(['beijing', 'shanghai']);
     ({ sites } = guide);
     for (const site of clusters()) {
-      await Promise.all([...site.places.keys()].map((node) => startReplica(site, node)));
+      await Promise.all([...site.machines.keys()].map((node) => startReplica(site, node)));
     }
     if (!nightly) await guide.startReplica(sites[1]!, 'syncer021', { flags: ['--mode', 'single'] });
   }, 240_000);
@@ -149,8 +149,8 @@ describe('clusters of three', () => {
     const proof = await watchNothingGoes();
     await Promise.all([...site.replicas.values()].map((daemon) => daemon.stop('SIGKILL')));
     site.replicas.clear();
-    await rm([...site.places.values()].at(-1)!.dataDir, { recursive: true, force: true });
-    await Promise.all([...site.places.keys()].map((node) => startReplica(site, node)));
+    await rm([...site.machines.values()].at(-1)!.dataDir, { recursive: true, force: true });
+    await Promise.all([...site.machines.keys()].map((node) => startReplica(site, node)));
     await hasLeader(site);
     await other.applications.instance(
       await other.applications.service({ serviceName: 'after-all-were-killed' }),

@@ -18,7 +18,7 @@ import { askSyncer } from './run-syncer.ts';
 const limitMs = 180_000;
 
 export const dataDirOf = (site: ReplicaSite, node: string): string =>
-  site.places.get(node)?.dataDir ?? '';
+  site.machines.get(node)?.dataDir ?? '';
 
 /** Returns the JSON output of a command. Repeats it while the daemon restarts. */
 export function ask<Answer>(dataDir: string, ...words: string[]): Promise<Answer> {
@@ -71,7 +71,9 @@ export async function stateOf(site: ReplicaSite, node: string): Promise<ClusterS
 export function settled(site: ReplicaSite, encrypted: boolean | undefined): Promise<ClusterState> {
   return poll(
     async () => {
-      const states = await Promise.all([...site.places.keys()].map((node) => stateOf(site, node)));
+      const states = await Promise.all(
+        [...site.machines.keys()].map((node) => stateOf(site, node)),
+      );
       const leader = states[0]?.leader ?? 'somebody';
       expect(states.map((one) => [one.leader, one.oneMayFail, one.etcd?.encrypted])).toEqual(
         states.map(() => [leader, true, encrypted]),
@@ -101,7 +103,7 @@ export async function waysIn(
   const directory = path.join(dataDirOf(site, node), 'etcd');
   const ca = readFileSync(path.join(directory, 'tls', 'own-root.pem'), 'utf8');
   const ports = {
-    peer: site.places.get(node)?.etcd,
+    peer: site.machines.get(node)?.etcd,
     client: new URL(memberAccess(directory).endpoints[0] ?? '').port,
   };
   const tries = Object.entries(ports).flatMap(([name, port]) =>

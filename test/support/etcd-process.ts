@@ -7,7 +7,7 @@ import type { ReplicaSite } from './replica-sites.ts';
 
 /** Waits until etcd runs, and returns its process id. The replica restarts a killed etcd after a while. */
 export function etcdPid(site: ReplicaSite, node: string): Promise<number> {
-  const file = path.join(site.places.get(node)?.dataDir ?? '', 'etcd', 'etcd.pid');
+  const file = path.join(site.machines.get(node)?.dataDir ?? '', 'etcd', 'etcd.pid');
   return poll(() => {
     const pid = Number(readFileSync(file, 'utf8'));
     return readFileSync(`/proc/${pid}/comm`, 'utf8').trim() === 'etcd' ? pid : undefined;

@@ -20,9 +20,9 @@ export async function mappingsAgree(site: ReplicaSite, etcdUrl?: string): Promis
       const copies = await copiesOf(site);
       const found = new Map<string, readonly Mapping[]>();
       for (const node of site.replicas.keys()) {
-        const dataDir = site.places.get(node)?.dataDir ?? '';
+        const dataDir = site.machines.get(node)?.dataDir ?? '';
         const place = etcdUrl ?? path.join(dataDir, 'etcd');
-        found.set(`etcd of ${node}`, await mappingIn(place, site.places.get(node)?.host));
+        found.set(`etcd of ${node}`, await mappingIn(place, site.machines.get(node)?.host));
         found.set(`SQLite of ${node}`, readMappingFile(dataDir) ?? []);
       }
       const texts = new Map(

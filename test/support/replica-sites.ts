@@ -20,7 +20,7 @@ export interface ReplicaSite {
   readonly applications: Applications;
   /** The running replicas. */
   readonly replicas: Map<string, TestDaemon>;
-  readonly places: ReadonlyMap<string, ReplicaPlace>;
+  readonly machines: ReadonlyMap<string, ReplicaMachine>;
 }
 
 /** The hosts of `netns.ts` on which a site runs. Without them, it runs on loopback. */
@@ -29,7 +29,7 @@ export interface SiteHosts {
   readonly replicas: readonly Host[];
 }
 
-interface ReplicaPlace {
+interface ReplicaMachine {
   readonly host: Host | undefined;
   readonly dataDir: string;
   readonly gossip: number;
@@ -38,7 +38,7 @@ interface ReplicaPlace {
 }
 
 /** Differences from the usual settings of a replica. */
-export interface ReplicaWish {
+export interface ReplicaStartOptions {
   readonly flags?: readonly string[];
   readonly join?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
@@ -53,7 +53,7 @@ export interface ReplicaWish {
 
 export interface ReplicaSites {
   readonly sites: readonly ReplicaSite[];
-  startReplica(site: ReplicaSite, node: string, more?: ReplicaWish): Promise<void>;
+  startReplica(site: ReplicaSite, node: string, more?: ReplicaStartOptions): Promise<void>;
   /** Waits until the native instances are unchanged and each site has copies of the others'. */
   inSync(limitMs?: number): Promise<void>;
   /** Watches all present instances. The returned function stops that, and returns what was missing meanwhile. */
@@ -82,7 +82,7 @@ export async function prepareSites(
       at === undefined ? {} : { host: at.registry.address, wrap: at.registry.wrap },
     );
     const applications = startApplications(registry.url);
-    const places = new Map<string, ReplicaPlace>();
+    const places = new Map<string, ReplicaMachine>();
     for (const replica of [1, 2, 3]) {
       const node = `syncer0${index + 1}${replica}`;
       const ports = { gossip: await freePort(), rpc: await freePort(), etcd: await freePort() };
@@ -90,16 +90,16 @@ export async function prepareSites(
       const own = index === 0 && replica === 1 ? firstDisk : undefined;
       places.set(node, { host, dataDir: path.join(own ?? root, node), ...ports });
     }
-    sites.push({ cluster, registry, applications, replicas: new Map(), places });
+    sites.push({ cluster, registry, applications, replicas: new Map(), machines: places });
     const service = await applications.service({ serviceName: `shop-${cluster}` });
     for (let count = 0; count < 5; count += 1) await applications.instance(service);
   }
-  const first = sites[0]?.places.values().next().value;
+  const first = sites[0]?.machines.values().next().value;
   return {
     sites,
 
     async startReplica(site, node, more = {}) {
-      const place = site.places.get(node);
+      const place = site.machines.get(node);
       if (place === undefined) throw new Error(`unknown replica ${node}`);
       const daemon = await startDaemon({
         cluster: site.cluster,
@@ -193,7 +193,7 @@ export async function hasLeader(site: ReplicaSite): Promise<string> {
 
 /** Waits until the etcd of every replica has three members, so that it keeps its quorum if one is lost. */
 export async function isWhole(site: ReplicaSite): Promise<void> {
-  const all = `the members of etcd: ${[...site.places.keys()].sort().join(', ')}`;
+  const all = `the members of etcd: ${[...site.machines.keys()].sort().join(', ')}`;
   await poll(() => {
     const whole = [...site.replicas.values()].every(
       ({ log }) => log.findLast(({ msg }) => msg.startsWith('the members of etcd: '))?.msg === all,

@@ -38,7 +38,7 @@ export async function runFailoverBench({ quick, signal, say }: BenchContext): Pr
   stack.defer(() => {
     applications.stop();
   });
-  for (const node of site.places.keys()) await guide.startReplica(site, node);
+  for (const node of site.machines.keys()) await guide.startReplica(site, node);
   const first = site.replicas.values().next().value;
   const far = await startDaemon({
     cluster: 'shanghai',
@@ -74,7 +74,7 @@ export async function runFailoverBench({ quick, signal, say }: BenchContext): Pr
   /** Ends the leader, and starts it again later. Returns the time until its site writes again. */
   const failover = async (how: 'SIGKILL' | 'SIGSTOP' | 'SIGTERM'): Promise<Failover> => {
     const leader = await hasLeader(site);
-    const dataDir = site.places.get(leader)?.dataDir ?? '';
+    const dataDir = site.machines.get(leader)?.dataDir ?? '';
     const ledEtcd = await leadsEtcd(dataDir);
     const etcd = Number(await readFile(path.join(dataDir, 'etcd/etcd.pid'), 'utf8'));
     const daemon = site.replicas.get(leader);

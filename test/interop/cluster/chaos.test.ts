@@ -66,7 +66,7 @@ beforeAll(async () => {
   undo.push(() => far.stop());
   stage = { guide, site, far, random, network, machines };
   faults = { ...processFaults(stage), ...machineFaults(stage) };
-  for (const node of site.places.keys()) await startOn(stage, node);
+  for (const node of site.machines.keys()) await startOn(stage, node);
   await isWhole(site);
   await guide.inSync(120_000);
 }, 300_000);
@@ -97,7 +97,7 @@ it(
       for (let round = 1; round <= rounds; round += 1) {
         const leader = await hasLeader(site);
         // Faults of the leader matter most.
-        const node = randomInt(random, 3) === 0 ? pick([...site.places.keys()]) : leader;
+        const node = randomInt(random, 3) === 0 ? pick([...site.machines.keys()]) : leader;
         const kind = pick(Object.keys(faults));
         story.push(`${round}: ${node}${node === leader ? ' (leads)' : ''} ${kind}`);
         const before = await newestWriter();

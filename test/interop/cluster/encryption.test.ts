@@ -30,7 +30,7 @@ import {
   prepareSites,
   type ReplicaSite,
   type ReplicaSites,
-  type ReplicaWish,
+  type ReplicaStartOptions,
 } from '../../support/replica-sites.ts';
 import { prepareMachines } from './faults.ts';
 
@@ -42,12 +42,13 @@ let guide: ReplicaSites;
 let site: ReplicaSite;
 let other: ReplicaSite;
 let machines: ReturnType<typeof prepareMachines>;
-let released: ReplicaWish;
+let released: ReplicaStartOptions;
 
 const fileOf = (node: string, ...names: string[]): string =>
   path.join(dataDirOf(site, node), ...names);
 const remove = (file: string): void => rmSync(file, { recursive: true, force: true });
-const start = (node: string, options: ReplicaWish = {}) => guide.startReplica(site, node, options);
+const start = (node: string, options: ReplicaStartOptions = {}) =>
+  guide.startReplica(site, node, options);
 
 async function stop(node: string, signal?: NodeJS.Signals): Promise<void> {
   await site.replicas.get(node)?.stop(signal);

@@ -31,7 +31,7 @@ interface Run {
 
 /** Runs `syncer cluster …` against one of the replicas. */
 async function syncer(node: string, ...words: readonly string[]): Promise<Run> {
-  const { dataDir } = site.places.get(node)!;
+  const { dataDir } = site.machines.get(node)!;
   const argv = [syncerProgram, 'cluster', ...words, '--data-dir', dataDir, '--lang', 'en'];
   try {
     const { stdout, stderr } = await promisify(execFile)(process.execPath, argv);
@@ -79,9 +79,9 @@ describe('the etcd of a site of three', () => {
   beforeAll(async () => {
     guide = await prepareSites(['beijing', 'shanghai']);
     [site, far] = guide.sites as [ReplicaSite, ReplicaSite];
-    for (const node of site.places.keys()) await guide.startReplica(site, node);
+    for (const node of site.machines.keys()) await guide.startReplica(site, node);
     // Two replicas are enough for the other site.
-    for (const node of [...far.places.keys()].slice(0, 2)) await guide.startReplica(far, node);
+    for (const node of [...far.machines.keys()].slice(0, 2)) await guide.startReplica(far, node);
     await isWhole(site);
     await hasLeader(far);
     await guide.inSync(120_000);

@@ -13,7 +13,11 @@ import type { TestDaemon } from '../../support/daemon.ts';
 import { etcdPid } from '../../support/etcd-process.ts';
 import type { Host, Network } from '../../support/netns.ts';
 import { poll } from '../../support/poll.ts';
-import type { ReplicaSite, ReplicaSites, ReplicaWish } from '../../support/replica-sites.ts';
+import type {
+  ReplicaSite,
+  ReplicaSites,
+  ReplicaStartOptions,
+} from '../../support/replica-sites.ts';
 import { syncerProgram } from '../../support/syncer-program.ts';
 
 const fakeTime = ['/usr/lib/x86_64-linux-gnu', '/usr/lib/aarch64-linux-gnu', '/usr/local/lib']
@@ -31,7 +35,7 @@ export function prepareMachines() {
   return {
     disk: mounted ? disk : undefined,
     /** Returns the settings of a replica whose clock can jump. */
-    clockOf(node: string): ReplicaWish {
+    clockOf(node: string): ReplicaStartOptions {
       if (fakeTime === undefined) return {};
       if (!existsSync(path.join(root, node))) this.stepClock(node, '+0');
       const env = {
@@ -106,9 +110,9 @@ export function processFaults(stage: Stage): Readonly<Record<string, Fault>> {
 export function machineFaults(stage: Stage): Readonly<Record<string, Fault>> {
   const { site, random, network, machines } = stage;
   if (network === undefined || machines === undefined) return {};
-  const hostOf = (node: string): Host => site.places.get(node)!.host!;
+  const hostOf = (node: string): Host => site.machines.get(node)!.host!;
   const others = (node: string): readonly string[] =>
-    [...site.places.keys()].filter((one) => one !== node);
+    [...site.machines.keys()].filter((one) => one !== node);
   const cut = async (ways: readonly (readonly [Host, Host])[]): Promise<void> => {
     for (const [from, to] of ways) network.cut(from, to);
     await wait(2_500 + randomInt(random, 5_000));
@@ -167,7 +171,7 @@ export function machineFaults(stage: Stage): Readonly<Record<string, Fault>> {
 
 /** Runs `syncer cluster` at a replica. Tries again while nobody leads, for example after the previous round. */
 async function ask({ site }: Stage, node: string, ...words: readonly string[]): Promise<void> {
-  const { dataDir } = site.places.get(node)!;
+  const { dataDir } = site.machines.get(node)!;
   const command = [process.execPath, syncerProgram, 'cluster', ...words, '--data-dir', dataDir];
   await poll(() => promisify(execFile)(command[0]!, command.slice(1)), 60_000, 1_000);
 }

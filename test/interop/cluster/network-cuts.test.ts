@@ -25,7 +25,7 @@ let farSite: ReplicaSite;
 let far: TestDaemon;
 let etcd: HostEtcd | undefined;
 
-const hostOf = (node: string): Host => site.places.get(node)!.host!;
+const hostOf = (node: string): Host => site.machines.get(node)!.host!;
 const registryHost = (): Host => network.hosts[3]!;
 const etcdHost = (): Host => network.hosts[4]!;
 
@@ -48,7 +48,7 @@ async function startAll(withEtcd: boolean): Promise<void> {
   });
   undo.push(() => far.stop());
   const flags = etcd === undefined ? [] : ['--etcd-addr', etcd.clientUrl];
-  for (const node of site.places.keys()) {
+  for (const node of site.machines.keys()) {
     await guide.startReplica(site, node, { flags, join: [far.gossip] });
   }
   await hasLeader(site);
@@ -81,7 +81,7 @@ describe('the leader of three is cut off', () => {
     await startAll(false);
     const proof = await guide.watchNothingGoes();
     const cutOff = await hasLeader(site);
-    const others = [...site.places.keys()].filter((node) => node !== cutOff);
+    const others = [...site.machines.keys()].filter((node) => node !== cutOff);
     let heal = cut(hostOf(cutOff), others.map(hostOf));
     await nextLeader(site, cutOff);
     await goesOn(guide, 'while-apart');

@@ -18,7 +18,7 @@ import {
   siteRegistry,
   type ReplicaSite,
   type ReplicaSites,
-  type ReplicaWish,
+  type ReplicaStartOptions,
 } from '../../support/replica-sites.ts';
 
 /** The other site. */
@@ -33,7 +33,7 @@ const fakeTime = ['/usr/lib/x86_64-linux-gnu', '/usr/lib/aarch64-linux-gnu', '/u
   .find((file) => existsSync(file));
 
 /** Gives a replica its own clock, if the machine can fake one. */
-function clockOf(node: string): ReplicaWish {
+function clockOf(node: string): ReplicaStartOptions {
   if (fakeTime === undefined) return { join: [far.gossip] };
   step(node, '+0');
   return {
@@ -83,7 +83,7 @@ describe('one replica of three', () => {
       flags: ['--profile', 'local'],
     });
     undo.push(() => far.stop());
-    for (const node of site.places.keys()) await guide.startReplica(site, node, clockOf(node));
+    for (const node of site.machines.keys()) await guide.startReplica(site, node, clockOf(node));
     await isWhole(site);
     await guide.inSync(120_000);
   }, 300_000);
@@ -164,7 +164,7 @@ describe('one replica of three', () => {
   it('gets a new configuration, one replica after the other', { timeout: 300_000 }, async () => {
     const proof = await guide.watchNothingGoes();
     const leader = await hasLeader(site);
-    const order = [...site.places.keys()].sort((node) => (node === leader ? 1 : -1));
+    const order = [...site.machines.keys()].sort((node) => (node === leader ? 1 : -1));
     for (const node of order) {
       expect(await site.replicas.get(node)!.stop()).toBe(0);
       site.replicas.delete(node);

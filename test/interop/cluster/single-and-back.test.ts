@@ -30,7 +30,7 @@ let etcd: EtcdMember;
 let alone: TestDaemon;
 
 async function startAlone(): Promise<TestDaemon> {
-  const machine = site.places.get('syncer011')!;
+  const machine = site.machines.get('syncer011')!;
   return startDaemon({
     cluster: site.cluster,
     node: 'syncer011',
@@ -45,7 +45,7 @@ async function startAlone(): Promise<TestDaemon> {
 
 /** Runs a command against the replica syncer012. */
 async function ask(...words: readonly string[]): Promise<string> {
-  const { dataDir } = site.places.get('syncer012')!;
+  const { dataDir } = site.machines.get('syncer012')!;
   const argv = [syncerProgram, ...words, '--json', '--lang', 'en', '--data-dir', dataDir];
   // `cluster status` ends with 1 while nobody leads, but prints the same.
   return promisify(execFile)(process.execPath, argv).then(
@@ -81,7 +81,7 @@ async function isNotSucceeded(): Promise<void> {
 
 /** Runs `syncer cluster migrate` for the data directory of the single syncer. */
 async function migrate(target: 'etcd' | 'sqlite'): Promise<Record<string, unknown>> {
-  const { dataDir } = site.places.get('syncer011')!;
+  const { dataDir } = site.machines.get('syncer011')!;
   const { stdout } = await promisify(execFile)(process.execPath, [
     ...[syncerProgram, 'cluster', 'migrate', target, '--json', '--data-dir', dataDir],
     ...['--cluster-name', site.cluster, '--etcd-addr', etcd.clientUrl],
@@ -93,7 +93,7 @@ describe('a site on the way to a cluster and back', () => {
   beforeAll(async () => {
     guide = await prepareSites(['beijing', 'shanghai']);
     [site, farSite] = guide.sites as [ReplicaSite, ReplicaSite];
-    etcd = await startLoneEtcd(`${site.places.get('syncer011')!.dataDir}-etcd`);
+    etcd = await startLoneEtcd(`${site.machines.get('syncer011')!.dataDir}-etcd`);
     far = await startDaemon({
       cluster: farSite.cluster,
       registries: [farSite.registry.url],
