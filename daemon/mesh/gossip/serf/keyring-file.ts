@@ -1,8 +1,8 @@
 // The keyring on disk, in serf's format: a JSON list of base64 keys, the primary first. Only the
 // owner can read it. After a crash there is either the old or the new file, but never half of one.
 
-import { open, readFile, rm } from 'node:fs/promises';
-import { renameWithRetry } from '../../../../proto/replace-file.ts';
+import { readFile } from 'node:fs/promises';
+import { replaceFileAsync } from '../../../../proto/replace-file.ts';
 
 /** The keyring file cannot be used. The message contains the file, the reason and the remedy. */
 class KeyringFileError extends Error {
@@ -52,16 +52,7 @@ export async function readKeyringFile(
 
 /** Replaces the file. Writes asynchronously, because a slow disk must not delay the answers to probes. */
 export async function writeKeyringFile(file: string, keys: readonly Uint8Array[]): Promise<void> {
-  const next = `${file}.new`;
-  await rm(next, { force: true });
-  const handle = await open(next, 'wx', 0o600);
-  try {
-    await handle.writeFile(`${JSON.stringify(keys.map(encodeKey), undefined, 2)}\n`);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-  renameWithRetry(next, file);
+  await replaceFileAsync(file, `${JSON.stringify(keys.map(encodeKey), undefined, 2)}\n`);
 }
 
 export function encodeKey(key: Uint8Array): string {

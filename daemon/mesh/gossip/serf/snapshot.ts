@@ -1,8 +1,9 @@
 // The snapshot, with the live members and the clocks in serf's line format. With it a member finds
 // its pool again after a crash (serf.md §8 "Snapshot file").
 
-import { open, readFile, rename, rm, writeFile, type FileHandle } from 'node:fs/promises';
+import { open, readFile, type FileHandle } from 'node:fs/promises';
 import { errorMessage } from '../../../../proto/error-message.ts';
+import { replaceFileAsync } from '../../../../proto/replace-file.ts';
 import type { Clock, Timer } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
 import { isPlainName } from './node-name.ts';
@@ -235,14 +236,11 @@ export class Snapshot {
     lines.push(`clock: ${clock}`, `event-clock: ${eventClock}`, `query-clock: ${queryClock}`);
     if (left) lines.push('leave');
     const text = lines.map((line) => `${line}\n`).join('');
-    const draft = `${file}.compact`;
-    await rm(draft, { force: true });
-    await writeFile(draft, text, { flag: 'wx', mode: 0o600, flush: true });
     // Windows does not replace a file that is open. After a failure, the next flush compacts again.
     const replaced = this.#handle;
     this.#handle = undefined;
     await replaced?.close();
-    await rename(draft, file);
+    await replaceFileAsync(file, text);
     this.#handle = await open(file, 'a', 0o600);
     this.#size = Buffer.byteLength(text);
   }
