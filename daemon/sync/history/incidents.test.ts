@@ -75,7 +75,7 @@ describe('incidents', () => {
        9 heard beijing
        10 created beijing ×2`,
       [
-        'beijing stopped on purpose, away from 04:50:00 to 04:50:09; 3 copies removed at 04:50:05; 2 of them back by 04:50:10.',
+        'beijing stopped deliberately, away from 04:50:00 to 04:50:09; 3 copies removed at 04:50:05; 2 of them back by 04:50:10.',
       ],
     ],
     [
@@ -95,7 +95,7 @@ describe('incidents', () => {
        6 removed beijing ×2
        7 kept beijing`,
       [
-        '5 instances of beijing no longer listed there since 04:50:00, 2 still to be decided; 2 approved by a person; 1 kept by a person; 2 copies removed at 04:50:06.',
+        '5 instances of beijing no longer listed there since 04:50:00, 2 still to be decided; 2 approved by an operator; 1 kept by an operator; 2 copies removed at 04:50:06.',
       ],
     ],
     [
@@ -119,7 +119,7 @@ describe('incidents', () => {
       `0 retired beijing
        1 removed beijing ×9
        50 heard beijing`,
-      ['beijing closed by a person from 04:50:00 to 04:50:50; 9 copies removed at 04:50:01.'],
+      ['beijing retired by an operator from 04:50:00 to 04:50:50; 9 copies removed at 04:50:01.'],
     ],
     [
       'writes that the registry refuses',
