@@ -15,7 +15,7 @@ import type {
 } from '../model/records.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
-import type { RegistryCondition, RegistryFacts } from '../registry/driver.ts';
+import type { BlindSpots, RegistryCondition, RegistryFacts } from '../registry/driver.ts';
 import type { AuditEntry, HeldRemoval } from '../store/ports.ts';
 import type { Steps } from '../support/steps.ts';
 
@@ -98,6 +98,9 @@ export interface SyncStatus {
   readonly cluster: string;
   readonly role: 'leader' | 'follower';
   readonly registry: RegistryFacts;
+  /** As the driver reports them. */
+  readonly ignoresCase?: boolean | undefined;
+  readonly blindSpots?: BlindSpots | undefined;
   readonly condition: RegistryCondition;
   readonly conditionSinceMs: number;
   readonly pausedAll: boolean;
@@ -157,6 +160,8 @@ export interface KnownService extends ServiceKey {
   readonly cluster: string;
   /** Its name in its own registry. */
   readonly origin: ServiceKey;
+  /** Its id there; only for the service of a peer. */
+  readonly originServiceId?: string;
   readonly instances: number;
   /** False if a rule excludes it: a native one from the export, a peer's from the import. */
   readonly included: boolean;

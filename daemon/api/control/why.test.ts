@@ -4,6 +4,7 @@
 import { expect, it } from 'vitest';
 import { renderText } from '../../../proto/health.ts';
 import { createTranslator } from '../../../proto/translate.ts';
+import type { SyncStatus } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
 import { instanceRow } from './samples.fixture.ts';
 import { suggest } from './suggest.ts';
@@ -53,6 +54,25 @@ it('asks the other sites about an unknown service, even if one of them does not 
   const { code, sentence } = await why(hanging, 'ledger');
   expect(code).toBe('gone');
   expect(renderText(sentence!, createTranslator('en'), Date.now())).toContain('payments');
+});
+
+it('takes case and blind spots from the driver, whatever the kind of the registry', async () => {
+  const sources = backend();
+  const ask = async (subject: string, traits: Partial<SyncStatus>): Promise<string> => {
+    const engine: WhySources['engine'] = {
+      instances: () => rows,
+      knownServices: () => [],
+      status: () => ({ ...sources.engine.status(), ...traits }),
+    };
+    return (await why({ ...sources, engine }, subject)).code;
+  };
+  const upper = row.key.name.toUpperCase();
+  expect(await ask(upper, { ignoresCase: true })).toBe('here');
+  expect(await ask(upper, {})).not.toBe('here');
+  expect(await ask('ledger', { blindSpots: { unreachable: ['shop/ledger'] } })).toBe('inside-only');
+  expect(await ask('ledger', { blindSpots: { unreadable: ['/my apps/ledger'] } })).toBe(
+    'unreadable-here',
+  );
 });
 
 it('suggests services, applications and addresses, the best first', () => {

@@ -1,22 +1,28 @@
 // Answers `why`: collects what is known of the subject, and asks the other sites if that is not
 // enough.
 
-import { answerWhy } from '../../monitor/explain/why.ts';
-import { commandOf, isReachable } from '../../monitor/explain/answer.ts';
-import type { Facts, FoundInstance, Site } from '../../monitor/explain/facts.ts';
-import { isAt, isNamed, isOfVersion, readQuestion, type Question } from '../../monitor/explain/question.ts';
-import { siteLines } from '../../monitor/explain/sites.ts';
-import type { AuditEntry } from '../../store/ports.ts';
-import type { InstanceRow } from '../../sync/types.ts';
-import { textOf } from '../../../proto/health.ts';
 import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { textOf } from '../../../proto/health.ts';
+import { commandOf, isReachable } from '../../monitor/explain/answer.ts';
+import type { Site, WhyFacts } from '../../monitor/explain/facts.ts';
+import {
+  isAt,
+  isNamed,
+  isOfVersion,
+  readQuestion,
+  type Question,
+} from '../../monitor/explain/question.ts';
+import { siteLines } from '../../monitor/explain/sites.ts';
+import { answerWhy } from '../../monitor/explain/why.ts';
+import type { InstanceRow } from '../../sync/types.ts';
+import { presentFacts, withDecisions, type FactSource } from '../../sync/views/facts.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewActivity, viewInstance } from './row-view.ts';
 import { sitesNotTaking } from './state-view.ts';
 
 /** The parts of the backend that the answer needs. */
 export interface WhySources {
-  readonly engine: Pick<ControlBackend['engine'], 'status' | 'instances' | 'knownServices'>;
+  readonly engine: FactSource;
   readonly audit: Pick<ControlBackend['audit'], 'read'>;
   readonly lookup: ControlBackend['lookup'];
   readonly exportLinks: ControlBackend['exportLinks'];
@@ -26,39 +32,33 @@ export interface WhySources {
 const shownInstances = 20;
 const shownDecisions = 20;
 /** The longest wait for other sites. */
-const patienceMs = 2_000;
-/** Registries that treat `Orders` and `orders` as the same name. */
-const ignoringCase: readonly string[] = ['eureka', 'consul'];
+const lookupTimeoutMs = 2_000;
 
 export async function why(sources: WhySources, subject: string): Promise<WhyAnswer> {
   const { engine, audit } = sources;
   const question = readQuestion(subject);
-  const status = engine.status();
-  const ignoresCase = ignoringCase.includes(status.registry.kind);
-  const rows = fitting(engine, question, ignoresCase);
-  const facts: Facts = {
-    question,
-    cluster: status.cluster,
-    registry: {
-      address: status.registry.address,
-      condition: status.condition,
-      sinceMs: status.conditionSinceMs,
-      ignoresCase,
-      unreadable: listed(status.registry.findings['not-readable-nodes']),
-      unreachable: listed(status.registry.findings['not-reachable-from-outside']),
-    },
-    withdrawn: status.withdrawn === true,
-    pausedAll: status.pausedAll,
-    ...sitesNotTaking(sources.exportLinks()),
-    waiting: status.queue.waiting + status.queue.inFlight,
-    sites: status.peers.map((peer) => ({ ...peer, keepsBack: false })),
-    instances: rows,
-    services: [...engine.knownServices()],
-    decisions: await decisionsOn(audit, question, rows),
-  };
+  const present = presentFacts(engine, (ignoresCase) =>
+    matchingInstances(engine, question, ignoresCase),
+  );
+  const rows = present.instances;
+  // The subject may be the name of a service here, or else the id of an instance.
+  const name = rows[0]?.key.name ?? bareName(question);
+  const limit = shownDecisions;
+  const filters =
+    name === ''
+      ? []
+      : [
+          { service: name, limit },
+          { instance: name, limit },
+        ];
   const isUnknown = rows.length === 0 && question.name !== '';
-  const complete = isUnknown ? { ...facts, sites: await asked(sources, facts) } : facts;
-  const { code, sentence, action } = answerWhy(complete);
+  const facts: WhyFacts = {
+    ...(await withDecisions(present, audit, filters)),
+    ...sitesNotTaking(sources.exportLinks()),
+    question,
+    sites: isUnknown ? await askSites(sources, question, present.sites) : present.sites,
+  };
+  const { code, sentence, action } = answerWhy(facts);
   const target = action.target === '' ? 'none' : action.target;
   return {
     subject: question.text,
@@ -68,22 +68,17 @@ export async function why(sources: WhySources, subject: string): Promise<WhyAnsw
     action: {
       ...action,
       label: textOf(`why.do.${action.verb}`, { target }),
-      command: commandOf(action, question.name, status.cluster),
+      command: commandOf(action, question.name, facts.cluster),
     },
-    sites: siteLines(complete).map((line) => ({ ...line })),
+    sites: siteLines(facts).map((line) => ({ ...line })),
     instances: rows.slice(0, shownInstances).map(viewInstance),
     total: rows.length,
     history: facts.decisions.map(viewActivity),
   };
 }
 
-/** Returns the places in a finding of a driver. */
-function listed(finding = 'none'): readonly string[] {
-  return finding === 'none' ? [] : finding.split(' ');
-}
-
 /** Returns the instances at the address, else those at its host, else those with the name. */
-function fitting(
+function matchingInstances(
   engine: WhySources['engine'],
   question: Question,
   ignoresCase: boolean,
@@ -125,28 +120,19 @@ function idsOf(row: InstanceRow): readonly string[] {
   return [instanceId, originInstanceId, serviceId, originServiceId, hostName];
 }
 
-/** Looks for the service's name here, and else for an instance's id. */
-async function decisionsOn(
-  audit: WhySources['audit'],
-  question: Question,
-  rows: readonly FoundInstance[],
-): Promise<readonly AuditEntry[]> {
-  const service = rows[0]?.key.name ?? bareName(question);
-  if (service === '') return [];
-  const limit = shownDecisions;
-  const found = await audit.read({ service, limit });
-  return found.length > 0 ? found : audit.read({ instance: service, limit });
-}
-
 /** Asks every reachable site whether it has the service but does not export it. */
-function asked({ lookup }: WhySources, { question, sites }: Facts): Promise<readonly Site[]> {
+function askSites(
+  { lookup }: WhySources,
+  question: Question,
+  sites: readonly Site[],
+): Promise<readonly Site[]> {
   const request = { service: bareName(question), instance: '', pageToken: '', pageSize: 1 };
   return Promise.all(
     sites.map(async (site) => {
       if (site.link !== 'connected') return site;
       try {
-        const { keptBack } = await lookup(site.cluster, request, patienceMs);
-        return { ...site, keepsBack: keptBack };
+        const { keptBack } = await lookup(site.cluster, request, lookupTimeoutMs);
+        return { ...site, withholds: keptBack };
       } catch {
         // The site did not answer, so keep what we know.
         return site;

@@ -1,15 +1,15 @@
 // The answer if no instance fits: another name for it, what became of it, or who may still have it.
 
 import { nearest } from '../../support/nearest.ts';
-import type { KnownService } from '../../sync/types.ts';
 import { isNobodysHost } from '../../sync/rules/address-scope.ts';
+import type { KnownService } from '../../sync/types.ts';
 import { answer, type Answer } from './answer.ts';
-import type { Facts, Site } from './facts.ts';
+import type { Site, WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 import { isNamed, isOfVersion } from './question.ts';
 
 /** The service is at the registry here, and cannot be copied from there. */
-export function leftOutHere({ question: { name }, registry }: Facts): Answer | undefined {
+export function leftOutHere({ question: { name }, registry }: WhyFacts): Answer | undefined {
   if (name === '') return undefined;
   const service = registry.unreachable.find((each) => `/${each}`.endsWith(`/${name}`));
   if (service !== undefined) return answer('inside-only', { service }, 'show-site');
@@ -18,7 +18,7 @@ export function leftOutHere({ question: { name }, registry }: Facts): Answer | u
 }
 
 /** The service is known under that name, or was. */
-export function absentNames(facts: Facts): Answer | undefined {
+export function absentNames(facts: WhyFacts): Answer | undefined {
   const { question, services, registry, sites } = facts;
   const { name } = question;
   if (name === '') return undefined;
@@ -35,7 +35,7 @@ export function absentNames(facts: Facts): Answer | undefined {
   }
   // If a site starts to keep a service back, its copies here are removed. The record would only
   // show that they are gone.
-  const keeping = sites.find(({ keepsBack }) => keepsBack);
+  const keeping = sites.find(({ withholds }) => withholds === true);
   if (keeping !== undefined) {
     return answer(
       'kept-there',
@@ -51,7 +51,7 @@ export function absentNames(facts: Facts): Answer | undefined {
   return answer('no-instance', { service: name, site: empty.cluster }, 'show-services', name);
 }
 
-function otherVersion({ question }: Facts, named: readonly KnownService[]): Answer | undefined {
+function otherVersion({ question }: WhyFacts, named: readonly KnownService[]): Answer | undefined {
   const { name, version, environment } = question;
   const there = named.filter((each) => isOfVersion({ version: '', environment }, each));
   const isEnvironment = there.length === 0;
@@ -66,7 +66,7 @@ function otherVersion({ question }: Facts, named: readonly KnownService[]): Answ
 }
 
 /** Explains what happened to the copies that were here. */
-function fromRecord({ question, decisions, sites }: Facts): Answer | undefined {
+function fromRecord({ question, decisions, sites }: WhyFacts): Answer | undefined {
   const last = decisions.find(({ action }) => action === 'removed');
   if (last === undefined) return undefined;
   const { cluster: site, timeMs, reason } = last;
@@ -89,7 +89,7 @@ function fromRecord({ question, decisions, sites }: Facts): Answer | undefined {
 }
 
 /** Nothing is known about it: a typing mistake, or a site that cannot be asked. */
-export function nobodyOffers(facts: Facts): Answer {
+export function nobodyOffers(facts: WhyFacts): Answer {
   const { question, registry, sites, services } = facts;
   const { name, address } = question;
   const asked = name || (address?.text ?? question.text);

@@ -3,8 +3,8 @@
 import { createTranslator } from '../../../proto/translate.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { ServiceKey } from '../../model/service.ts';
-import type { KnownService } from '../../sync/types.ts';
-import type { Facts, FoundInstance, Site } from './facts.ts';
+import type { InstanceRow, KnownService } from '../../sync/types.ts';
+import type { Site, WhyFacts } from './facts.ts';
 import { readQuestion } from './question.ts';
 
 export const nowMs = 1_700_000_000_000;
@@ -18,15 +18,15 @@ export function key(more: Partial<ServiceKey> = {}): ServiceKey {
 
 export function found(
   originCluster: string,
-  state: FoundInstance['state'],
+  state: InstanceRow['state'],
   more: {
     readonly reason?: Reason;
-    readonly status?: FoundInstance['instance']['status'];
+    readonly status?: InstanceRow['instance']['status'];
     readonly endpoint?: string;
     readonly key?: Partial<ServiceKey>;
     readonly unreachable?: Reason;
   } = {},
-): FoundInstance {
+): InstanceRow {
   return {
     key: key(more.key),
     instance: {
@@ -45,6 +45,9 @@ export function found(
     originInstanceId: 'o',
     state,
     stateReason: more.reason,
+    leaseUntilMs: undefined,
+    expiresAtMs: undefined,
+    sinceMs: nowMs,
     unreachable: more.unreachable,
   };
 }
@@ -63,19 +66,19 @@ export function site(cluster: string, more: Partial<Site> = {}): Site {
     lastHeardMs: nowMs,
     paused: false,
     isWhole: true,
-    keepsBack: false,
+    withholds: false,
     ...more,
   };
 }
 
 export const silent = { link: 'silent', lastHeardMs: minutesAgo(4) } as const;
 
-export function decided(reason: Reason): Facts['decisions'][number] {
+export function decided(reason: Reason): WhyFacts['decisions'][number] {
   const entry = { action: 'removed', cluster: 'shanghai', service: 'payments', instance: 'i' };
   return { ...entry, timeMs: minutesAgo(60), reason };
 }
 
-export function registry(more: Partial<Facts['registry']> = {}): Facts['registry'] {
+export function registry(more: Partial<WhyFacts['registry']> = {}): WhyFacts['registry'] {
   return {
     address: 'http://10.0.0.1:30100',
     condition: { state: 'answering' },
@@ -87,7 +90,7 @@ export function registry(more: Partial<Facts['registry']> = {}): Facts['registry
   };
 }
 
-export function factsOf(asked: string, more: Partial<Facts> = {}): Facts {
+export function factsOf(asked: string, more: Partial<WhyFacts> = {}): WhyFacts {
   return {
     question: readQuestion(asked),
     cluster: 'beijing',

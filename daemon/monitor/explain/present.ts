@@ -4,8 +4,9 @@ import { textArgument, textOf, type TextValue } from '../../../proto/health.ts';
 import type { Reason } from '../../model/reason.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { hostLocalReason } from '../../sync/rules/address-scope.ts';
+import type { InstanceRow } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
-import type { Facts, FoundInstance, Site } from './facts.ts';
+import type { Site, WhyFacts } from './facts.ts';
 
 /** The situations of an instance, the most important first: what consumers get, then what prevents the others. */
 const situations = [
@@ -28,14 +29,14 @@ const situations = [
 
 type Situation = (typeof situations)[number];
 
-export function answerFromInstances(facts: Facts): Answer | undefined {
+export function answerFromInstances(facts: WhyFacts): Answer | undefined {
   const services = groupsOf(facts.instances, ({ key }) => key.name);
   const answers = Array.from(services.values(), (instances) => judge(facts, instances));
   // For an application or a host, prefer the service that has a problem.
   return answers.find(({ code }) => !isReachable(code)) ?? answers[0];
 }
 
-function judge(facts: Facts, instances: readonly FoundInstance[]): Answer {
+function judge(facts: WhyFacts, instances: readonly InstanceRow[]): Answer {
   const sites = new Map(facts.sites.map((site) => [site.cluster, site]));
   const by = groupsOf(instances, (each) => situationOf(each, sites.get(each.originCluster)));
   const situation = situations.find((each) => by.has(each)) ?? 'down';
@@ -44,10 +45,10 @@ function judge(facts: Facts, instances: readonly FoundInstance[]): Answer {
 
 /** An application may have a hundred thousand instances: each is looked at once. */
 function groupsOf<Key>(
-  instances: readonly FoundInstance[],
-  keyOf: (instance: FoundInstance) => Key,
-): ReadonlyMap<Key, readonly FoundInstance[]> {
-  const groups = new Map<Key, FoundInstance[]>();
+  instances: readonly InstanceRow[],
+  keyOf: (instance: InstanceRow) => Key,
+): ReadonlyMap<Key, readonly InstanceRow[]> {
+  const groups = new Map<Key, InstanceRow[]>();
   for (const instance of instances) {
     const key = keyOf(instance);
     const group = groups.get(key);
@@ -57,7 +58,7 @@ function groupsOf<Key>(
   return groups;
 }
 
-function situationOf(found: FoundInstance, site?: Site): Situation {
+function situationOf(found: InstanceRow, site?: Site): Situation {
   const { state, stateReason, instance, unreachable } = found;
   switch (state) {
     case 'native':
@@ -100,9 +101,9 @@ function leftOut(reason: Reason | undefined): Situation {
 }
 
 function answerFor(
-  facts: Facts,
+  facts: WhyFacts,
   situation: Situation,
-  instances: readonly FoundInstance[],
+  instances: readonly InstanceRow[],
   sites: ReadonlyMap<string, Site>,
 ): Answer {
   const [first] = instances;
@@ -183,7 +184,7 @@ function beginOf(atMs: number | undefined): Readonly<Record<string, TextValue>> 
 }
 
 /** Returns the address of an instance without the rest of its endpoint. */
-export function placeOf({ instance }: FoundInstance): string {
+export function placeOf({ instance }: InstanceRow): string {
   return instance.endpoints[0]?.split('?')[0] ?? instance.hostName;
 }
 
@@ -193,7 +194,7 @@ export function silentSince(site: Site | undefined): number {
 }
 
 /** Returns the whole title of one version, or the common name of several. */
-function subjectOf(instances: readonly FoundInstance[]): string {
+function subjectOf(instances: readonly InstanceRow[]): string {
   const titles = new Set(instances.map(({ key }) => serviceTitle(key)));
   const [title = ''] = titles;
   return titles.size === 1 ? title : (instances[0]?.key.name ?? '');
@@ -201,16 +202,16 @@ function subjectOf(instances: readonly FoundInstance[]): string {
 
 /** Returns the services of these instances if all are native, and there are other sites to export them to. */
 function ownServices(
-  { services, cluster, sites }: Facts,
-  instances: readonly FoundInstance[],
-): Facts['services'] {
+  { services, cluster, sites }: WhyFacts,
+  instances: readonly InstanceRow[],
+): WhyFacts['services'] {
   if (sites.length === 0 || instances.some(({ state }) => state !== 'native')) return [];
   const titles = new Set(instances.map(({ key }) => serviceTitle(key)));
   return services.filter((each) => each.cluster === cluster && titles.has(serviceTitle(each)));
 }
 
 /** Returns the answer for a service of this site if another site takes nothing from here. */
-function notTakenThere(facts: Facts, service: string): Answer | undefined {
+function notTakenThere(facts: WhyFacts, service: string): Answer | undefined {
   const [paused] = facts.pausedThere;
   if (paused !== undefined) {
     const { cluster: site, sinceMs } = paused;

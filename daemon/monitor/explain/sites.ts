@@ -2,7 +2,7 @@
 
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
-import type { Facts, Site } from './facts.ts';
+import type { Site, WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 
 export interface SiteLine {
@@ -14,7 +14,7 @@ export interface SiteLine {
 type Counts = Readonly<Record<'count' | 'up' | 'leftOut', number>>;
 const none: Counts = { count: 0, up: 0, leftOut: 0 };
 
-export function siteLines({ cluster, sites, instances }: Facts): readonly SiteLine[] {
+export function siteLines({ cluster, sites, instances }: WhyFacts): readonly SiteLine[] {
   const counts = new Map<string, Counts>();
   for (const { originCluster, instance, state } of instances) {
     const { count, up, leftOut } = counts.get(originCluster) ?? none;
@@ -44,7 +44,7 @@ const mostNamed = 3;
 
 /** Returns nothing for a site that answers and does not have it. */
 function lineOf(site: Site, counts: Counts): Text | undefined {
-  if (site.keepsBack) return textOf('why.site.keeps-back');
+  if (site.withholds === true) return textOf('why.site.keeps-back');
   if (site.link !== 'connected') {
     const since = { elapsedSinceMs: silentSince(site) };
     return textOf('why.site.away', { link: site.link, since, count: counts.count });

@@ -17,14 +17,14 @@ import {
   silent,
   site,
 } from './facts.fixture.ts';
-import type { Facts } from './facts.ts';
+import type { WhyFacts } from './facts.ts';
 import { answerWhy } from './why.ts';
 
 /** The question, what is known, the answer and the suggested command. */
 type Situation = readonly [
   name: string,
   asked: string,
-  known: Partial<Facts>,
+  known: Partial<WhyFacts>,
   sentence: string,
   command: string,
 ];
@@ -95,7 +95,7 @@ const situations: readonly Situation[] = [
   [
     'kept back by a rule there',
     'payments',
-    { sites: [site('wuhan'), site('shanghai', { keepsBack: true })] },
+    { sites: [site('wuhan'), site('shanghai', { withholds: true })] },
     'shanghai has payments, but an export rule there keeps it from other sites.',
     'syncer why payments',
   ],

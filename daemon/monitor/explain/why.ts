@@ -3,12 +3,12 @@
 
 import { absentNames, leftOutHere, nobodyOffers } from './absent.ts';
 import { answer, type Answer } from './answer.ts';
-import type { Facts } from './facts.ts';
+import type { WhyFacts } from './facts.ts';
 import { answerFromInstances, placeOf } from './present.ts';
 import { isAt, isNamed } from './question.ts';
 
 /** Returns the answer to `facts.question`. */
-export function answerWhy(facts: Facts): Answer {
+export function answerWhy(facts: WhyFacts): Answer {
   return (
     registryTrouble(facts) ??
     wrongAddress(facts) ??
@@ -20,7 +20,7 @@ export function answerWhy(facts: Facts): Answer {
 }
 
 /** A registry that only doubts missing instances is still right about those that are there. */
-function registryTrouble({ registry }: Facts): Answer | undefined {
+function registryTrouble({ registry }: WhyFacts): Answer | undefined {
   const { condition, address, sinceMs } = registry;
   if (condition.state === 'answering') return undefined;
   switch (condition.reason) {
@@ -41,7 +41,7 @@ function registryTrouble({ registry }: Facts): Answer | undefined {
 }
 
 /** The address that was asked for is another service's, or has another port. */
-function wrongAddress({ question, instances, registry }: Facts): Answer | undefined {
+function wrongAddress({ question, instances, registry }: WhyFacts): Answer | undefined {
   const { address: asked, name } = question;
   const [first] = instances;
   if (asked === undefined || first === undefined) return undefined;

@@ -25,6 +25,7 @@ import { backlogOf } from './backlog.ts';
 import { listDifferences } from './differences.ts';
 import { explain } from './explain.ts';
 import { previewPlan } from './preview.ts';
+import { gatherExplainFacts } from './provenance.ts';
 import { closingServices } from './retire.ts';
 import { RowSearch } from './row-search.ts';
 import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
@@ -34,7 +35,7 @@ import { syncStatus } from './status.ts';
 export interface QueryDependencies {
   readonly state: SyncState;
   readonly plans: Plans;
-  readonly driver: Pick<RegistryDriver, 'facts' | 'losses'>;
+  readonly driver: Pick<RegistryDriver, 'facts' | 'losses' | 'ignoresCase' | 'blindSpots'>;
   readonly store: Pick<Store, 'audit' | 'writeError'>;
   readonly clock: Clock;
   readonly role: { readonly name: SyncStatus['role']; readonly epoch: number };
@@ -46,12 +47,11 @@ export interface QueryDependencies {
   readonly objectives: Objectives;
   readonly tamperDetector: TamperDetector;
   readonly decisions: DecisionLog;
-
   readonly reachability: Reachability;
 }
 
 export function createQueries(deps: QueryDependencies): Queries {
-  const { state, driver, log, held, reachability } = deps;
+  const { state, log, held, reachability } = deps;
   const rows: RowSources = {
     ...deps,
     search: new RowSearch(deps.clock),
@@ -59,19 +59,20 @@ export function createQueries(deps: QueryDependencies): Queries {
     nativeSinceMs: (instance) =>
       log.record(instanceRecordKey(instance))?.originTimeMs ?? state.conditionSinceMs,
   };
-  return {
+  const engine: Queries = {
     status: () =>
       syncStatus({
         ...deps,
         role: deps.role.name,
-        facts: driver.facts(),
+
         differences: (peer) => figuresOf(deps, peer),
       }),
     services: () => [...serviceRows(state.view)],
     knownServices: () => knownServices(state),
     instances: (filter) => instanceRows(rows, filter),
     differences: (cluster) => listDifferences(rows, cluster),
-    explain: (subject) => explain({ ...rows, driver, log, audit: deps.store.audit }, subject),
+    explain: async (subject) =>
+      explain(await gatherExplainFacts({ ...deps, engine, audit: deps.store.audit }, subject)),
     plan: (rules) => finish(previewPlan(deps, rules)),
     planInSteps: (rules) => previewPlan(deps, rules),
     held() {
@@ -86,6 +87,7 @@ export function createQueries(deps: QueryDependencies): Queries {
       lookupOffered(cluster === state.cluster ? log : state.peers.all.get(cluster), ...asked),
     exported: (key) => log.record(key),
   };
+  return engine;
 }
 
 /** Returns what we report to a peer about its copies here; `undefined` from a follower, which does not write them. */

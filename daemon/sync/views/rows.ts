@@ -67,7 +67,15 @@ export function* knownServices({
       const { included, ruleName: rule } = verdict;
       const origin = source.record?.service ?? service;
       const instances = source.instances.size;
-      yield { ...keyOf(service), cluster: peer.cluster, origin, instances, included, rule };
+      yield {
+        ...keyOf(service),
+        cluster: peer.cluster,
+        origin,
+        originServiceId: source.serviceId,
+        instances,
+        included,
+        rule,
+      };
     }
   }
 }

@@ -1,7 +1,7 @@
 // The status of synchronisation, in counted and measured figures.
 
 import type { DifferenceFigures } from '../../model/import-report.ts';
-import type { RegistryFacts } from '../../registry/driver.ts';
+import type { RegistryDriver } from '../../registry/driver.ts';
 import type { Store } from '../../store/ports.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
@@ -21,7 +21,7 @@ import { backlogOf } from './backlog.ts';
 
 export interface StatusSources {
   readonly role: 'leader' | 'follower';
-  readonly facts: RegistryFacts;
+  readonly driver: Pick<RegistryDriver, 'facts' | 'ignoresCase' | 'blindSpots'>;
   readonly state: SyncState;
   readonly plans: Plans;
   readonly log: ExportLog;
@@ -38,7 +38,7 @@ export interface StatusSources {
 }
 
 export function syncStatus(sources: StatusSources): SyncStatus {
-  const { state, log, queue, leases } = sources;
+  const { state, driver, log, queue, leases } = sources;
   const { view, peers } = state;
   let nativeServices = 0;
   let foreignServices = 0;
@@ -51,7 +51,9 @@ export function syncStatus(sources: StatusSources): SyncStatus {
   return {
     cluster: state.cluster,
     role: sources.role,
-    registry: sources.facts,
+    registry: driver.facts(),
+    ignoresCase: driver.ignoresCase,
+    blindSpots: driver.blindSpots?.(),
     condition: state.condition,
     conditionSinceMs: state.conditionSinceMs,
     pausedAll: peers.pauses.all !== undefined,
