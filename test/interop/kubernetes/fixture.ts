@@ -25,7 +25,7 @@ const cutMs = 1_000;
 let shared: Promise<ApiServer> | undefined;
 
 /** Returns a fixture with its own namespace. The server ends together with this process. */
-export async function makeFixture(): Promise<DriverFixture> {
+async function makeFixture(): Promise<DriverFixture> {
   shared ??= startApiServer();
   const server = await shared;
   const namespace = `site-${randomUUID().slice(0, 8)}`;
