@@ -29,7 +29,7 @@ export interface DriverContext<Raw, Data = undefined> {
   readonly informer: InformerContext<Data>;
   readonly writer: WriterContext<Raw>;
   /** Whether the cache is current, and shows that this instance does not exist. For `Sink.peek`. */
-  lacks(ref: InstanceRef): boolean;
+  readonly lacks: (ref: InstanceRef) => boolean;
 }
 
 export interface DriverParts<Raw, Data = undefined> extends Partial<
