@@ -1,5 +1,4 @@
-// Describes what happens to each field of the common model at one kind of registry: the rows of a table, the table as
-// Markdown, and what a copy loses.
+// Describes what happens to each field of the common model at one kind of registry, and what a copy loses.
 
 import {
   serviceContentFields,
@@ -46,31 +45,6 @@ export function serviceRowsOf(
     { field: 'serviceId', survival: 'registry', where: `written from ${identity}` },
     ...serviceContentFields.map((field) => ({ field, ...content })),
   ];
-}
-
-/** The usual text for each kind of survival. */
-const usualWords = {
-  exact: 'comes back as it was',
-  bounded: 'comes back while all of them fit into 2,048 bytes; lost beyond',
-  filled: 'comes back as it was; nothing said comes back as the default',
-  registry: "the registry's own",
-} as const;
-
-/** Returns the table for the README.md of a kind. `own` replaces some of the usual descriptions. */
-export function fieldTableOf(
-  title: string,
-  { instanceRows, serviceRows }: FieldRows,
-  own: Readonly<Partial<Record<Survival, string>>> = {},
-): string {
-  const words: Readonly<Partial<Record<Survival, string>>> = { ...usualWords, ...own };
-  const line = (of: string) => (row: FieldRow) =>
-    `| ${of} | \`${row.field}\` | ${row.where} | ${words[row.survival] ?? row.survival} |`;
-  return [
-    `| of | field | where it stands at a ${title} | and back |`,
-    '| --- | --- | --- | --- |',
-    ...instanceRows.map(line('instance')),
-    ...serviceRows.map(line('service')),
-  ].join('\n');
 }
 
 /**

@@ -7,7 +7,7 @@ import type { RegistryError } from '../result.ts';
 export type Login =
   /** `undefined`: none is needed. */
   | { readonly kind: 'token'; readonly value: string | undefined }
-  | { readonly kind: 'trouble'; readonly trouble: RegistryError };
+  | { readonly kind: 'error'; readonly error: RegistryError };
 
 /** The result of a login. */
 export type LoggedIn =
@@ -18,7 +18,7 @@ export type LoggedIn =
       readonly lastsMs: number;
     }
   /** No login is tried for `pauseMs`. */
-  | { readonly trouble: RegistryError; readonly pauseMs: number };
+  | { readonly error: RegistryError; readonly pauseMs: number };
 
 /** A token file is read again after this time, because others renew it. */
 const tokenFileTtlMs = 60_000;
@@ -32,7 +32,7 @@ const minReloginMs = 60_000;
 export async function tokenIn(file: string, mayBeEmpty = false): Promise<LoggedIn> {
   const refused = (reason: string): LoggedIn => {
     const message = `credentials.tokenFile: ${reason}`;
-    return { trouble: { kind: 'refused', status: 401, code: '', message }, pauseMs: 0 };
+    return { error: { kind: 'refused', status: 401, code: '', message }, pauseMs: 0 };
   };
   try {
     const token = (await readFile(file, 'utf8')).trim();
@@ -86,13 +86,13 @@ export class TokenCache {
     lacksRights: (answer: A) => boolean = () => false,
   ): Promise<A | RegistryError> {
     const login = await this.get();
-    if (login.kind === 'trouble') return login.trouble;
+    if (login.kind === 'error') return login.error;
     const answer = await send(login.value);
     if (isRefused(answer)) this.forget(login.value);
     else if (lacksRights(answer)) this.#renew(login.value);
     else return answer;
     const again = await this.get();
-    if (again.kind === 'trouble') return again.trouble;
+    if (again.kind === 'error') return again.error;
     return again.value === login.value ? answer : send(again.value);
   }
 
@@ -116,8 +116,8 @@ export class TokenCache {
   async #begin(): Promise<Login> {
     const result = await this.#logIn();
     const nowMs = this.#nowMs();
-    if ('trouble' in result) {
-      const login = { kind: 'trouble', trouble: result.trouble } as const;
+    if ('error' in result) {
+      const login = { kind: 'error', error: result.error } as const;
       this.#refused = { login, untilMs: nowMs + result.pauseMs };
       return this.#validToken() ?? login;
     }

@@ -3,7 +3,7 @@
 import type { Answer, AnswerFormat } from '../../http/answer.ts';
 import { createHttpClient, type HttpClient, type HttpRequest } from '../../http/client.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
-import { createTokenCache } from './login.ts';
+import { createServerTokens } from './login.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 
 /** `path` lacks the context path and the query. */
@@ -63,7 +63,7 @@ export function createNacosClient(
     return isMissing(answer) ? first : answer;
   };
 
-  const tokens = createTokenCache(settings.credentials, async (address, form) => {
+  const tokens = createServerTokens(settings.credentials, async (address, form) => {
     const send: Send = (request) => http.send(address, request);
     const logIn = (path: string): Promise<Answer> =>
       sendInContext(send, address, { method: 'POST', path, form, use: 'read' });
@@ -73,7 +73,7 @@ export function createNacosClient(
 
   const sendWithLogin = async (call: Call, address: NacosAddress, send: Send): Promise<Answer> => {
     const login = await tokens.get(address);
-    const loginError = login.kind === 'token' ? undefined : login.trouble;
+    const loginError = login.kind === 'token' ? undefined : login.error;
     if (loginError?.kind === 'failed' && loginError.failure.code !== 'bad-answer')
       return loginError;
     // An open server needs no login, and may reject it. So the call is also sent without a token.
@@ -85,7 +85,7 @@ export function createNacosClient(
     // A token may become invalid early, because the server was restarted or its secret was changed.
     if (!tokens.forget(address, token)) return answer;
     const next = await tokens.get(address);
-    return next.kind === 'token' ? sendInContext(send, address, call, next.value) : next.trouble;
+    return next.kind === 'token' ? sendInContext(send, address, call, next.value) : next.error;
   };
 
   const http: HttpClient<NacosAddress, Call> = createHttpClient({

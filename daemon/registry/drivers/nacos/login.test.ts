@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Answer } from '../../http/answer.ts';
-import { createTokenCache } from './login.ts';
+import { createServerTokens } from './login.ts';
 
 const address = { origin: 'http://a', basePath: '/nacos', shown: 'http://a/nacos' };
 const refused: Answer = { kind: 'refused', status: 403, code: '', message: 'unknown user' };
@@ -18,7 +18,7 @@ describe('a login token', () => {
   const keeper = (...answers: Answer[]) => {
     let logins = 0;
     const last = answers.at(-1) ?? refused;
-    const kept = createTokenCache({ name: 'nacos', password: 'p' }, async () => {
+    const kept = createServerTokens({ name: 'nacos', password: 'p' }, async () => {
       logins += 1;
       return answers.shift() ?? last;
     });
@@ -30,7 +30,7 @@ describe('a login token', () => {
     const atSeconds: number[] = [];
     for (let second = 0; second < 200; second += 1) {
       const before = logins();
-      expect((await kept.get(address)).kind).toBe('trouble');
+      expect((await kept.get(address)).kind).toBe('error');
       if (logins() > before) atSeconds.push(second);
       vi.advanceTimersByTime(1_000);
     }
@@ -43,7 +43,7 @@ describe('a login token', () => {
     vi.advanceTimersByTime(90_000);
     expect(await kept.get(address)).toEqual({ kind: 'token', value: 'first' });
     vi.advanceTimersByTime(20_000);
-    expect((await kept.get(address)).kind).toBe('trouble');
+    expect((await kept.get(address)).kind).toBe('error');
   });
 
   it('is renewed once if a server refuses it, because another token does not add permissions', async () => {

@@ -18,22 +18,22 @@ const [firstPauseMs, maxPauseMs] = [2_000, 60_000];
 /** If a call is refused with a newer token, it lacks a right, and another login would not help. */
 const freshMs = 10_000;
 
-export interface TokenCache {
+export interface ServerTokens {
   get(address: NacosAddress): Promise<Login>;
   /** Called when the server refused the token. Returns false if another login would not help. */
   forget(address: NacosAddress, token: string): boolean;
 }
 
 /** Returns the keeper. `login` sends the form of a login to a server. */
-export function createTokenCache(
+export function createServerTokens(
   credentials: NacosSettings['credentials'],
   login: (address: NacosAddress, form: URLSearchParams) => Promise<Answer>,
-): TokenCache {
+): ServerTokens {
   const servers = new Map<string, TokenCache>();
   /** When a refused token last caused another login. */
   const forgottenMs = new Map<string, number>();
 
-  const keeperOf = (address: NacosAddress, name: string, password: string): TokenCache => {
+  const cacheOf = (address: NacosAddress, name: string, password: string): TokenCache => {
     let nextPauseMs = firstPauseMs;
     const logIn = async (): Promise<LoggedIn> => {
       const answer = await login(address, new URLSearchParams({ username: name, password }));
@@ -49,7 +49,7 @@ export function createTokenCache(
       const isSilent = answer.kind === 'failed' && answer.failure.code !== 'bad-answer';
       const pauseMs = isSilent ? 0 : nextPauseMs;
       if (!isSilent) nextPauseMs = Math.min(maxPauseMs, 2 * pauseMs);
-      return { trouble: loginError(answer, name), pauseMs };
+      return { error: loginError(answer, name), pauseMs };
     };
     return new TokenCache(logIn, () => performance.now());
   };
@@ -58,7 +58,7 @@ export function createTokenCache(
     async get(address) {
       if (credentials === undefined) return { kind: 'token', value: undefined };
       const { name, password } = credentials;
-      const keeper = servers.get(address.origin) ?? keeperOf(address, name, password);
+      const keeper = servers.get(address.origin) ?? cacheOf(address, name, password);
       servers.set(address.origin, keeper);
       return keeper.get();
     },

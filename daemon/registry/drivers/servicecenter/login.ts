@@ -40,13 +40,13 @@ export function createLogin(
     if (answer.kind === 'ok') {
       const token = (answer.body as { token?: unknown } | undefined)?.token;
       if (typeof token !== 'string' || token === '') {
-        return { trouble: badAnswer('login without a token in its answer'), pauseMs: 0 };
+        return { error: badAnswer('login without a token in its answer'), pauseMs: 0 };
       }
       nextPauseMs = pauseMs.first;
       return held(token, lifetime.renewAfterMs);
     }
     if (answer.kind === 'failed' || answer.status >= 500 || answer.status === 429) {
-      return { trouble: answer, pauseMs: 0 };
+      return { error: answer, pauseMs: 0 };
     }
     // The server has no logins.
     if (answer.status === 404) return held(undefined, minuteMs);
@@ -55,7 +55,7 @@ export function createLogin(
     const message =
       `login refused: ${answer.message}; the next one follows in ${Math.round(waitMs / minuteMs)} min ` +
       'or after a restart, because more would lock every program of this machine out';
-    return { trouble: { ...answer, message }, pauseMs: waitMs };
+    return { error: { ...answer, message }, pauseMs: waitMs };
   };
 
   return new TokenCache(async () => {
