@@ -13,7 +13,7 @@ import { startWebServer, type WebServer } from '../api/web/web-server.ts';
 /** Serves the page at `ui.bind`. */
 export async function servePage(
   { ui, tls, dataDir }: Config,
-  { identity, auth: people, audit, clock }: ControlBackend,
+  { identity, auth, audit, clock }: ControlBackend,
   control: ControlAddress,
   logger: Logger,
 ): Promise<WebServer | undefined> {
@@ -27,7 +27,7 @@ export async function servePage(
   return startWebServer({
     bind: ui.bind,
     control,
-    people,
+    auth,
     signIn,
     clock,
     logger,

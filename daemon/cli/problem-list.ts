@@ -16,17 +16,16 @@ export function problemsJson(session: Session, problems: readonly ConfigProblem[
 }
 
 /** Returns the errors of an edit with their texts and arguments. */
-export function errorsJson(session: Session, mistakes: readonly ConfigError[]): unknown {
-  return mistakes.map((configError) => ({
+export function errorsJson(session: Session, errors: readonly ConfigError[]): unknown {
+  return errors.map((configError) => ({
     ...configError,
     ...describeProblem(configError, session.t),
   }));
 }
 
 /** Prints errors of an edit to standard error. */
-export function printErrors(session: Session, mistakes: readonly ConfigError[]): void {
-  for (const configError of mistakes)
-    printProblem(session, describeProblem(configError, session.t));
+export function printErrors(session: Session, errors: readonly ConfigError[]): void {
+  for (const configError of errors) printProblem(session, describeProblem(configError, session.t));
 }
 
 /** Prints problems to standard error. */

@@ -170,13 +170,13 @@ export function setConfigAside(file: string, nowMs: number): string {
 }
 
 function outcomeOf({ version, restartKeys, problems }: z.output<typeof changed>) {
-  const mistakes = problems.map(({ code, key, parameters, expects }): ConfigProblem => ({
+  const configProblems = problems.map(({ code, key, parameters, expects }): ConfigProblem => ({
     code,
     key,
     arguments: textArguments(parameters),
     expects: expects && { key: expects.key, arguments: textArguments(expects.parameters) },
   }));
-  return { version, restartKeys, problems: mistakes };
+  return { version, restartKeys, problems: configProblems };
 }
 
 function failureIn(errors: string): SyncerError {

@@ -28,7 +28,7 @@ const page = await startWebServer({
   version: '9.9.9',
   clock: systemClock,
   logger: silentLogger,
-  people: backend.auth,
+  auth: backend.auth,
   page: folder,
   signIn: undefined,
   onSignIn: () => undefined,

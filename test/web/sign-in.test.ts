@@ -34,7 +34,7 @@ let settings: SignInSettings;
 let control: ControlServer;
 let web: WebServer;
 let origin: string;
-let people: Auth;
+let auth: Auth;
 
 beforeAll(async () => {
   const files = testAuthority(folder).issue('provider', ['IP:127.0.0.1']);
@@ -56,7 +56,7 @@ beforeAll(async () => {
     allowed: { administrator: [], operator: ['on-call'], viewer: ['staff'] },
   };
   const backend = fixtureBackend(folder);
-  people = backend.auth;
+  auth = backend.auth;
   control = await startControlServer(controlAddress(folder), backend);
   const page = join(folder, 'page');
   rmSync(page, { recursive: true, force: true });
@@ -68,7 +68,7 @@ beforeAll(async () => {
     version: '9.9.9',
     clock: systemClock,
     logger: silentLogger,
-    people: backend.auth,
+    auth: backend.auth,
     page: folder,
     signIn: createSignIn(settings, systemClock),
     onSignIn: (person) => signedIn.push(person),
@@ -146,7 +146,7 @@ it('an answer meant for another browser opens nothing', async () => {
 it('a token is enough for the command line on another machine, until it is revoked', async () => {
   const by = { name: 'li', via: 'local', role: 'administrator' };
   const wish = { name: 'grafana', role: 'viewer', forMs: undefined, by };
-  const token = people.tokens.create(wish).secret;
+  const token = auth.tokens.create(wish).secret;
   const client = await connectOver(async () => httpTransport(origin), {
     version: '1',
     caller: { token },
@@ -156,7 +156,7 @@ it('a token is enough for the command line on another machine, until it is revok
   const { signal } = new AbortController();
   const watched = client.stream('watchState', { minIntervalMs: 0 }, signal)[Symbol.asyncIterator]();
   expect((await watched.next()).done).toBe(false);
-  people.tokens.withdraw('grafana');
+  auth.tokens.withdraw('grafana');
   const rest = (async () => {
     while ((await watched.next()).done !== true);
   })();

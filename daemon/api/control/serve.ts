@@ -45,12 +45,7 @@ export interface Serve {
 
 /** Returns the functions that make handlers. `closing` ends streams when the server stops. */
 export function createServe(
-  {
-    logger,
-    auth: people,
-    identity,
-    clock,
-  }: Pick<ControlBackend, 'logger' | 'people' | 'identity' | 'clock'>,
+  { logger, auth, identity, clock }: Pick<ControlBackend, 'logger' | 'auth' | 'identity' | 'clock'>,
   closing: AbortSignal,
 ): Serve {
   const scheduler = new RequestScheduler(clock);
@@ -69,7 +64,7 @@ export function createServe(
   };
 
   const admit = (call: Asked): Access => {
-    const access = people.accessOf(callerOf(call.metadata) ?? thisAccount());
+    const access = auth.accessOf(callerOf(call.metadata) ?? thisAccount());
     const needed = requests[methodOf(call)].role;
     if (!suffices(access.person.role, needed)) throw refusal(access.person, needed, identity.node);
     if (isReadOnly(call)) checkSize(call.request);
@@ -97,7 +92,7 @@ export function createServe(
       call.on('cancelled', () => cancelled.abort());
       void (async () => {
         const { isLive, person } = admit(call);
-        const watch = people.revoker.open(isLive);
+        const watch = auth.revoker.open(isLive);
         const signal = AbortSignal.any([cancelled.signal, closing, watch.signal]);
         try {
           await pump(call, answer(call.request, signal, turnOf(person, signal)), signal);

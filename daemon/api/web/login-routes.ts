@@ -16,7 +16,7 @@ import type { Visitor, OpenedSession, Sessions } from './sessions.ts';
 import { signInPage, signInPolicy, type SignInPage } from './sign-in-page.ts';
 
 export interface LoginRoutesOptions {
-  readonly people: Auth;
+  readonly auth: Auth;
   readonly sessions: Sessions;
   readonly signIn: SignIn | undefined;
   readonly nowMs: () => number;
@@ -52,7 +52,7 @@ export class LoginRoutes {
   /** Returns the owner of the token in the request. Throws `access.token`. */
   tokenOf({ headers }: IncomingMessage): Principal {
     const token = bearerOf(headers.authorization ?? '') ?? '';
-    const access = this.#parts.people.accessOf({ token });
+    const access = this.#parts.auth.accessOf({ token });
     return { ...access, name: `token ${access.person.name}` };
   }
 
@@ -77,7 +77,7 @@ export class LoginRoutes {
       const idToken = [...cookiesOf(request.headers.cookie, this.#origins.cookie)]
         .map((secret) => this.#parts.sessions.end(secret))
         .find((token) => token !== undefined);
-      this.#parts.people.revoker.check();
+      this.#parts.auth.revoker.check();
       response.setHeader('set-cookie', this.#cookie('', 0));
       const provider = person.via === 'sign-in' ? await this.#providerSignOutUrl(idToken) : null;
       sendJson(response, 200, { provider });
@@ -113,8 +113,8 @@ export class LoginRoutes {
   async #signInWithToken(request: IncomingMessage, response: ServerResponse): Promise<void> {
     checkOrigin(this.#origins, request);
     const form = new URLSearchParams(await readBody(request, maxFormBytes));
-    const { people, sessions } = this.#parts;
-    const { person } = people.accessOf({ token: form.get('token')?.trim() ?? '' });
+    const { auth, sessions } = this.#parts;
+    const { person } = auth.accessOf({ token: form.get('token')?.trim() ?? '' });
     this.#sendSession(response, sessions.begin(this.#visitor(person)));
     this.#parts.onSignIn(person);
   }

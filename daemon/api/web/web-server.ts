@@ -50,7 +50,7 @@ export interface WebServerSettings {
   readonly version: string;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly people: Auth;
+  readonly auth: Auth;
   /** Undefined if no sign-in provider is configured. */
   readonly signIn: SignIn | undefined;
   readonly onSignIn: (person: Person) => void;
@@ -92,19 +92,19 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
   const files = readPage(settings.page ?? findPage());
   const closing = new AbortController();
   const controlConnection = controlLink(() => connectControl(settings.control, { version }));
-  const { people, signIn, onSignIn, publicUrl, logger } = settings;
+  const { auth, signIn, onSignIn, publicUrl, logger } = settings;
   const sessions = createSessions(
     clock,
     ({ person, sinceMs, groups = [], policyId }) =>
       person.via === 'sign-in'
         ? suffices(signIn?.roleOf(groups, policyId) ?? '', person.role as Role)
-        : people.mayStill(person, sinceMs),
+        : auth.mayStill(person, sinceMs),
     settings.sessionsFile,
   );
   const api = createApi(
     {
       clock,
-      revoker: people.revoker,
+      revoker: auth.revoker,
       handlersFor: (person) => contractHandlers(controlConnection, version, person),
       clientFor: async (person) => (await controlConnection.client()).as({ person }),
     },
@@ -123,7 +123,7 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
   const nowMs = (): number => clock.nowMs();
   const serve = (listener: Server, listenerScheme: AllowedOrigins['scheme']): void => {
     const origins = allowedOriginsOf(listenAddress, listenerScheme);
-    const loginRoutes = new LoginRoutes({ people, sessions, signIn, nowMs, onSignIn }, origins);
+    const loginRoutes = new LoginRoutes({ auth, sessions, signIn, nowMs, onSignIn }, origins);
     const context = { files, loginRoutes, api, origins, logger };
     listener.on('request', (request, response) => void answer(context, request, response));
   };

@@ -258,8 +258,8 @@ function report(
 ): number {
   const code = problems.length === 0 ? exitCodes.ok : exitCodes.config;
   if (session.json) {
-    const mistakes = errorsJson(session, problems);
-    session.printJson({ ok: code === exitCodes.ok, version, restartKeys, problems: mistakes });
+    const errors = errorsJson(session, problems);
+    session.printJson({ ok: code === exitCodes.ok, version, restartKeys, problems: errors });
     return code;
   }
   printErrors(session, problems);

@@ -280,7 +280,7 @@ describe('the file, read again while the daemon runs', () => {
       `${own}rpc: { bind: 127.0.0.1:1 }\nguard: { count: 80 }\nlog: { level: debug }\nrules: { unreachable: mark }\n`,
     );
     expect(await config.take()).toMatchObject({
-      mistakes: [],
+      problems: [],
       restartKeys: ['rpc.bind'],
       waiting: 0,
     });
@@ -309,7 +309,7 @@ describe('the file, read again while the daemon runs', () => {
   it('waits for a person if many copies would be removed', async () => {
     const config = access(own, () => 120);
     const text = written(`${own}rules: { absence: drop }\n`);
-    expect(await config.take()).toMatchObject({ mistakes: [], restartKeys: [], waiting: 120 });
+    expect(await config.take()).toMatchObject({ problems: [], restartKeys: [], waiting: 120 });
     expect(applied).toEqual([]);
     await config.apply(config.view().version, []);
     expect(applied.map(({ rules }) => rules.absence)).toEqual([{ kind: 'drop' }]);

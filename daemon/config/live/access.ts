@@ -74,7 +74,8 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   const settingsOf = (loaded: LoadedConfig, text = '') => ruleSettingsOf(loaded, file.path, text);
   const rules = options.rules ?? new ActiveRules({ node: '', settings: settingsOf(atStart) });
   let log = atStart.config?.log;
-  let mistakes: readonly ConfigProblem[] = options.failure === undefined ? [] : [options.failure];
+  let fileProblems: readonly ConfigProblem[] =
+    options.failure === undefined ? [] : [options.failure];
   /** Why the last change of rules is not in etcd. */
   let unshared: string | undefined;
   /** Viewers ask often, and loading many rules takes long. */
@@ -94,7 +95,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     const { waiting, ...rest } = rules.status();
     const isUnshared = rules.isUnjudged && unshared !== undefined;
     return {
-      problems: mistakes,
+      problems: fileProblems,
       restartKeys,
       waiting,
       rules: { ...rest, ...(isUnshared && { unshared }) },
@@ -148,7 +149,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
 
   /** Applies everything but the rules. */
   const accept = (after: LoadedConfig): void => {
-    mistakes = [];
+    fileProblems = [];
     restartKeys = restartKeysOf(after);
     if (log === undefined || after.config === undefined) return;
     if (after.config.log.level === log.level) return;
@@ -229,7 +230,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     const isJudged = rules.status().waiting === 0 && !rules.isUnjudged;
     const unused = isJudged ? differingKeys(ruleValuesOf(entries), rules.values) : rules.overridden;
     const isUnread = (key: string): boolean =>
-      mistakes.length === 0 && rules.isUnread(entries, key);
+      fileProblems.length === 0 && rules.isUnread(entries, key);
     return {
       version: versionWith(text),
       file: file.path,
@@ -265,7 +266,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       // A named file that is gone is an error, not an empty one.
       const after = file.load(text === '' && isFileNamed(input) ? undefined : text);
       if (after.config === undefined) {
-        mistakes = after.problems;
+        fileProblems = after.problems;
         return status();
       }
       accept(after);

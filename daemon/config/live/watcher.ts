@@ -57,12 +57,12 @@ export function followConfig(
 }
 
 function report(
-  { problems: mistakes, restartKeys, waiting, rules }: ConfigStatus,
+  { problems, restartKeys, waiting, rules }: ConfigStatus,
   logger: Logger,
   file: string,
 ): void {
-  if (mistakes.length > 0) {
-    const texts = mistakes.map((configError) => describeProblem(configError, english).text);
+  if (problems.length > 0) {
+    const texts = problems.map((configError) => describeProblem(configError, english).text);
     logger.warn(
       { file, mistakes: texts },
       `the changed configuration is not used: ${texts.join(' ')}`,

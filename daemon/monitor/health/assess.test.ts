@@ -102,12 +102,12 @@ describe('conditions', () => {
   it('say in the language of the reader why the changed configuration is not used', () => {
     const parameters = { key: 'guard.count', value: 'x', source: 'a.yaml:1', nearest: 'none' };
     const expects = { key: 'config.expects.number', parameters: {} } as const;
-    const mistakes: readonly ConfigProblem[] = [
+    const problems: readonly ConfigProblem[] = [
       { code: 'config.wrong-value', parameters, expects },
       { code: 'config.file-unreadable', parameters: { file: 'a', reason: 'empty' } },
     ];
-    const said = mistakes.map((configError) => {
-      const config = { mistakes: [configError], restartKeys: [], waiting: 0 };
+    const said = problems.map((configError) => {
+      const config = { problems: [configError], restartKeys: [], waiting: 0 };
       return renderText(assess(input({}, { config }))[0]!.text, chinese, nowMs);
     });
     expect(said).toEqual([

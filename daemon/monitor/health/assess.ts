@@ -177,14 +177,10 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
   return found;
 }
 
-function configConditions({
-  problems: mistakes,
-  restartKeys,
-  waiting,
-}: ConfigStatus): readonly Condition[] {
+function configConditions({ problems, restartKeys, waiting }: ConfigStatus): readonly Condition[] {
   const subject = '';
   // The others are often a consequence of the first.
-  const [configError] = mistakes;
+  const [configError] = problems;
   return [
     ...(configError === undefined
       ? []

@@ -13,12 +13,12 @@ import { refusal, type Serve } from '../serve.ts';
 import { audit, auditRestriction } from './audit.ts';
 
 export function accessHandlers(backend: ControlBackend, serve: Serve) {
-  const { auth: people } = backend;
+  const { auth } = backend;
   return {
     whoAmI: serve.unary((_request, _signal, by) => by),
-    listTokens: serve.unary(() => ({ tokens: people.tokens.all.map(viewToken) })),
+    listTokens: serve.unary(() => ({ tokens: auth.tokens.all.map(viewToken) })),
     createToken: serve.unary(({ name, role, forMs }, _signal, by) => {
-      const { token, secret } = people.tokens.create({ name: name.trim(), role, forMs, by });
+      const { token, secret } = auth.tokens.create({ name: name.trim(), role, forMs, by });
       audit(backend, by, 'token-made', because('token-made', { name: token.name, role }));
       return { token: viewToken(token), secret };
     }),
@@ -28,7 +28,7 @@ export function accessHandlers(backend: ControlBackend, serve: Serve) {
         by,
         'token-withdrawn',
         because('token-withdrawn', { name }),
-        () => people.tokens.withdraw(name),
+        () => auth.tokens.withdraw(name),
       );
       return {};
     }),
