@@ -22,7 +22,7 @@
     const point = { at: Math.floor(nowMs / 1_000), ms: medianMs ?? null };
     const before = of === id ? untrack(() => points) : [];
     of = id;
-    if (before.at(-1)?.at !== point.at) points = [...before, point].slice(-mostKept);
+    if (before.at(-1)?.at !== point.at) points = [...before, point].slice(-maxKept);
   });
 </script>
 

@@ -1,6 +1,6 @@
 // A configuration as the command line and the YAML that it equals.
 
-import { shellLabel } from '../../proto/typed-text.ts';
+import { shellWord } from '../../proto/typed-text.ts';
 
 /** Flags of the keys that the wizard asks for (daemon/config/schema.ts). */
 const flags: Readonly<Record<string, string>> = {
@@ -23,7 +23,7 @@ export function toCommand(values: ReadonlyMap<string, unknown>): string {
   const parts = [...values].flatMap(([key, value]) => {
     const flag = flags[key];
     const text = Array.isArray(value) ? value.join(',') : String(value);
-    return flag === undefined ? [] : [`${flag} ${shellLabel(text)}`];
+    return flag === undefined ? [] : [`${flag} ${shellWord(text)}`];
   });
   return ['syncer daemon', ...parts].join(' \\\n  ');
 }

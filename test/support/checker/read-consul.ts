@@ -1,5 +1,5 @@
 // Reads the contents of a Consul in the format of the checker. It shares no code with the
-// product. daemon/registry/drivers/consul/README.md documents the keys.
+// product. daemon/registry/fields.md documents the keys.
 
 import { placeIn } from './common-words.ts';
 import { addService, serviceSaidBy } from './implied-services.ts';
