@@ -3,7 +3,7 @@ import { MemoryEtcd } from '../../daemon/ha/etcd.fixture.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
-import { EtcdOverrides } from '../../daemon/store/etcd/overrides.ts';
+import { EtcdOverrides, overridesPrefix } from '../../daemon/store/etcd/overrides.ts';
 import { isOverride } from '../../daemon/store/overrides.ts';
 
 let clock: VirtualClock;
@@ -130,4 +130,17 @@ it('a pause survives the loss of etcd, even if a new replica is the first in the
   await replica(old.state);
   await clock.advanceAsync(3_000);
   expect([old.state.get('paused-all'), fresh.state.get('paused-all')]).toEqual(['{}', '{}']);
+});
+
+it('a pause survives the deletion of all keys under running replicas', async () => {
+  const [one, other] = [await replica(), await replica()];
+  await clock.advanceAsync(1_000);
+  one.overrides.putState('paused-all', '{}');
+  await clock.advanceAsync(1_000);
+  const keys = [overridesPrefix, `${overridesPrefix}paused-all`];
+  const deletions = keys.map((key) => ({ type: 'delete', key }) as const);
+  void etcd.client().commit([], deletions);
+  await clock.advanceAsync(3_000);
+  expect([one.changes, other.changes]).toEqual([[], [['paused-all', '{}']]]);
+  expect(etcd.value(`${overridesPrefix}paused-all`)).toBe('{}');
 });

@@ -82,15 +82,15 @@ export async function prepareSites(
       at === undefined ? {} : { host: at.registry.address, wrap: at.registry.wrap },
     );
     const applications = startApplications(registry.url);
-    const places = new Map<string, ReplicaMachine>();
+    const machines = new Map<string, ReplicaMachine>();
     for (const replica of [1, 2, 3]) {
       const node = `syncer0${index + 1}${replica}`;
       const ports = { gossip: await freePort(), rpc: await freePort(), etcd: await freePort() };
       const host = at?.replicas[replica - 1];
       const own = index === 0 && replica === 1 ? firstDisk : undefined;
-      places.set(node, { host, dataDir: path.join(own ?? root, node), ...ports });
+      machines.set(node, { host, dataDir: path.join(own ?? root, node), ...ports });
     }
-    sites.push({ cluster, registry, applications, replicas: new Map(), machines: places });
+    sites.push({ cluster, registry, applications, replicas: new Map(), machines });
     const service = await applications.service({ serviceName: `shop-${cluster}` });
     for (let count = 0; count < 5; count += 1) await applications.instance(service);
   }

@@ -49,7 +49,7 @@ export class LocalCopy<V> {
   /** Our transactions that the watch has not reported yet, by revision. */
   readonly #unreported = new Map<number, readonly Write<V>[]>();
   readonly #unreadable = new Set<string>();
-  #changes: MapChange<V>[] = [];
+  readonly #changes: MapChange<V>[] = [];
 
   constructor(dependencies: Dependencies<V>) {
     const { cache } = dependencies;

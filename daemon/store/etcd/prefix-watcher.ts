@@ -181,6 +181,12 @@ export class PrefixWatcher {
       changed: (changes, revision) => {
         if (!isCurrent()) return;
         this.#isSilent = false;
+        // No syncer deletes the marker. The prefix was wiped, which must not count as the deletion of each value.
+        if (changes.some(({ type, key }) => type === 'delete' && key === this.#options.prefix)) {
+          this.#mustList = true;
+          this.restart();
+          return;
+        }
         this.#handler.apply(changes, revision);
         this.#advance(revision);
         progressed();

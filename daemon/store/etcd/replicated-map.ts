@@ -1,5 +1,5 @@
-// One prefix of etcd that all replicas share, with a copy in each replica's SQLite. Writes apply locally at once, and
-// reach etcd in guarded batches.
+// One prefix of etcd that all replicas share, with a copy in each replica's SQLite. Writes are queued, and reach
+// etcd in guarded batches.
 
 import { Emitter } from '../../../proto/emitter.ts';
 import { backoff, type Backoff } from '../../support/backoff.ts';
@@ -150,6 +150,7 @@ export class ReplicatedMap<V> {
     if (this.#options.leaderOnly) {
       const dropped = [...this.#pending.all.keys()];
       this.#pending.clear();
+      this.#writeError = '';
       for (const key of dropped) this.#copy.pendingDropped(key);
     }
     if (guard !== undefined && 'values' in this.#options.cache) this.#watcher.restart();
@@ -241,7 +242,7 @@ export class ReplicatedMap<V> {
     });
   }
 
-  /** Starts as many transactions as allowed. Writes wait for the watcher, since a list may show that they are obsolete. */
+  /** Starts as many transactions as allowed, but none before a list has shown which writes are obsolete. */
   #send(): void {
     while (this.state === 'following') {
       const batch = this.#pending.take((write) => this.#accept(write));
@@ -252,8 +253,8 @@ export class ReplicatedMap<V> {
 
   #accept({ key, value, seen }: PendingWrite<V>): boolean {
     if (this.#isBlocked(key)) return false;
-    if (this.#options.isObsolete?.(value, this.committed.get(key)?.value, seen) !== true)
-      return true;
+    const current = this.committed.get(key)?.value;
+    if (this.#options.isObsolete?.(value, current, seen) !== true) return true;
     this.#pending.delete(key);
     this.#copy.pendingDropped(key);
     return false;
@@ -264,8 +265,8 @@ export class ReplicatedMap<V> {
   }
 
   #countBlocked(): number {
-    return [...this.unreadable].filter((key) => this.pending.has(key) && this.#isBlocked(key))
-      .length;
+    const pending = [...this.unreadable].filter((key) => this.pending.has(key));
+    return pending.filter((key) => this.#isBlocked(key)).length;
   }
 
   async #commit(batch: readonly PendingWrite<V>[]): Promise<void> {
