@@ -142,8 +142,11 @@ export class Informer<Data = undefined> {
     if (error !== undefined) return this.#fail(error);
     this.#hasFailed = false;
     this.#reportChanges();
-    this.#noteReadTimes(read, coverage, beganMs);
-    if (result.exhaustive ?? coverage !== 'partial') store.reporter.times.readAll(beganMs);
+    // After an interruption, parts of this read may be from a server that is gone.
+    if (this.context.afterGap) this.#schedule.requestAll();
+    else if (result.coverage !== 'partial') this.#noteReadTimes(read, coverage, beganMs);
+    const { exhaustive = coverage !== 'partial' } = result;
+    if (exhaustive) store.reporter.times.readAll(beganMs);
     else if (coverage === 'partial') store.reporter.times.readNotified(beganMs);
     store.reportCondition(this.source.status());
 
@@ -153,11 +156,10 @@ export class Informer<Data = undefined> {
     return { ok: true, tookMs };
   }
 
+  /** Within its scope, a read confirms even the groups for which it has emitted no page. */
   #noteReadTimes({ scope, throttled }: Read, coverage: Coverage, beganMs: number): void {
     const { readTimes } = this.#store;
-    // After an interruption, parts of this read may be from a server that is gone.
-    if (this.context.afterGap) this.#schedule.requestAll();
-    else if (coverage !== 'partial') readTimes.polled(beganMs, throttled);
+    if (coverage !== 'partial') readTimes.polled(beganMs, throttled);
     else if (typeof scope !== 'string') for (const group of scope) readTimes.read(group, beganMs);
   }
 

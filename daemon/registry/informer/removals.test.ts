@@ -216,6 +216,24 @@ describe('in a registry that only knows instances', () => {
     expect(registry.removed).toEqual([]);
   });
 
+  it('a hinted read that leaves out its group does not show that the group survived a gap', async () => {
+    const registry = await new ScriptedRegistry(() => ({ pacing: () => ({ minIntervalMs: 900 }) }))
+      .add(ten)
+      .start();
+    const { context } = registry.informer;
+    context.interrupted();
+    await registry.pass(1_000);
+    registry.page = { complete: false };
+    registry.result = { coverage: 'partial' };
+    registry.remove('a/3');
+    await registry.pass(5_000);
+    context.hint('a');
+    await registry.pass(1);
+    registry.page = {};
+    await registry.pass(1_000);
+    expect([registry.removed, registry.condition]).toEqual([[], 'waiting-for-owners']);
+  });
+
   it('lagging servers may lack a new instance, and keep a removed one', async () => {
     const registry = new ScriptedRegistry().add(ten);
     registry.status = { lagMs: 5_000 };

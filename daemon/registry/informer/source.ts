@@ -92,7 +92,7 @@ export type ListResult =
       readonly ok: true;
       /**
        * What was read, if that differs from the scope. `all`: everything, ignoring the cursor. `changes`: every group
-       * without a page is unchanged, except for the throttled ones. `partial`: nothing is known about the other groups.
+       * without a page is unchanged, except for the throttled ones. `partial`: only the pages count.
        */
       readonly coverage?: 'all' | 'changes' | 'partial';
       /** Whether every change from before this read is known now. It dates later changes. Default: unless `partial`. */
