@@ -118,7 +118,7 @@ export function createApi(
   ): Promise<Result<readonly T[]>> => {
     const namespace = namespaceOf(project);
     let error: RegistryError = badAnswer('no page was read');
-    for (let reading = 0; reading < maxAttempts; reading += 1) {
+    for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
       const services = new Set<string>();
       const items: T[] = [];
       const totals = new Set<number>();

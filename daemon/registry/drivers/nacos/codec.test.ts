@@ -81,7 +81,7 @@ function throughServer(encoded: NacosInstance): NacosInstance {
 
 describe('an instance', () => {
   it.each(instanceRows.filter(({ survival }) => survival !== 'registry'))(
-    'keeps $field, also when it stands aside',
+    'keeps $field, also when it is parked',
     ({ field }) => {
       fc.assert(
         fc.property(key, instance, fc.boolean(), (service, original, parked) => {

@@ -42,16 +42,19 @@ describe('the configuration of a Nacos', () => {
   it.each([
     ['dev', "'dev' is the name of a namespace; give its id, which is '4f2e'"],
     ['typo', "no namespace has the id 'typo', and nothing is registered there; there are 4f2e"],
-  ])('reports the invalid namespace id %s, and names the valid ones', async (namespace, said) => {
-    const { conditions, changes } = await site(
-      { namespaces: { public: '', dev: '4f2e' } },
-      { namespace },
-    );
-    await expect
-      .poll(() => conditions.at(-1), limit)
-      .toMatchObject({ state: 'unknown', detail: expect.stringContaining(said) as unknown });
-    expect(changes).toEqual([]);
-  });
+  ])(
+    'reports the invalid namespace id %s, and names the valid ones',
+    async (namespace, message) => {
+      const { conditions, changes } = await site(
+        { namespaces: { public: '', dev: '4f2e' } },
+        { namespace },
+      );
+      await expect
+        .poll(() => conditions.at(-1), limit)
+        .toMatchObject({ state: 'unknown', detail: expect.stringContaining(message) as unknown });
+      expect(changes).toEqual([]);
+    },
+  );
 
   it('accepts a namespace that was never created once applications have used it', async () => {
     const { cluster, answering, removed } = await site(
@@ -64,7 +67,7 @@ describe('the configuration of a Nacos', () => {
     await expect.poll(removed, limit).toHaveLength(1);
   });
 
-  it('requires only the right to read and write one namespace', async () => {
+  it('requires only the permission to read and write one namespace', async () => {
     const { cluster, driver, answering } = await site(
       {
         namespaces: { dev: 'dev' },

@@ -86,7 +86,7 @@ describe('a Nacos that misbehaves', () => {
     expect(changes.flatMap(({ removedInstances }) => removedInstances)).toEqual([]);
   });
 
-  it('refuses the login: the driver reports missing permissions, but no removal', async () => {
+  it('rejects the login: the driver reports missing permissions, but no removal', async () => {
     const port = await serve((_request, response) => {
       response.statusCode = 403;
       response.end(JSON.stringify({ status: 403, message: 'Code: 401, Message: token invalid!' }));
@@ -164,17 +164,20 @@ describe('a Nacos that misbehaves', () => {
     [403, ''],
     [405, ''],
     [200, '{"code":404,"msg":"not found"}'],
-  ])('is 2.x, and its web server answers %d outside its path: it is read', async (status, said) => {
-    const port = await serve((request, response) => {
-      const [, context, api, ...rest] = (request.url ?? '').split(/[/?]/);
-      if (context !== 'nacos') response.writeHead(status).end(said);
-      else if (api !== 'v1') response.writeHead(404).end();
-      else if (rest.includes('operator')) response.end('{"status":"UP"}');
-      else response.end('[]');
-    });
-    const { changes } = started(port, { pushSubscriptions: 0 });
-    await expect.poll(() => changes.length, limit).toBe(1);
-  });
+  ])(
+    'is 2.x, and its web server answers %d outside its path: it is read',
+    async (status, response) => {
+      const port = await serve((request, response) => {
+        const [, context, api, ...rest] = (request.url ?? '').split(/[/?]/);
+        if (context !== 'nacos') response.writeHead(status).end(response);
+        else if (api !== 'v1') response.writeHead(404).end();
+        else if (rest.includes('operator')) response.end('{"status":"UP"}');
+        else response.end('[]');
+      });
+      const { changes } = started(port, { pushSubscriptions: 0 });
+      await expect.poll(() => changes.length, limit).toBe(1);
+    },
+  );
 
   it('returns pages that contradict its own count: nothing is removed', async () => {
     let half = false;

@@ -51,8 +51,8 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       const client = createNacosClient(settings, {
         answered: () => informer.answered(),
         interrupted(detail) {
-          logger.debug({ detail }, 'a connection to the registry was interrupted');
-          informer.interrupted();
+          informer.interrupted(detail);
+          // The next poll may be seconds away.
           if (informer.answering) informer.hint();
         },
       });

@@ -55,7 +55,7 @@ async function world(options: FakeClusterOptions = {}) {
 }
 
 describe('a server that pushes its changes', () => {
-  it('causes a reading of the changed service only', async () => {
+  it('causes a read of the changed service only', async () => {
     const { reported, removed, pushing, nacos, leave } = await world();
     const before = nacos.calls.length;
     // Replace the instance, so that the number of instances stays the same.

@@ -337,7 +337,7 @@ function isSuccessor(each: NacosInstance, copy: NacosInstance): boolean {
   return sameOrigin && sameAddress(unpark(each), copy);
 }
 
-/** Copies must be able to expire, so a service with persistent instances refuses them. */
+/** Copies must be able to expire, so a service with persistent instances rejects them. */
 function registrationFailed(error: RegistryError, what: string): Failed {
   if (error.kind === 'refused') {
     const { message } = error;

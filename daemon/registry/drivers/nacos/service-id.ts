@@ -80,7 +80,7 @@ export function identityFor(
 }
 
 /**
- * Returns why Nacos refuses this name of a service, or `undefined` if it does not (docs/protocols/nacos.md,
+ * Returns why Nacos rejects this name of a service, or `undefined` if it does not (docs/protocols/nacos.md,
  * "Checks").
  */
 export function nameProblem(name: string): string | undefined {

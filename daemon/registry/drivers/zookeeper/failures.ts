@@ -55,16 +55,16 @@ export async function tryWrite<T>(
 }
 
 function failureOf(error: unknown, permissionsHelp: string): Failed {
-  const refused = (failure: Failed['failure']): Failed => ({ ok: false, failure });
+  const failed = (failure: Failed['failure']): Failed => ({ ok: false, failure });
   if (error instanceof ZooKeeperError) {
     const detail = error.message;
     if (isDenied(error))
-      return refused({ code: 'rights', retry: true, detail: `${permissionsHelp}: ${detail}` });
+      return failed({ code: 'rights', retry: true, detail: `${permissionsHelp}: ${detail}` });
     const code = error.code === errors.quota ? 'quota' : 'server-error';
-    return refused({ code, retry: true, detail });
+    return failed({ code, retry: true, detail });
   }
   const { code, detail } = classifyError(error);
-  return refused({ code: code === 'bad-answer' ? 'server-error' : code, retry: true, detail });
+  return failed({ code: code === 'bad-answer' ? 'server-error' : code, retry: true, detail });
 }
 
 /** Returns true if our user may not do this. */

@@ -63,7 +63,7 @@ export function createReconciler(
   };
 
   /**
-   * Returns how many writes succeeded. If others change the same nodes at the same time, the next run checks them again. A quota, or a folder of another user, may refuse a write.
+   * Returns how many writes succeeded. If others change the same nodes at the same time, the next run checks them again. A quota, or a folder of another user, may reject a write.
    */
   const attempt = async (writes: readonly Write[], signal: AbortSignal): Promise<number> => {
     signal.throwIfAborted();
@@ -180,7 +180,7 @@ export function createReconciler(
         });
         if (result === 'fenced') reconciledAt = -1;
       } catch (error) {
-        // A refused write shows nothing about the reads. The next change leads to another attempt.
+        // A rejected write shows nothing about the reads. The next change leads to another attempt.
         if (!(error instanceof ZooKeeperError)) throw error;
         logger.warn({ err: error }, 'some copies could not be adapted to the applications here');
       }

@@ -23,7 +23,7 @@ export function nameIn(serviceId: string): string {
   return ids.parseServiceId(serviceId)?.name ?? '';
 }
 
-// Control characters, and those that ZooKeeper itself refuses (PathUtils.java).
+// Control characters, and those that ZooKeeper itself rejects (PathUtils.java).
 // eslint-disable-next-line no-control-regex
 const refusedInNames = /[/\u0000-\u001f\u007f-\u009f\ud800-\uf8ff\ufff0-\uffff]/;
 

@@ -72,7 +72,7 @@ export class Tree<T> {
   /** True after a new connection, when there are no watches yet. */
   #isUnwatched = true;
   /**
-   * Whether the server is older than 3.6, and has no watches of whole trees. It closes the connection
+   * Whether the server is older than 3.6, and has no recursive watches. It closes the connection
    * of a client that asks for one, so the driver asks only once.
    */
   isLegacy = false;
@@ -251,7 +251,7 @@ export class Tree<T> {
     await eachLimited(children, parallel, (child) => this.#fetch(child.path, again));
   }
 
-  /** Since 3.8.4, servers refuse to say this of a node that we may not read, but only if it exists. */
+  /** Since 3.8.4, servers reject to say this of a node that we may not read, but only if it exists. */
   async #isThere(path: string, watch = false): Promise<boolean> {
     try {
       return (await this.#options.client.exists(path, watch)) !== undefined;

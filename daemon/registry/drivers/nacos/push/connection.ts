@@ -36,7 +36,7 @@ export interface Disconnect {
 }
 
 export interface PushConnection {
-  /** Sends a request. Rejects with the reason if it fails or is refused. */
+  /** Sends a request. Rejects with the reason if it fails or is rejected. */
   request(type: string, body: Json): Promise<Json>;
   /** Resolves when the connection has ended, for any reason. */
   readonly ended: Promise<Disconnect>;

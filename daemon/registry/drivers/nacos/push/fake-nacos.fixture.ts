@@ -52,8 +52,8 @@ export async function startFakeNacos(
     request(call: ServerUnaryCall<Buffer, Buffer>, reply: sendUnaryData<Buffer>) {
       const message = decodeMessage(call.request);
       requests.push(message);
-      const said = answer(message);
-      if (said !== undefined) reply(null, bytesOf(said));
+      const response = answer(message);
+      if (response !== undefined) reply(null, bytesOf(response));
     },
   });
   server.addService(streams, {

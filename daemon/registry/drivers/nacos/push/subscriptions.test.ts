@@ -185,7 +185,7 @@ describe('a registry that does not push correctly', () => {
     expect(performance.now() - sinceMs).toBeLessThan(10_000);
   });
 
-  it('covers nothing if it refuses a subscription', async () => {
+  it('covers nothing if it rejects a subscription', async () => {
     const nacos = await server((request) =>
       request.type === 'SubscribeServiceRequest'
         ? { type: 'ErrorResponse', body: { resultCode: 403, message: 'no right' } }

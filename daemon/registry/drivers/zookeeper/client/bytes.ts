@@ -90,15 +90,15 @@ export class ByteReader {
 
 /** Splits the data of a socket into messages. */
 export class FrameCutter {
-  readonly #longest: number;
+  readonly #maxBytes: number;
   #chunks: Buffer[] = [];
   #length = 0;
   /** Length of the next message, or `undefined` if it is not known yet. */
   #wanted: number | undefined;
 
-  /** `longest` is the size above which a message is refused, in bytes. */
-  constructor(longest: number) {
-    this.#longest = longest;
+  /** `maxBytes` is the size above which a message is rejected, in bytes. */
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
   }
 
   /** Returns the messages that are complete. Throws a `RangeError` for one that is too long. */
@@ -109,8 +109,8 @@ export class FrameCutter {
       if (this.#wanted === undefined) {
         if (this.#length < 4) return;
         this.#wanted = this.#cut(4).readInt32BE();
-        if (this.#wanted < 0 || this.#wanted > this.#longest) {
-          throw new RangeError(`an answer of ${this.#wanted} bytes; ${this.#longest} are taken`);
+        if (this.#wanted < 0 || this.#wanted > this.#maxBytes) {
+          throw new RangeError(`an answer of ${this.#wanted} bytes; ${this.#maxBytes} are taken`);
         }
       }
       if (this.#length < this.#wanted) return;

@@ -110,7 +110,7 @@ it('keeps its session after a lost connection, and sets its watches again', asyn
   ]);
 });
 
-it('connects to a server that is older than the last one, without watches of trees', async () => {
+it('connects to a server that is older than the last one, without recursive watches', async () => {
   const server = await fake();
   const { client, events } = connectTo([server]);
   await client.connected(soon());
@@ -176,7 +176,7 @@ it('reports that a server requires a login', async () => {
   expect(new Set(events)).toEqual(new Set(['use the server: a login is required (-124)']));
 });
 
-it('refuses an endless answer', async () => {
+it('rejects an endless answer', async () => {
   const server = await fake();
   const { client } = connectTo([server], { maxResponseBytes: 1_000 });
   await client.connected(soon());

@@ -127,7 +127,7 @@ export class ZooKeeperClient {
    */
   async exists(path: string, watch = false): Promise<Stat | undefined> {
     const answer = await this.#request(operations.exists, path, watch);
-    if (answer.error !== 0 && answer.error !== errors.noNode) throw refused(answer, 'exists', path);
+    if (answer.error !== 0 && answer.error !== errors.noNode) throw errorOf(answer, 'exists', path);
     if (watch) this.#watches.add(answer.error === 0 ? 'data' : 'exists', this.#absolute(path));
     return answer.error === 0 ? readStat(answer.body) : undefined;
   }
@@ -159,7 +159,7 @@ export class ZooKeeperClient {
   }
   /**
    * Reports every change of `path` and below it, until the client is closed. Servers before 3.6
-   * refuse this.
+   * reject this.
    */
   async watchTree(path: string): Promise<void> {
     const body = new ByteWriter().text(this.#absolute(path)).int(1);
@@ -167,7 +167,7 @@ export class ZooKeeperClient {
     this.#watches.add('tree', this.#absolute(path));
   }
 
-  /** Carries out all of `writes`, or none. The error has the `index` of the refused one. */
+  /** Carries out all of `writes`, or none. The error has the `index` of the rejected one. */
   async write(first: Write, ...rest: readonly Write[]): Promise<Written> {
     if (rest.length === 0 && first.kind !== 'check') {
       const body = new ByteWriter();
@@ -309,11 +309,11 @@ export class ZooKeeperClient {
   }
 }
 
-function refused(answer: Answer, what: string, path: string, index?: number): ZooKeeperError {
+function errorOf(answer: Answer, what: string, path: string, index?: number): ZooKeeperError {
   return new ZooKeeperError(answer.error, `${what} ${path}`, index);
 }
 
 function checked(answer: Answer, what: string, path: string, index?: number): Answer {
-  if (answer.error !== 0) throw refused(answer, what, path, index);
+  if (answer.error !== 0) throw errorOf(answer, what, path, index);
   return answer;
 }

@@ -31,7 +31,7 @@ it('requests a session, and reads the answer', () => {
   expect(readConnect(answer('00000000', '0000000000000000'))).toBeUndefined();
 });
 
-it('sends several writes together, and names the refused one', () => {
+it('sends several writes together, and names the rejected one', () => {
   const body = encodeMulti(
     [
       { kind: 'create', path: '/a', data: Buffer.from('x'), mode: 'ephemeral' },
@@ -52,7 +52,7 @@ it('sends several writes together, and names the refused one', () => {
   expect(read).toThrow('write 1: bad version (-103)');
 });
 
-it('splits data into messages, whatever its pieces, and refuses a message that is too long', () => {
+it('splits data into messages, whatever its pieces, and rejects a message that is too long', () => {
   const messages = ['one', 'second', ''].map((text) => new ByteWriter().text(text).frame());
   const all = Buffer.concat(messages);
   for (const size of [1, 3, 7, all.length]) {

@@ -66,11 +66,11 @@ export const errors = {
   quota: -125,
 } as const;
 
-/** The server has refused an operation. */
+/** The server has rejected an operation. */
 export class ZooKeeperError extends Error {
   /** One of `errors`, or another number from the server. */
   readonly code: number;
-  /** The position of the refused operation, if several were sent together. */
+  /** The position of the rejected operation, if several were sent together. */
   readonly index: number | undefined;
 
   constructor(code: number, what: string, index?: number) {
@@ -177,7 +177,7 @@ export function encodeMulti(
   return to.int(-1).boolean(true).int(-1);
 }
 
-/** Reads the answer to several writes. Throws the error of the refused one. */
+/** Reads the answer to several writes. Throws the error of the rejected one. */
 export function readMulti(from: ByteReader, what: (index: number) => string): void {
   for (let index = 0; ; index += 1) {
     const operation = from.int();

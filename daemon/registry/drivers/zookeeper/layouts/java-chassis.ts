@@ -12,7 +12,7 @@ export const chassisClass = 'org.apache.servicecomb.registry.zookeeper.Zookeeper
 /** java-chassis stores this for an application without an environment. */
 const noEnvironment = 'production';
 /** In bytes. Longer contracts are omitted, because a Java client cannot read a node above 1 MB. */
-const longestSchemas = 512 * 1_024;
+const maxSchemaBytes = 512 * 1_024;
 
 const text = z.string().nullish();
 const texts = z.record(z.string(), z.coerce.string()).nullish();
@@ -34,9 +34,10 @@ const payloadOf = z.object({
 export function readChassis(from: CuratorInstance): Native | undefined {
   const read = payloadOf.safeParse(from.payload);
   if (!read.success) return undefined;
-  const { environment, application, serviceName, version, status, endpoints, ...said } = read.data;
-  const place = said.dataCenterInfo;
-  const schemas = Object.entries(said.schemas ?? {}).sort(([one], [other]) =>
+  const { environment, application, serviceName, version, status, endpoints, ...payload } =
+    read.data;
+  const dataCenter = payload.dataCenterInfo;
+  const schemas = Object.entries(payload.schemas ?? {}).sort(([one], [other]) =>
     one < other ? -1 : 1,
   );
   return nativeFrom({
@@ -49,8 +50,8 @@ export function readChassis(from: CuratorInstance): Native | undefined {
     },
     sinceMs: from.registrationTimeUTC ?? 0,
     service: {
-      alias: said.alias ?? '',
-      description: said.description ?? '',
+      alias: payload.alias ?? '',
+      description: payload.description ?? '',
       schemas: schemas.map(([id, contract]) => ({ id, summary: '', text: contract })),
     },
     instance: {
@@ -58,15 +59,15 @@ export function readChassis(from: CuratorInstance): Native | undefined {
       endpoints: endpoints ?? [],
       hostName: from.address ?? '',
       status: statusFrom(status),
-      properties: said.properties ?? {},
+      properties: payload.properties ?? {},
       healthCheck: undefined,
       dataCenterInfo:
-        place == null
+        dataCenter == null
           ? undefined
           : {
-              name: place.name ?? '',
-              region: place.region ?? '',
-              availableZone: place.availableZone ?? '',
+              name: dataCenter.name ?? '',
+              region: dataCenter.region ?? '',
+              availableZone: dataCenter.availableZone ?? '',
             },
     },
   });
@@ -105,7 +106,7 @@ export function writeChassis(copy: Instance, service: Service, id: string): stri
       description: description || null,
       dataCenterInfo: copy.dataCenterInfo ?? null,
       endpoints: copy.endpoints,
-      schemas: length > longestSchemas ? {} : Object.fromEntries(contracts),
+      schemas: length > maxSchemaBytes ? {} : Object.fromEntries(contracts),
       properties: copy.properties,
       // java-chassis has no OUTOFSERVICE, and could not read the node.
       status: copy.status === 'OUTOFSERVICE' ? 'DOWN' : copy.status,
