@@ -20,8 +20,8 @@ const retryIntervalMs = 250;
 /** The same while another server lists a copy that we have removed. */
 const strayRetryMs = 1_000;
 /**
- * Another server may take this long, and three times as long as the one in use.  A server that hangs delays changes by this
- * much, once.
+ * Another server may take this long, and three times as long as the one in use. So a server that hangs delays
+ * changes by this much, once.
  */
 const otherTimeoutMs = 1_000;
 

@@ -63,7 +63,8 @@ export function createReconciler(
   };
 
   /**
-   * Returns how many writes succeeded. If others change the same nodes at the same time, the next run checks them again. A quota, or a folder of another user, may reject a write.
+   * Returns how many writes succeeded. If others change the same nodes at the same time, the next run checks them
+   * again. A quota, or a folder of another user, may reject a write.
    */
   const attempt = async (writes: readonly Write[], signal: AbortSignal): Promise<number> => {
     signal.throwIfAborted();

@@ -1,5 +1,5 @@
-// Writes copies: the record of each, and in the same transaction the projections that consumers read. Applications' nodes
-// are never written, because ours have their own names (records.ts).
+// Writes copies: the record of each, and in the same transaction the projections that consumers read. Applications'
+// nodes are never written, because ours have their own names (records.ts).
 
 import type { Instance, Service } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
