@@ -15,22 +15,22 @@ describe('a login token', () => {
   beforeEach(() => vi.useFakeTimers({ toFake: ['performance'] }));
   afterEach(() => vi.useRealTimers());
 
-  const keeper = (...answers: Answer[]) => {
+  const setUp = (...answers: Answer[]) => {
     let logins = 0;
     const last = answers.at(-1) ?? refused;
-    const kept = createServerTokens({ name: 'nacos', password: 'p' }, async () => {
+    const tokens = createServerTokens({ name: 'nacos', password: 'p' }, async () => {
       logins += 1;
       return answers.shift() ?? last;
     });
-    return { kept, logins: () => logins };
+    return { tokens, logins: () => logins };
   };
 
   it('is requested again after a rejection, with growing pauses', async () => {
-    const { kept, logins } = keeper(refused);
+    const { tokens, logins } = setUp(refused);
     const atSeconds: number[] = [];
     for (let second = 0; second < 200; second += 1) {
       const before = logins();
-      expect((await kept.get(address)).kind).toBe('error');
+      expect((await tokens.get(address)).kind).toBe('error');
       if (logins() > before) atSeconds.push(second);
       vi.advanceTimersByTime(1_000);
     }
@@ -38,25 +38,25 @@ describe('a login token', () => {
   });
 
   it('is used until it expires if its renewal is refused', async () => {
-    const { kept } = keeper(token('first'), refused);
-    expect(await kept.get(address)).toEqual({ kind: 'token', value: 'first' });
+    const { tokens } = setUp(token('first'), refused);
+    expect(await tokens.get(address)).toEqual({ kind: 'token', value: 'first' });
     vi.advanceTimersByTime(90_000);
-    expect(await kept.get(address)).toEqual({ kind: 'token', value: 'first' });
+    expect(await tokens.get(address)).toEqual({ kind: 'token', value: 'first' });
     vi.advanceTimersByTime(20_000);
-    expect((await kept.get(address)).kind).toBe('error');
+    expect((await tokens.get(address)).kind).toBe('error');
   });
 
   it('is renewed once if a server refuses it, because another token does not add permissions', async () => {
-    const { kept, logins } = keeper(token('first'), token('second'));
-    await kept.get(address);
-    expect(kept.forget(address, 'first')).toBe(true);
+    const { tokens, logins } = setUp(token('first'), token('second'));
+    await tokens.get(address);
+    expect(tokens.forget(address, 'first')).toBe(true);
     // Another call was still using the old token.
-    expect(kept.forget(address, 'first')).toBe(true);
-    expect(await kept.get(address)).toEqual({ kind: 'token', value: 'second' });
-    expect(kept.forget(address, 'first')).toBe(true);
-    expect(kept.forget(address, 'second')).toBe(false);
+    expect(tokens.forget(address, 'first')).toBe(true);
+    expect(await tokens.get(address)).toEqual({ kind: 'token', value: 'second' });
+    expect(tokens.forget(address, 'first')).toBe(true);
+    expect(tokens.forget(address, 'second')).toBe(false);
     expect(logins()).toBe(2);
     vi.advanceTimersByTime(10_000);
-    expect(kept.forget(address, 'second')).toBe(true);
+    expect(tokens.forget(address, 'second')).toBe(true);
   });
 });

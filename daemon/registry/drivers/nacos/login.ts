@@ -11,26 +11,26 @@ import type { NacosAddress, NacosSettings } from './options.ts';
  */
 const renewedAtShare = 0.2;
 /**
- * After a refused login, the driver waits for the first of these times. It doubles the pause after
+ * After a rejected login, the driver waits for the first of these times. It doubles the pause after
  * each further rejection, up to the second.
  */
 const [firstPauseMs, maxPauseMs] = [2_000, 60_000];
-/** If a call is refused with a newer token, it lacks a right, and another login would not help. */
+/** If a call is rejected with a newer token, it lacks a permission, and another login would not help. */
 const freshMs = 10_000;
 
 export interface ServerTokens {
   get(address: NacosAddress): Promise<Login>;
-  /** Called when the server refused the token. Returns false if another login would not help. */
+  /** Called when the server rejected the token. Returns false if another login would not help. */
   forget(address: NacosAddress, token: string): boolean;
 }
 
-/** Returns the keeper. `login` sends the form of a login to a server. */
+/** `login` sends the form of a login to a server. */
 export function createServerTokens(
   credentials: NacosSettings['credentials'],
   login: (address: NacosAddress, form: URLSearchParams) => Promise<Answer>,
 ): ServerTokens {
   const servers = new Map<string, TokenCache>();
-  /** When a refused token last caused another login. */
+  /** When a rejected token last caused another login. */
   const forgottenMs = new Map<string, number>();
 
   const cacheOf = (address: NacosAddress, name: string, password: string): TokenCache => {
@@ -58,18 +58,18 @@ export function createServerTokens(
     async get(address) {
       if (credentials === undefined) return { kind: 'token', value: undefined };
       const { name, password } = credentials;
-      const keeper = servers.get(address.origin) ?? cacheOf(address, name, password);
-      servers.set(address.origin, keeper);
-      return keeper.get();
+      const cache = servers.get(address.origin) ?? cacheOf(address, name, password);
+      servers.set(address.origin, cache);
+      return cache.get();
     },
     forget({ origin }, token) {
-      const keeper = servers.get(origin);
+      const cache = servers.get(origin);
       // There is another token by now, or a login is under way.
-      if (keeper?.holds(token) !== true) return true;
+      if (cache?.holds(token) !== true) return true;
       const nowMs = performance.now();
       if (nowMs - (forgottenMs.get(origin) ?? -Infinity) < freshMs) return false;
       forgottenMs.set(origin, nowMs);
-      keeper.forget(token);
+      cache.forget(token);
       return true;
     },
   };
