@@ -164,20 +164,17 @@ describe('a Nacos that misbehaves', () => {
     [403, ''],
     [405, ''],
     [200, '{"code":404,"msg":"not found"}'],
-  ])(
-    'is 2.x, and its web server answers %d outside its path: it is read',
-    async (status, response) => {
-      const port = await serve((request, response) => {
-        const [, context, api, ...rest] = (request.url ?? '').split(/[/?]/);
-        if (context !== 'nacos') response.writeHead(status).end(response);
-        else if (api !== 'v1') response.writeHead(404).end();
-        else if (rest.includes('operator')) response.end('{"status":"UP"}');
-        else response.end('[]');
-      });
-      const { changes } = started(port, { pushSubscriptions: 0 });
-      await expect.poll(() => changes.length, limit).toBe(1);
-    },
-  );
+  ])('is 2.x, and its web server answers %d outside its path: it is read', async (status, body) => {
+    const port = await serve((request, response) => {
+      const [, context, api, ...rest] = (request.url ?? '').split(/[/?]/);
+      if (context !== 'nacos') response.writeHead(status).end(body);
+      else if (api !== 'v1') response.writeHead(404).end();
+      else if (rest.includes('operator')) response.end('{"status":"UP"}');
+      else response.end('[]');
+    });
+    const { changes } = started(port, { pushSubscriptions: 0 });
+    await expect.poll(() => changes.length, limit).toBe(1);
+  });
 
   it('returns pages that contradict its own count: nothing is removed', async () => {
     let half = false;

@@ -148,9 +148,9 @@ export class ZooKeeperSource implements Source<Instance> {
   async #refresh(read: Read): Promise<void> {
     const { tree } = this.#context;
     if (read.isDue(unwatchedChanges)) {
-      await read.run(unwatchedChanges, () => Promise.resolve(tree.markUnwatchedDirty()));
-    }
-    await tree.refresh();
+      tree.markUnwatchedDirty();
+      await read.run(unwatchedChanges, tree.refresh);
+    } else await tree.refresh();
     if (this.#memory === undefined) return;
     await readMarkedCreationIds(this.#context, this.#memory.witnesses ?? []);
     markLostSince(this.#context, this.#memory.exported ?? []);
