@@ -68,7 +68,8 @@ export type {
   Written,
 } from '../registry/writer/sink.ts';
 export type { RegistryError, Result } from '../registry/result.ts';
-export { createHttpClient, type HttpClient, type HttpRequest } from '../registry/http/client.ts';
+export { createHttpClient, type HttpClient, type HttpClientOptions } from './http-client.ts';
+export type { HttpRequest } from '../registry/http/client.ts';
 export { AnswerError, listOf, objectOf } from '../registry/http/json.ts';
 
 export {
