@@ -3,11 +3,11 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Clock } from '../support/clock.ts';
+import { every, type Clock } from '../support/clock.ts';
 
-const lookEveryMs = 5_000;
+const checkEveryMs = 5_000;
 /** A file system that is being remounted may be away for a moment. */
-const looks = 3;
+const maxMisses = 3;
 
 /** Resolves when the directory was missing several times in a row; never after `stop`. */
 export function dataDirGone(
@@ -16,11 +16,9 @@ export function dataDirGone(
 ): { readonly gone: Promise<string>; readonly stop: () => void } {
   const { promise, resolve } = Promise.withResolvers<string>();
   let missing = 0;
-  const look = (): void => {
+  const timer = every(clock, checkEveryMs, () => {
     missing = existsSync(join(directory, 'lock')) ? 0 : missing + 1;
-    if (missing >= looks) resolve('data-dir-gone');
-    else timer = clock.after(lookEveryMs, look);
-  };
-  let timer = clock.after(lookEveryMs, look);
+    if (missing >= maxMisses) resolve('data-dir-gone');
+  });
   return { gone: promise, stop: () => timer.cancel() };
 }

@@ -2,17 +2,11 @@
 // rule). It learns nothing about the rest, not even names.
 
 import { randomUUID } from 'node:crypto';
-import type {
-  ExportHealth,
-  ExportRecord,
-  ExportSource,
-  LogEntry,
-  Position,
-  RemovalRecord,
-} from '../../model/records.ts';
+import { Emitter } from '../../../proto/emitter.ts';
+import type { ExportHealth, ExportRecord, ExportSource, LogEntry, Position, RemovalRecord } from '../../model/records.ts';
 import type { ExportStateStore, StateStore } from '../../store/ports.ts';
-import { ExportLog } from './export-log.ts';
 import { isOfferedTo } from '../rules/rules.ts';
+import { ExportLog } from './export-log.ts';
 
 /** How many entries are copied at a time. */
 const entriesAtOnce = 2_000;
@@ -34,7 +28,8 @@ export class OfferingLog extends ExportLog {
 class Offer implements ExportSource {
   readonly #full: ExportLog;
   readonly #peer: string;
-  readonly #listeners = new Set<() => void>();
+  readonly #changes = new Emitter();
+readonly onChange = this.#changes.on;
   #part: ExportLog | undefined;
   /** Up to where the part has followed. */
   #at: Position = { epoch: '', revision: 0 };
@@ -44,7 +39,7 @@ class Offer implements ExportSource {
     this.#peer = peer;
     full.onChange(() => {
       this.#follow();
-      for (const listener of [...this.#listeners]) listener();
+      this.#changes.emit();
     });
     this.#follow();
   }
@@ -89,10 +84,7 @@ class Offer implements ExportSource {
   bucket(index: number): Iterable<ExportRecord> {
     return this.#log.bucket(index);
   }
-  onChange(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
-  }
+  
 
   get #log(): ExportLog {
     return this.#part ?? this.#full;

@@ -3,18 +3,10 @@
 
 import { bucketOf, DigestTable } from '../../model/digest.ts';
 import { decodeInstance, decodeService, RecordError } from '../../model/record-codec.ts';
-import {
-  fitsKind,
-  instanceRecordKey,
-  serviceRecordKey,
-  splitRecordKey,
-  type ExportRecord,
-  type RemovalProof,
-  type RemovalRecord,
-} from '../../model/records.ts';
+import { fitsKind, instanceRecordKey, serviceRecordKey, splitRecordKey, type ExportRecord, type RemovalProof, type RemovalRecord } from '../../model/records.ts';
 import type { Instance, Service } from '../../model/service.ts';
-import { putNewest } from '../../support/newest.ts';
 import { ownText, packBytes } from '../../support/compact-strings.ts';
+import { boundedMap } from '../../support/expiring-map.ts';
 
 /** How many records one peer may send, which limits our memory. Further ones are refused and reported. */
 const maxRecords = 1_000_000;
@@ -74,9 +66,9 @@ export interface PeerRemoval {
 
 export class PeerRecords {
   readonly #services = new Map<string, PeerService>();
-  readonly #removals = new Map<string, PeerRemoval>();
+  readonly #removals = boundedMap<string, PeerRemoval>(maxRemovals);
   /** Removals whose copies are gone. */
-  readonly #done = new Map<string, PeerRemoval>();
+  readonly #done = boundedMap<string, PeerRemoval>(maxDone);
   readonly #refused = new Map<string, string>();
   readonly #digests = new DigestTable();
   readonly #changed = new Set<PeerService>();
@@ -106,14 +98,14 @@ export class PeerRecords {
   }
   /** Returns how a record left the export, if that is remembered. */
   removal(key: string): PeerRemoval | undefined {
-    return this.#removals.get(key) ?? this.#done.get(key);
+    return this.#removals.peek(key) ?? this.#done.peek(key);
   }
   /** Call it when the copy is gone. */
   removalDone(key: string): void {
-    const removal = this.#removals.get(key);
+    const removal = this.#removals.peek(key);
     if (removal === undefined) return;
     this.#removals.delete(key);
-    putNewest(this.#done, key, removal, maxDone);
+    this.#done.set(key, removal);
   }
 
   /** Yields the services that changed since the last call. Empty ones are forgotten afterwards. */
@@ -167,7 +159,7 @@ export class PeerRecords {
     const found = this.#locate(key);
     if (proof === 'tombstone') {
       if (found !== undefined) this.#delete(found.service, found.instance);
-      putNewest(this.#removals, key, { proof, revision, atMs }, maxRemovals);
+      this.#removals.set(key, { proof, revision, atMs });
     } else if (found !== undefined) {
       this.#markUnproven(found.service, found.instance);
     }
@@ -181,11 +173,11 @@ export class PeerRecords {
       for (const instance of [...service.instances.values()]) {
         if (!instance.unproven) continue;
         this.#delete(service, instance);
-        putNewest(this.#removals, keyOf(service, instance), removal, maxRemovals);
+        this.#removals.set(keyOf(service, instance), removal);
       }
       if (service.unproven) {
         this.#delete(service);
-        putNewest(this.#removals, keyOf(service), removal, maxRemovals);
+        this.#removals.set(keyOf(service), removal);
       }
     }
   }

@@ -5,7 +5,7 @@ import type { AbsencePolicy, GuardLimits } from '../../model/rules.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import { isAway } from '../local/condition.ts';
 
-export { isAway };
+
 
 /** Why a copy is unwanted, and how certain that is. */
 export type RemovalCause =
