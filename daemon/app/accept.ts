@@ -5,7 +5,7 @@ import type { AcceptResponse } from '../../proto/gen/syncer/control/v1/control.t
 import type { Claim, ClaimStore } from '../mesh/membership/claim.ts';
 import type { SameRegistry } from '../registry/same-registry.ts';
 
-export interface AcceptParts {
+export interface AcceptDependencies {
   readonly cluster: string;
   readonly claim: Pick<Claim, 'tag' | 'runningHolder'>;
   readonly claimStore: Pick<ClaimStore, 'setDuplicate'>;
@@ -13,8 +13,8 @@ export interface AcceptParts {
 }
 
 /** Stores the decision, which applies after a restart. Throws `accept.holder-runs` or `data-dir.unusable`. */
-export function accept(parts: AcceptParts, dryRun: boolean): AcceptResponse {
-  const { cluster, claim, claimStore, sameRegistry } = parts;
+export function accept(deps: AcceptDependencies, dryRun: boolean): AcceptResponse {
+  const { cluster, claim, claimStore, sameRegistry } = deps;
   const isDuplicate = claim.tag === 'duplicate';
   const holder = isDuplicate ? claim.runningHolder() : undefined;
   if (holder !== undefined) throw new SyncerError('accept.holder-runs', { cluster, holder });

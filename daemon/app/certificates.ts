@@ -8,7 +8,7 @@ import type { Clock } from '../support/clock.ts';
 import { certificatesIn, readPem } from '../support/pem-file.ts';
 
 /** Their keys in the configuration, and their files. */
-function shownIn({ tls, registry, cluster }: Config): readonly (readonly [string, string])[] {
+function certificateFiles({ tls, registry, cluster }: Config): readonly (readonly [string, string])[] {
   const files = {
     'tls.cert': tls.cert,
     'registry.tls.cert': registry.tls.cert,
@@ -21,22 +21,22 @@ function shownIn({ tls, registry, cluster }: Config): readonly (readonly [string
 const readEveryMs = 60_000;
 
 /** Returns a function that gives the certificates of the configuration as of the last minute. */
-export function certificateLives(
+export function certificateValidities(
   config: Config,
   clock: Clock,
 ): () => readonly CertificateValidity[] {
-  let lives: readonly CertificateValidity[] = [];
+  let validities: readonly CertificateValidity[] = [];
   let readMs = Number.NEGATIVE_INFINITY;
   return () => {
     const nowMs = clock.monotonicMs();
-    if (nowMs - readMs < readEveryMs) return lives;
+    if (nowMs - readMs < readEveryMs) return validities;
     readMs = nowMs;
-    lives = shownIn(config).flatMap(([key, file]) => lifeOf(key, file));
-    return lives;
+    validities = certificateFiles(config).flatMap(([key, file]) => validityOf(key, file));
+    return validities;
   };
 }
 
-function lifeOf(key: string, file: string): readonly CertificateValidity[] {
+function validityOf(key: string, file: string): readonly CertificateValidity[] {
   try {
     const { validFrom, validTo } = new X509Certificate(readPem(file));
     return [{ key, file, beginMs: Date.parse(validFrom), endMs: Date.parse(validTo) }];
@@ -50,8 +50,8 @@ function lifeOf(key: string, file: string): readonly CertificateValidity[] {
 export function certificateNotices(config: Config, nowMs: number): readonly Message[] {
   const { ca, cert } = config.tls;
   return [
-    ...shownIn(config).flatMap(([key, file]) => datesOf(key, file, nowMs)),
-    ...(cert === undefined || ca === undefined ? [] : vouchedBy(cert, ca)),
+    ...certificateFiles(config).flatMap(([key, file]) => datesOf(key, file, nowMs)),
+    ...(cert === undefined || ca === undefined ? [] : chainNotices(cert, ca)),
   ];
 }
 
@@ -70,7 +70,7 @@ function datesOf(key: string, file: string, nowMs: number): readonly Message[] {
 }
 
 /** The sites of a pool usually share an authority. Without its signature, all of them refuse us. */
-function vouchedBy(file: string, ca: string): readonly Message[] {
+function chainNotices(file: string, ca: string): readonly Message[] {
   const authorities = certificatesIn(ca);
   const chain = certificatesIn(file);
   const issuedBy = (one: X509Certificate, other: X509Certificate): boolean =>

@@ -8,7 +8,7 @@ import type { JoinState } from '../mesh/membership/join-loop.ts';
 import { checkContextOf } from '../monitor/diagnostics/context.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
 import { accept } from './accept.ts';
-import { certificateLives } from './certificates.ts';
+import { certificateValidities } from './certificates.ts';
 import type { StartContext } from './start-context.ts';
 import type { AdminParts, MeshParts } from './start-mesh.ts';
 import type { Stores } from './start-site.ts';
@@ -59,7 +59,7 @@ export function controlBackend(
     joinState: () => onePerAddress(membership.join),
     poolView: () => membership.view,
     troubles: () => membership.problems(),
-    certificates: certificateLives(config, clock),
+    certificates: certificateValidities(config, clock),
 
     exportLinks: () => exportLinks(cluster, replication.links()),
     peerRegistryKinds: () =>

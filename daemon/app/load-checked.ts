@@ -38,7 +38,7 @@ export function loadChecked(input: ConfigInput): LoadedConfig {
   if (problems.length > 0) return { ...loaded, config: undefined, problems };
   const notices = [
     ...loaded.notices,
-    ...elsewhereNotices(loaded.config),
+    ...foreignAddressNotices(loaded.config),
     ...certificateNotices(loaded.config, Date.now()),
   ];
   return { ...loaded, notices, entries: withEffectiveAddresses(loaded.config, loaded.entries) };
@@ -63,17 +63,17 @@ function damageProblem(input: ConfigInput, { entries }: LoadedConfig): ConfigPro
 }
 
 /** Addresses to listen on that this machine lacks: it may be another's configuration, or a network that comes later. */
-function elsewhereNotices({ gossip, rpc, metrics, ui }: Config): readonly Message[] {
-  const places = {
+function foreignAddressNotices({ gossip, rpc, metrics, ui }: Config): readonly Message[] {
+  const binds = {
     'gossip.bind': gossip.bind,
     'rpc.bind': rpc.bind,
     'metrics.bind': metrics.bind,
     'ui.bind': ui.bind,
   };
-  return Object.entries(places).flatMap(([key, place]) =>
-    place === undefined || isOwnAddress(place.host)
+  return Object.entries(binds).flatMap(([key, bind]) =>
+    bind === undefined || isOwnAddress(bind.host)
       ? []
-      : [{ key: 'notices.config.elsewhere', parameters: { key, address: place.host } } as const],
+      : [{ key: 'notices.config.elsewhere', parameters: { key, address: bind.host } } as const],
   );
 }
 

@@ -13,7 +13,7 @@ import type { Random } from '../support/random.ts';
 import { incidentText } from '../sync/history/incident-text.ts';
 
 /** Notifies the configured webhooks, if there are any. */
-export function notifyPeople(
+export function startNotifications(
   { notify, dataDir }: Config,
   backend: ControlBackend,
   parts: { readonly random: Random; readonly logger: Logger },

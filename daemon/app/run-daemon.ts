@@ -128,7 +128,7 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
   }
   const unfollow = followConfig(configAccess, { clock: systemClock, logger });
   const directory = dataDirGone(config.dataDir, systemClock);
-  const reason = await Promise.race([syncer.asked, aborted(interrupt), directory.gone]);
+  const reason = await Promise.race([syncer.exitRequested, aborted(interrupt), directory.gone]);
   if (reason === 'data-dir-gone') {
     logger.error({ directory: config.dataDir }, 'the data directory is gone: restart the daemon');
   }
@@ -136,7 +136,7 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
   unfollow();
   directory.stop();
   if (reason === 'restart') {
-    await stopHeld(syncer);
+    await stopKeepingAlive(syncer);
     logger.info({}, 'stopped, and restarting');
     return 'restart';
   }
@@ -159,13 +159,13 @@ const lingerMs = 5_000;
 
 /** Stops the syncer, and ends the process even if something still keeps it alive. */
 async function endSoon(syncer: Syncer, logger: Logger): Promise<void> {
-  await stopHeld(syncer);
+  await stopKeepingAlive(syncer);
   logger.info({}, 'stopped');
   setTimeout(() => process.exit(), lingerMs).unref();
 }
 
 /** Keeps the process alive while the syncer stops: its own timers do not, and after a leave nothing else does. */
-async function stopHeld(syncer: Syncer): Promise<void> {
+async function stopKeepingAlive(syncer: Syncer): Promise<void> {
   const hold = setInterval(() => undefined, 60_000);
   await syncer.stop();
   clearInterval(hold);

@@ -7,7 +7,7 @@ import type { WebServer } from '../api/web/web-server.ts';
 import type { Notifier } from '../monitor/notify/notifier.ts';
 import { controlBackend, type ControlParts } from './control-backend.ts';
 import { servePage, servePrometheus } from './listeners.ts';
-import { notifyPeople } from './notifications.ts';
+import { startNotifications } from './notifications.ts';
 import type { StartContext } from './start-context.ts';
 
 /** Starts the control API, the page, the metrics and the notifications. */
@@ -28,7 +28,7 @@ export async function startApi(context: StartContext, parts: ControlParts) {
   onStop('web', () => started.web?.stop());
   const metrics = await servePrometheus(config, backend);
   onStop('metrics', () => metrics?.close());
-  started.notifier = notifyPeople(config, backend, { random, logger: loggerOf('notify') });
+  started.notifier = startNotifications(config, backend, { random, logger: loggerOf('notify') });
   onStop('notifications', () => started.notifier?.stop());
   return { control, web: started.web, metrics };
 }

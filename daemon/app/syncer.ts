@@ -38,7 +38,7 @@ export interface Syncer {
   /** Whether these are too many to go without approval. */
   isMassLoss(losses: readonly RuleLoss[], limits: GuardLimits): boolean;
   /** Resolves when the syncer is to end by itself. */
-  readonly asked: Promise<ExitReason>;
+  readonly exitRequested: Promise<ExitReason>;
 }
 
 export interface SyncerAddresses {
@@ -111,7 +111,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
   };
 
   return {
-    asked: exit.promise,
+    exitRequested: exit.promise,
     async start() {
       try {
         return await start();

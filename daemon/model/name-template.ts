@@ -14,7 +14,7 @@ export const nameFields = [
 export type NameField = (typeof nameFields)[number];
 
 /** A placeholder in a template. */
-export interface NamePlace {
+export interface Placeholder {
   readonly field: NameField;
   /** Which `*` of the rule's pattern for the field, from 1; 0 for the whole field. */
   readonly star: number;
@@ -22,9 +22,9 @@ export interface NamePlace {
 }
 
 /** Fixed text and placeholders, in order. */
-export type NameTemplate = readonly (string | NamePlace)[];
+export type NameTemplate = readonly (string | Placeholder)[];
 
-const placePattern = new RegExp(
+const placeholderPattern = new RegExp(
   String.raw`^\{(${nameFields.join('|')})(?:\.([1-9]))?(?::(lower|upper))?\}$`,
 );
 
@@ -32,17 +32,17 @@ const placePattern = new RegExp(
 export function parseNameTemplate(text: string): NameTemplate | undefined {
   const parts = text.split(/(\{[^{}]*\})/).filter((part) => part !== '');
   const template = parts.map((part) => {
-    const match = placePattern.exec(part);
+    const match = placeholderPattern.exec(part);
     if (match === null) return part;
     const [, field, star = '0', fold] = match;
-    return { field, star: Number(star), fold } as NamePlace;
+    return { field, star: Number(star), fold } as Placeholder;
   });
-  const isWhole = template.every((part) => typeof part !== 'string' || !/[{}]/.test(part));
-  return isWhole ? template : undefined;
+  const isValid = template.every((part) => typeof part !== 'string' || !/[{}]/.test(part));
+  return isValid ? template : undefined;
 }
 
 /** Returns the name; `read` returns the value of a placeholder. */
-export function fillName(template: NameTemplate, read: (place: NamePlace) => string): string {
+export function fillName(template: NameTemplate, read: (placeholder: Placeholder) => string): string {
   return template
     .map((part) => {
       if (typeof part === 'string') return part;

@@ -84,8 +84,8 @@ export class ModelDriver implements RegistryDriver {
 
   start(observer: RegistryObserver): void {
     this.#observer = observer;
-    this.#say('starting', 'not read yet');
-    this.#round();
+    this.#reportUnknown('starting', 'not read yet');
+    this.#poll();
   }
   async stop(): Promise<void> {
     this.#stopped = true;
@@ -251,20 +251,20 @@ export class ModelDriver implements RegistryDriver {
     );
   }
 
-  #round(): void {
+  #poll(): void {
     if (this.#stopped) return;
     const { registry, clock } = this.#options;
     const nowMs = clock.monotonicMs();
     registry.expire();
-    const trouble = troubles[registry.manner];
-    if (trouble !== undefined) this.#distrust(trouble);
+    const fault = faults[registry.manner];
+    if (fault !== undefined) this.#distrust(fault);
     else this.#read(nowMs);
-    this.#timer = clock.after(roundMs, () => this.#round());
+    this.#timer = clock.after(roundMs, () => this.#poll());
   }
 
   #distrust(reason: UnknownReason): void {
     this.#trustFromMs = this.#options.clock.monotonicMs() + longestAppLeaseMs + 1000;
-    this.#say(reason, `the registry is ${this.#options.registry.manner}`);
+    this.#reportUnknown(reason, `the registry is ${this.#options.registry.manner}`);
   }
 
   #read(nowMs: number): void {
@@ -317,8 +317,8 @@ export class ModelDriver implements RegistryDriver {
     this.#seenServices = distrusted ? new Map([...this.#seenServices, ...services]) : services;
     this.#seenInstances = distrusted ? new Map([...before, ...instances]) : instances;
     if (!distrusted) this.#answering();
-    else if (missing.length > 0) this.#say('suspicious-loss', `${missing.length} are missing`);
-    else this.#say('waiting-for-owners', 'after a gap');
+    else if (missing.length > 0) this.#reportUnknown('suspicious-loss', `${missing.length} are missing`);
+    else this.#reportUnknown('waiting-for-owners', 'after a gap');
     const empty =
       change.services.length + change.instances.length + change.removedInstances.length === 0 &&
       change.removedServices.length === 0;
@@ -345,7 +345,7 @@ export class ModelDriver implements RegistryDriver {
     this.#observer?.condition(this.#condition);
   }
 
-  #say(reason: UnknownReason, detail: string): void {
+  #reportUnknown(reason: UnknownReason, detail: string): void {
     const same = this.#condition?.state === 'unknown' && this.#condition.reason === reason;
     if (same) return;
     this.#condition = { state: 'unknown', reason, detail };
@@ -353,7 +353,7 @@ export class ModelDriver implements RegistryDriver {
   }
 }
 
-const troubles: Record<string, UnknownReason | undefined> = {
+const faults: Record<string, UnknownReason | undefined> = {
   down: 'unreachable',
   hanging: 'unreachable',
   failing: 'server-error',

@@ -22,7 +22,7 @@ export interface HeldService {
 }
 
 /** How the registry answers. */
-export type Manner =
+export type RegistryMode =
   /** Correctly. */
   | 'well'
   /** The port refuses connections. */
@@ -44,7 +44,7 @@ interface SyncerWrite {
 export class ModelRegistry {
   readonly services = new Map<string, HeldService>();
   readonly clock: Clock;
-  manner: Manner = 'well';
+  manner: RegistryMode = 'well';
   latencyMs = 1;
   /** Calls beyond this rate wait for their turn. */
   callsPerSecond = Infinity;

@@ -2,7 +2,7 @@
 // registries must be in sync after the faults.
 
 import { describe, expect, it } from 'vitest';
-import { shrink, storyText, tellStory, type Story } from './story.ts';
+import { shrink, storyText, generateStory, type Story } from './story.ts';
 import { World } from './world.ts';
 
 const seeds = Number(process.env.TEST_SEEDS);
@@ -20,7 +20,7 @@ describe('simulation', () => {
       const first = only === undefined ? 1 : Number(only);
       const last = only === undefined ? seeds : first;
       for (let seed = first; seed <= last; seed++) {
-        const story = tellStory(seed);
+        const story = generateStory(seed);
         const violations = await violationsOf(story);
         if (violations.length === 0) continue;
         const shortest = await shrink(
@@ -38,8 +38,8 @@ describe('simulation', () => {
   );
 
   it('replays a story exactly', async () => {
-    const first = await new World(tellStory(7)).live();
-    const second = await new World(tellStory(7)).live();
+    const first = await new World(generateStory(7)).live();
+    const second = await new World(generateStory(7)).live();
     expect(second).toEqual(first);
   });
 });

@@ -27,7 +27,7 @@ it('exports what has not come back as absent, at every replica', async () => {
   expect(there.engine.condition).toMatchObject({ missing: { instances: 7 } });
 
   const ended = here.engine.stopWaiting();
-  const deliver = () => given.forEach((order) => listeners.forEach((each) => each(...order)));
+  const deliver = () => given.forEach((override) => listeners.forEach((each) => each(...override)));
   deliver();
   for (const { read, engine, proven } of [here, there]) {
     await read(range(1, 3), 500);

@@ -1,7 +1,7 @@
 // A story: what happens to a few sites, step by step. It is made from a seed, and shortened if it fails.
 
 import { randomInt, seededRandom, type Random } from '../../daemon/support/random.ts';
-import type { Manner } from './model-registry.ts';
+import type { RegistryMode } from './model-registry.ts';
 
 export type Step = { readonly atMs: number; readonly site: number } & (
   | { readonly kind: 'app-start'; readonly service: number }
@@ -14,7 +14,7 @@ export type Step = { readonly atMs: number; readonly site: number } & (
   | { readonly kind: 'daemon-kill'; readonly forMs: number; readonly wipe: boolean }
   | { readonly kind: 'daemon-stop'; readonly forMs: number }
   | { readonly kind: 'daemon-freeze'; readonly forMs: number }
-  | { readonly kind: 'registry-manner'; readonly manner: Manner; readonly forMs: number }
+  | { readonly kind: 'registry-manner'; readonly manner: RegistryMode; readonly forMs: number }
   | { readonly kind: 'registry-restart'; readonly keepsData: boolean }
   | { readonly kind: 'link-cut'; readonly to: number; readonly forMs: number }
   | { readonly kind: 'clock-jump'; readonly byMs: number }
@@ -35,7 +35,7 @@ export interface Story {
 export const unrestMs = 90_000;
 
 /** Returns the story of a seed: always the same one. */
-export function tellStory(seed: number): Story {
+export function generateStory(seed: number): Story {
   const random = seededRandom(seed);
   const sites = 2 + Math.min(randomInt(random, 5), randomInt(random, 5));
   const apps = 1 + randomInt(random, 8);

@@ -35,13 +35,13 @@ export function absentNames(facts: WhyFacts): Answer | undefined {
   }
   // If a site starts to keep a service back, its copies here are removed. The record would only
   // show that they are gone.
-  const keeping = sites.find(({ withholds }) => withholds === true);
-  if (keeping !== undefined) {
+  const withholding = sites.find(({ withholds }) => withholds === true);
+  if (withholding !== undefined) {
     return answer(
       'kept-there',
-      { service: name, site: keeping.cluster },
+      { service: name, site: withholding.cluster },
       'ask-there',
-      keeping.cluster,
+      withholding.cluster,
     );
   }
   const gone = fromRecord(facts);
@@ -89,7 +89,7 @@ function fromRecord({ question, decisions, sites }: WhyFacts): Answer | undefine
 }
 
 /** Nothing is known about it: a typing mistake, or a site that cannot be asked. */
-export function nobodyOffers(facts: WhyFacts): Answer {
+export function notFound(facts: WhyFacts): Answer {
   const { question, registry, sites, services } = facts;
   const { name, address } = question;
   const asked = name || (address?.text ?? question.text);

@@ -67,7 +67,7 @@ function situationOf(found: InstanceRow, site?: Site): Situation {
     case 'held':
       return 'held';
     case 'quarantined':
-      return outOfReach(stateReason) ?? 'silent';
+      return unreachability(stateReason) ?? 'silent';
     case 'kept':
       return site?.link === 'connected' ? 'doubtful' : 'silent';
     case 'pending':
@@ -82,11 +82,11 @@ function situationOf(found: InstanceRow, site?: Site): Situation {
   if (instance.status !== 'UP') return 'down';
   // Of copies, it is known whether they can be reached. A native instance has only its address.
   const reason = state === 'native' ? hostLocalReason(instance.endpoints) : unreachable;
-  return outOfReach(reason) ?? 'here';
+  return unreachability(reason) ?? 'here';
 }
 
 /** Returns whether it is out of reach, according to a connection attempt or the kind of its address. */
-function outOfReach(reason: Reason | undefined): Situation | undefined {
+function unreachability(reason: Reason | undefined): Situation | undefined {
   if (reason?.key === 'reason.reach-nobody') return 'own-address';
   return reason?.key.startsWith('reason.reach-') === true ? 'unreachable' : undefined;
 }
@@ -97,7 +97,7 @@ function leftOut(reason: Reason | undefined): Situation {
   if (key === 'reason.policy-over') return 'expired';
   if (key.startsWith('reason.endpoint-')) return 'conflict';
   if (key.startsWith('reason.failed-')) return 'refused';
-  return outOfReach(reason) ?? 'unreadable';
+  return unreachability(reason) ?? 'unreadable';
 }
 
 function answerFor(
@@ -111,9 +111,9 @@ function answerFor(
   const name = first?.key.name ?? '';
   const service = subjectOf(instances);
   const count = instances.length;
-  const address = first === undefined ? '' : placeOf(first);
+  const address = first === undefined ? '' : endpointOf(first);
   const reason = first?.stateReason;
-  const told = (name: string): string => textArgument(reason, name) ?? '';
+  const argument = (name: string): string => textArgument(reason, name) ?? '';
   switch (situation) {
     case 'here': {
       const own = ownServices(facts, instances);
@@ -157,16 +157,16 @@ function answerFor(
       return answer('paused', { service, site, ...since }, 'resume', facts.pausedAll ? '' : site);
     }
     case 'excluded': {
-      const rule = told('rule');
+      const rule = argument('rule');
       return answer('excluded', { service, site, rule }, 'edit-rule', rule);
     }
     case 'refused': {
-      const detail = told('detail');
+      const detail = argument('detail');
       return answer('refused', { service, site, detail }, 'show-activity', name);
     }
     case 'conflict': {
-      const taken = told('endpoint');
-      const by = told('cluster') || facts.cluster;
+      const taken = argument('endpoint');
+      const by = argument('cluster') || facts.cluster;
       return answer('conflict', { service, site, address: taken, by }, 'ask', taken);
     }
     case 'pending':
@@ -184,7 +184,7 @@ function beginOf(atMs: number | undefined): Readonly<Record<string, TextValue>> 
 }
 
 /** Returns the address of an instance without the rest of its endpoint. */
-export function placeOf({ instance }: InstanceRow): string {
+export function endpointOf({ instance }: InstanceRow): string {
   return instance.endpoints[0]?.split('?')[0] ?? instance.hostName;
 }
 

@@ -65,13 +65,13 @@ export function addressOf(word: string): Address | undefined {
 export function isAt(
   { instance }: Pick<InstanceRow, 'instance'>,
   { host, port }: Address,
-  wish: 'exact' | 'any-port' = 'exact',
+  match: 'exact' | 'any-port' = 'exact',
 ): boolean {
   const isHost = instance.hostName.toLowerCase() === host;
   return instance.endpoints.some((endpoint) => {
     const there = addressOf(endpoint);
     if (there === undefined || (there.host !== host && !isHost)) return false;
-    return wish === 'any-port' || port === undefined || there.port === port;
+    return match === 'any-port' || port === undefined || there.port === port;
   });
 }
 

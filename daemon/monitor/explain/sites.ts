@@ -30,17 +30,17 @@ export function siteLines({ cluster, sites, instances }: WhyFacts): readonly Sit
     const text = lineOf(site, countsOf(site.cluster));
     return text === undefined ? [] : [{ cluster: site.cluster, text }];
   });
-  const told = new Set(lines.map((line) => line.cluster));
-  const without = sites.filter((site) => !told.has(site.cluster));
+  const listed = new Set(lines.map((line) => line.cluster));
+  const without = sites.filter((site) => !listed.has(site.cluster));
   const others =
-    without.length > mostNamed
+    without.length > maxNamed
       ? [{ cluster: '', text: textOf('why.site.others', { count: without.length }) }]
       : without.map((site) => ({ cluster: site.cluster, text: textOf('why.site.none') }));
   return [{ cluster, text: textOf('why.site.own', countsOf(cluster)) }, ...lines, ...others];
 }
 
 /** How many sites without it are named. More are only counted. */
-const mostNamed = 3;
+const maxNamed = 3;
 
 /** Returns nothing for a site that answers and does not have it. */
 function lineOf(site: Site, counts: Counts): Text | undefined {

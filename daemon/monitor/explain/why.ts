@@ -1,26 +1,26 @@
 // Why something cannot be reached from here: one sentence, and one thing to do. Pure. The first answer that holds is
 // given: what blocks everything, then what is here, what other sites have, what was here before.
 
-import { absentNames, leftOutHere, nobodyOffers } from './absent.ts';
+import { absentNames, leftOutHere, notFound } from './absent.ts';
 import { answer, type Answer } from './answer.ts';
 import type { WhyFacts } from './facts.ts';
-import { answerFromInstances, placeOf } from './present.ts';
+import { answerFromInstances, endpointOf } from './present.ts';
 import { isAt, isNamed } from './question.ts';
 
 /** Returns the answer to `facts.question`. */
 export function answerWhy(facts: WhyFacts): Answer {
   return (
-    registryTrouble(facts) ??
+    registryProblem(facts) ??
     wrongAddress(facts) ??
     answerFromInstances(facts) ??
     leftOutHere(facts) ??
     absentNames(facts) ??
-    nobodyOffers(facts)
+    notFound(facts)
   );
 }
 
 /** A registry that only doubts missing instances is still right about those that are there. */
-function registryTrouble({ registry }: WhyFacts): Answer | undefined {
+function registryProblem({ registry }: WhyFacts): Answer | undefined {
   const { condition, address, sinceMs } = registry;
   if (condition.state === 'answering') return undefined;
   switch (condition.reason) {
@@ -56,6 +56,6 @@ function wrongAddress({ question, instances, registry }: WhyFacts): Answer | und
     return answer('other-name', { address, service, name }, 'ask', service);
   }
   const known = instances.find(isAsked) ?? first;
-  const now = placeOf(known);
+  const now = endpointOf(known);
   return answer('other-address', { address, service: known.key.name, now }, 'ask', known.key.name);
 }

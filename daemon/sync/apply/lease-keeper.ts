@@ -254,13 +254,13 @@ export class LeaseKeeper {
   #pump(): void {
     while (this.#running && this.#batches < maxBatches && this.#waiting.length > 0) {
       const batch = this.#waiting.splice(0, this.#options.driver.renewBatchSize);
-      const ours = batch.filter((lease) => {
+      const renewable = batch.filter((lease) => {
         if (this.#leases.get(lease.ref) !== lease) return false;
         const isOrphaned = this.#options.isOrphaned(lease.ref);
         if (isOrphaned) this.#schedule(lease, this.#now() + orphanRecheckMs);
         return !isOrphaned;
       });
-      if (ours.length > 0) void this.#renew(ours);
+      if (renewable.length > 0) void this.#renew(renewable);
     }
     if (this.#batches === 0 && this.#waiting.length === 0 && this.#roundStartMs !== undefined) {
       this.#lastRoundMs = Math.round(this.#now() - this.#roundStartMs);

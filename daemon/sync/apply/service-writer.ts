@@ -25,7 +25,7 @@ function serviceJob(keyText: string, { name }: Service) {
 }
 
 /** What a service is made from. */
-type Maker = Pick<Contribution, 'keyText' | 'service'> & {
+type ServiceTemplate = Pick<Contribution, 'keyText' | 'service'> & {
   readonly peer: Pick<Contribution['peer'], 'cluster'>;
 };
 
@@ -110,7 +110,7 @@ export class ServiceWriter {
   }
 
   /** Returns the local id of a service, with a single call that finds or creates it for all instances. */
-  ensure(contribution: Maker, signal: AbortSignal): Promise<WriteResult<string>> {
+  ensure(contribution: ServiceTemplate, signal: AbortSignal): Promise<WriteResult<string>> {
     const { keyText } = contribution;
     // This comes first, because a reading may show the service before its schemas are written.
     const begun = this.#ensuring.get(keyText);
@@ -155,7 +155,7 @@ export class ServiceWriter {
     return result;
   }
 
-  async #create(contribution: Maker, signal: AbortSignal): Promise<WriteResult<string>> {
+  async #create(contribution: ServiceTemplate, signal: AbortSignal): Promise<WriteResult<string>> {
     const { service, peer } = contribution;
     const result = await this.#options.driver.ensureService(service, peer.cluster, signal);
     if (!result.ok) return result;

@@ -63,12 +63,12 @@ export class TamperDetector {
   /** Returns the contested copies in figures; `undefined` if there are none. */
   figures(): TamperFigures | undefined {
     this.#forget(this.#clock.nowMs());
-    const contested = [...this.#watched.values()].filter(({ times }) => times >= tamperThreshold);
-    const [first] = contested;
+    const tampered = [...this.#watched.values()].filter(({ times }) => times >= tamperThreshold);
+    const [first] = tampered;
     if (first === undefined) return undefined;
-    const worst = contested.reduce((left, right) => (right.times > left.times ? right : left));
+    const worst = tampered.reduce((left, right) => (right.times > left.times ? right : left));
     return {
-      copies: contested.length,
+      copies: tampered.length,
       times: worst.times,
       service: this.#serviceName(worst.ref.serviceId) ?? '',
       sinceMs: worst.sinceMs,

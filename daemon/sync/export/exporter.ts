@@ -20,7 +20,7 @@ export class Exporter {
   /** Whether the registry provably kept its content while we were away. */
   #kept = false;
   /** Records whose absence proves nothing nevertheless, because a restored backup may lack them. */
-  readonly #doubted = new Set<string>();
+  readonly #uncertain = new Set<string>();
   /** False in a follower: its log is the leader's (`follower-log.ts`). */
   #writes = true;
 
@@ -32,7 +32,7 @@ export class Exporter {
 
   /** Call it after loading the log, with the revision that it had when the witnesses were last stored. */
   markersStoredAt(revision: number): void {
-    for (const key of this.#log.unconfirmedKeysAfter(revision)) this.#doubted.add(key);
+    for (const key of this.#log.unconfirmedKeysAfter(revision)) this.#uncertain.add(key);
   }
 
   /** Stops writing: from now on the log mirrors the leader's. */
@@ -57,11 +57,11 @@ export class Exporter {
    */
   confirm(newest: ReadonlySet<string>, nowMs: number): void {
     if (!this.#writes) return;
-    this.#log.markUnconfirmed([...newest].filter((key) => !this.#isShown(key)));
+    this.#log.markUnconfirmed([...newest].filter((key) => !this.#isInView(key)));
     if (this.#concludeAbsence(nowMs)) this.#log.notify();
   }
 
-  #isShown(key: string): boolean {
+  #isInView(key: string): boolean {
     const { serviceId = '', instanceId } = splitRecordKey(key) ?? {};
     const local = this.#view.byId(serviceId);
     return local !== undefined && (instanceId === undefined || local.natives.has(instanceId));
@@ -72,7 +72,7 @@ export class Exporter {
     if (!this.#writes) return;
     const nowMs = change.seenAtMs;
     this.#kept ||= change.kept === true;
-    for (const key of change.doubted ?? []) this.#doubted.add(`i/${key}`);
+    for (const key of change.doubted ?? []) this.#uncertain.add(`i/${key}`);
     let wrote = false;
     for (const serviceId of this.#servicesOf(change)) {
       const local = this.#view.byId(serviceId);
@@ -159,10 +159,10 @@ export class Exporter {
     if (!this.#log.ready || this.#condition?.state !== 'answering') return false;
     const unconfirmed = this.#log.unconfirmedKeys();
     for (const key of unconfirmed) {
-      const isProven = this.#kept && !this.#doubted.has(key);
+      const isProven = this.#kept && !this.#uncertain.has(key);
       this.#log.remove(key, isProven ? 'tombstone' : 'absence', nowMs, this.#audienceOf(key));
     }
-    this.#doubted.clear();
+    this.#uncertain.clear();
     return unconfirmed.length > 0;
   }
 

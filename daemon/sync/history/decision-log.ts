@@ -1,7 +1,7 @@
 // Records every decision, and every event at the sites and at this syncer. Incidents are made from both, and are kept
 // longer than the record itself.
 
-import type { Incident } from '../../model/incident.ts';
+import type { Counter, Incident, Tally } from '../../model/incident.ts';
 import { because, causeOf } from '../../model/reason.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import type { AuditEntry, Store } from '../../store/ports.ts';
@@ -33,7 +33,7 @@ export class DecisionLog {
   /** Loads the incidents of earlier runs, and notes for how long no syncer ran. */
   async load(state: ReadonlyMap<string, string>): Promise<void> {
     const kept = [...state].flatMap(([key, value]) =>
-      key.startsWith(prefix) ? [JSON.parse(value) as Incident] : [],
+      key.startsWith(prefix) ? [decodeIncident(value)] : [],
     );
     this.#incidents = new Incidents(kept);
     const alive = state.get(aliveKey)?.split(' ');
@@ -94,7 +94,7 @@ export class DecisionLog {
   /** Stores changed incidents, and the fact that we are alive. Call it every few seconds. */
   save(): void {
     for (const [id, incident] of this.#changed) {
-      this.#store.putState(`${prefix}${id}`, JSON.stringify(incident));
+      this.#store.putState(`${prefix}${id}`, encodeIncident(incident));
     }
     this.#changed.clear();
     const nowMs = this.#clock.nowMs();
@@ -123,4 +123,20 @@ export class DecisionLog {
       }
     }
   }
+}
+
+/** The stored spelling of the counters. */
+interface StoredCounters {
+  readonly deeds: Readonly<Partial<Record<Counter, Tally>>>;
+}
+
+function encodeIncident(incident: Incident): string {
+  const { deeds: counts, ...rest } = incident;
+  const stored: StoredCounters = { deeds: counts };
+  return JSON.stringify({ ...rest, ...stored });
+}
+
+function decodeIncident(value: string): Incident {
+  const parsed: unknown = JSON.parse(value);
+  return { ...(parsed as Incident), deeds: (parsed as StoredCounters).deeds };
 }

@@ -14,7 +14,7 @@ export interface Pause {
 }
 
 export class Pauses {
-  readonly #orders: OverrideStore;
+  readonly #overrides: OverrideStore;
   readonly #clock: Clock;
   /** By cluster; `undefined` stands for all peers. */
   readonly #pauses = new Map<string | undefined, Pause>();
@@ -22,8 +22,8 @@ export class Pauses {
   readonly #dueMs = new Map<string | undefined, number>();
   readonly #endedMs = new Map<string | undefined, number>();
 
-  constructor(orders: OverrideStore, clock: Clock) {
-    this.#orders = orders;
+  constructor(overrides: OverrideStore, clock: Clock) {
+    this.#overrides = overrides;
     this.#clock = clock;
   }
 
@@ -57,7 +57,7 @@ export class Pauses {
       ...(untilMs === undefined ? {} : { untilMs }),
     };
     this.#set(cluster, pause);
-    this.#orders.putState(keyOf(cluster), JSON.stringify(pause));
+    this.#overrides.putState(keyOf(cluster), JSON.stringify(pause));
   }
 
   /** Resumes one peer, or all of them, however they were paused. */
@@ -85,7 +85,7 @@ export class Pauses {
   }
 
   #end(cluster: string | undefined): void {
-    if (this.#forget(cluster)) this.#orders.deleteState(keyOf(cluster));
+    if (this.#forget(cluster)) this.#overrides.deleteState(keyOf(cluster));
   }
 
   #forget(cluster: string | undefined): boolean {

@@ -15,7 +15,7 @@ const saveIntervalMs = 10_000;
 
 export class PeerRegistry {
   readonly #store: StateStore;
-  readonly #orders: OverrideStore;
+  readonly #overrides: OverrideStore;
   readonly #clock: Clock;
   readonly #observer: PeerObserver;
   readonly #peers = new Map<string, PeerState>();
@@ -25,12 +25,12 @@ export class PeerRegistry {
   readonly #retired = new Set<string>();
   #withdrawn = false;
 
-  constructor(store: StateStore, orders: OverrideStore, clock: Clock, observer: PeerObserver) {
+  constructor(store: StateStore, overrides: OverrideStore, clock: Clock, observer: PeerObserver) {
     this.#store = store;
-    this.#orders = orders;
+    this.#overrides = overrides;
     this.#clock = clock;
     this.#observer = observer;
-    this.pauses = new Pauses(orders, clock);
+    this.pauses = new Pauses(overrides, clock);
   }
 
   load(state: ReadonlyMap<string, string>): void {
@@ -55,7 +55,7 @@ export class PeerRegistry {
       cluster === undefined || value === undefined ? undefined : this.#peers.get(cluster);
     if (peer?.linkState === 'connected' && !peer.isClosed) {
       // Only a silent site can be closed, so it has come back since.
-      this.#orders.deleteState(key);
+      this.#overrides.deleteState(key);
       return undefined;
     }
     const isClosed = (): boolean =>
@@ -83,10 +83,10 @@ export class PeerRegistry {
   get(cluster: string): PeerState {
     let peer = this.#peers.get(cluster);
     if (peer === undefined) {
-      const keptMs = this.#heard.get(cluster);
+      const savedMs = this.#heard.get(cluster);
       // The peer may have been heard from since then, and that must not shorten its grace.
       const heardMs =
-        keptMs === undefined ? undefined : Math.min(this.#clock.nowMs(), keptMs + saveIntervalMs);
+        savedMs === undefined ? undefined : Math.min(this.#clock.nowMs(), savedMs + saveIntervalMs);
       const awayUntilMs = this.#away.get(cluster);
       peer = new PeerState(cluster, heardMs, this.#clock, this.#observer, awayUntilMs);
       peer.closed = this.#closureOf(cluster);
@@ -120,10 +120,10 @@ export class PeerRegistry {
     this.#forgetReopened();
     if (cluster === undefined) {
       this.#withdrawn = true;
-      this.#orders.putState(withdrawnKey, 'true');
+      this.#overrides.putState(withdrawnKey, 'true');
     } else {
       this.#retired.add(cluster);
-      this.#orders.putState(retiredPrefix + cluster, 'true');
+      this.#overrides.putState(retiredPrefix + cluster, 'true');
       this.get(cluster);
     }
     this.#applyClosures();
@@ -132,7 +132,7 @@ export class PeerRegistry {
     this.#forgetReopened();
     if (cluster === undefined) {
       this.#withdrawn = false;
-      this.#orders.deleteState(withdrawnKey);
+      this.#overrides.deleteState(withdrawnKey);
     } else this.#forgetRetired(cluster);
     this.#applyClosures();
   }
@@ -144,7 +144,7 @@ export class PeerRegistry {
     }
   }
   #forgetRetired(cluster: string): void {
-    if (this.#retired.delete(cluster)) this.#orders.deleteState(retiredPrefix + cluster);
+    if (this.#retired.delete(cluster)) this.#overrides.deleteState(retiredPrefix + cluster);
   }
   #closureOf(cluster: string): PeerState['closed'] {
     if (this.#withdrawn) return 'withdrawn';

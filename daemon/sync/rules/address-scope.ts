@@ -43,7 +43,7 @@ const isForbidden = inNetworks([
 ]);
 
 /** Private networks. Each site may have its own, and a machine inside can reach the rest of it. */
-const ownNetworks = [
+const privateNetworks = [
   '10.0.0.0/8',
   '172.16.0.0/12',
   '192.168.0.0/16',
@@ -100,7 +100,7 @@ export function mayTry(
 /** Whether both are in the same private network, or in the same small part of the public one. */
 function areNear(host: string, syncer: string): boolean {
   if (isIP(host) !== isIP(syncer) || syncer.includes('%')) return false;
-  const own = ownNetworks.find((isIn) => isIn(host));
+  const own = privateNetworks.find((isIn) => isIn(host));
   if (own !== undefined) return own(syncer);
   return inNetworks([`${syncer}/${isIPv6(syncer) ? 48 : 16}`])(host);
 }

@@ -5,7 +5,7 @@ import {
   fillName,
   parseNameTemplate,
   type NameField,
-  type NamePlace,
+  type Placeholder,
 } from '../../model/name-template.ts';
 import type {
   AbsencePolicy,
@@ -212,7 +212,7 @@ function compileRename(rule: Rule): ServiceNamer | undefined {
   if (rename === undefined) return undefined;
   const templates = templatesOf(rule);
   return (service, cluster) => {
-    const read = ({ field, star }: NamePlace): string => {
+    const read = ({ field, star }: Placeholder): string => {
       const value = field === 'cluster' ? cluster : service[partOf[field]];
       return star === 0 ? value : (compilePattern(match[field] ?? '')(value)?.[star - 1] ?? '');
     };

@@ -184,14 +184,14 @@ export class WantedRow implements InstanceRow {
   }
   get state(): InstanceRow['state'] {
     const { hash, quarantined, kept } = this.#wanted;
-    if (this.#actual?.hash !== hash) return this.#refusal() === undefined ? 'pending' : 'left-out';
+    if (this.#actual?.hash !== hash) return this.#rejection() === undefined ? 'pending' : 'left-out';
     if (quarantined) return 'quarantined';
     return kept === undefined ? 'in-sync' : 'kept';
   }
   get stateReason(): Reason | undefined {
     if (this.#actual?.hash === this.#wanted.hash) return this.#wanted.kept ?? this.#wanted.marked;
     const isNew = this.#actual === undefined;
-    return this.#refusal() ?? because(isNew ? 'not-written' : 'change-not-written');
+    return this.#rejection() ?? because(isNew ? 'not-written' : 'change-not-written');
   }
   get unreachable(): Reason | undefined {
     if (this.#actual === undefined) return undefined;
@@ -211,7 +211,7 @@ export class WantedRow implements InstanceRow {
   }
 
   /** Returns why the registry refused it, if it did. */
-  #refusal(): Reason | undefined {
+  #rejection(): Reason | undefined {
     const { contribution, copyId } = this.#wanted;
     return this.#sources.plans.rejection(copyJobKey(contribution.keyText, copyId));
   }
