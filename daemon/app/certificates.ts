@@ -8,7 +8,11 @@ import type { Clock } from '../support/clock.ts';
 import { certificatesIn, readPem } from '../support/pem-file.ts';
 
 /** Their keys in the configuration, and their files. */
-function certificateFiles({ tls, registry, cluster }: Config): readonly (readonly [string, string])[] {
+function certificateFiles({
+  tls,
+  registry,
+  cluster,
+}: Config): readonly (readonly [string, string])[] {
   const files = {
     'tls.cert': tls.cert,
     'registry.tls.cert': registry.tls.cert,

@@ -42,7 +42,10 @@ export function parseNameTemplate(text: string): NameTemplate | undefined {
 }
 
 /** Returns the name; `read` returns the value of a placeholder. */
-export function fillName(template: NameTemplate, read: (placeholder: Placeholder) => string): string {
+export function fillName(
+  template: NameTemplate,
+  read: (placeholder: Placeholder) => string,
+): string {
   return template
     .map((part) => {
       if (typeof part === 'string') return part;

@@ -1,4 +1,4 @@
-// Who ordered something, as the control API identifies them (daemon/api/auth).
+// Who gave a command, as the control API identifies them (daemon/api/auth).
 
 import type { Person as PersonMessage } from '../../proto/gen/syncer/control/v1/control.ts';
 

@@ -80,7 +80,7 @@ export interface SiteLink {
   readonly sinceMs: number;
 }
 
-/** A place in an export log. */
+/** A position in an export log. */
 export interface Position {
   readonly epoch: string;
   readonly revision: number;

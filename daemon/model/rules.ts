@@ -39,7 +39,7 @@ export interface ServiceRename {
 /**
  * Another address for an endpoint. `from` is a network (`10.0.0.0/8`), a pattern of a host or `host:port` with `*`, or
  * the beginning of `host[:port]`. `to` replaces the host, and `{1}` in it is what the first `*` matched. If `to` is a
- * network of the same size, the machine keeps its place in it. If `from` is a beginning, `to` replaces only that.
+ * network of the same size, the machine keeps its offset in it. If `from` is a beginning, `to` replaces only that.
  */
 export interface EndpointRewrite {
   readonly from: string;
@@ -99,7 +99,7 @@ export const defaultRules: Rules = {
 
 /** When removals without proof wait for a person. */
 export interface GuardLimits {
-  /** Part of a peer's copies, 0 to 1. A higher value lets larger losses pass without asking. */
+  /** Part of a peer's copies, 0 to 1. */
   readonly share: number;
   /** Number of a peer's copies. */
   readonly count: number;

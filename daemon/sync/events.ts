@@ -1,5 +1,5 @@
 // Everything that happens arrives here, whether in the local registry, at other sites or to our own writes. Each event
-// updates what is known (plan/state.ts) and touches the affected services (plan/dirty-set.ts). reconciler.ts then decides what to do.
+// updates the state (plan/state.ts) and marks the affected services as dirty. reconciler.ts then decides what to do.
 
 import type { SiteLink } from '../model/records.ts';
 import { leaseSecondsOf, type Instance, type Service } from '../model/service.ts';
@@ -75,13 +75,13 @@ export class Events implements RegistryObserver {
     for (const keyText of touched) {
       dirty.mark(keyText);
       if (!state.rules.hasFallbacks) continue;
-      // Copies of another version may be its reserve.
+      // Copies of another version may be its fallback.
       for (const version of state.desired.versionsOf(keyText)) dirty.mark(version);
     }
     this.#deps.changed();
   }
 
-  /** The registry answers again, stopped answering, or its trouble has another reason now. */
+  /** The registry answers again, stopped answering, or is unknown for another reason now. */
   condition(condition: RegistryCondition): void {
     const { state, dirty, clock, logger, decisions, exporter, leases, queue } = this.#deps;
     const before = state.condition;
@@ -165,7 +165,7 @@ export class Events implements RegistryObserver {
     this.#deps.changed();
   }
 
-  /** Adds the estimated time of a change if the driver cannot tell it, and no reading was missed before. */
+  /** Adds the estimated time of a change if the driver does not report it, and no reading was missed before. */
   #dated(change: RegistryChange): RegistryChange {
     const { state, detectionLag } = this.#deps;
     if (change.since !== undefined || !state.viewed || !state.isAnswering) return change;

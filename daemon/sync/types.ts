@@ -1,5 +1,5 @@
-// The interface of this folder to the rest of the daemon: the export for replication, a sink per peer, and everything
-// that a person may ask or order. `engine.ts` implements it, and `control/` shows it.
+// The interface of this folder to the rest of the daemon: the export for replication, a sink per peer, and the
+// queries and commands of people. engine.ts implements it, and api/control shows it.
 
 import type { DifferenceFigures, LagFigures } from '../model/import-report.ts';
 import type { Incident } from '../model/incident.ts';
@@ -34,7 +34,7 @@ export interface ClosingService extends ServiceKey {
 
 export interface TamperFigures {
   readonly copies: number;
-  /** How often the most contested copy was written again. */
+  /** How often the most affected copy was written again. */
   readonly times: number;
   /** The service of that copy. */
   readonly service: string;
@@ -165,7 +165,7 @@ export interface KnownService extends ServiceKey {
   readonly instances: number;
   /** False if a rule excludes it: a native one from the export, a peer's from the import. */
   readonly included: boolean;
-  /** Name of the rule that decided this, or its place in the configuration; empty if none matched. */
+  /** Name of the rule that decided this, or its path in the configuration; empty if none matched. */
   readonly rule: string;
   /** Set if an export rule offers it to some clusters only. */
   readonly offeredTo?: readonly string[] | undefined;

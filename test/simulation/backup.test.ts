@@ -1,4 +1,4 @@
-// A registry returns to a backup while its syncer is down. Only what the stored witnesses cover has provably left.
+// A registry returns to a backup while its syncer is down. Only what the stored continuity markers cover has provably left.
 
 import { expect, it } from 'vitest';
 import { MemoryDisk } from './memory-store.ts';
@@ -12,7 +12,7 @@ async function killedAfterNewInstances(): Promise<MemoryDisk> {
   return disk;
 }
 
-it('takes what was exported after the last witnesses for absent, not for seen leaving', async () => {
+it('takes what was exported after the last continuity markers for absent, not for seen leaving', async () => {
   const { engine, read, proven } = await startReading(await killedAfterNewInstances());
   await read(range(2, 10), 1_000);
   expect(engine.exportSource.size).toBe(10);
@@ -28,7 +28,7 @@ it('proves nothing after a change of the leader', async () => {
   expect([engine.exportSource.size, proven()]).toEqual([10, []]);
 });
 
-it('stores the witnesses when it stops, so that an update of the syncer costs no proof', async () => {
+it('stores the continuity markers when it stops, so that an update of the syncer costs no proof', async () => {
   const disk = new MemoryDisk();
   const first = await startReading(disk);
   await first.read(range(1, 10), 1_000);

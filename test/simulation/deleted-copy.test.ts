@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { instanceRecord, setUp } from './one-engine.ts';
 
-it('restores a copy each time that somebody deletes it, and reports a fight, not a delay', async () => {
+it('restores a copy each time that somebody deletes it, and reports tampering, not a delay', async () => {
   const { clock, registry, start, snapshot, copies } = setUp();
   const engine = await start();
   snapshot(engine, 0);

@@ -41,7 +41,7 @@ export interface ModelDriverOptions {
   /** Distinguishes the writes of one process from those of its successor. */
   readonly writer: number;
   readonly windowMs: number;
-  /** Called before a copy is removed. */
+  /** Runs before a copy is removed. */
   readonly removing?: (instance: Instance) => void;
 }
 
@@ -317,7 +317,8 @@ export class ModelDriver implements RegistryDriver {
     this.#seenServices = distrusted ? new Map([...this.#seenServices, ...services]) : services;
     this.#seenInstances = distrusted ? new Map([...before, ...instances]) : instances;
     if (!distrusted) this.#answering();
-    else if (missing.length > 0) this.#reportUnknown('suspicious-loss', `${missing.length} are missing`);
+    else if (missing.length > 0)
+      this.#reportUnknown('suspicious-loss', `${missing.length} are missing`);
     else this.#reportUnknown('waiting-for-owners', 'after a gap');
     const empty =
       change.services.length + change.instances.length + change.removedInstances.length === 0 &&

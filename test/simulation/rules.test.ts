@@ -222,7 +222,7 @@ describe('an engine with rules', () => {
     await clock.advanceAsync(1000);
   });
 
-  it('keeps copies as a reserve while too few native instances are up, and a minute longer', async () => {
+  it('keeps copies as a fallback while too few native instances are up, and a minute longer', async () => {
     const reserve: Rules = {
       ...defaultRules,
       import: [{ match: {}, action: 'include', reserve: 1 }],

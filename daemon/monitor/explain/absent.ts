@@ -33,7 +33,7 @@ export function absentNames(facts: WhyFacts): Answer | undefined {
   if (facts.withdrawn && fitting.some(({ cluster }) => cluster !== facts.cluster)) {
     return answer('withdrawn', { service: name }, 'reopen');
   }
-  // If a site starts to keep a service back, its copies here are removed. The record would only
+  // If a site starts to withhold a service, its copies here are removed. The record would only
   // show that they are gone.
   const withholding = sites.find(({ withholds }) => withholds === true);
   if (withholding !== undefined) {

@@ -188,7 +188,7 @@ export function endpointOf({ instance }: InstanceRow): string {
   return instance.endpoints[0]?.split('?')[0] ?? instance.hostName;
 }
 
-/** Silence starts at the last sign of life, not when it was noticed. */
+/** Silence starts at the last contact, not when it was noticed. */
 export function silentSince(site: Site | undefined): number {
   return site?.lastHeardMs ?? site?.sinceMs ?? 0;
 }

@@ -19,7 +19,7 @@ export function answerWhy(facts: WhyFacts): Answer {
   );
 }
 
-/** A registry that only doubts missing instances is still right about those that are there. */
+/** A registry that is only unsure of missing instances is still right about those that are there. */
 function registryProblem({ registry }: WhyFacts): Answer | undefined {
   const { condition, address, sinceMs } = registry;
   if (condition.state === 'answering') return undefined;

@@ -1,4 +1,4 @@
-// Tests the pace of writes with models of registries. Each is filled nearly as fast as possible, and its applications
+// Tests the concurrency limiter with models of registries. Each is filled nearly as fast as possible, and its applications
 // wait at most about twice as long as without us.
 
 import { describe, expect, it } from 'vitest';
@@ -175,7 +175,7 @@ describe('WriteBudget', () => {
     expect(busy).toBeGreaterThan(0.95);
     const waited = (fromMs: number, toMs: number): number =>
       median(applicationMs.filter(({ atMs }) => atMs >= fromMs && atMs < toMs).map(({ ms }) => ms));
-    // Once the pace has found the new latency.
+    // Once the limiter has found the new latency.
     expect(waited(slow.fromMs + 4_000, slow.toMs)).toBeLessThanOrEqual(2.2 * 40);
     expect(waited(slow.toMs + 1_000, Number.POSITIVE_INFINITY)).toBeLessThanOrEqual(5);
   });
@@ -204,7 +204,7 @@ describe('WriteBudget', () => {
     expect(median(limits)).toBeGreaterThan(20);
   });
 
-  it('keeps its pace if the machine is busy for a moment while it tries other numbers', () => {
+  it('keeps its limit if the machine is busy for a moment while it tries other numbers', () => {
     const limiter = new ConcurrencyLimiter();
     let minCalls = Infinity;
     let busyUntilMs = Infinity;

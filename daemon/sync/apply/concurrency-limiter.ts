@@ -3,13 +3,12 @@
 // wait. So the number is doubled as long as that increases throughput, and tried again every few seconds, because a
 // registry becomes faster and slower.
 
-/** Most concurrent calls. A higher value makes use of a distant registry, and takes more of its connections. */
+/** Enough for a distant registry, without taking too many of its connections. */
 const maxCalls = 64;
 /** Concurrent writes before anything is known, so that changes that belong together are written together. */
 const firstWrites = 8;
 /**
- * Doubling the calls pays if latency grows by no more than this factor: throughput then grows by a sixth. A higher
- * value gets the last bit out of a registry, and makes its applications wait longer.
+ * Doubling the calls pays if latency grows by no more than this factor: throughput then grows by a sixth. Beyond that, the gain is not worth the longer wait of its applications.
  */
 const maxLatencyGrowth = 1.7;
 /**
@@ -19,15 +18,14 @@ const maxLatencyGrowth = 1.7;
 const maxOvershoot = 4;
 /** Factor on top of the best number, so that the next call is already there when the registry has answered one. */
 const headroom = 1.25;
-/** Answers needed for a judgement. A higher value makes it more reliable, and later. */
+/** Answers needed for a reliable median. */
 const samples = 32;
 /**
  * When other numbers are tried again: first after `firstMs`, then at doubling intervals of at most `lastMs`. An
- * interval is at least `minPauseFactor` times as long as trying took. Higher values follow a changing registry more
- * slowly.
+ * interval is at least `minPauseFactor` times as long as trying took.
  */
 const probeInterval = { firstMs: 250, lastMs: 4_000, minPauseFactor: 20 };
-/** The pause between two steps down. A higher value outlasts longer busy moments, and relieves a registry later. */
+/** The pause between two steps down. It outlasts a short busy moment. */
 const stepDownPauseMs = 500;
 /** After this time without a queue of writes, learning starts over. */
 const idleMs = 2_000;
@@ -78,7 +76,7 @@ export class ConcurrencyLimiter {
   }
 
   /**
-   * Call it after a successful write. `full` is true if the limit was reached while it was in flight. Otherwise, its
+   * Records a successful write. `full` is true if the limit was reached while it was in flight. Otherwise, its
    * latency says nothing about that limit.
    */
   succeeded(latencyMs: number, full: boolean, nowMs: number): void {
@@ -92,7 +90,7 @@ export class ConcurrencyLimiter {
     if (this.#latencies.length >= enough) this.#evaluate(medianOf(this.#latencies), nowMs);
   }
 
-  /** Call it after a failed or unanswered write: it halves the number, at most once per latency. */
+  /** Records a failed or unanswered write, which halves the limit, at most once per latency. */
   failed(latencyMs: number, nowMs: number): void {
     if (nowMs - latencyMs < this.#sinceMs) return;
     if (this.#phase === 'first') this.#restart(nowMs);

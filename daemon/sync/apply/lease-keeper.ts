@@ -10,7 +10,7 @@ import { deadline } from '../../support/deadline.ts';
 import { randomInt, type Random } from '../../support/random.ts';
 import type { WriteEvent } from './write-event.ts';
 
-/** The part of a lease after which it is renewed. A higher value saves writes, but leaves less time for retries. */
+/** The part of a lease after which it is renewed. The rest is time for retries. */
 const renewalShare = 1 / 3;
 
 /** The part of a lease after which a renewal counts as late. */
@@ -60,7 +60,7 @@ export interface LeaseKeeperOptions {
   readonly random: Random;
   /** Whether a copy is not ours to renew now (sync/plan/orphaned-copies.ts). */
   isOrphaned(ref: InstanceRef): boolean;
-  /** Called with copies that the registry has lost, and that have to be registered again. */
+  /** Receives copies that the registry has lost, and that have to be registered again. */
   missing(refs: readonly InstanceRef[]): void;
 }
 

@@ -1,11 +1,8 @@
 // Limits how often one key is written, with a token bucket: some writes at once, then one every half second. So a
 // single change never waits, and a flapping instance costs the registry no more than that.
 
-/**
- * Time in which one write is earned back. A higher value makes a flapping instance cheaper, and its last state later.
- */
+/** Time in which one write is earned back, and so the delay of the last state of a flapping instance. */
 export const refillIntervalMs = 500;
-/** Size of the bucket. A higher value lets a flapping instance cost more at first. */
 export const bucketSize = 10;
 /** The longest pause between writes of the same content, which doubles each time. */
 const longestPauseMs = 600_000;
@@ -21,7 +18,7 @@ export interface TokenBucket {
 
 export const fullBucket: TokenBucket = { fullAtMs: 0, contentKey: '', repeats: 0 };
 
-/** Returns when `aim` may be written. A removal does not wait for the writes before it. */
+/** Returns when this content may be written. A removal does not wait for the writes before it. */
 export function writableAtMs(bucket: TokenBucket, contentKey: string, isRemoval: boolean): number {
   if (isRemoval && contentKey !== bucket.contentKey) return Number.NEGATIVE_INFINITY;
   return bucket.fullAtMs - (bucketSize - 1) * refillIntervalMs;
@@ -29,7 +26,7 @@ export function writableAtMs(bucket: TokenBucket, contentKey: string, isRemoval:
 
 /**
  * Returns the bucket after a write. With `slows`, writing the same content repeatedly takes longer each time, because
- * the registry, or somebody there, keeps changing it. Copies that somebody removes are restored at the normal pace.
+ * the registry, or somebody there, keeps changing it. Copies that somebody removes are restored at the normal rate.
  */
 export function spend(
   bucket: TokenBucket,

@@ -1,4 +1,4 @@
-// Models of registries, for tests of the pace of writes. Calls wait in a queue, and the registry works on some of them
+// Models of registries, for tests of the concurrency limiter. Calls wait in a queue, and the registry works on some of them
 // at the same time. An application calls now and then, and waits in the same queue.
 
 import { sleep, type Clock } from '../../support/clock.ts';

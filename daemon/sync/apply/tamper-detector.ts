@@ -1,5 +1,5 @@
-// Copies that somebody else removes or changes again and again while we keep writing them. Neither side can end such a
-// fight, and each sees only its own half, so the status reports it.
+// Detects copies that somebody else removes or changes again and again while we keep writing them. Neither writer can
+// end that, and each sees only its own half, so the status reports it.
 
 import { instanceKey } from '../../registry/codec/instance-fields.ts';
 import type { InstanceRef } from '../../registry/driver.ts';
@@ -8,11 +8,11 @@ import type { LocalCopy } from '../local/local-view.ts';
 import type { TamperFigures } from '../types.ts';
 import type { WriteEvent } from './write-event.ts';
 
-/** How many losses make a fight, each within `memoryMs` of the last. A higher value reports it later. */
+/** How many losses are reported, each within `memoryMs` of the last. */
 const tamperThreshold = 3;
 /** Rarer losses have other causes: a person tries something out, or a registry loses its data. */
 const memoryMs = 600_000;
-/** How many copies are watched. If a registry has lost everything, that is no fight. */
+/** How many copies are watched. If a registry has lost everything, nobody has tampered. */
 const maxWatched = 10_000;
 
 interface Watched {
@@ -35,7 +35,7 @@ export class TamperDetector {
     this.#serviceName = serviceName;
   }
 
-  /** Call it when a copy has vanished from the registry or changed there; takes the copy as it was. */
+  /** Records that a copy, given as it was, has vanished from the registry or changed there. */
   lost({ instance, hash }: LocalCopy): void {
     const key = instanceKey(instance);
     const nowMs = this.#clock.nowMs();
@@ -60,7 +60,7 @@ export class TamperDetector {
     watched.lostHash = undefined;
   }
 
-  /** Returns the contested copies in figures; `undefined` if there are none. */
+  /** Returns `undefined` if no copy is being tampered with. */
   figures(): TamperFigures | undefined {
     this.#forget(this.#clock.nowMs());
     const tampered = [...this.#watched.values()].filter(({ times }) => times >= tamperThreshold);

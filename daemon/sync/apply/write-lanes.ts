@@ -23,10 +23,7 @@ const all = Object.values(priorities);
 /** The remaining lanes, in the order in which they use their turn. */
 const others = [update, prepare, fill, priorities.drop, priorities.service];
 
-/**
- * A write that has waited for this long is overdue. A lower value removes instances sooner whose replacements may still
- * be waiting.
- */
+/** A write that has waited for this long is overdue. Until then, removals wait for their replacements. */
 const overdueAfterMs = 1_000;
 
 /**
@@ -76,7 +73,7 @@ export class WriteLanes {
     return newest ?? this.#lanes[this.#firstOf(due) ?? first]?.first;
   }
 
-  /** Call it when the write that `next` returned begins. */
+  /** Begins the write that `next` returned, and passes the turn on. */
   take(priority: number, key: string): void {
     this.delete(priority, key);
     this.#turn = (this.#turn + 1) % turns.length;

@@ -257,7 +257,7 @@ describe('WriteQueue', () => {
     expect(starts.length).toBe(40);
   });
 
-  it('estimates how long the rest takes once it has learned the pace, and not while writes fail', async () => {
+  it('estimates how long the rest takes once it has learned the throughput, and not while writes fail', async () => {
     const { clock, queue, job } = setUp((key) =>
       key === 'refused' ? { ok: false, failure: down } : ok,
     );

@@ -1,5 +1,5 @@
 // Sends writes to the registry: in the order of write-lanes.ts, with as much concurrency as the
-// registry can use (concurrency-limiter.ts). Only the last job of a key counts, and each key has its own pace (rate-limiter.ts).
+// registry can use (concurrency-limiter.ts). Only the last job of a key counts, and each key has its own rate limit (rate-limiter.ts).
 
 import { errorMessage } from '../../../proto/error-message.ts';
 import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
@@ -14,7 +14,7 @@ import { ConcurrencyLimiter } from './concurrency-limiter.ts';
 import { priorities, WriteLanes } from './write-lanes.ts';
 import { fullBucket, spend, writableAtMs, type TokenBucket } from './rate-limiter.ts';
 
-/** Kinds of work for the registry. Each has a budget of its own, because their latencies differ. */
+/** Kinds of work for the registry. Each has a concurrency limit of its own, because their latencies differ. */
 export type WriteWork = 'service' | 'put' | 'remove';
 
 /** Something to be written. The content is only worked out when the job runs, so it is up to date. */
@@ -38,13 +38,13 @@ export interface WriteQueueOptions {
   readonly random: Random;
   /** How many waiting writes the driver combines in one call; 1 if missing. */
   readonly writesPerCall?: number | undefined;
-  /** Called after a failed write; `failure.retry` says whether it will be tried again. */
+  /** Receives failed writes; `failure.retry` says whether it will be tried again. */
   readonly failed: (job: WriteJob, failure: WriteFailure) => void;
-  /** Called whenever a write has finished. */
+  /** Runs whenever a write has finished. */
   readonly progressed: () => void;
 }
 
-/** The remaining time is estimated from the writes of about this long. A lower value makes it jump with every stall. */
+/** The remaining time is estimated from the writes of about this long. That smooths out stalls. */
 const estimatedFromMs = 3_000;
 /** After a failed write, the remaining time is not estimated for this long. */
 const noEstimateMs = 3_000;
@@ -154,7 +154,7 @@ export class WriteQueue {
     if (state.job?.priority !== job.priority) this.#unlist(job.key, state);
     if (state.job?.contentKey !== job.contentKey) state.backoff = undefined;
     state.job = job;
-    // A plan asks for a write again until the view shows it. The aim of a service does not include its content.
+    // A plan asks for a write again until the view shows it. The content key of a service does not include its content.
     if (job.work !== 'service' && state.running?.contentKey === job.contentKey)
       this.#duplicates.add(job.key);
     else this.#duplicates.delete(job.key);
@@ -276,7 +276,7 @@ export class WriteQueue {
     this.#arm();
   }
 
-  /** Starts jobs in order. If the next one has to wait for its budget, all others wait behind it. */
+  /** Starts jobs in order. If the next one has to wait for its limiter, all others wait behind it. */
   #begin(nowMs: number): void {
     for (let key = this.#lanes.next(nowMs); key !== undefined; key = this.#lanes.next(nowMs)) {
       const state = this.#state(key);

@@ -8,7 +8,7 @@ import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { WriteEvent } from './write-event.ts';
 
-/** Readings of a busy registry may be seconds apart. A higher value finds lost writes later. */
+/** Readings of a busy registry may be seconds apart. */
 const verifyAfterMs = 15_000;
 const checkIntervalMs = 5_000;
 /** How many copies are read in one round. */
@@ -21,16 +21,16 @@ interface WriteVerifierOptions {
   readonly clock: Clock;
   /** Whether the view of the registry is complete and reliable. */
   readonly answering: () => boolean;
-  /** Called with copies that the registry does not have. */
+  /** Receives copies that the registry does not have. */
   readonly missing: (refs: readonly InstanceRef[]) => void;
   /**
-   * Called with a copy as the registry has it. That may be what it had before our write, which no reading reports. If we
+   * Receives a copy as the registry has it. That may be what it had before our write, which no reading reports. If we
    * removed the copy, `leftFrom` is the service that it was in.
    */
   readonly found: (copy: Instance, leftFrom: Service | undefined) => void;
   /** Whether no other write is under way. */
   readonly isAlone: () => boolean;
-  /** Called with the time from a write until a reading showed it. */
+  /** Receives the time from a write until a reading showed it. */
   readonly detected: (lagMs: number) => void;
 }
 

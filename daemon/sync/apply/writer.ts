@@ -32,8 +32,7 @@ export interface WriterOptions extends ServiceWriterOptions {
 }
 
 /**
- * How long the last copy of a service waits for its replacements. A higher value helps with a slow registry, but
- * keeps a dead copy longer if its replacement is refused.
+ * How long the last copy of a service waits for its replacements. A dead copy stays this long if its replacement is rejected.
  */
 const replacementWaitMs = 2_000;
 /** After this time, the service waits again: for other replacements. */
@@ -205,7 +204,7 @@ export class Writer {
     const named = peer?.service(stamp.originService)?.instances.has(stamp.originInstance) === true;
     const proofOfOrigin = cause.kind === 'tombstone' || cause.kind === 'absence';
     if (named && proofOfOrigin) return undefined;
-    // A rule, a person or the site's return may have taken the decision back. The next plan orders it again if not.
+    // A rule, a person or the site's return may have taken the decision back. The next plan queues it again if not.
     if (!proofOfOrigin && dirty.has(local.keyText)) return undefined;
     const isOverdue = cause.kind === 'tombstone' && this.#isLongDead(local.keyText, copy);
     if (!isOverdue && this.#waitsForReplacement(local.keyText, instance.instanceId)) {

@@ -30,7 +30,7 @@ export class Exporter {
     this.#rules = rules;
   }
 
-  /** Call it after loading the log, with the revision that it had when the witnesses were last stored. */
+  /** Loaded records after this revision are newer than the stored continuity markers, which prove nothing about them. */
   markersStoredAt(revision: number): void {
     for (const key of this.#log.unconfirmedKeysAfter(revision)) this.#uncertain.add(key);
   }
@@ -67,7 +67,7 @@ export class Exporter {
     return local !== undefined && (instanceId === undefined || local.natives.has(instanceId));
   }
 
-  /** Brings a change into the log. Call it after updating the view. */
+  /** Brings a change that the view already shows into the log. */
   changed(change: RegistryChange): void {
     if (!this.#writes) return;
     const nowMs = change.seenAtMs;
@@ -173,9 +173,7 @@ export class Exporter {
     return verdict?.included === true ? (verdict.offeredTo ?? everybody) : undefined;
   }
 
-  /**
-   * Returns the services to export again: those that changed, and those whose export depends on changed instances.
-   */
+  /** Returns the services to export again: those that changed, and those whose export depends on changed instances. */
   #servicesOf(change: RegistryChange): ReadonlySet<string> {
     const ids = new Set(change.services.map(({ serviceId }) => serviceId));
     const touched = [...change.instances, ...change.removedInstances];

@@ -14,8 +14,8 @@ import type { Clock } from '../../support/clock.ts';
 import type { ExportLog } from './export-log.ts';
 
 /**
- * By then, our own view of the registry shows what the leader had exported. A higher value suits larger registries, but
- * delays the removal of an instance that left during a takeover.
+ * By then, our own view of the registry shows what the leader had exported. The removal of an instance that left
+ * during a takeover waits this long.
  */
 export const viewedWithinMs = 10_000;
 
@@ -60,7 +60,7 @@ export class FollowerLog implements ImportSink {
     }
   }
 
-  /** Call it when this replica leads: then the log is complete. */
+  /** Marks the log as complete, because this replica has filled it as the leader. */
   filled(): void {
     this.#isComplete = true;
     this.#named = undefined;

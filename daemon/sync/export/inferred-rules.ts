@@ -9,8 +9,8 @@ import type { CompiledRules } from '../rules/rules.ts';
 import type { ExportLog } from './export-log.ts';
 
 /**
- * Returns rules that withhold the services that our rules would offer to more sites than the former leader did. Call it
- * before this replica writes to the log.
+ * Returns rules that withhold the services that our rules would offer to more sites than the former leader did. The log
+ * must still be the former leader's.
  */
 export function withheldRules(
   { view, rules }: { readonly view: LocalView; readonly rules: CompiledRules },

@@ -1,4 +1,4 @@
-// Answers questions of other clusters about what this cluster exports.
+// Answers lookups of other clusters about what this cluster exports.
 
 import { decodeInstance, decodeService } from '../../model/record-codec.ts';
 import { splitRecordKey } from '../../model/records.ts';

@@ -3,7 +3,14 @@
 
 import { randomUUID } from 'node:crypto';
 import { Emitter } from '../../../proto/emitter.ts';
-import type { ExportHealth, ExportRecord, ExportSource, LogEntry, Position, RemovalRecord } from '../../model/records.ts';
+import type {
+  ExportHealth,
+  ExportRecord,
+  ExportSource,
+  LogEntry,
+  Position,
+  RemovalRecord,
+} from '../../model/records.ts';
 import type { ExportStateStore, StateStore } from '../../store/ports.ts';
 import { isOfferedTo } from '../rules/rules.ts';
 import { ExportLog } from './export-log.ts';
@@ -29,7 +36,7 @@ class Offer implements ExportSource {
   readonly #full: ExportLog;
   readonly #peer: string;
   readonly #changes = new Emitter();
-readonly onChange = this.#changes.on;
+  readonly onChange = this.#changes.on;
   #part: ExportLog | undefined;
   /** Up to where the part has followed. */
   #at: Position = { epoch: '', revision: 0 };
@@ -84,7 +91,6 @@ readonly onChange = this.#changes.on;
   bucket(index: number): Iterable<ExportRecord> {
     return this.#log.bucket(index);
   }
-  
 
   get #log(): ExportLog {
     return this.#part ?? this.#full;

@@ -8,7 +8,7 @@ import { ExportLog } from './export-log.ts';
 import { FollowerLog } from './follower-log.ts';
 import { nullStore } from './offers.ts';
 
-/** What we tell about an export that we no longer follow, so that nobody takes our copy of it for the present one. */
+/** The health of an export that we no longer follow, so that nobody takes our copy of it for the present one. */
 const outdated = { state: 'unknown', reason: 'its relay has no memory for it' } as const;
 
 export class RelayedExports {

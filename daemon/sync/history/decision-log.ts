@@ -91,7 +91,7 @@ export class DecisionLog {
     this.#note('registry-away', '', because('registry-away', causeOf(reason, detail)));
   }
 
-  /** Stores changed incidents, and the fact that we are alive. Call it every few seconds. */
+  /** Stores changed incidents, and the fact that we are alive. */
   save(): void {
     for (const [id, incident] of this.#changed) {
       this.#store.putState(`${prefix}${id}`, encodeIncident(incident));

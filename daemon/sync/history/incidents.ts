@@ -111,7 +111,7 @@ export class Incidents {
     return { id: this.#nextId, kind, cluster, fromMs, times: 1, reason, deeds: {} };
   }
 
-  /** Counts a deed in the incident that it belongs to. */
+  /** Counts a decision in the incident that it belongs to. */
   #count(counter: Counter, entry: AuditEntry): Incident {
     const { cluster, timeMs } = entry;
     if (counter === 'removed' || counter === 'added') {

@@ -18,7 +18,7 @@ export class LostCopies {
     const copies = this.#services.get(keyText) ?? new Map<string, LostCopy>();
     this.#services.set(keyText, copies.set(lost.copy.instance.instanceId, lost));
   }
-  /** Call it when a copy is back, or no longer needed. */
+  /** Forgets a copy that is back, or no longer needed. */
   delete({ copy, local: { keyText } }: LostCopy): void {
     const copies = this.#services.get(keyText);
     copies?.delete(copy.instance.instanceId);

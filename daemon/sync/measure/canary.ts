@@ -105,10 +105,7 @@ export class Canary {
     };
   }
 
-  /**
-   * Changes our canary if another site asked for it, and asks quiet sites to change theirs. Call it every few
-   * seconds.
-   */
+  /** Changes our canary if another site asked for it, and asks quiet sites to change theirs. */
   tick(): void {
     const { state, clock, quietMs } = this.#deps;
     if (!this.#mayWrite) return;

@@ -4,7 +4,7 @@
 import type { Span } from '../../registry/driver.ts';
 import type { Clock } from '../../support/clock.ts';
 
-/** A higher value makes the estimate more reliable, but slower to follow a registry whose speed changes. */
+/** Few enough to follow a registry whose speed changes. */
 const maxSamples = 64;
 /** Fewer samples do not show how much they vary. */
 const minSamples = 3;

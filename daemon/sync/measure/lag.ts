@@ -14,10 +14,7 @@ const maxSamples = 4096;
 
 /** Up to this many samples, figures are recalculated with each new one. Among more, a single one changes little. */
 const fewSamples = 50;
-/**
- * How much longer figures are reused per sample beyond that. A higher value saves processor time and shows changes
- * later.
- */
+/** How much longer figures are reused per sample beyond that. */
 const reusePerSampleMs = 4;
 const longestReuseMs = 5_000;
 

@@ -17,7 +17,7 @@ const saveIntervalMs = 60_000;
 /** The objective of all sites without one of their own. */
 const others = '*';
 
-/** What was seen of a site since the last look. */
+/** What was seen of a site since the last tick. */
 export interface Observed {
   readonly cluster: string;
   /** Whether a change could have arrived. */

@@ -56,7 +56,7 @@ interface ReachabilityOptions {
 
   /** Only the leader probes. */
   readonly isLeader: () => boolean;
-  /** Called when a copy in this service has become reachable or unreachable. */
+  /** Runs when a copy in this service has become reachable or unreachable. */
   readonly changed: (keyText: string) => void;
 }
 

@@ -10,20 +10,17 @@ import { LagMeter } from './lag.ts';
 import type { PeerInstance } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 
-/** Samples per second and peer, on average. A higher value measures more, and burdens the registry more. */
+/** Samples per second and peer, on average. Each is a request to the registry. */
 const samplesPerSecond = 4;
-/**
- * The samples of this much time may be taken at once, so that every change is measured while there are few. A higher
- * value shows more of a burst, and burdens the registry longer after it.
- */
+/** The samples of this much time may be taken at once, so that every change is measured while there are few. */
 const burstMs = 5_000;
 
-/** Pauses before each attempt. If all of them fail there is no sample: sync/apply/write-verifier.ts looks after lost writes. */
+/** Pauses before each attempt. If all of them fail there is no sample: sync/apply/write-verifier.ts finds lost writes. */
 const waitsMs = [0, 20, 50, 100, 200, 400, 800, 1600];
 
 /**
  * A write that became due this much later than its change arrived has another cause: a rule, or a copy that was lost
- * here. A higher value counts more of these as delays, a lower one misses changes that were planned late.
+ * here. It is not measured.
  */
 const otherCauseMs = 5_000;
 
@@ -62,9 +59,8 @@ export class ReadBack {
   }
 
   /**
-   * Whether the registry has this copy already. Call it before writing the copy of a change that arrived before this
-   * replica led: the last leader may have written it, which our view does not show yet. Reads nothing unless a sample
-   * is due. The write waits for this, so it ends with the `signal` of the write.
+   * Whether the registry has this copy already: the previous leader may have written it, which our view does not show
+   * yet. Reads nothing unless a sample is due. A write waits for the answer, and so passes its own `signal`.
    */
   async isThere(
     cluster: string,
@@ -78,7 +74,7 @@ export class ReadBack {
   }
 
   /**
-   * Call it after writing a copy with this hash. It reads some of them back.
+   * Reads back a copy that was just written with this hash, if a sample is due.
    * @param waited `dueMs`: since when the copy has differed from the plan, monotonic; `pausedUntilMs`: when writing was
    * last paused, milliseconds since 1970
    */

@@ -19,7 +19,7 @@ export class CatchUp {
     return this.#current;
   }
 
-  /** Call it when the peer falls silent or starts over. */
+  /** The peer has fallen silent, or starts over. */
   fallBehind(): void {
     this.#current = false;
     this.#goal = undefined;
@@ -44,7 +44,7 @@ export class CatchUp {
     return this.#current || this.#left.has(key);
   }
 
-  /** Call it when we hold the log up to `at`. Returns true if that has just completed the catch-up. */
+  /** We hold the log up to `at`. Returns true if that has just completed the catch-up. */
   reached(at: Position | undefined): boolean {
     if (this.#current || this.#goal === undefined) return false;
     this.#current = hasReached(at, this.#goal);

@@ -27,7 +27,7 @@ export class Pauses {
     this.#clock = clock;
   }
 
-  /** Takes a stored order, or one from another replica; without a `value` the pause has ended. */
+  /** Takes a stored override, or one from another replica; without a `value` the pause has ended. */
   take(key: string, value: string | undefined): void {
     if (key !== allKey && !key.startsWith(onePrefix)) return;
     const cluster = key === allKey ? undefined : key.slice(onePrefix.length);

@@ -1,9 +1,17 @@
 // The records of one peer's export that have arrived so far, and its removals. If a snapshot omits a record, that stays
-// as "unproven" until the peer's registry vouches for its absence.
+// as "unproven" until the peer's registry confirms its absence.
 
 import { bucketOf, DigestTable } from '../../model/digest.ts';
 import { decodeInstance, decodeService, RecordError } from '../../model/record-codec.ts';
-import { fitsKind, instanceRecordKey, serviceRecordKey, splitRecordKey, type ExportRecord, type RemovalProof, type RemovalRecord } from '../../model/records.ts';
+import {
+  fitsKind,
+  instanceRecordKey,
+  serviceRecordKey,
+  splitRecordKey,
+  type ExportRecord,
+  type RemovalProof,
+  type RemovalRecord,
+} from '../../model/records.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { ownText, packBytes } from '../../support/compact-strings.ts';
 import { boundedMap } from '../../support/expiring-map.ts';
@@ -100,7 +108,7 @@ export class PeerRecords {
   removal(key: string): PeerRemoval | undefined {
     return this.#removals.peek(key) ?? this.#done.peek(key);
   }
-  /** Call it when the copy is gone. */
+  /** Notes that the copy is gone. */
   removalDone(key: string): void {
     const removal = this.#removals.peek(key);
     if (removal === undefined) return;
@@ -166,7 +174,7 @@ export class PeerRecords {
     return found !== undefined;
   }
 
-  /** Deletes all unproven records: the peer's registry vouches for its export up to `revision`. */
+  /** Deletes all unproven records: the peer's registry confirms its export up to `revision`. */
   concludeAbsence(revision: number, atMs: number): void {
     const removal = { proof: 'absence', revision, atMs } as const;
     for (const service of [...this.#services.values()]) {
@@ -264,7 +272,7 @@ export class PeerRecords {
     return true;
   }
 
-  /** Notes that the peer still exports a record; returns whether that was in doubt. */
+  /** Notes that the peer still exports a record; returns whether that was unproven. */
   #revive(subject: PeerService | PeerInstance, key: string, hash: number | undefined): boolean {
     subject.generation = this.#generation;
     if (!subject.unproven || hash === undefined) return false;

@@ -20,7 +20,7 @@ it('brings back a closed site that has returned while all copies were withdrawn'
   ]);
 });
 
-it('does not close a connected site because another replica has an old order', () => {
+it('does not close a connected site because another replica has an old override', () => {
   const ended: string[] = [];
   const orders = {
     putState: () => undefined,

@@ -10,7 +10,7 @@ const heardPrefix = 'peer-heard/';
 const awayPrefix = 'peer-away/';
 const { retired: retiredPrefix, withdrawn: withdrawnKey } = overrideKeys;
 
-/** How often the last sign of life is stored. After a restart, we assume that it was this much later. */
+/** How often the last contact is stored. After a restart, we assume that it was this much later. */
 const saveIntervalMs = 10_000;
 
 export class PeerRegistry {
@@ -95,7 +95,7 @@ export class PeerRegistry {
     return peer;
   }
 
-  /** Stores when each peer was last heard from, and which are away. Call it at least every `saveIntervalMs`. */
+  /** Stores when each peer was last heard from, and which are away. */
   saveLastHeard(): void {
     this.#forgetReopened();
     for (const [cluster, { lastHeardMs, awayUntilMs }] of this.#peers) {

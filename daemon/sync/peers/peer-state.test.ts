@@ -60,7 +60,7 @@ describe('PeerState', () => {
     expect(names()).toEqual(['2']);
   });
 
-  it('drops its doubt when the origin exports the instance again', () => {
+  it('takes an unproven record for proven when the origin exports the instance again', () => {
     const { peer, names, snapshot, beat } = setUp();
     snapshot(at(2), [record(1), record(2)]);
     snapshot(at(5), [record(2)], unknown);

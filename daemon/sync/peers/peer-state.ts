@@ -67,7 +67,7 @@ export class PeerState implements ImportSink {
   #canaryMs: number | undefined;
 
   /**
-   * @param lastHeardMs wall clock time of the last sign of life in an earlier process
+   * @param lastHeardMs wall clock time of the last contact in an earlier process
    * @param awayUntilMs wall clock time of the return that it had announced then
    */
   constructor(
@@ -103,7 +103,7 @@ export class PeerState implements ImportSink {
   get sinceMs(): number {
     return this.#sinceMs;
   }
-  /** Wall clock time of the last sign of life, in this process or an earlier one. */
+  /** Wall clock time of the last contact, in this process or an earlier one. */
   get lastHeardMs(): number | undefined {
     return this.#silence.lastHeardMs;
   }
@@ -142,7 +142,7 @@ export class PeerState implements ImportSink {
     return this.#catchUp.hasLeft(key);
   }
   /**
-   * Whether we have the peer's whole and current export, and its registry vouches for it. Only then does the absence
+   * Whether we have the peer's whole and current export, and its registry confirms it. Only then does the absence
    * of a record prove anything.
    */
   get provesAbsence(): boolean {
@@ -177,7 +177,7 @@ export class PeerState implements ImportSink {
   removal(key: string): PeerRemoval | undefined {
     return this.#records.removal(key);
   }
-  /** Call it when the copy of a removed record is gone. */
+  /** Notes that the copy of a removed record is gone. */
   removalDone(key: string): void {
     this.#records.removalDone(key);
   }
@@ -314,9 +314,7 @@ export class PeerState implements ImportSink {
     return changed;
   }
 
-  /**
-   * Concludes that unproven records are gone, if the peer is healthy and we have applied its log up to `position`.
-   */
+  /** Concludes that unproven records are gone, if the peer is healthy and we have applied its log up to `position`. */
   #conclude(position: Position): void {
     if (!this.#records.hasUnproven || !this.#isAuthoritative) return;
     if (!hasReached(this.#position, position)) return;

@@ -13,7 +13,7 @@ export class SilenceClock {
   #awayUntilMs: number | undefined;
 
   /**
-   * @param lastHeardMs wall clock time of the last sign of life in an earlier process
+   * @param lastHeardMs wall clock time of the last contact in an earlier process
    * @param awayUntilMs wall clock time of the return that it had announced then
    */
   constructor(clock: Clock, lastHeardMs: number | undefined, awayUntilMs?: number) {
@@ -26,7 +26,7 @@ export class SilenceClock {
     if (awayUntilMs !== undefined) this.#silentBeforeMs = clock.nowMs() - awayUntilMs;
   }
 
-  /** Wall clock time of the last sign of life, in this process or an earlier one. */
+  /** Wall clock time of the last contact, in this process or an earlier one. */
   get lastHeardMs(): number | undefined {
     return this.#lastHeardMs;
   }
@@ -46,7 +46,7 @@ export class SilenceClock {
     return this.#clock.monotonicMs() - this.#startedMs;
   }
 
-  /** Notes a sign of life at this wall clock time. */
+  /** Notes a contact at this wall clock time. */
   heard(atMs: number): void {
     this.#heardHere = true;
     this.#lastHeardMs = atMs;

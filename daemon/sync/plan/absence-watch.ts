@@ -1,4 +1,4 @@
-// Plans the copies of a silent peer again when its absence policy enters another phase: nothing else would touch them.
+// Plans the copies of a silent peer again when its absence policy enters another phase: nothing else would mark them.
 
 import type { Clock, Timer } from '../../support/clock.ts';
 import { absencePhase, startGraceMs } from '../rules/absence.ts';

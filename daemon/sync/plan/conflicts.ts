@@ -1,11 +1,11 @@
-// Who wins if two instances claim the same endpoint: the rules of README.md, "Conflicts", as pure functions.
+// Who wins if two instances claim the same endpoint. Pure.
 
 import { because, type Reason } from '../../model/reason.ts';
 
 /** A copy that should be in a service, with what matters in a conflict. */
 export interface Claim {
   readonly cluster: string;
-  /** The cluster is connected, and its registry vouches for the instance. */
+  /** The cluster is connected, and its registry confirms the instance. */
   readonly confirmed: boolean;
   /** The copy is in the registry already. */
   readonly present: boolean;
@@ -18,12 +18,12 @@ export interface Claim {
  * Returns the claims that lose, with the reason. A native instance beats every copy that shares an endpoint with it.
  * Among copies from different clusters that share an endpoint, the winner is
  *
- * 1. the one that its cluster vouches for: an application that moved while its old site was down is now at the new
+ * 1. the one that its cluster confirms: an application that moved while its old site was down is now at the new
  *    one;
  * 2. the one that is already here: an old site that returns still exports the application until its lease ends;
  * 3. the one of the cluster whose name sorts first.
  *
- * If both are here and nobody vouches for either, both stay: a guess might remove the living one. Copies of one
+ * If both are here and no cluster confirms either, both stay: a guess might remove the living one. Copies of one
  * cluster never compete, because they mirror their origin.
  */
 export function losingClaims(

@@ -60,7 +60,7 @@ export interface DesiredInstance {
   readonly isHostLocal: boolean;
 }
 
-/** What tells whether a copy was tried as it is now (sync/measure/reachability.ts): `source` changes if it registers again. */
+/** Identifies a copy as it was probed: `source` changes if its instance registers again. */
 export type ProbedCopy = Pick<DesiredInstance, 'copyId' | 'endpoints' | 'source'>;
 
 /** An instance of a peer that gets no copy, and why. */
@@ -127,7 +127,7 @@ export class DesiredState {
     this.#fallbacks = new Fallbacks(clock);
   }
 
-  /** Call it when a peer's service has changed; returns the keys of the affected local services. */
+  /** Takes a changed service of a peer; returns the keys of the affected local services. */
   refresh(peer: PeerState, source: PeerService): readonly string[] {
     const before = this.#bySource.get(source);
     const record = source.record;

@@ -1,11 +1,9 @@
-// Copies that serve as a reserve: they exist only while too few native instances are up (`reserve` in an import rule).
+// Fallback copies: they exist only while too few native instances are up (`reserve` in an import rule).
 
 import type { Clock } from '../../support/clock.ts';
 import type { LocalService } from '../local/local-view.ts';
 
-/**
- * Copies stay this long after enough native instances are up again, so that an unsteady instance causes no writes.
- */
+/** Copies stay this long after enough native instances are up again, so that an unsteady instance causes no writes. */
 const calmMs = 60_000;
 
 export class Fallbacks {

@@ -147,7 +147,7 @@ describe('mayRemove', () => {
   const proven = { kind: 'tombstone', reason: verbatim('seen leaving') } as const;
   const missing = { kind: 'absence', reason: verbatim('missing') } as const;
 
-  it('allows proven removals while an answering registry doubts its own view', () => {
+  it('allows proven removals while an answering registry is unsure of its content', () => {
     for (const reason of ['differing-nodes', 'waiting-for-owners', 'suspicious-loss'] as const) {
       expect(mayRemove(unknown(reason), proven)).toBe(true);
       expect(mayRemove(unknown(reason), missing)).toBe(false);

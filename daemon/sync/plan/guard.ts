@@ -1,11 +1,9 @@
-// Decides whether a copy may be removed: the rules of README.md, "Where a removal is decided", as pure functions.
+// Decides whether a copy may be removed: the rules of removal/README.md, as pure functions.
 
 import { because, type Reason } from '../../model/reason.ts';
 import type { AbsencePolicy, GuardLimits } from '../../model/rules.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import { isAway } from '../local/condition.ts';
-
-
 
 /** Why a copy is unwanted, and how certain that is. */
 export type RemovalCause =
@@ -22,7 +20,7 @@ export type RemovalCause =
 
 /**
  * Whether the condition of the local registry allows a removal. Tombstones and decisions only need a registry that
- * responds. All other removals, and those of services (which have no ground), also need trusted content.
+ * responds. All other removals, and those of services (which have no cause), also need trusted content.
  */
 export function mayRemove(condition: RegistryCondition, cause?: RemovalCause): boolean {
   if (condition.state === 'answering') return true;

@@ -1,6 +1,6 @@
 // Everything the engine knows: what the local registry contains, what the other sites export, and what should be here
-// according to the rules. All parts read it. It changes when something happens (sync/events.ts), when a person orders
-// something (sync/commands.ts), and after our own writes (sync/apply/writer.ts).
+// according to the rules. All parts read it. It changes when something happens (sync/events.ts), when a person gives a
+// command (sync/commands.ts), and after our own writes (sync/apply/writer.ts).
 
 import type { GuardLimits, Rules } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
@@ -120,7 +120,7 @@ export class SyncState {
   get isAnswering(): boolean {
     return this.#condition.state === 'answering';
   }
-  /** Whether the registry's condition allows the removal of a copy or, without a ground, of a service (guard.ts). */
+  /** Whether the registry's condition allows the removal of a copy or, without a cause, of a service (guard.ts). */
   mayRemove(cause?: RemovalCause): boolean {
     return mayRemove(this.#condition, cause);
   }

@@ -1,6 +1,6 @@
 // Decides about copies that are missing at their origin without a tombstone. All missing copies of a cluster are judged
 // together. A few may go at once, and so may those that were replaced or whose endpoints refuse connections. The rest
-// wait for a person (README.md, "Where a removal is decided").
+// wait for a person (README.md).
 
 import { because } from '../../model/reason.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
@@ -12,10 +12,7 @@ import type { HeldRemovals } from './held-removals.ts';
 import { MassLosses } from './mass-losses.ts';
 import type { RefusedEndpoints } from './refused-endpoints.ts';
 
-/**
- * How long a large loss may settle before a person is asked: replacements or tombstones may be on their way. A higher
- * value asks later, a lower one asks needlessly.
- */
+/** How long a large loss may settle before a person is asked: replacements or tombstones may be on their way. */
 const settleMs = 2_000;
 
 /** The instances of one service from one cluster (`MassLosses.named`). */
@@ -33,7 +30,7 @@ export interface AbsenceGuardOptions {
   /** Whether a write of this copy is already queued. */
   readonly isQueued: (missingCopy: MissingCopy) => boolean;
   readonly remove: (missingCopy: MissingCopy) => void;
-  /** Called when all missing copies have to be judged again. */
+  /** Runs when all missing copies have to be judged again. */
   readonly recheck: () => void;
 }
 
@@ -53,7 +50,7 @@ export class AbsenceGuard {
     this.#timer?.cancel();
   }
 
-  /** Call it after planning a service: it notes how many instances of it each cluster exports. */
+  /** Notes from a new plan how many instances of its service each cluster exports. */
   planned(
     { keyText, desired, unwanted }: ServicePlan,
     before: ServicePlan | undefined,
@@ -80,7 +77,7 @@ export class AbsenceGuard {
     }
   }
 
-  /** Judges all missing copies. `doubts` includes those that wait for a person or were already decided. */
+  /** Judges all missing copies. These include those that wait for a person or were already decided. */
   judge(missingCopies: Iterable<MissingCopy>): void {
     const { state, held, isQueued } = this.#options;
     this.#losses.settle((cluster) => {
@@ -185,7 +182,7 @@ export class AbsenceGuard {
     for (const { copies } of state.view.services()) for (const id of copies.keys()) there.add(id);
     for (const { id, cluster, originServiceId, originInstanceId } of held.list()) {
       if (present.has(id) || (state.isBehind && held.isKept(id))) continue;
-      // What we know of a silent peer may be older than the question, which another replica may have asked.
+      // What we know of a silent peer may be older than the hold, which may be from another replica.
       const peer = state.peers.all.get(cluster);
       const source = peer?.isCurrent === true ? peer.service(originServiceId) : undefined;
       const named = source?.instances.get(originInstanceId)?.unproven === false;

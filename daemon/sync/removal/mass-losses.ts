@@ -29,7 +29,7 @@ interface Level {
 }
 
 /**
- * How long before and after a site's doubt a rise is part of it. A site whose syncer was frozen or cut off lists
+ * How long before and after a site's uncertainty a rise is part of it. A site whose syncer was frozen or cut off lists
  * replacements first, notices seconds later that it is not sure about what they replace, and may be sure again a moment
  * before its removals arrive.
  */
@@ -119,7 +119,7 @@ export class MassLosses {
   }
 
   /**
-   * Call it after the `named` calls for changes that arrived together. A site that is unsure of its registry keeps
+   * Concludes a batch of `named` calls, for changes that arrived together. A site that is unsure of its registry keeps
    * exporting what may have left, beside what has replaced it. Such a rise counts once the site has been sure for some
    * time.
    */

@@ -7,7 +7,7 @@ import type { AbsencePolicy } from '../../model/rules.ts';
 export interface Silence {
   readonly linkState: LinkState;
   /**
-   * Time since the last sign of life, the goodbye, or the announced return. Negative while an announced absence lasts:
+   * Time since the last contact, the goodbye, or the announced return. Negative while an announced absence lasts:
    * the time until its end.
    */
   readonly silentForMs: number;
@@ -34,7 +34,7 @@ export const startGraceMs = 60_000;
 /** A lost connection is no silence yet: it is usually back within this time (`silentAfterMs` in replication). */
 const reconnectMs = 5_000;
 
-/** Applies `policy` to a silence (README.md, "Absence policies"). */
+/** Applies `policy` to a silence (removal/README.md). */
 export function absencePhase(policy: AbsencePolicy, silence: Silence): AbsencePhase {
   if (silence.linkState === 'connected') return { phase: 'present' };
   if (silence.silentForMs < 0) return awayAsAnnounced(policy, -silence.silentForMs);

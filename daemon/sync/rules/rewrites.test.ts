@@ -36,7 +36,7 @@ describe('rewriteEndpoints', () => {
     expect(rewritten(['rest://10.0.0.1'], gateway)).toEqual(['rest://gw.example.com']);
   });
 
-  it('maps each machine to its place in another network', () => {
+  it('maps each machine to the same offset in another network', () => {
     const nat = { from: '10.1.0.0/16', to: '172.20.0.0/16' };
     expect(rewritten(['rest://10.1.200.7:80'], nat)).toEqual(['rest://172.20.200.7:80']);
   });

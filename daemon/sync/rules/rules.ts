@@ -25,7 +25,7 @@ export type ServiceNamer = (service: Service, cluster: string) => Service;
 /** What the rules decide about one service. */
 export interface RuleVerdict {
   readonly included: boolean;
-  /** Name of the rule that decided, or its place in the configuration; empty if none matched. */
+  /** Name of the rule that decided, or its path in the configuration; empty if none matched. */
   readonly ruleName: string;
   /** `undefined` if the service keeps its name. */
   readonly rename: ServiceNamer | undefined;

@@ -4,7 +4,7 @@ import type { ImportReport } from '../../model/import-report.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { WriteQueue } from '../apply/write-queue.ts';
 
-/** Writes are a backlog when the oldest has waited for this long. A higher value hides stale copies for longer. */
+/** Writes are a backlog when the oldest has waited for this long. */
 const backlogAfterMs = 10_000;
 
 /** Returns the backlog of one cluster's changes, or of all. A registry that does not answer has its own condition. */

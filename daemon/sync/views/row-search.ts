@@ -25,7 +25,7 @@ interface Run {
 
 /** The cache takes about 150 bytes per instance, and is dropped this long after the last listing. */
 const keptMs = 60_000;
-/** Listed rows are indexed in the background, in slices of this length. A higher value delays everything else. */
+/** Listed rows are indexed in the background, in slices of this length. */
 const sliceMs = 5;
 const restMs = 5;
 /** Between two fields. */

@@ -184,7 +184,8 @@ export class WantedRow implements InstanceRow {
   }
   get state(): InstanceRow['state'] {
     const { hash, quarantined, kept } = this.#wanted;
-    if (this.#actual?.hash !== hash) return this.#rejection() === undefined ? 'pending' : 'left-out';
+    if (this.#actual?.hash !== hash)
+      return this.#rejection() === undefined ? 'pending' : 'left-out';
     if (quarantined) return 'quarantined';
     return kept === undefined ? 'in-sync' : 'kept';
   }
