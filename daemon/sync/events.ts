@@ -49,7 +49,6 @@ interface EventDependencies {
   readonly canary: Canary;
   readonly tamperDetector: TamperDetector;
   readonly decisions: DecisionLog;
-
   readonly reconciler: Reconciler;
   readonly changed: () => void;
 }
@@ -68,11 +67,11 @@ export class Events implements RegistryObserver {
     const removed = change.removedInstances;
     for (const ref of removed) leases.forget(ref);
     for (const ref of [...change.instances, ...removed]) verifier.seen(ref);
-    const touched = state.view.apply(change, (copy) => tamperDetector.lost(copy));
+    const affected = state.view.apply(change, (copy) => tamperDetector.lost(copy));
     for (const instance of change.instances) this.#keepLease(instance);
     exporter.changed(this.#dated(change));
     if (!state.viewed) this.#firstView();
-    for (const keyText of touched) {
+    for (const keyText of affected) {
       dirty.mark(keyText);
       if (!state.rules.hasFallbacks) continue;
       // Copies of another version may be its fallback.
@@ -177,7 +176,6 @@ export class Events implements RegistryObserver {
   #firstView(): void {
     const { state, driver, reconciler } = this.#deps;
     state.viewed = true;
-
     // There may be copies of peers that have not connected yet: their absence policies start counting.
     for (const cluster of state.view.clusters()) {
       if (cluster !== state.cluster) state.peers.get(cluster);

@@ -24,7 +24,6 @@ export interface ReconcilerOptions {
   readonly held: HeldRemovals;
   readonly queue: WriteQueue;
   readonly writer: Writer;
-
   readonly clock: Clock;
   readonly prober: Prober;
   readonly changed: () => void;

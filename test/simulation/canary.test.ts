@@ -1,6 +1,6 @@
 // The canary measures a quiet site, and nobody sees anything of it except the delay.
 
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import type { Instance } from '../../daemon/model/service.ts';
@@ -38,7 +38,10 @@ afterEach(() => {
 });
 
 /** Starts two sites with their `canaryMs`, and an application at the first. */
-async function startSites(canaryMs: Record<string, number>): Promise<void> {
+async function startSites(
+  canaryMs: Record<string, number>,
+  renewEveryMs?: () => number,
+): Promise<void> {
   for (const [cluster, quietMs] of Object.entries(canaryMs)) {
     const registry = new ModelRegistry(clock);
     registries[cluster] = registry;
@@ -48,7 +51,9 @@ async function startSites(canaryMs: Record<string, number>): Promise<void> {
       rules: defaultRules,
       limits: defaultGuardLimits,
       canaryMs: quietMs,
-      driver: new ModelDriver({ registry, clock, writer: 1, windowMs: 500 }),
+      driver: Object.assign(new ModelDriver({ registry, clock, writer: 1, windowMs: 500 }), {
+        renewEveryMs,
+      }),
       coordinator: createStandalone(new MemoryStore(new MemoryDisk(), clock)),
       random: seededRandom(1),
       logger: silentLogger,
@@ -173,4 +178,17 @@ it('is hidden from consumers by each registry, and comes back as it was written'
   const atConsul = consul.encodeInstance(canary, consulId.identityFor(canaryService), undefined);
   // Whatever is not up gets a critical check.
   expect(atConsul).toMatchObject({ status: 'OUTOFSERVICE', port: 0 });
+});
+
+it('is renewed as often as the registry expects, and counted among no leases', async () => {
+  await startSites({ beijing: quietMs, shanghai: quietMs }, () => 25_000);
+  await clock.advanceAsync(120_000);
+  const canaries = canariesAt('beijing').flat();
+  const renew = vi.spyOn(registries.beijing!, 'renew');
+  await clock.advanceAsync(100_000);
+  const renewals = canaries.map(
+    ({ instanceId }) => renew.mock.calls.filter(([, id]) => id === instanceId).length,
+  );
+  expect(renewals).toEqual([4, 4]);
+  expect(engines.beijing!.status().leases.kept).toBe(0);
 });

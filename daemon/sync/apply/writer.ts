@@ -24,7 +24,6 @@ import type { WriteJob } from './write-queue.ts';
 
 export interface WriterOptions extends ServiceWriterOptions {
   readonly clock: Pick<Clock, 'monotonicMs' | 'nowMs'>;
-
   readonly role: { readonly epoch: number };
   readonly held: HeldRemovals;
   readonly plans: Plans;

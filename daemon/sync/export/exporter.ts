@@ -176,8 +176,8 @@ export class Exporter {
   /** Returns the services to export again: those that changed, and those whose export depends on changed instances. */
   #servicesOf(change: RegistryChange): ReadonlySet<string> {
     const ids = new Set(change.services.map(({ serviceId }) => serviceId));
-    const touched = [...change.instances, ...change.removedInstances];
-    for (const serviceId of new Set(touched.map((each) => each.serviceId))) {
+    const changed = [...change.instances, ...change.removedInstances];
+    for (const serviceId of new Set(changed.map((each) => each.serviceId))) {
       const local = ids.has(serviceId) ? undefined : this.#view.byId(serviceId);
       if (local === undefined) continue;
       const isChosen = this.#rules.exportVerdict(local.service).choose !== undefined;

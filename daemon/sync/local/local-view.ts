@@ -74,28 +74,28 @@ export class LocalView {
    * vanished from the registry or changed there.
    */
   apply(change: RegistryChange, lost?: (copy: LocalCopy) => void): ReadonlySet<string> {
-    const touched = new Set<string>();
-    const touch = (keyText: string | undefined): void => {
-      if (keyText !== undefined) touched.add(keyText);
+    const affected = new Set<string>();
+    const note = (keyText: string | undefined): void => {
+      if (keyText !== undefined) affected.add(keyText);
     };
     for (const service of change.services) {
-      touch(this.#byId.get(service.serviceId)?.keyText);
-      touch(this.putService(service));
+      note(this.#byId.get(service.serviceId)?.keyText);
+      note(this.putService(service));
     }
     for (const instance of change.instances) {
       // The registry shows what we have just written: nothing to do.
       if (this.#isKnownCopy(instance)) continue;
       const before = this.copy(instance);
       if (before !== undefined) lost?.(before);
-      touch(this.putInstance(instance));
+      note(this.putInstance(instance));
     }
     for (const ref of change.removedInstances) {
       const before = this.copy(ref);
       if (before !== undefined) lost?.(before);
-      touch(this.removeInstance(ref.serviceId, ref.instanceId));
+      note(this.removeInstance(ref.serviceId, ref.instanceId));
     }
-    for (const { serviceId } of change.removedServices) touch(this.removeService(serviceId));
-    return touched;
+    for (const { serviceId } of change.removedServices) note(this.removeService(serviceId));
+    return affected;
   }
 
   byKey(keyText: string): LocalService | undefined {

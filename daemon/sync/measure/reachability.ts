@@ -53,7 +53,6 @@ interface ReachabilityOptions {
   readonly clusters: () => Iterable<string>;
   readonly servicesOf: (cluster: string) => Iterable<string>;
   readonly planOf: (keyText: string) => ServicePlan | undefined;
-
   /** Only the leader probes. */
   readonly isLeader: () => boolean;
   /** Runs when a copy in this service has become reachable or unreachable. */

@@ -35,7 +35,6 @@ export interface ServicePlan {
   readonly updates: readonly { readonly wanted: DesiredInstance; readonly actual: LocalCopy }[];
   readonly unchanged: readonly { readonly wanted: DesiredInstance; readonly actual: LocalCopy }[];
   readonly unwanted: readonly Unwanted[];
-
   readonly desired: DesiredService;
 }
 
