@@ -171,7 +171,7 @@ export function startMembership(context: StartContext, parts: WithGossip) {
   /** `syncer leave`. Returns how many leases of copies end before the announced return. */
   const leave = async (forMs: number | undefined): Promise<number> => {
     awayForMs = forMs;
-    const tooShort = forMs !== undefined && isLast() ? await engine.outlast(forMs) : 0;
+    const tooShort = forMs !== undefined && isLast() ? await engine.extendLeases(forMs) : 0;
     membership.stop();
     await sayGoodbye();
     await pool.leave();

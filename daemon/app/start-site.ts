@@ -21,7 +21,7 @@ import { heapLimitBytes } from '../support/heap.ts';
 import { tcpProbe } from '../support/tcp-probe.ts';
 import { createSyncEngine } from '../sync/engine.ts';
 import { capacityOf } from '../sync/peers/capacity.ts';
-import { mayTry } from '../sync/rules/address-scope.ts';
+import { mayProbe } from '../sync/rules/address-scope.ts';
 import type { StartContext } from './start-context.ts';
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
@@ -127,7 +127,7 @@ export function createSync(
     objectives: config.objectives,
     canaryMs: config.canary.everySeconds * 1_000,
     connect: tcpProbe,
-    mayProbe: (peer, host) => mayTry(host, config.reach.try, syncerHostsOf(peer)),
+    mayProbe: (peer, host) => mayProbe(host, config.reach.try, syncerHostsOf(peer)),
     clock,
     random,
     logger: loggerOf('sync'),

@@ -44,5 +44,5 @@ export interface Incident {
   readonly times: number;
   /** The reason of the decision that began it, or of the last failed write. */
   readonly reason: Reason;
-  readonly deeds: Readonly<Partial<Record<Counter, Tally>>>;
+  readonly counters: Readonly<Partial<Record<Counter, Tally>>>;
 }

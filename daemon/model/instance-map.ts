@@ -4,7 +4,7 @@ import type { Instance } from './service.ts';
 
 type Pair = Pick<Instance, 'serviceId' | 'instanceId'>;
 
-export class ByInstance<T> {
+export class InstanceMap<T> {
   readonly #services = new Map<string, Map<string, T>>();
   #size = 0;
 

@@ -115,7 +115,7 @@ export function createCommands(deps: CommandDependencies): {
       note('reopened', cluster, by);
     },
 
-    async outlast(durationMs) {
+    async extendLeases(durationMs) {
       if (!state.leads) return 0;
       state.setMinLease(Math.ceil((durationMs + extensionMarginMs) / 1000));
       dirty.markAll();

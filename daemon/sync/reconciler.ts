@@ -118,9 +118,9 @@ export class Reconciler {
       case 'decision':
         return true;
       case 'expired':
-        return held.mayGo(id);
+        return held.mayRemove(id);
       case 'absence':
-        return held.mayGo(id) && held.isApproved(id);
+        return held.mayRemove(id) && held.isApproved(id);
       case 'unproven':
         return false;
     }

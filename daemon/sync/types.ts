@@ -374,7 +374,7 @@ export interface Commands {
    * Makes the copies here outlive an absence of this syncer: extends their leases, if necessary beyond the absence
    * policy. Returns how many will still end too early, because the registry allows no longer lease.
    */
-  outlast(durationMs: number): Promise<number>;
+  extendLeases(durationMs: number): Promise<number>;
   /**
    * Ends the wait for applications to register again: what is missing is exported as absent. Returns false if there was
    * no such wait. Rejects with `registry.still-waiting`.

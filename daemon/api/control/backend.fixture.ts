@@ -193,7 +193,7 @@ function engineOf(
     stop: never,
     peer: never,
     setRules: never,
-    outlast: never,
+    extendLeases: never,
     close: never,
     reopen: never,
     closing: (cluster) =>

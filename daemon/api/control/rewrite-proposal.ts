@@ -5,7 +5,7 @@ import { stringify } from 'yaml';
 import { isIPv4 } from 'node:net';
 import type { RewriteProposal } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { InstanceRow, PeerStatus } from '../../sync/types.ts';
-import { hostOf, isNobodysHost } from '../../sync/rules/address-scope.ts';
+import { hostOf, isLocalHost } from '../../sync/rules/address-scope.ts';
 
 /** How many copies must have been tried in vain if there are more of them. */
 const enough = 3;
@@ -23,7 +23,7 @@ export class Unreachable {
     const hosts = instance.endpoints.map(hostOf);
     for (const host of hosts) this.hosts.add(host);
     if (state !== 'left-out') this.present += 1;
-    if (!hosts.every(isNobodysHost)) this.tried += 1;
+    if (!hosts.every(isLocalHost)) this.tried += 1;
   }
 }
 

@@ -94,7 +94,7 @@ export function viewToken(token: Token): TokenMessage {
 }
 
 export function viewIncident(incident: Incident): IncidentMessage {
-  const { id, kind, cluster, fromMs, toMs, deeds } = incident;
+  const { id, kind, cluster, fromMs, toMs, counters: deeds } = incident;
   const lastMs = Math.max(toMs ?? fromMs, ...Object.values(deeds).map((deed) => deed.lastMs));
   return { id, kind, cluster, fromMs, toMs, lastMs, text: [...incidentText(incident)] };
 }

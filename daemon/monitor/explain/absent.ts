@@ -1,7 +1,7 @@
 // The answer if no instance fits: another name for it, what became of it, or who may still have it.
 
 import { nearest } from '../../support/nearest.ts';
-import { isNobodysHost } from '../../sync/rules/address-scope.ts';
+import { isLocalHost } from '../../sync/rules/address-scope.ts';
 import type { KnownService } from '../../sync/types.ts';
 import { answer, type Answer } from './answer.ts';
 import type { Site, WhyFacts } from './facts.ts';
@@ -93,7 +93,7 @@ export function notFound(facts: WhyFacts): Answer {
   const { question, registry, sites, services } = facts;
   const { name, address } = question;
   const asked = name || (address?.text ?? question.text);
-  if (name === '' && address !== undefined && isNobodysHost(address.host)) {
+  if (name === '' && address !== undefined && isLocalHost(address.host)) {
     return answer('own-machine', { address: address.text }, 'show-services');
   }
   if (name !== '') {

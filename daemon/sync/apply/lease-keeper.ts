@@ -1,7 +1,7 @@
 // Renews the leases of copies, each after a third of its time, or as often as the registry expects renewals
 // (`renewEveryMs`). Renewals are sent in batches and spread evenly.
 
-import { ByInstance } from '../../model/instance-map.ts';
+import { InstanceMap } from '../../model/instance-map.ts';
 import { leaseSecondsOf } from '../../model/service.ts';
 import { instanceKey } from '../../registry/codec/instance-fields.ts';
 import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
@@ -73,7 +73,7 @@ export interface LeaseFigures {
 
 export class LeaseKeeper {
   readonly #options: LeaseKeeperOptions;
-  readonly #leases = new ByInstance<Lease>();
+  readonly #leases = new InstanceMap<Lease>();
   /** Leases by the slot in which they are due. */
   readonly #slots = new Map<number, Set<Lease>>();
   readonly #abort = new AbortController();

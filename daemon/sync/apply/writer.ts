@@ -198,7 +198,7 @@ export class Writer {
     if (!state.mayRemove(cause)) return undefined;
     // Since the job was queued, the removal may have been held, or another replica may have led.
     const isGuarded = cause.kind === 'absence' || cause.kind === 'expired';
-    if (isGuarded && !held.mayGo(instance.instanceId)) return undefined;
+    if (isGuarded && !held.mayRemove(instance.instanceId)) return undefined;
     const peer = peers.all.get(stamp.originCluster);
     const named = peer?.service(stamp.originService)?.instances.has(stamp.originInstance) === true;
     const proofOfOrigin = cause.kind === 'tombstone' || cause.kind === 'absence';

@@ -131,12 +131,12 @@ interface StoredCounters {
 }
 
 function encodeIncident(incident: Incident): string {
-  const { deeds: counts, ...rest } = incident;
+  const { counters: counts, ...rest } = incident;
   const stored: StoredCounters = { deeds: counts };
   return JSON.stringify({ ...rest, ...stored });
 }
 
 function decodeIncident(value: string): Incident {
   const parsed: unknown = JSON.parse(value);
-  return { ...(parsed as Incident), deeds: (parsed as StoredCounters).deeds };
+  return { ...(parsed as Incident), counters: (parsed as StoredCounters).deeds };
 }

@@ -7,7 +7,7 @@ import { waitingOf } from './incidents.ts';
 
 /** Returns the parts of one sentence for `renderSentence`, the main fact first. */
 export function incidentText(incident: Incident): readonly Text[] {
-  const { removed, back, approved, kept } = incident.deeds;
+  const { removed, back, approved, kept } = incident.counters;
   const clauses = [headOf(incident)];
   if (incident.kind === 'changes') return clauses;
   if (approved !== undefined) {
@@ -25,7 +25,7 @@ export function incidentText(incident: Incident): readonly Text[] {
 }
 
 function headOf(incident: Incident): Text {
-  const { kind, cluster, fromMs, toMs, times, reason, deeds } = incident;
+  const { kind, cluster, fromMs, toMs, times, reason, counters: deeds } = incident;
   const span = {
     from: { atSecondMs: fromMs },
     to: { atSecondMs: toMs ?? fromMs },

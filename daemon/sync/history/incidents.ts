@@ -108,7 +108,7 @@ export class Incidents {
       if (toMs === undefined) return last;
       if (fromMs - toMs < sameMs) return { ...rest, times: last.times + 1 };
     }
-    return { id: this.#nextId, kind, cluster, fromMs, times: 1, reason, deeds: {} };
+    return { id: this.#nextId, kind, cluster, fromMs, times: 1, reason, counters: {} };
   }
 
   /** Counts a decision in the incident that it belongs to. */
@@ -137,12 +137,12 @@ export class Incidents {
     const existing = [...closed, ...absent].filter((incident) => incident !== undefined);
     if (counter === 'added') {
       return existing.find(
-        ({ toMs = nowMs, deeds: { removed, back } }) =>
+        ({ toMs = nowMs, counters: { removed, back } }) =>
           nowMs - toMs < returnMs && (removed?.count ?? 0) > (back?.count ?? 0),
       );
     }
     const held = this.#last.get(`held ${cluster}`);
-    const { approved, removed } = held?.deeds ?? {};
+    const { approved, removed } = held?.counters ?? {};
     const isApproved = (approved?.count ?? 0) > (removed?.count ?? 0);
     return existing.find(({ toMs }) => toMs === undefined) ?? (isApproved ? held : undefined);
   }
@@ -181,15 +181,15 @@ export class Incidents {
 }
 
 /** Returns how many removals still wait for a person. */
-export function waitingOf({ deeds: { held, approved, kept, settled } }: Incident): number {
+export function waitingOf({ counters: { held, approved, kept, settled } }: Incident): number {
   const decided = (approved?.count ?? 0) + (kept?.count ?? 0) + (settled?.count ?? 0);
   return Math.max(0, (held?.count ?? 0) - decided);
 }
 
 function counted(incident: Incident, counter: Counter, atMs: number): Incident {
-  const { count = 0, firstMs = atMs } = incident.deeds[counter] ?? {};
+  const { count = 0, firstMs = atMs } = incident.counters[counter] ?? {};
   const tally = { count: count + 1, firstMs, lastMs: atMs };
-  return { ...incident, deeds: { ...incident.deeds, [counter]: tally } };
+  return { ...incident, counters: { ...incident.counters, [counter]: tally } };
 }
 
 /** Returns how long an incident had lasted when it was noticed. */

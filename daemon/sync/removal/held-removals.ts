@@ -61,7 +61,7 @@ export class HeldRemovals {
     return this.get(id)?.decision === 'keep';
   }
   /** Whether a removal without a tombstone may happen: no decision is needed, or it was approved. */
-  mayGo(id: string): boolean {
+  mayRemove(id: string): boolean {
     return this.isOpen && (this.get(id)?.decision ?? 'approved') === 'approved';
   }
   /** Returns what prevents a removal: it waits for a person, or a person keeps the copy. */

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { readNetwork } from '../../model/network.ts';
-import { mayTry, hostLocalReason, probeTargetOf } from './address-scope.ts';
+import { mayProbe, hostLocalReason, probeTargetOf } from './address-scope.ts';
 
 describe('the guard in front of every connection', () => {
   it('never tries an address of this machine, its link, or a cloud’s metadata service', () => {
@@ -21,15 +21,15 @@ describe('the guard in front of every connection', () => {
 
   it('allows only addresses near the syncers of a site, unless a person allows more', () => {
     const near = ['near'];
-    expect(mayTry('10.1.2.3', near, ['10.200.0.1'])).toBe(true);
-    expect(mayTry('192.168.0.7', near, ['10.200.0.1'])).toBe(false);
-    expect(mayTry('198.51.100.7', near, ['198.51.200.1'])).toBe(true);
-    expect(mayTry('203.0.113.7', near, ['198.51.200.1'])).toBe(false);
+    expect(mayProbe('10.1.2.3', near, ['10.200.0.1'])).toBe(true);
+    expect(mayProbe('192.168.0.7', near, ['10.200.0.1'])).toBe(false);
+    expect(mayProbe('198.51.100.7', near, ['198.51.200.1'])).toBe(true);
+    expect(mayProbe('203.0.113.7', near, ['198.51.200.1'])).toBe(false);
     // Sites on one machine, as in a trial: their endpoints may be made up.
-    expect(mayTry('10.1.2.3', near, ['127.0.0.1'])).toBe(false);
-    expect(mayTry('10.1.2.3', ['off', 'near'], ['10.1.2.4'])).toBe(false);
+    expect(mayProbe('10.1.2.3', near, ['127.0.0.1'])).toBe(false);
+    expect(mayProbe('10.1.2.3', ['off', 'near'], ['10.1.2.4'])).toBe(false);
     const all = ['0.0.0.0/0', '::/0'];
-    expect(mayTry('203.0.113.7', all, [])).toBe(true);
+    expect(mayProbe('203.0.113.7', all, [])).toBe(true);
     for (const host of [
       '169.254.169.254',
       '100.100.100.200',
@@ -37,7 +37,7 @@ describe('the guard in front of every connection', () => {
       '127.0.0.1',
       '::1',
     ]) {
-      expect(mayTry(host, all, [host]), host).toBe(false);
+      expect(mayProbe(host, all, [host]), host).toBe(false);
     }
   });
 });

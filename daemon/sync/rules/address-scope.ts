@@ -75,7 +75,7 @@ export function probeTargetOf(endpoint: string): ProbeTarget | undefined {
 }
 
 /** Whether this host means a different machine, or none, everywhere. */
-export function isNobodysHost(host: string): boolean {
+export function isLocalHost(host: string): boolean {
   const [bare = ''] = host.toLowerCase().split('%', 1);
   if (isIP(bare) !== 0) return isHostLocal(bare);
   return /^(?:.+\.)?localhost(?:\.localdomain)?\.?$/.test(bare);
@@ -86,7 +86,7 @@ export function isNobodysHost(host: string): boolean {
  * `near` for the networks of the cluster's own syncers, whose addresses are `syncers`. `near` is the default, so that
  * no peer can make us probe other networks.
  */
-export function mayTry(
+export function mayProbe(
   host: string,
   policy: readonly string[],
   syncers: readonly string[],
@@ -109,6 +109,6 @@ function areNear(host: string, syncer: string): boolean {
 export function hostLocalReason(endpoints: readonly string[]): Reason | undefined {
   const hosts = endpoints.map(hostOf);
   const [host] = hosts;
-  if (host === undefined || !hosts.every(isNobodysHost)) return undefined;
+  if (host === undefined || !hosts.every(isLocalHost)) return undefined;
   return because('reach-nobody', { host });
 }

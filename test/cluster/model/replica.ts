@@ -212,7 +212,7 @@ export class ModelReplica {
   /** Decides like the engine about a mass absence (sync/reconciler.ts). */
   #mayGo(id: string): boolean {
     if (!this.#options.questions.missing.has(id)) return true;
-    if (this.held.mayGo(id) && this.held.isApproved(id)) return true;
+    if (this.held.mayRemove(id) && this.held.isApproved(id)) return true;
     const origin = { cluster: 'east', originServiceId: 's', originInstanceId: id };
     this.held.hold({ id, ...origin, reason: because('absent', { cluster: 'east' }) }, 's');
     return false;
