@@ -10,7 +10,9 @@ let sites: Sites;
 let here: Site;
 let there: Site;
 beforeAll(async () => {
-  sites = await startSites('lab', 2, () => ({ env: { SYNCER_CANARY_EVERY_SECONDS: '1' } }));
+  // All copies are lost here. With the default share, the guard would hold them unless they were only seconds old.
+  const env = { SYNCER_CANARY_EVERY_SECONDS: '1', SYNCER_GUARD_SHARE: '1' };
+  sites = await startSites('lab', 2, () => ({ env }));
   [here, there] = sites.all as [Site, Site];
 }, 240_000);
 afterAll(() => sites.close());
