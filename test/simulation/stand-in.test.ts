@@ -16,8 +16,8 @@ it('is no removal in any incident', async () => {
   expect(copies()).toBe(2);
   await clock.advanceAsync(10_000);
   expect(copies()).toBe(1);
-  const deeds = engine.incidents.map((incident) => incident.counters);
-  expect(deeds).toEqual([{ added: expect.objectContaining({ count: 1 }) }]);
+  const counters = engine.incidents.map((incident) => incident.counters);
+  expect(counters).toEqual([{ added: expect.objectContaining({ count: 1 }) }]);
   void engine.stop(0);
   await clock.advanceAsync(1000);
 });

@@ -75,7 +75,7 @@ it('records that another replica has retired a site, and removes the copies', as
   overridden.emit('retired/b', 'true');
   await clock.advanceAsync(1_000);
   expect(copies()).toBe(0);
-  expect(closures()).toMatchObject([{ cluster: 'b', deeds: { removed: { count: 3 } } }]);
+  expect(closures()).toMatchObject([{ cluster: 'b', counters: { removed: { count: 3 } } }]);
   overridden.emit('retired/b', undefined);
   expect(closures()[0]?.toMs).toBe(clock.nowMs());
 });

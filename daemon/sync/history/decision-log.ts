@@ -1,7 +1,7 @@
 // Records every decision, and every event at the sites and at this syncer. Incidents are made from both, and are kept
 // longer than the record itself.
 
-import type { Counter, Incident, Tally } from '../../model/incident.ts';
+import type { Incident } from '../../model/incident.ts';
 import { because, causeOf } from '../../model/reason.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import type { AuditEntry, Store } from '../../store/ports.ts';
@@ -125,18 +125,14 @@ export class DecisionLog {
   }
 }
 
-/** The stored spelling of the counters. */
-interface StoredCounters {
-  readonly deeds: Readonly<Partial<Record<Counter, Tally>>>;
-}
+/** The store calls the counters `deeds`. */
+type StoredIncident = Omit<Incident, 'counters'> & { readonly deeds: Incident['counters'] };
 
-function encodeIncident(incident: Incident): string {
-  const { counters: counts, ...rest } = incident;
-  const stored: StoredCounters = { deeds: counts };
-  return JSON.stringify({ ...rest, ...stored });
+function encodeIncident({ counters, ...rest }: Incident): string {
+  return JSON.stringify({ ...rest, deeds: counters } satisfies StoredIncident);
 }
 
 function decodeIncident(value: string): Incident {
-  const parsed: unknown = JSON.parse(value);
-  return { ...(parsed as Incident), counters: (parsed as StoredCounters).deeds };
+  const { deeds, ...rest } = JSON.parse(value) as StoredIncident;
+  return { ...rest, counters: deeds };
 }

@@ -25,7 +25,7 @@ export function incidentText(incident: Incident): readonly Text[] {
 }
 
 function headOf(incident: Incident): Text {
-  const { kind, cluster, fromMs, toMs, times, reason, counters: deeds } = incident;
+  const { kind, cluster, fromMs, toMs, times, reason, counters } = incident;
   const span = {
     from: { atSecondMs: fromMs },
     to: { atSecondMs: toMs ?? fromMs },
@@ -48,16 +48,16 @@ function headOf(incident: Incident): Text {
     case 'restart':
       return textOf('incident.restart', { ...span, times, how: textArgument(reason, 'how') ?? '' });
     case 'held': {
-      const count = deeds.held?.count ?? 0;
+      const count = counters.held?.count ?? 0;
       return textOf('incident.held', { ...span, cluster, count, waiting: waitingOf(incident) });
     }
     case 'failed':
-      return textOf('incident.failed', { ...span, ...whose, count: deeds.failed?.count ?? 0 });
+      return textOf('incident.failed', { ...span, ...whose, count: counters.failed?.count ?? 0 });
     case 'changes': {
       const [added = 0, changed = 0, removed = 0] = [
-        deeds.added?.count,
-        deeds.changed?.count,
-        deeds.removed?.count,
+        counters.added?.count,
+        counters.changed?.count,
+        counters.removed?.count,
       ];
       return textOf('incident.changes', { ...span, cluster, added, changed, removed });
     }

@@ -33,7 +33,7 @@ const endings: Readonly<Record<string, readonly IncidentKind[]>> = {
   'registry-back': ['registry'],
 };
 
-const deeds: Readonly<Record<string, Counter>> = {
+const counterOfAction: Readonly<Record<string, Counter>> = {
   created: 'added',
   updated: 'changed',
   removed: 'removed',
@@ -97,7 +97,7 @@ export class Incidents {
           yield { ...open, toMs: timeMs };
       }
     }
-    const counter = deeds[action];
+    const counter = counterOfAction[action];
     if (counter !== undefined) yield this.#count(counter, entry);
   }
 
@@ -154,7 +154,15 @@ export class Incidents {
     const endMs = last?.toMs ?? Number.NEGATIVE_INFINITY;
     const goesOn = timeMs - endMs < sameMs && timeMs - (last?.fromMs ?? 0) < longestChangesMs;
     const found = last !== undefined && goesOn ? last : undefined;
-    const begun = { id: this.#nextId, kind, cluster, fromMs: timeMs, times: 1, reason, deeds: {} };
+    const begun = {
+      id: this.#nextId,
+      kind,
+      cluster,
+      fromMs: timeMs,
+      times: 1,
+      reason,
+      counters: {},
+    };
     return { ...(found ?? begun), toMs: timeMs };
   }
 
