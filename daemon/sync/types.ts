@@ -324,7 +324,7 @@ export interface Queries {
    * Everything that is registered here or exported by peers, including services without instances and excluded ones.
    */
   knownServices(): Iterable<KnownService>;
-  /** All rows that match the filter, unsorted; `control/` sorts and pages them. */
+  /** All rows that match the filter, unsorted; api/control sorts and pages them. */
   instances(filter: InstanceFilter): Iterable<InstanceRow>;
   /** Where consumers here see something different from consumers at the origin, for one cluster or for all. */
   differences(cluster: string | undefined): Iterable<Difference>;

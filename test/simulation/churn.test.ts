@@ -13,7 +13,7 @@ const leaseMs = 20_000;
 const freezeMs = 8_000;
 const stepMs = 100;
 /** Dead copies may stay until an application that is restarting just now is back. */
-const patienceMs = 6_000;
+const removedWithinMs = 6_000;
 const seeds = Array.from({ length: Math.ceil(Number(process.env.TEST_SEEDS) / 10) }, (_, at) => at);
 
 /** Changes `listed` as applications change their registry. Yields how long to wait. */
@@ -132,7 +132,7 @@ it.each(seeds)(
       await clock.advanceAsync(stepMs);
       if (copies() === exported.size) equalAtMs = atMs;
       expect(atMs - equalAtMs, `other copies than instances since ${equalAtMs}`).toBeLessThan(
-        patienceMs,
+        removedWithinMs,
       );
     }
     void engine.stop(0);

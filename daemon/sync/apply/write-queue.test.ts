@@ -55,8 +55,8 @@ describe('WriteQueue', () => {
         const last = new Map<string, string>();
         for (const [index, { key, afterMs }] of list.entries()) {
           await clock.advanceAsync(afterMs);
-          queue.put(job(key, `aim ${index}`));
-          last.set(key, `aim ${index}`);
+          queue.put(job(key, `content ${index}`));
+          last.set(key, `content ${index}`);
         }
         await clock.advanceAsync(5000);
         for (const [key, contentKey] of last) {
