@@ -63,7 +63,7 @@ export function createWriter<Raw>(options: WriterOptions<Raw>): Writer<Raw> {
   /** The newest epoch that we have written or deleted. A later leader writes with a higher one. */
   let epoch = 0;
 
-  const instances: InstanceWriter<Raw> = new InstanceWriter({
+  const instances = new InstanceWriter<Raw>({
     sink,
     traits,
     serviceOf: (serviceId) => (services.kind === 'implied' ? catalog.get(serviceId) : undefined),
