@@ -355,7 +355,9 @@ export class Informer<Data = undefined> {
       requestAll: () => this.#schedule.requestAll(),
       wrote: (key, copy) => this.#wrote(key, copy),
       deleted: (ref) => this.#deleted(ref),
-      hasUnreadWrite: (ref) => this.#store.writes.isUnread(this.#groupOf(ref), instanceKey(ref)),
+      hasUnreadWrite: (ref) =>
+        !this.#store.partitionOf(ref).tracker.isRead ||
+        this.#store.writes.isUnread(this.#groupOf(ref), instanceKey(ref)),
       hasUnreadPut: (group, beforeMs) => this.#store.writes.hasUnreadPut(group, beforeMs),
     };
   }

@@ -349,6 +349,13 @@ describe('in a registry with real services, totals and exact leases', () => {
     expect(registry.removed).toEqual(['a/copy tombstone']);
   });
 
+  it('a tenant that is not read keeps no copies, and is never known to lack one', async () => {
+    const { context } = (await started(ten)).informer;
+    context.wrote(serviceOf('unread:b'), instanceOf('unread:b/copy'));
+    const ref = refOf('unread:b/copy2');
+    expect([context.cacheOf(ref).size, context.hasUnreadWrite(ref)]).toEqual([0, true]);
+  });
+
   it('a copy in a service that no list ever shows is forgotten', async () => {
     const registry = await started(ten);
     const { context } = registry.informer;

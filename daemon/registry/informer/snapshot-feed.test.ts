@@ -139,6 +139,27 @@ describe('the snapshot feed', () => {
     expect(condition()).toBe('answering');
   });
 
+  it('counts a repeated snapshot object as proof that a service has survived an outage', () => {
+    const both = { ...view(1), services: [service, { ...service, serviceId: 'other' }] };
+    start(0);
+    read(both);
+    feed.failed({ reason: 'unreachable', detail: 'refused', interrupts: true });
+    read(both, 10_000);
+    read(view(1), 1_000);
+    expect(changes.at(-1)?.removedServices).toMatchObject([
+      { serviceId: 'other', proof: 'tombstone' },
+    ]);
+    expect(condition()).toBe('answering');
+  });
+
+  it('reports the last of two services with the same id, and only once', () => {
+    const twice = () => ({ ...view(1), services: [service, { ...service, name: 'last' }] });
+    start(0);
+    read(twice());
+    read(twice());
+    expect(changes.flatMap(({ services }) => services)).toMatchObject([{ name: 'last' }]);
+  });
+
   it('removes at once what left in an outage if the registry has provably kept its data', () => {
     const registered = ({ instanceId }: Instance): string => `made-${instanceId}`;
     start(0);

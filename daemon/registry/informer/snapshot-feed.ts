@@ -66,6 +66,7 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
   const { tracker, removals } = store.partitionOf();
   let isStarted = false;
   let lastSnapshot: Snapshot | undefined;
+  let serviceIds: ReadonlySet<string> = new Set();
 
   return {
     start(observer, memory) {
@@ -76,7 +77,12 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
       if (!isStarted) return;
       reporter.answered();
       if (snapshot !== lastSnapshot || removals.hasMissing) {
-        store.apply(snapshotPage(snapshot, tracker.cache), beganMs);
+        const page = snapshotPage(snapshot, tracker.cache);
+        serviceIds = page.serviceIds ?? serviceIds;
+        store.apply(page, beganMs);
+      } else {
+        // Nothing has changed, but the reading shows that the services still exist.
+        store.apply({ serviceIds }, beganMs);
       }
       lastSnapshot = snapshot;
       store.closeGaps();
@@ -103,8 +109,11 @@ export function createSnapshotFeed(parts: SnapshotFeedParts): SnapshotFeed {
 
 /** Returns a snapshot as the page of a source with real services. The cache then keeps the instances themselves. */
 export function snapshotPage(snapshot: Snapshot, cache: CacheView<Instance>): Page<Instance> {
-  const { services, lossless = false } = snapshot;
-  const serviceIds = new Set(services.map(({ serviceId }) => serviceId));
+  const { lossless = false } = snapshot;
+  // Of two services with the same id, the last one counts.
+  const byId = new Map(snapshot.services.map((each) => [each.serviceId, each]));
+  const services = [...byId.values()];
+  const serviceIds = new Set(byId.keys());
   return { services, serviceIds, entries: entriesOf(snapshot, cache), complete: true, lossless };
 }
 

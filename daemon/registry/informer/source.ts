@@ -127,6 +127,8 @@ export interface Page<Data = undefined> {
   readonly entries?: Iterable<Entry<Data>>;
   /** Whether `entries` is the whole group, so that its other cached instances are missing. */
   readonly complete?: boolean;
+  /** The ids of services whose instances a `complete` page leaves out. These instances are not missing. */
+  readonly skippedServices?: ReadonlySet<string>;
   /** A lookup found `entries`, but the registry's list lacks them. Their content is updated, and they stay missing. */
   readonly unlisted?: boolean;
   /** Instances that a delta or a watch no longer lists. `deregistered`: the registry shows that no lease ran out. */
@@ -261,7 +263,7 @@ export interface InformerContext<Data = undefined> {
   wrote(key: ServiceKey, copy: Instance): void;
   /** Records a deletion that the registry has acknowledged. */
   deleted(ref: InstanceRef | ServiceRef): void;
-  /** Whether the cache may be older than our last put or deletion of this instance. */
+  /** Whether the cache may be older than our last put or deletion of this instance, as in a tenant that is not read. */
   hasUnreadWrite(ref: InstanceRef): boolean;
   /** Whether the group has a put from before `beforeMs` that no complete page has covered. */
   hasUnreadPut(group: Group, beforeMs: number): boolean;

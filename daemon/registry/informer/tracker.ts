@@ -78,6 +78,11 @@ export class Tracker<Data> {
         : undefined;
   }
 
+  /** False for a tenant that the source does not read. Other sites may still have services in it. */
+  get isRead(): boolean {
+    return this.#traits.perTenant !== true || this.#pages > 0;
+  }
+
   apply(page: Page<Data>, requestedMs: number): Applied {
     const { cache } = this;
     const { group = '', lossless = false } = page;
@@ -113,6 +118,7 @@ export class Tracker<Data> {
       this.#writes.covered(group, requestedMs);
       for (const record of cache.entries(group)) {
         if (record.page === this.#pages) continue;
+        if (page.skippedServices?.has(record.serviceId) === true) continue;
         // A copy that we wrote after the request is in the next page.
         if (!this.#writes.isUnreadPut(group, instanceKey(record))) unlist(record, false);
       }
@@ -129,7 +135,7 @@ export class Tracker<Data> {
   /** Tracks a copy that we have written, so that it is missed even if no read ever shows it. */
   expect(serviceKey: ServiceKey, copy: Instance, group: Group, nowMs: number): void {
     const { cache } = this;
-    if (cache.find(copy) !== undefined) return;
+    if (!this.isRead || cache.find(copy) !== undefined) return;
     const { serviceId, instanceId } = copy;
     const parent = cache.serviceRecord(serviceId) ?? cache.addService(serviceId, serviceKey);
     const record = new InstanceRecord(instanceKey(copy), instanceId, parent, nowMs);

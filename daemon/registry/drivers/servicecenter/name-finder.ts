@@ -137,17 +137,18 @@ export class NameFinder {
     }
     if (informer.synced) this.#opened.push(...this.#openedBy(entries));
     const { group } = name;
-    const leftOut = [...unknownServices];
+    const unlisted = [...unknownServices].filter((serviceId) => !catalog.unreadable.has(serviceId));
     output.emit({
       tenant: catalog.tenant,
       group,
       requestedMs,
       entries,
       // The cache has copies that we wrote to a service before any list showed it. They are not missing.
-      complete: leftOut.every((serviceId) => this.#cache.instancesOf(serviceId) === undefined),
+      complete: unlisted.every((serviceId) => this.#cache.instancesOf(serviceId) === undefined),
+      skippedServices: unknownServices,
       changedAfterMs: this.#options.changedAfterMs(group),
     });
-    return leftOut.every((serviceId) => catalog.unreadable.has(serviceId));
+    return unlisted.length === 0;
   }
 
   /** Returns the services that have a native instance now, and none of the cached ones. */

@@ -103,3 +103,13 @@ it.each([
     expect([registry.reported('s'), registry.removed('s')]).toEqual([['copy'], []]);
   },
 );
+
+it('reads a copy before its first put in a tenant that is not read, where no poll shows a difference', async () => {
+  const registry = new FakeRegistry();
+  registry.addService('s');
+  await registry.start();
+  registry.calls.length = 0;
+  const service = sampleService({ project: 'unread' });
+  await registry.driver.putInstance(service, copy, new AbortController().signal);
+  expect(registry.calls.map(({ method }) => method)).toEqual(['GET', 'POST']);
+});

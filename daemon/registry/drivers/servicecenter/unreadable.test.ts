@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { sampleInstance } from '../../../driver-kit/conformance/native-application.ts';
+import { stampInstance } from '../../../model/stamp.ts';
 import { FakeRegistry, ids } from './fake-registry.fixture.ts';
 
 const named = ({ driver }: FakeRegistry): string | undefined =>
@@ -60,6 +62,27 @@ describe('a service for which the registry answers with errors', () => {
     registry.refuses = () => undefined;
     await registry.pass(15_000);
     expect([named(registry), registry.removed('stock')]).toEqual([undefined, ['tombstone']]);
+  });
+
+  it('does not hide removals in another version after we have written a copy to it', async () => {
+    const registry = withStock();
+    await registry.start();
+    registry.addService('orders-2', { serviceName: 'orders', version: '2' });
+    const stamp = { originCluster: 'beijing', originService: 's', originInstance: 'i', epoch: 1 };
+    const properties = stampInstance({}, stamp, undefined);
+    const copy = sampleInstance({ serviceId: 'orders-2', instanceId: 'copy', properties });
+    const tenant = { domain: 'default', project: 'default' };
+    const key = { ...tenant, environment: '', app: 'shop', name: 'orders', version: '2' };
+    const { signal } = new AbortController();
+    expect(await registry.driver.putInstance(key, copy, signal)).toMatchObject({ ok: true });
+    registry.refuses = (path) => (path.includes('/microservices/orders-2') ? 500 : undefined);
+    await registry.pass(10_000);
+    registry.deregister('orders', ['a']);
+    await registry.pass(5_000);
+    expect([named(registry), registry.removed('orders')]).toEqual([
+      'orders 2 (HTTP 500)',
+      ['tombstone'],
+    ]);
   });
 
   it.each([
