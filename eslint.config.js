@@ -26,7 +26,7 @@ const importZones = {
     /** @param {string} file */
     const belowDaemon = (file) => path.relative(daemon, file).replaceAll(path.sep, '/');
     return {
-      /** @param {import('estree').Literal} source */
+      /** @param {import('eslint').Rule.Node & { value: unknown }} source */
       'ImportDeclaration > .source, ImportExpression > .source, ExportNamedDeclaration > .source, ExportAllDeclaration > .source'(
         source,
       ) {

@@ -10,7 +10,7 @@ import type {
   ServiceRow,
 } from '../../sync/types.ts';
 import { incidentText } from '../../sync/history/incident-text.ts';
-import type { Incident } from '../../sync/history/incidents.ts';
+import type { Incident } from '../../model/incident.ts';
 import type { Token } from '../auth/tokens.ts';
 import type { AuditEntry } from '../../store/ports.ts';
 import type {
@@ -94,8 +94,11 @@ export function viewToken(token: Token): TokenMessage {
 }
 
 export function viewIncident(incident: Incident): IncidentMessage {
-  const { id, kind, cluster, fromMs, toMs, counters: deeds } = incident;
-  const lastMs = Math.max(toMs ?? fromMs, ...Object.values(deeds).map((deed) => deed.lastMs));
+  const { id, kind, cluster, fromMs, toMs, counters } = incident;
+  const lastMs = Math.max(
+    toMs ?? fromMs,
+    ...Object.values(counters).map((counter) => counter.lastMs),
+  );
   return { id, kind, cluster, fromMs, toMs, lastMs, text: [...incidentText(incident)] };
 }
 

@@ -1,7 +1,7 @@
 // Finds the incident that belongs to a condition.
 
 import type { HealthCode } from '../../../proto/health.ts';
-import type { Incident, IncidentKind } from '../../sync/history/incidents.ts';
+import type { Incident, IncidentKind } from '../../model/incident.ts';
 
 const kinds: Readonly<Partial<Record<HealthCode, readonly IncidentKind[]>>> = {
   'peer-silent': ['silent', 'away'],

@@ -5,8 +5,6 @@ import type { Counter, Incident, IncidentKind } from '../../model/incident.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { AuditEntry } from '../../store/ports.ts';
 
-export type { Incident, IncidentKind };
-
 /** If something starts again within this time, it is the same incident. */
 const sameMs = 60_000;
 /** Continuous changes become one incident per hour. */

@@ -32,7 +32,7 @@ export interface FakeHostOptions {
   readonly port?: number;
 }
 
-/** As the shell's own scheme sends it (models.md, part E), but that the API is on this origin. */
+/** The desktop shell's policy, except that the API is on this origin. */
 const policy =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 

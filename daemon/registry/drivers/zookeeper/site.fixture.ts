@@ -15,7 +15,7 @@ import { createSink } from './sink.ts';
 import { ZooKeeperSource } from './source.ts';
 
 export const never = new AbortController().signal;
-export const roots = {
+const roots = {
   own: '/servicecenter-syncer',
   dubbo: '/dubbo',
   services: '/services',
