@@ -150,6 +150,11 @@ export interface EmulatedLeases<Raw> {
 export interface Replicas<Raw> {
   /** Deletes a copy that `server` still has. `server` is missing if the source found the copy. */
   delete(raw: Raw, server: string | undefined, signal: AbortSignal): Promise<SinkResult<unknown>>;
+  /**
+   * For registries where several services share instance ids. Returns the same key for all refs of one registration, so
+   * that a copy that moves to another of these services is not deleted as stale.
+   */
+  keyOf?(ref: InstanceRef): string;
   /** How to ask the other servers. Omit it if the source reads them anyway, and reports to `StaleCopies.found`. */
   readonly probe?: ReplicaProbe<Raw>;
   /**

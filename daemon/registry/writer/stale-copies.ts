@@ -50,7 +50,7 @@ export interface StaleCopiesOptions<Raw> {
 
 export class StaleCopies<Raw> {
   readonly #options: StaleCopiesOptions<Raw>;
-  /** By `instanceKey`, oldest first. */
+  /** By `#keyOf`, oldest first. */
   readonly #tombstones = new Map<string, Tombstone>();
   /** When a server last did not answer, or still had a removed copy. */
   readonly #behindAtMs = new Map<string, number>();
@@ -80,8 +80,8 @@ export class StaleCopies<Raw> {
     if (probe !== undefined && (isFull || probe.others().length === 0)) return;
     const { originCluster, epoch } = stamp;
     const tombstone = { ref, originCluster, epoch, atMs: clock.monotonicMs() };
-    this.#tombstones.delete(instanceKey(ref));
-    this.#tombstones.set(instanceKey(ref), tombstone);
+    this.#tombstones.delete(this.#keyOf(ref));
+    this.#tombstones.set(this.#keyOf(ref), tombstone);
     if (probe === undefined) return;
     this.#soon(async () => {
       for (const server of probe.others()) await this.#probe(probe, server, tombstone);
@@ -92,7 +92,7 @@ export class StaleCopies<Raw> {
   written(ref: InstanceRef): void {
     const { sink, replicas, lock, background } = this.#options;
     if (replicas.isCurrent !== undefined || this.#tombstones.size === 0) return;
-    if (!this.#tombstones.delete(instanceKey(ref))) return;
+    if (!this.#tombstones.delete(this.#keyOf(ref))) return;
     this.#soon(() =>
       lock(ref, async () => {
         if (background.mayRenew()) await sink.renew([ref], this.#stopping.signal);
@@ -106,7 +106,7 @@ export class StaleCopies<Raw> {
    */
   async found(ref: InstanceRef, raw: Raw): Promise<boolean> {
     this.#dropExpired();
-    const tombstone = this.#tombstones.get(instanceKey(ref));
+    const tombstone = this.#tombstones.get(this.#keyOf(ref));
     if (tombstone === undefined || !this.#isStale(raw, tombstone)) return true;
     if (this.#ageOf(tombstone) < forwardingMs) return false;
     const result = await this.#guarded(tombstone, async (signal) => {
@@ -133,7 +133,7 @@ export class StaleCopies<Raw> {
     }
     if (!areAllCaughtUp) return;
     for (const each of final) {
-      if (this.#isLatest(each)) this.#tombstones.delete(instanceKey(each.ref));
+      if (this.#isLatest(each)) this.#tombstones.delete(this.#keyOf(each.ref));
     }
   }
 
@@ -185,8 +185,12 @@ export class StaleCopies<Raw> {
     );
   }
 
+  #keyOf(ref: InstanceRef): string {
+    return this.#options.replicas.keyOf?.(ref) ?? instanceKey(ref);
+  }
+
   #isLatest(tombstone: Tombstone): boolean {
-    return this.#tombstones.get(instanceKey(tombstone.ref)) === tombstone;
+    return this.#tombstones.get(this.#keyOf(tombstone.ref)) === tombstone;
   }
 
   #ageOf({ atMs }: Tombstone): number {

@@ -42,8 +42,6 @@ export interface SinkOptions {
 
 export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink<EurekaInstance> {
   const registered = expiringMap<string, true>(clock, { ttlMs: maxListDelayMs, max: 1_000_000 });
-  const keyFor = ({ serviceId, instanceId }: InstanceRef): string =>
-    keyOf({ app: locate(serviceId).app, id: instanceId });
   /** An id is unique in an application, whichever of its services has it. */
   const isCached = (ref: InstanceRef): boolean => informer.cache.get(keyFor(ref)) !== undefined;
 
@@ -142,9 +140,14 @@ export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink
   };
 }
 
+function keyFor({ serviceId, instanceId }: InstanceRef): string {
+  return keyOf({ app: locate(serviceId).app, id: instanceId });
+}
+
 function replicasOf(api: EurekaApi): Replicas<EurekaInstance> {
   const at = (server: string | undefined) => api.addresses.find(({ shown }) => shown === server);
   return {
+    keyOf: keyFor,
     delete: ({ app, id }, server, signal) => api.cancel(app, id, signal, at(server)),
     probe: {
       others: () => api.others().map(({ shown }) => shown),
