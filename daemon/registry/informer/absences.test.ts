@@ -5,6 +5,7 @@ import { answered, unseen, type Circumstances, type Continuity } from './trust.t
 interface Entry {
   readonly key: string;
   readonly leaseMs: number;
+  readonly lastPresentMs: number;
   readonly deregistered?: boolean;
   readonly isYoung?: boolean;
 }
@@ -17,17 +18,12 @@ function scene(names: readonly string[]) {
   let continuity: Continuity = unseen;
   let nowMs = 0;
   const poll = (overrides: Partial<Circumstances> = {}) => {
-    const lastPresentMs = nowMs;
     nowMs += 200;
     continuity = answered(continuity, nowMs);
     absences.keepOnly([...missing.values()]);
     const open = [...missing.values()].filter((entry) => absences.of(entry) === undefined);
     absences.listed = listed.size;
-    absences.addLost(
-      open.map((entry) => ({ ...entry, lastPresentMs })),
-      'absent',
-      nowMs,
-    );
+    absences.addLost(open, 'absent', nowMs);
     const defaults = { empty: listed.size === 0, lastEmptyMs: undefined, serversDiffer: false };
     const { gone, matured } = absences.judge(() => ({
       ...defaults,
@@ -54,7 +50,7 @@ function scene(names: readonly string[]) {
     go(ids: readonly string[], more: Partial<Entry> = {}) {
       for (const id of ids) {
         listed.delete(id);
-        missing.set(id, { key: id, leaseMs: 120_000, ...more });
+        missing.set(id, { key: id, leaseMs: 120_000, lastPresentMs: nowMs, ...more });
       }
     },
   };

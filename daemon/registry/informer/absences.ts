@@ -67,10 +67,13 @@ export class Absences<E extends MissingEntry, W extends string = 'absent'> {
     return latestMs;
   }
 
-  /** Forgets all entries that are not in `missing`. They have come back, or are gone. */
-  keepOnly(missing: readonly Pick<E, 'key'>[]): void {
-    const keys = new Set(missing.map(({ key }) => key));
-    for (const key of this.#items.keys()) if (!keys.has(key)) this.#items.delete(key);
+  /**
+   * Forgets all entries that are not in `missing`. They have come back, or are gone. Another entry with the same key has
+   * come back and is missing again, so it has to be confirmed and judged again.
+   */
+  keepOnly(missing: readonly E[]): void {
+    const current = new Set(missing);
+    for (const [key, { entry }] of this.#items) if (!current.has(entry)) this.#items.delete(key);
   }
 
   /**

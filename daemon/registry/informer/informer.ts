@@ -141,6 +141,7 @@ export class Informer<Data = undefined> {
     const error = await this.#decide(read, coverage, output);
     if (error !== undefined) return this.#fail(error);
     this.#hasFailed = false;
+    store.writes.setReadsFailing(false);
     this.#reportChanges();
     // After an interruption, parts of this read may be from a server that is gone.
     if (this.context.afterGap) this.#schedule.requestAll();
@@ -259,6 +260,7 @@ export class Informer<Data = undefined> {
   #fail(error: ReadError): ReadResult {
     if ('interrupts' in error && error.interrupts) this.#interrupt();
     this.#hasFailed = true;
+    this.#store.writes.setReadsFailing(true);
     // The source's cursor may be ahead of what it has emitted.
     this.#schedule.requestAll();
     this.#flush();

@@ -29,6 +29,11 @@ export class OwnWrites {
     this.#deletions.recordDelete('', key);
   }
 
+  /** While reads fail, unread writes do not expire, so that the first successful read still looks for them. */
+  setReadsFailing(areFailing: boolean): void {
+    this.#unread.isExpiryPaused = areFailing;
+  }
+
   /** A page has shown this write. */
   shown(group: Group, key: string): void {
     this.#unread.confirm(group, key);

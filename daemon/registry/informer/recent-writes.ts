@@ -14,6 +14,8 @@ const noWrites: ReadonlyMap<string, never> = new Map<string, never>();
 
 /** The last write of each key, by the group that is read in one piece. */
 export class RecentWrites<Value> {
+  /** While this is set, no write is forgotten because of its age. */
+  isExpiryPaused = false;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #maxAgeMs: number;
   readonly #groups = new Map<string, Map<string, RecentWrite<Value>>>();
@@ -81,7 +83,7 @@ export class RecentWrites<Value> {
   }
 
   #expiredUpToMs(): number {
-    return this.#clock.monotonicMs() - this.#maxAgeMs;
+    return this.isExpiryPaused ? -Infinity : this.#clock.monotonicMs() - this.#maxAgeMs;
   }
 
   #dropWhile(group: string, isOld: (atMs: number) => boolean): void {

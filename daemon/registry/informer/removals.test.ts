@@ -1,6 +1,7 @@
 // The proof of removals, through the informer.
 
 import { describe, expect, it } from 'vitest';
+import { badAnswer } from '../result.ts';
 import {
   instanceOf,
   leaseMs,
@@ -84,6 +85,27 @@ describe.each([
     registry.add(['a/9']).unlisted.add('a/9');
     await registry.pass(waitMs);
     expect(registry.removed).toEqual(['a/8 absence']);
+  });
+
+  it('instances that return and are lost again between two decisions get a new wait', async () => {
+    const registry = await started(twenty);
+    const lost = twenty.slice(5);
+    registry.remove(...lost);
+    await registry.pass(leaseMs - 5_000);
+    // This read lists them, and then fails before anything is decided.
+    const { source } = registry.informer;
+    const list = source.list.bind(source);
+    source.list = async (read, output) => {
+      source.list = list;
+      registry.add(lost);
+      await list(read, output);
+      registry.remove(...lost);
+      return { ok: false, error: badAnswer('half an answer') };
+    };
+    await registry.pass(leaseMs - 5_000);
+    expect(registry.removed).toEqual([]);
+    await registry.pass(waitMs);
+    expect(registry.removed).toEqual(as('absence', lost));
   });
 
   it('a person can end the wait', async () => {

@@ -192,7 +192,9 @@ export class Removals<Data> {
       });
     };
 
-    const unconfirmed = [...cache.missing.values()].filter((each) => {
+    const allMissing = [...cache.missing.values()];
+    absences.keepOnly(allMissing);
+    const unconfirmed = allMissing.filter((each) => {
       const absence = absences.of(each);
       if (absence === undefined) return true;
       return absence.where !== 'absent' && nowMs - absence.missing.sinceMs >= lookUpAgainMs;

@@ -50,7 +50,12 @@ export function createDriver(
     const detailsWritten = source.detailsWritten.bind(source);
     return {
       source,
-      sink: createSink({ ...shared, lacks, capabilities, detailsWritten }),
+      sink: createSink({
+        ...shared,
+        lacks: (ref) => lacks(ref) && !source.isUnreadable(ref),
+        capabilities,
+        detailsWritten,
+      }),
       // A longer host name is cut, and kept in the properties.
       traits: { maxHostNameLength: Infinity },
       normalise: (instance) => defaults.normalise(instance),

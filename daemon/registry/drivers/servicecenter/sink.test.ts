@@ -113,3 +113,33 @@ it('reads a copy before its first put in a tenant that is not read, where no pol
   await registry.driver.putInstance(service, copy, new AbortController().signal);
   expect(registry.calls.map(({ method }) => method)).toEqual(['GET', 'POST']);
 });
+
+it('reads a copy before its first put in an unreadable service, where no poll shows a difference', async () => {
+  const registry = new FakeRegistry();
+  registry.addService('other');
+  registry.register('s', ['copy'], { properties: copy.properties });
+  registry.refuses = (path) => (/\/microservices\/s(\?|$|\/tags)/.test(path) ? 500 : undefined);
+  await registry.start();
+  expect(registry.driver.facts().findings['unreadable-services']).toBe('s 1 (HTTP 500)');
+  registry.calls.length = 0;
+  const service = sampleService({ environment: '', app: 'shop', name: 's', version: '1' });
+  await registry.driver.putInstance(service, copy, new AbortController().signal);
+  expect(registry.calls[0]?.method).toBe('GET');
+});
+
+it.each([403, 429])(
+  'reports the removal of a copy that came and went while every read got HTTP %i for a minute',
+  async (status) => {
+    const registry = new FakeRegistry();
+    registry.register('s', ['native']);
+    await registry.start();
+    const service = sampleService({ environment: '', app: 'shop', name: 's', version: '1' });
+    await registry.driver.putInstance(service, copy, new AbortController().signal);
+    registry.refuses = () => status;
+    await registry.pass(60_000);
+    registry.deregister('s', ['copy']);
+    registry.refuses = () => undefined;
+    await registry.pass(60_000);
+    expect(registry.removed('s')).toHaveLength(1);
+  },
+);

@@ -117,6 +117,11 @@ export class ServiceCenterSource implements Source {
     this.#stateOf(ref)?.catalog.markDirty(ref.serviceId);
   }
 
+  /** Whether the cache may lack instances of this service, because the service cannot be read. */
+  isUnreadable(ref: ServiceRef): boolean {
+    return this.#stateOf(ref)?.catalog.unreadable.has(ref.serviceId) === true;
+  }
+
   async list(read: Read, output: PageOutput<undefined>): Promise<ListResult> {
     for (const catalog of this.#catalogs) catalog.prune();
     const { scope } = read;
