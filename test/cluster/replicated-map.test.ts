@@ -135,6 +135,23 @@ describe.each(['in memory', 'on disk'])('a replicated map %s', (where) => {
     },
   );
 
+  it('keeps following while other keys change and are compacted, on disk without a list', async () => {
+    const { map, client, cached } = await replica();
+    const read = vi.spyOn(client, 'read');
+    const states = new Set<string>();
+    for (let tick = 0; tick < 3_000; tick += 1) {
+      if (tick % 300 === 0) {
+        etcd.compact();
+        await put('elsewhere', String(tick));
+      }
+      await clock.advanceAsync(resyncMs / 100);
+      states.add(map.state);
+    }
+    await put('p/a', '1');
+    expect([[...states], cached()]).toEqual([['following'], { 'p/a': '1' }]);
+    expect(read).toHaveBeenCalledTimes(where === 'on disk' ? 0 : 10);
+  });
+
   it('reads everything from an etcd that is behind its cache', async () => {
     await put('p/b', '2');
     const { cached } = await replica({ values: new Map([['p/a', '1']]), revision: 99 });

@@ -33,7 +33,7 @@ export interface Checkpoint {
   save(revision: number): void;
 }
 
-export interface WatchHandler {
+interface WatchHandler {
   /** Reads the prefix. `apply` is not called if a later list has begun meanwhile. */
   list(etcd: EtcdKv): Promise<{ readonly revision: number; apply(): void }>;
   apply(changes: readonly EtcdChange[], revision: number): void;
@@ -57,6 +57,7 @@ export class PrefixWatcher {
   #syncedRevision = 0;
   #mustList: boolean;
   #watch: EtcdWatch | undefined;
+  #openedMs = 0;
   #isSilent = true;
   #timer: Timer | undefined;
   /** Each attempt supersedes the one before, whose answers and events are then ignored. */
@@ -174,6 +175,7 @@ export class PrefixWatcher {
       else this.#timer = this.#context.clock.after(quietMs, () => this.#caughtUp(head));
     };
     this.#syncedRevision = this.#revision;
+    this.#openedMs = this.#context.clock.monotonicMs();
     this.#watch = etcd.watch(this.#options.prefix, this.#revision + 1, {
       started: () => {
         if (isCurrent()) progressed();
@@ -228,6 +230,11 @@ export class PrefixWatcher {
     if (answer === undefined || watch !== this.#watch || synced !== this.#syncedRevision) return;
     const { entry, revision } = answer;
     const newest = this.#options.writesMarker === true ? (entry?.changedRevision ?? 0) : revision;
-    if (newest > synced || revision < synced) this.restart();
+    if (newest <= synced && revision >= synced) return;
+    // A watch that etcd accepted this long ago had nothing more to replay. Resuming at the last change of an idle
+    // prefix instead would sooner or later meet a compaction, and cost a full list.
+    const ageMs = this.#context.clock.monotonicMs() - this.#openedMs;
+    if (ageMs > this.#options.resyncMs / 2) this.#advance(synced);
+    this.restart();
   }
 }
