@@ -155,6 +155,7 @@ function impliedServices({ registrar, settings }: SinkOptions): ImpliedServices<
 function replicas({ registrar, history, settings }: SinkOptions): Replicas<Found> {
   return {
     delete: ({ instance }, _server, signal) => registrar.removeStale(instance, signal),
+    keyOf: ({ serviceId, instanceId }) => keyAt(locate(serviceId).location, instanceId),
     isCurrent: ({ instance }) => history.isRegistered(instance),
     maxAgeMs: settings.longestSilenceSeconds * 1_000,
   };
