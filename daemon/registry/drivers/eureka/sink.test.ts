@@ -1,11 +1,18 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
-import { assembleDriver, type Source } from '../../assemble.ts';
+import {
+  assembleDriver,
+  type CarriedService,
+  type InformerContext,
+  type Source,
+} from '../../assemble.ts';
 import { BackgroundWrites } from '../../background-writes.ts';
+import { contentKeys } from '../../codec/metadata-keys.ts';
 import { copyOf, key, ok, refOf, signal } from '../../writer/writer.fixture.ts';
 import type { EurekaApi } from './api.ts';
+import { decodeInstance, encodeInstance } from './codec.ts';
 import { identityFor, serviceIdOf } from './service-id.ts';
 import { createSink } from './sink.ts';
 import type { App } from './source.ts';
@@ -58,4 +65,48 @@ it('leaves a copy at the other servers that has moved to another service of its 
   expect([...other.keys()]).toEqual(['ORDERS/i']);
   await clock.advanceAsync(10_000);
   expect([...other.keys()]).toEqual(['ORDERS/i']);
+});
+
+describe('new content of a service', () => {
+  const identity = identityFor(key);
+  const ref = { ...refOf(), serviceId: serviceIdOf(identity) };
+  const registered = encodeInstance(copyOf(), identity, 'old', 7);
+
+  /** Rewrites a copy that the cache and the application's list have. `single` is the answer for the instance itself. */
+  async function rewritten(single: EurekaInstance | undefined) {
+    const api = {
+      instance: () => ok(single),
+      application: () => ok([registered]),
+      register: vi.fn<EurekaApi['register']>(() => ok(undefined)),
+      setStatus: vi.fn<EurekaApi['setStatus']>(() => ok(undefined)),
+    };
+    const sink = createSink({
+      api: api as unknown as EurekaApi,
+      informer: { cache: { get: () => ({}) } } as unknown as InformerContext<App>,
+      monitor: { wrote: () => undefined },
+      clock: new VirtualClock(),
+    });
+    const found = await sink.get(ref, signal);
+    const existing = (found.ok ? found.value : [])[0]!;
+    const service = { text: 'new' } as CarriedService;
+    const copy = decodeInstance(existing);
+    await sink.put(
+      { intent: 'rewrite', ref, key, copy, existing, confirmed: true, service },
+      signal,
+    );
+    return api;
+  }
+
+  it("leaves an operator's override on a copy", async () => {
+    const status = 'OUT_OF_SERVICE';
+    const { register, setStatus } = await rewritten({ ...registered, status, overridden: status });
+    expect(register.mock.calls).toMatchObject([
+      [{ status, lastDirty: 8, metadata: { [contentKeys.service]: 'new' } }, signal],
+    ]);
+    expect(setStatus).not.toHaveBeenCalled();
+  });
+
+  it('does not register an expired copy that is still listed', async () => {
+    expect((await rewritten(undefined)).register).not.toHaveBeenCalled();
+  });
 });

@@ -45,6 +45,21 @@ export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink
   /** An id is unique in an application, whichever of its services has it. */
   const isCached = (ref: InstanceRef): boolean => informer.cache.get(keyFor(ref)) !== undefined;
 
+  /** Registrations that a list still has, although the server no longer answers for them. */
+  const expired = new WeakSet<EurekaInstance>();
+
+  /** Changes only the content of the service. The engine has not asked for this copy, so its status and lease stay. */
+  const rewrite = async (
+    existing: EurekaInstance,
+    content: string | undefined,
+    signal: AbortSignal,
+  ): Promise<Written | 'unchanged'> => {
+    const { [contentKeys.service]: before, ...rest } = existing.metadata;
+    if (expired.has(existing) || before === content) return 'unchanged';
+    const metadata = content === undefined ? rest : { ...rest, [contentKeys.service]: content };
+    return api.register({ ...existing, metadata, lastDirty: existing.lastDirty + 1 }, signal);
+  };
+
   const register = async (put: Put<EurekaInstance>, signal: AbortSignal): Promise<Written> => {
     const { ref, copy, existing, service } = put;
     const epoch = readInstanceStamp(copy.properties)?.epoch ?? 0;
@@ -82,7 +97,10 @@ export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink
       if (!isCached(ref)) return { ok: true, value: [] };
       // 404 is also the answer for an expired lease, which a renewal would restore.
       const list = await api.application(app, { signal });
-      return list.ok ? { ok: true, value: list.value.filter((each) => each.id === id) } : list;
+      if (!list.ok) return list;
+      const listed = list.value.filter((each) => each.id === id);
+      for (const each of listed) expired.add(each);
+      return { ok: true, value: listed };
     },
 
     async read({ serviceId, instanceId }, signal) {
@@ -97,6 +115,9 @@ export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink
 
     async put(put, signal) {
       const { existing } = put;
+      if (existing !== undefined && put.intent === 'rewrite') {
+        return rewrite(existing, put.service?.text, signal);
+      }
       if (existing !== undefined && isSame(existing, put)) {
         const renewed = await api.renew(existing.app, existing.id, signal);
         if (!renewed.ok) return failedBy(renewed.error, `renew ${existing.id}`);
