@@ -75,7 +75,8 @@ describe('a data directory', () => {
     (uid, outcome) => {
       holdDataDir(directory, 1).release();
       const found = fs.statSync(directory);
-      const chmod = vi.spyOn(fs, 'chmodSync').mockImplementation(() => {
+      const chmod = vi.spyOn(fs, 'chmodSync').mockImplementation((path) => {
+        if (path !== directory) return;
         throw Object.assign(new Error('EPERM: operation not permitted'), { code: 'EPERM' });
       });
       const stat = vi.spyOn(fs, 'statSync').mockReturnValue(Object.assign(found, { uid }));
