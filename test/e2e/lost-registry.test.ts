@@ -23,7 +23,7 @@ const services = (): string => `${here.registry.url}/v4/default/registry/microse
 
 async function loseData(): Promise<void> {
   await expect.poll(async () => (await fetch(services())).text(), patiently).toContain('canary');
-  await here.registry.restart({ emptyData: true, downMs: 0 });
+  await here.registry.restart({ emptyData: true, downMs: 1_000 });
   await expect
     .poll(() => said(here, 'status'), patiently)
     .toContain('Missing: 3 instances, 1 service;');

@@ -5,8 +5,11 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { exchange } from './exchange.ts';
 import { createHttpPools } from './pools.ts';
 
-/** Returns pools with three connections, of which the server has closed the two for reads. */
-async function withOneLeft() {
+/** Returns pools with three connections, of which the server has closed the two for reads after `ageMs`. */
+async function withOneLeft(ageMs = 10_000) {
+  const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+  onTestFinished(() => now.mockRestore());
+  const advance = (ms: number): void => void now.mockReturnValue(performance.now() + ms);
   const sockets = new Map<Socket, string | undefined>();
   const server = createServer(({ socket, url }, response) => {
     sockets.set(socket, url);
@@ -38,9 +41,10 @@ async function withOneLeft() {
   };
   await Promise.all([call('read'), call('read'), call('write')]);
   expect(connected()).toBe(3);
+  advance(ageMs);
   close('/read');
   await expect.poll(connected).toBe(1);
-  return { cuts, call, close, writes: pools.to(origin, 'write') };
+  return { cuts, call, close, advance, writes: pools.to(origin, 'write') };
 }
 
 it('reports a cut only if no connection is left, because load balancers close idle ones', async () => {
@@ -50,14 +54,17 @@ it('reports a cut only if no connection is left, because load balancers close id
   await expect.poll(() => cuts).toHaveLength(1);
 });
 
+it('reports a cut if the connection that is left is so new that it may lead to a restarted server', async () => {
+  const { cuts } = await withOneLeft(0);
+  await expect.poll(() => cuts).not.toEqual([]);
+});
+
 it.each([
   ['a cut if the last connection ends in good order at the same time', 0, 1],
   ['no cut if the last connection ends in good order much later', 60_000, 0],
 ])('reports %s', async (_name, afterMs, count) => {
-  const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
-  onTestFinished(() => now.mockRestore());
-  const { cuts, call, writes } = await withOneLeft();
-  now.mockReturnValue(performance.now() + afterMs);
+  const { cuts, call, advance, writes } = await withOneLeft();
+  advance(afterMs);
   await Promise.all([once(writes, 'disconnect'), call('write', '/last')]);
   expect(cuts).toHaveLength(count);
 });

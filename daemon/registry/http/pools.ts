@@ -8,6 +8,8 @@ import { maxAnswerBytes } from './exchange.ts';
 
 /** A server that ends closes all its connections within this time. An older cut was that of an idle connection. */
 const shutdownWindowMs = 3_000;
+/** A connection to a restarted server can be reported before the end of the old ones, so a newer one proves nothing. */
+const reorderWindowMs = 100;
 
 export interface HttpPoolsOptions<Use extends string> {
   /** The most connections to one address. */
@@ -36,6 +38,8 @@ export function createHttpPools<Use extends string>(
   options: HttpPoolsOptions<Use>,
 ): HttpPools<Use> {
   const pools = new Map<string, Pool>();
+  /** The open connections, by undici's client. */
+  const connections = new Map<unknown, { readonly origin: string; readonly sinceMs: number }>();
   /** Why and when a connection to an address was last cut. */
   const cuts = new Map<string, { readonly detail: string; readonly atMs: number }>();
   return {
@@ -52,16 +56,21 @@ export function createHttpPools<Use extends string>(
           maxResponseSize: maxAnswerBytes,
           connect: connectorOf(tls, options.connectTimeoutMs / 2),
         });
-        pool.on('disconnect', (_origin, _targets, error) => {
+        pool.on('connect', (_origin, [, client]) => {
+          connections.set(client, { origin, sinceMs: performance.now() });
+        });
+        pool.on('disconnect', (_origin, [, client], error) => {
+          connections.delete(client);
           const atMs = performance.now();
           if (use !== options.aside && isCut(error))
             cuts.set(origin, { detail: error.message, atMs });
           const cut = cuts.get(origin);
+          if (cut === undefined || atMs - cut.atMs > shutdownWindowMs) return;
           // A server that ends closes all connections. A load balancer closes single ones that were idle.
-          const isAny = [...pools].some(
-            ([each, { stats }]) => each.endsWith(` ${origin}`) && stats.connected > 0,
+          const hasSurvivor = [...connections.values()].some(
+            (each) => each.origin === origin && each.sinceMs < cut.atMs - reorderWindowMs,
           );
-          if (cut === undefined || atMs - cut.atMs > shutdownWindowMs || isAny) return;
+          if (hasSurvivor) return;
           cuts.delete(origin);
           options.cut(origin, cut.detail);
         });
