@@ -24,10 +24,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-it.each([replaceFile, replaceFileAsync])(
+it.each<(file: string, content: string) => unknown>([replaceFile, replaceFileAsync])(
   '%o replaces the content, and leaves no other file',
   async (replace) => {
-    await Promise.resolve(replace(file, 'new'));
+    await replace(file, 'new');
     expect(readFileSync(file, 'utf8')).toBe('new');
     expect(readdirSync(directory)).toEqual(['state.json']);
   },
