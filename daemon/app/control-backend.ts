@@ -72,7 +72,7 @@ export function controlBackend(
     checkContext: () => ({
       ...checkContextOf(config, clock, {
         node,
-        standing: parts.poolAdmin.view().standing,
+        securityMode: parts.poolAdmin.view().standing,
         hadAdvertised,
         sync: engine.status(),
         members: pool.members(),

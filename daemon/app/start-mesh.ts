@@ -184,7 +184,7 @@ export function startMembership(context: StartContext, parts: WithGossip) {
 /** Returns the operations of `syncer cluster …`, if there are any. */
 export function startCoordinator({ rules, onStop }: StartContext, parts: MeshParts) {
   const { site, coordinator, pool, membership, replication, engine } = parts;
-  const isIsolated = site.claimStore.isDuplicate || site.security.standing === 'waiting';
+  const isIsolated = site.claimStore.isDuplicate || site.security.mode === 'waiting';
   onStop('cluster', () => coordinator.stop());
   return coordinator.start({ pool, membership, replication, engine, rules, isIsolated });
 }

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../proto/control/client.ts';
 import type { Session } from './session.ts';
 
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 const retryIntervalMs = 200;
 
 /** Returns a connection to the restarted daemon, or `undefined` if it does not come back in time. */
@@ -13,7 +13,7 @@ export async function afterRestart(
   before: ControlClient,
 ): Promise<ControlClient | undefined> {
   const { io } = session;
-  const untilMs = io.clock.monotonicMs() + patienceMs;
+  const untilMs = io.clock.monotonicMs() + timeoutMs;
   while (io.clock.monotonicMs() < untilMs && !io.interrupt.aborted) {
     await setTimeout(retryIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
     try {

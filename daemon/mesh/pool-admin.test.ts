@@ -9,15 +9,15 @@ import { createPoolAdmin } from './pool-admin.ts';
 import { setupWith, tokens } from './security-mode.fixture.ts';
 
 it('applies an expulsion that became known while gossip was starting', async () => {
-  const place = await setupWith({ 'cluster-name': 'a' }, 'pool.json');
-  const pool = place.pool!;
+  const setup = await setupWith({ 'cluster-name': 'a' }, 'pool.json');
+  const pool = setup.pool!;
   const key = makeSiteKey();
   const secret = Buffer.from(readCode(pool.invite(['10.0.0.1:2'], 60_000).code).secret);
   const consent = key.sign(consentText('b'));
   pool.admit({ secret, site: 'b', node: 'b', root: key.root, replica: false, consent }, '10.0.0.2');
   pool.expel('b', true);
 
-  let keys = place.gossip.keys;
+  let keys = setup.gossip.keys;
   const gossip = {
     members: () => [],
     setKeys: async (now: readonly string[]) => void (keys = now),
@@ -25,8 +25,8 @@ it('applies an expulsion that became known while gossip was starting', async () 
   const closed: string[] = [];
   const clock = new VirtualClock();
   const desk = createPoolAdmin({
-    config: place.config,
-    place,
+    config: setup.config,
+    place: setup,
     gossip: gossip as never,
     rpcPort: 2,
     tokens,

@@ -150,7 +150,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   };
   /** Returns the pool, and founds it if there is none. */
   const found = (isClosed: boolean): ClosedPool => {
-    if (place.standing === 'own') {
+    if (place.mode === 'own') {
       throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
     }
     if (begun !== undefined) return begun;
@@ -166,7 +166,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     throw new SyncerError('pool.expelled', { by, at: new Date(atMs).toISOString() });
   };
   const view = (): Pool => ({
-    standing: pool === undefined ? place.standing : pool.roster.isClosed ? 'closed' : 'closing',
+    standing: pool === undefined ? place.mode : pool.roster.isClosed ? 'closed' : 'closing',
     sites: pool?.roster.sites.map(({ name }) => name) ?? [],
     waiting: pool === undefined || pool.roster.isClosed ? [] : waitingNames(),
     expelledBy: pool?.expulsion?.by ?? '',
@@ -214,7 +214,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       return { code, expiresMs, addresses: [...reachable], restarts: known === undefined };
     },
     async join({ code }) {
-      if (place.standing === 'own') {
+      if (place.mode === 'own') {
         throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
       }
       const otherSites = pool?.roster.sites

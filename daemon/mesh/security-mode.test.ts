@@ -23,7 +23,7 @@ it.each([
   ],
 ])('a syncer with %s is %s', async (_, standing, flags, found) => {
   const place = await setupWith(flags, found);
-  expect(place.standing).toBe(standing);
+  expect(place.mode).toBe(standing);
   const { host } = place.listen({ host: '0.0.0.0', port: 30_190 });
   expect(host).toBe(standing === 'local' ? '127.0.0.1' : '0.0.0.0');
   place.certificates?.close();

@@ -31,7 +31,7 @@ import { isLoopbackOnly, onLoopback, snapshotName } from './loopback-only.ts';
 export type SecurityMode = 'local' | 'open' | 'own' | 'closed' | 'waiting';
 
 export interface PoolSetup {
-  readonly standing: SecurityMode;
+  readonly mode: SecurityMode;
   readonly pool: ClosedPool | undefined;
   /** The files that say that a `waiting` site was in a closed pool. */
   readonly markers?: readonly string[];
@@ -95,7 +95,7 @@ export async function choosePoolSetup(
     parts.logger.info({}, text);
   }
   return {
-    standing,
+    mode: standing,
     pool: undefined,
     tls: tlsFiles(tls),
     listen: (configured) => (isLocal ? onLoopback(configured) : configured),
@@ -128,7 +128,7 @@ async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<
   }
   const ring = firstRing(pool, config.gossip.keys.length > 0);
   return {
-    standing: 'closed',
+    mode: 'closed',
     pool,
     ring,
     listen: (configured) => configured,
@@ -156,7 +156,7 @@ function waitingSetup(
     `${english('health.text.pool-waiting', values)} ${english('health.remedy.pool-waiting', values)}`,
   );
   return {
-    standing: 'waiting',
+    mode: 'waiting',
     pool: undefined,
     markers,
     listen: (configured) => configured,

@@ -16,7 +16,7 @@ export class StoredFile {
   }
 
   /** Why the file lacks something that is in force, if it does. */
-  get trouble(): string | undefined {
+  get writeError(): string | undefined {
     return this.#unsaved?.reason;
   }
 
@@ -40,7 +40,7 @@ export class StoredFile {
   /** Throws `store.not-durable` unless everything that was saved is on the disk. */
   confirm(): void {
     this.retry();
-    const reason = this.trouble;
+    const reason = this.writeError;
     if (reason !== undefined)
       throw new SyncerError('store.not-durable', { file: this.#file, reason });
   }

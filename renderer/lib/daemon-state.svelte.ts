@@ -70,7 +70,7 @@ class DaemonState {
     });
   }
 
-  #listen(daemon: DaemonClient, patienceMs: number): void {
+  #listen(daemon: DaemonClient, timeoutMs: number): void {
     let timer: ReturnType<typeof setTimeout>;
     const stop = daemon.watchState(
       { minIntervalMs: leastIntervalMs },
@@ -96,7 +96,7 @@ class DaemonState {
         lose(new RemoteError({ code: 'unreachable', parameters: {}, message: 'silent' }));
       }, ms);
     };
-    expectMore(patienceMs);
+    expectMore(timeoutMs);
     this.#close = () => {
       clearTimeout(timer);
       stop();

@@ -24,7 +24,7 @@ export interface NotificationServer {
 const name = 'org.freedesktop.Notifications';
 const path = '/org/freedesktop/Notifications';
 /** A site is silent after some seconds, and a notification tells of what lasts; a busy machine takes longer. */
-const patienceMs = 90_000;
+const timeoutMs = 90_000;
 
 /** Takes the name on a bus, before the shell looks for it. */
 export async function startNotificationServer(busAddress: string): Promise<NotificationServer> {
@@ -74,9 +74,9 @@ export async function startNotificationServer(busAddress: string): Promise<Notif
         const found = find(title);
         if (found !== undefined) return found;
         throw new Error(`no notification ${String(title)}: ${JSON.stringify(shown)}`);
-      }, patienceMs),
+      }, timeoutMs),
     waitUntilGone: async (title) => {
-      await poll(() => (find(title) === undefined ? true : undefined), patienceMs);
+      await poll(() => (find(title) === undefined ? true : undefined), timeoutMs);
     },
     click: ({ id }) =>
       bus.send(Message.newSignal(path, name, 'ActionInvoked', 'us', [id, 'default'])),

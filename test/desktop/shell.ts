@@ -16,7 +16,7 @@ import { poll } from '../support/poll.ts';
 import type { Screen } from './screen.ts';
 
 /** Longest that anything of the shell may take on a busy machine. */
-export const patienceMs = 90_000;
+export const timeoutMs = 90_000;
 
 export interface ShellOptions {
   /** The daemon's configuration (YAML); absent: that of a first start. */
@@ -72,9 +72,9 @@ export async function startShell(screen: Screen, options: ShellOptions = {}): Pr
     env: environmentOf(screen, folder, options),
     // The page's theme is what the shell says, not what a test tool emulates.
     colorScheme: null,
-    timeout: patienceMs,
+    timeout: timeoutMs,
   });
-  const firstWindow = () => app.firstWindow({ timeout: patienceMs });
+  const firstWindow = () => app.firstWindow({ timeout: timeoutMs });
   const shell = drive(app.process(), folder, firstWindow);
   return {
     ...shell,
@@ -143,7 +143,7 @@ export function drive(
   const exited = isOver() ? Promise.resolve() : once(child, 'exit').then(() => undefined);
   const window = async (): Promise<Page> => {
     const page = await firstWindow();
-    page.setDefaultTimeout(patienceMs);
+    page.setDefaultTimeout(timeoutMs);
     await page.waitForLoadState('load');
     return page;
   };
@@ -181,7 +181,7 @@ export function drive(
         if ('value' in answer) return (answer.value as VersionResponse).pid;
         const known = JSON.stringify(await daemonProcess());
         throw new Error(`${answer.failure.message} ${known}`);
-      }, patienceMs),
+      }, timeoutMs),
     ended: () => exited,
     async close({ keep = false } = {}) {
       if (!isOver()) {
@@ -207,7 +207,7 @@ export function waitForProcess(
     const known = await shell.process();
     if (isSo(known)) return known;
     throw new Error(`the daemon's process: ${JSON.stringify(known)}`);
-  }, patienceMs);
+  }, timeoutMs);
 }
 
 /** Whether a process of this id exists. */
@@ -222,7 +222,7 @@ export function isAlive(pid: number): boolean {
 
 /** Waits until a process is gone. */
 export async function waitUntilGone(pid: number): Promise<void> {
-  await poll(() => (isAlive(pid) ? undefined : true), patienceMs);
+  await poll(() => (isAlive(pid) ? undefined : true), timeoutMs);
 }
 
 function withoutUndefined(environment: NodeJS.ProcessEnv): Record<string, string> {

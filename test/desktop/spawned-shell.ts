@@ -12,7 +12,7 @@ import {
   environmentOf,
   flagsOf,
   furnish,
-  patienceMs,
+  timeoutMs,
   type DrivenShell,
   type ShellOptions,
 } from './shell.ts';
@@ -54,9 +54,9 @@ export async function spawnShell(screen: Screen, options: SpawnOptions): Promise
     const port = await poll(
       // The file is empty at first.
       async () => /^(\d+)\r?\n/.exec(await readFile(portFile, 'utf8'))?.[1],
-      patienceMs,
+      timeoutMs,
     );
-    return chromium.connectOverCDP(`http://127.0.0.1:${port}`, { timeout: patienceMs });
+    return chromium.connectOverCDP(`http://127.0.0.1:${port}`, { timeout: timeoutMs });
   };
   const firstWindow = async (): Promise<Page> => {
     browser ??= connect();
@@ -66,7 +66,7 @@ export async function spawnShell(screen: Screen, options: SpawnOptions): Promise
         contexts
           .flatMap((context) => context.pages())
           .find((page) => page.url().startsWith('app://syncer/')),
-      patienceMs,
+      timeoutMs,
     );
   };
   const shell = drive(child, folder, firstWindow);

@@ -10,7 +10,7 @@ import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl } from '../../proto/control/client.ts';
 import { startDaemon } from '../support/daemon.ts';
 import { poll } from '../support/poll.ts';
-import { isAlive, patienceMs, startShell, waitForProcess, type Shell } from './shell.ts';
+import { isAlive, timeoutMs, startShell, waitForProcess, type Shell } from './shell.ts';
 import {
   daemonConfig,
   describeShell,
@@ -37,7 +37,7 @@ describeShell('the shell and its system', () => {
     await stage.tray.click('Quit (Keep Syncing)');
     const isVisible = () =>
       shell.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.isVisible());
-    await expect.poll(isVisible, { timeout: patienceMs }).toBe(false);
+    await expect.poll(isVisible, { timeout: timeoutMs }).toBe(false);
 
     await shell.app.evaluate(({ app }) => app.emit('activate'));
     await stage.tray.click('Stop Syncer');
@@ -67,7 +67,7 @@ describeShell('the shell and its system', () => {
         }
       }, client.daemon.pid);
       await Promise.allSettled([killed, shell.ended()]);
-      await poll(() => site.hasHeardGoodbye() || undefined, patienceMs);
+      await poll(() => site.hasHeardGoodbye() || undefined, timeoutMs);
     } finally {
       await site.close();
     }

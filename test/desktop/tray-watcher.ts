@@ -29,7 +29,7 @@ export interface TrayWatcher {
 const watcherName = 'org.kde.StatusNotifierWatcher';
 const propertiesInterface = 'org.freedesktop.DBus.Properties';
 /** The shell speaks after each change; a busy machine takes its time. */
-const patienceMs = 90_000;
+const timeoutMs = 90_000;
 
 /** Takes the watcher's name on a bus, before the shell looks for it. */
 export async function startTrayWatcher(busAddress: string): Promise<TrayWatcher> {
@@ -73,7 +73,7 @@ export async function startTrayWatcher(busAddress: string): Promise<TrayWatcher>
     const message = { destination: owner, path, interface: of, member, signature, body };
     return (await bus.call(new Message(message)))?.body ?? [];
   };
-  const registered = () => poll(() => item, patienceMs);
+  const registered = () => poll(() => item, timeoutMs);
   const property = async (name: string): Promise<unknown> => {
     const { path } = await registered();
     const asked = ['org.kde.StatusNotifierItem', name];
@@ -106,7 +106,7 @@ export async function startTrayWatcher(busAddress: string): Promise<TrayWatcher>
         throw new Error(`the tray has no line ${String(label)}: ${said}`);
       }
       return found;
-    }, patienceMs);
+    }, timeoutMs);
   return {
     icon: async () => JSON.stringify(await property('IconPixmap')),
     async tooltip() {
@@ -124,7 +124,7 @@ export async function startTrayWatcher(busAddress: string): Promise<TrayWatcher>
         const event = [id, 'clicked', new Variant('s', ''), 0];
         await call(path, 'com.canonical.dbusmenu', 'Event', 'isvu', event);
         return true;
-      }, patienceMs);
+      }, timeoutMs);
     },
     close: () => bus.disconnect(),
   };

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { poll } from '../support/poll.ts';
 import { stopAndStart } from './flows.ts';
-import { patienceMs, startShell, waitUntilGone, type Shell } from './shell.ts';
+import { timeoutMs, startShell, waitUntilGone, type Shell } from './shell.ts';
 import { daemonConfig, describeShell, setStage, usedSettings, type Stage } from './stage.ts';
 
 const ownPackage = JSON.parse(
@@ -35,7 +35,7 @@ describeShell('the tray', () => {
     expect(sentence.enabled).toBe(false);
     await poll(
       async () => ((await tray.tooltip()) === sentence.label ? true : undefined),
-      patienceMs,
+      timeoutMs,
     );
     expect(await tray.labels()).toEqual([
       'No other site is in the pool.',
@@ -109,7 +109,7 @@ describeShell('the tray', () => {
   });
 
   it('opens the manual from Help in the chosen language, with its pictures and links', async () => {
-    const opened = shell.app.waitForEvent('window', { timeout: patienceMs });
+    const opened = shell.app.waitForEvent('window', { timeout: timeoutMs });
     await stage.tray.click('Help');
     const manual = await opened;
     await manual.getByRole('heading', { level: 1, name: 'The desktop program' }).waitFor();
@@ -135,7 +135,7 @@ describeShell('the tray', () => {
       ['Dark', true],
     ] as const) {
       await page.getByTitle(`Switch to ${theme}`).click();
-      await poll(async () => ((await isDark()) === dark ? true : undefined), patienceMs);
+      await poll(async () => ((await isDark()) === dark ? true : undefined), timeoutMs);
       expect(await page.locator('html').getAttribute('data-theme')).toBe(theme.toLowerCase());
       // The panel is the system's, and as light or dark as before.
       expect(await stage.tray.icon()).toBe(icon);

@@ -10,7 +10,7 @@ import { copiesIn } from '../support/copies-in.ts';
 import { poll } from '../support/poll.ts';
 import {
   isAlive,
-  patienceMs,
+  timeoutMs,
   startShell,
   waitUntilGone,
   type DrivenShell,
@@ -197,7 +197,7 @@ describeShell('updates', () => {
       Number(await readFile(path.join(running.folder, 'pid-1.1.0'), 'utf8')) || undefined;
     try {
       await tray.click('Start Syncer');
-      await poll(async () => (await copiesIn(registry.url)) > 0 || undefined, patienceMs);
+      await poll(async () => (await copiesIn(registry.url)) > 0 || undefined, timeoutMs);
       const copies = await copiesIn(registry.url);
       const daemon = await running.daemonPid();
 
@@ -222,14 +222,14 @@ describeShell('updates', () => {
       await tray.click('Restart and Update');
       await running.ended();
       expect(isAlive(daemon)).toBe(false);
-      await poll(() => site.hasHeardGoodbye() || undefined, patienceMs);
+      await poll(() => site.hasHeardGoodbye() || undefined, timeoutMs);
       expect(await copiesIn(registry.url)).toBe(copies);
 
       // It starts the daemon although the settings say not to, because it was running before.
       await tray.waitFor(/^In sync with 1 site/);
       await tray.waitFor('Check for Updates…');
       expect(await tray.labels()).not.toContain('The update failed.');
-      expect(isAlive(await poll(newPid, patienceMs))).toBe(true);
+      expect(isAlive(await poll(newPid, timeoutMs))).toBe(true);
       expect(await readdir(applications)).toEqual([`syncer-1.1.0-${process.arch}.AppImage`]);
       expect(await readFile(path.join(running.folder, 'settings.yaml'), 'utf8')).toBe(settings);
       expect(await copiesIn(registry.url)).toBe(copies);

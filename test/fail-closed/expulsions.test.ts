@@ -35,7 +35,7 @@ row('expulsions', {
       expect(await a.admits(stolen)).toBe(false);
       expect(await outcomeOf(expel)).toBe('store.not-durable');
       free();
-      a.pool.upkeep();
+      a.pool.retryWrites();
       expect(await (await a.clone()).admits(stolen)).toBe(false);
       expect(await outcomeOf(expel)).toBe('ok');
     },
@@ -62,7 +62,7 @@ row('expulsions', {
     async () => {
       const [a, stolen] = await afterExpulsion();
       lose(a.dataDir);
-      expect((await a.start()).place.standing).toBe('waiting');
+      expect((await a.start()).place.mode).toBe('waiting');
       expect(await a.admits(stolen)).toBe(false);
     },
   ],

@@ -96,7 +96,7 @@ row('invitations', {
       a.clock.jumpWallClock(-0.9 * hourMs);
       a.clock.advance(0.2 * hourMs);
       expect(await present(code)).toBe('invite.ended');
-      a.pool.upkeep();
+      a.pool.retryWrites();
       const second = a.invite();
       await a.start();
       expect(await present(code)).toBe('invite.ended');

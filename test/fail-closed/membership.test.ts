@@ -21,7 +21,7 @@ row('pool membership', {
     async () => {
       const [a, b] = await closedPool('a', 'b');
       await Promise.all([a.start(), b.start()]);
-      expect(a.place.standing).toBe('closed');
+      expect(a.place.mode).toBe('closed');
       expect(await a.admits(b)).toBe(true);
     },
   ],
@@ -52,7 +52,7 @@ row('pool membership', {
       const [a, b] = await closedPool('a', 'b');
       lose(b.dataDir);
       const { place } = await b.start();
-      expect(place).toMatchObject({ standing: 'waiting', gossip: { plain: 'refused' } });
+      expect(place).toMatchObject({ mode: 'waiting', gossip: { plain: 'refused' } });
       expect(await b.admits(a)).toBe(false);
       a.pool.expel('b', false);
       await b.join(a.invite());
@@ -67,7 +67,7 @@ row('pool membership', {
       const restore = backUp(b.dataDir);
       await b.join(a.invite());
       restore();
-      expect((await b.start()).place.standing).toBe('waiting');
+      expect((await b.start()).place.mode).toBe('waiting');
     },
   ],
   clone: [
@@ -97,7 +97,7 @@ row('pool membership', {
         a.clock.jumpWallClock(days * 24 * hourMs);
         expect(await a.admits(b)).toBe(false);
       }
-      expect((await a.start()).place.standing).toBe('closed');
+      expect((await a.start()).place.mode).toBe('closed');
     },
   ],
 });
@@ -110,16 +110,16 @@ it('a site opens again when a person deletes the files that the status names', a
   const { markers = [] } = (await a.start()).place;
   expect(markers).toHaveLength(3);
   for (const marker of markers) {
-    expect((await a.start()).place.standing).toBe('waiting');
+    expect((await a.start()).place.mode).toBe('waiting');
     rmSync(marker);
   }
-  expect((await a.start()).place.standing).toBe('open');
+  expect((await a.start()).place.mode).toBe('open');
 });
 
 it('with pool.closed, a site on a new machine waits, too', async () => {
   const a = new Machine('a');
   a.settings = 'pool: { closed: true }';
-  expect((await a.start()).place.standing).toBe('waiting');
+  expect((await a.start()).place.mode).toBe('waiting');
 });
 
 it('the marker goes to the state root if no other place is writable', () => {

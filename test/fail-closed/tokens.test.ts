@@ -50,7 +50,7 @@ row('tokens', {
       expect(await outcomeOf(() => a.tokens.withdraw('script'))).toBe('store.not-durable');
       expect([accepts(a, secret), a.tokens.all]).toEqual([false, []]);
       free();
-      a.tokens.upkeep();
+      a.tokens.retryWrites();
       expect(accepts(await a.clone(), secret)).toBe(false);
       expect(await outcomeOf(() => a.tokens.withdraw('script'))).toBe('ok');
     },
@@ -101,7 +101,7 @@ row('tokens', {
       a.clock.jumpWallClock(-2 * hourMs);
       a.clock.advance(hourMs);
       expect([accepts(a, short), accepts(a, long)]).toEqual([false, true]);
-      a.tokens.upkeep();
+      a.tokens.retryWrites();
       expect(accepts(await a.start(), short)).toBe(false);
       a.clock.jumpWallClock(-48 * hourMs);
       expect(accepts(await a.start(), long)).toBe(false);

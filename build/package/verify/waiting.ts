@@ -5,14 +5,14 @@ import { createServer, type AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** How long a busy machine may take for one step. */
-export const patienceMs = 180_000;
+export const timeoutMs = 180_000;
 
-/** Asks until the answer is neither `undefined` nor `false`. Throws `otherwise` after `patienceMs`. */
+/** Asks until the answer is neither `undefined` nor `false`. Throws `otherwise` after `timeoutMs`. */
 export async function until<T>(
   otherwise: string,
   ask: () => Promise<T | false | undefined> | T | false | undefined,
 ): Promise<T> {
-  const end = performance.now() + patienceMs;
+  const end = performance.now() + timeoutMs;
   for (;;) {
     const answer = await ask();
     if (answer !== undefined && answer !== false) return answer;

@@ -10,7 +10,7 @@ import { chromium } from 'playwright';
 import { errorMessage } from '../../../proto/error-message.ts';
 import type { Answer, HostBridge } from '../../../proto/ipc/bridge.ts';
 import { withoutSettings, type Environment } from '../environment.ts';
-import { patienceMs, until } from './waiting.ts';
+import { timeoutMs, until } from './waiting.ts';
 
 /** Left by the preload script on the page's `window`. */
 declare const syncerHost: HostBridge;
@@ -72,7 +72,7 @@ export async function checkWindow(
     });
   } finally {
     killTree(child, 'SIGTERM');
-    const patience = setTimeout(() => killTree(child, 'SIGKILL'), patienceMs);
+    const patience = setTimeout(() => killTree(child, 'SIGKILL'), timeoutMs);
     await closed;
     clearTimeout(patience);
     await rm(profile, { recursive: true, force: true, maxRetries: 10, retryDelay: 500 });
@@ -87,7 +87,7 @@ async function lookAt(child: ChildProcess, profile: string, version: string): Pr
     return /^(\d+)\r?\n/.exec(text)?.[1];
   });
   const browser = await chromium.connectOverCDP(`http://127.0.0.1:${port}`, {
-    timeout: patienceMs,
+    timeout: timeoutMs,
   });
   try {
     const page = await until('it opens no window', async () =>
@@ -96,7 +96,7 @@ async function lookAt(child: ChildProcess, profile: string, version: string): Pr
         .flatMap((context) => context.pages())
         .find((one) => one.url().startsWith('app://syncer/')),
     );
-    await page.locator('h1, h2').filter({ visible: true }).first().waitFor({ timeout: patienceMs });
+    await page.locator('h1, h2').filter({ visible: true }).first().waitFor({ timeout: timeoutMs });
     await until('the daemon does not answer', async () => {
       const answer: Answer = await page.evaluate(async () =>
         syncerHost.call('daemon', 'version', {}),

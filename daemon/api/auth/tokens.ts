@@ -85,16 +85,16 @@ export class Tokens {
     const { tokens, withdrawn } = readTokens(file, clock, logger);
     this.#tokens = byHash(tokens);
     this.#withdrawn = byHash(withdrawn);
-    this.upkeep();
+    this.retryWrites();
   }
 
   /** Why a withdrawal is not stored, if that is so. */
-  get trouble(): string | undefined {
-    return this.#file.trouble;
+  get writeError(): string | undefined {
+    return this.#file.writeError;
   }
 
   /** Stores which tokens have expired, and what the disk has refused. Call it every few seconds. */
-  upkeep(): void {
+  retryWrites(): void {
     const due = [...this.#tokens].filter(([, one]) => one.isOver !== true && this.#isOver(one));
     const marked = due.map(([hash, token]) => [hash, { ...token, isOver: true }] as const);
     if (due.length > 0) this.#save(new Map([...this.#tokens, ...marked]));
@@ -146,7 +146,7 @@ export class Tokens {
     const tokens = new Map([...others, [hashOf(secret), token]]);
     this.#file.write(textOf(tokens, this.#withdrawn));
     this.#tokens = tokens;
-    this.upkeep();
+    this.retryWrites();
     this.#tell();
     return { token, secret };
   }

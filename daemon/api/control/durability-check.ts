@@ -10,8 +10,8 @@ import { every, type Clock } from '../../support/clock.ts';
 
 /** A part that keeps decisions in a `StoredFile`. */
 interface FileOwner {
-  readonly trouble: string | undefined;
-  upkeep(): void;
+  readonly writeError: string | undefined;
+  retryWrites(): void;
 }
 
 export interface StorageOptions {
@@ -32,11 +32,11 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
   const { store, sharedOrders, files, markers, clock } = parts;
   const lost = recordLoss(store, clock.nowMs());
   const unsaved = (): string | undefined =>
-    files.find((file) => file.trouble !== undefined)?.trouble;
-  const upkeep = (): void => {
-    for (const file of files) file.upkeep();
+    files.find((file) => file.writeError !== undefined)?.writeError;
+  const retryWrites = (): void => {
+    for (const file of files) file.retryWrites();
   };
-  const timer = every(clock, retryIntervalMs, upkeep);
+  const timer = every(clock, retryIntervalMs, retryWrites);
 
   return {
     state: () => ({ unsaved: unsaved(), lost, markers }),
@@ -51,7 +51,7 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
       });
     },
     async flush() {
-      upkeep();
+      retryWrites();
       const refusal = await store.flush().then(
         () => undefined,
         () => store.writeError,
@@ -60,7 +60,7 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
     },
     stop() {
       timer.cancel();
-      upkeep();
+      retryWrites();
     },
   };
 }

@@ -28,7 +28,7 @@ export function lossesUnder(engine: Pick<SyncEngine, 'plan'>, rules: Rules): rea
  * How long changed rules wait after a start until the registry has been read and the other sites have connected. It has
  * to be shorter than `startGraceMs` (sync/rules/absence.ts): the new rules may be there to keep the copies of a silent site.
  */
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 
 /** Returns whether `lossesUnder` knows the copies and what rules would do to them, or has waited long enough for it. */
 export function knowsLosses(
@@ -36,9 +36,9 @@ export function knowsLosses(
   nowMs: number,
 ): boolean {
   const { conditionSinceMs, peers } = engine.status();
-  if (!engine.viewed) return nowMs - conditionSinceMs >= patienceMs;
+  if (!engine.viewed) return nowMs - conditionSinceMs >= timeoutMs;
   return peers.every(({ copies, link, isWhole, sinceMs }) => {
-    const isAbsent = link !== 'connected' && nowMs - sinceMs >= patienceMs;
+    const isAbsent = link !== 'connected' && nowMs - sinceMs >= timeoutMs;
     return copies === 0 || isWhole === true || isAbsent;
   });
 }

@@ -87,14 +87,14 @@ export class LoginRoutes {
 
   /** Sends the sign-in page with an explanation of the error. */
   explain(request: IncomingMessage, response: ServerResponse, thrown: unknown): void {
-    this.#sendPage(request, response, statusOf(thrown), { trouble: asSyncerError(thrown) });
+    this.#sendPage(request, response, statusOf(thrown), { error: asSyncerError(thrown) });
   }
 
   #sendPage(
     request: IncomingMessage,
     response: ServerResponse,
     status: number,
-    content: Pick<SignInPage, 'trouble' | 'role'>,
+    content: Pick<SignInPage, 'error' | 'role'>,
   ): void {
     const language = (request.headers['accept-language'] ?? '').split(',')[0]?.trim();
     const locale = pickLocale(language, {});
@@ -140,7 +140,7 @@ export class LoginRoutes {
     if (notice === undefined) this.#sendSession(response, session);
     else {
       response.setHeader('set-cookie', this.#cookie(session.secret, session.validityMs / 1_000));
-      this.#sendPage(request, response, 200, { trouble: notice, role });
+      this.#sendPage(request, response, 200, { error: notice, role });
     }
     this.#parts.onSignIn(person);
   }

@@ -36,15 +36,15 @@ export interface SignInPage {
   readonly base: string;
   /** URL of the sign-in provider. Undefined if none is configured. */
   readonly issuer: string | undefined;
-  readonly trouble: SyncerError;
+  readonly error: SyncerError;
   /** Set if the person has signed in despite the error, with this role. */
   readonly role?: Role;
 }
 
 /** Returns the page as HTML. */
 export function signInPage(page: SignInPage): string {
-  const { t, locale, base, trouble, role } = page;
-  const { text, remedy } = describeError(trouble, t);
+  const { t, locale, base, error, role } = page;
+  const { text, remedy } = describeError(error, t);
   const actions =
     role === undefined
       ? waysToSignIn(page)

@@ -26,7 +26,7 @@ $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y \\
   -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confold "$file" </dev/null`;
 
 /** How long a replica may take until it is back. */
-const patienceMs = 180_000;
+const timeoutMs = 180_000;
 /** The replicas notice only after a moment that one has restarted, so all must be well for this long. */
 const steadyMs = 3_000;
 const pollIntervalMs = 250;
@@ -146,7 +146,7 @@ async function installer(
 /** Resolves when one more machine may fail again. */
 async function untilBack(session: Session, daemon: Daemon, node: string): Promise<void> {
   const { clock, interrupt } = session.io;
-  const endMs = clock.monotonicMs() + patienceMs;
+  const endMs = clock.monotonicMs() + timeoutMs;
   let wellSinceMs = Infinity;
   let reason = '';
   while (clock.monotonicMs() < endMs) {

@@ -36,7 +36,7 @@ export const withdrawCommand: CommandSpec = {
 const shownServices = 20;
 const pollIntervalMs = 500;
 /** The command gives up after this time without progress. */
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 
 /** Removes the copies of `site`, or all copies if it is empty. */
 async function close(session: Session, site: string, given: OptionValues): Promise<number> {
@@ -108,7 +108,7 @@ async function watch(
   let left = await leftNow();
   let progressMs = io.clock.monotonicMs();
   while (left.services.length > 0 && !io.interrupt.aborted) {
-    if (io.clock.monotonicMs() - progressMs > patienceMs) break;
+    if (io.clock.monotonicMs() - progressMs > timeoutMs) break;
     if (!json && io.isTerminal) io.out(`\r\x1b[K${t('cli.say.closing-left', figures(left))}`);
     // The clock's timers would not keep the process alive.
     await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);

@@ -11,7 +11,7 @@ import { printSentence, printState } from '../status-view.ts';
 
 /** Time between two refreshes, or two attempts to connect again. */
 const minIntervalMs = 500;
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 /** Errors that end a connection, but not the command. */
 const cuts: ReadonlySet<string> = new Set([
   ...['control.not-running', 'control.no-answer', 'control.page-away'],
@@ -99,7 +99,7 @@ async function watch(session: Session): Promise<void> {
 
 /** Connects again after a restart of the daemon. Rejects if it does not come back within a minute. */
 async function reconnected({ io }: Session, before: ControlClient): Promise<ControlClient> {
-  const untilMs = io.clock.monotonicMs() + patienceMs;
+  const untilMs = io.clock.monotonicMs() + timeoutMs;
   for (;;) {
     await setTimeout(minIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
     try {

@@ -50,7 +50,7 @@ export type Lacks = Readonly<Partial<Record<'native-leases' | 'pause', string>>>
 /** The fixture of an external driver, which the suite starts as the syncer does. */
 export type DriverFixture = Omit<RegistryFixture, 'createDriver'> & {
   /** Returns the driver's own options for this registry. `pollMinMs` is the interval between readings. */
-  options(wish: { readonly pollMinMs?: number }): Readonly<Record<string, unknown>>;
+  options(settings: { readonly pollMinMs?: number }): Readonly<Record<string, unknown>>;
   /** For a driver that uses `environment.registry`. */
   readonly registry?: Partial<RegistryAccess>;
 };

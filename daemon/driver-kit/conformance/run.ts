@@ -77,7 +77,7 @@ export async function tryPromises(options: RunOptions): Promise<readonly Promise
     const fixture = await options.makeFixture();
     return {
       ...fixture,
-      createDriver: (wish) => recordDriver(fixture.createDriver(wish), sinkOf()),
+      createDriver: (settings) => recordDriver(fixture.createDriver(settings), sinkOf()),
     };
   };
 

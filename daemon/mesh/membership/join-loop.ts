@@ -40,7 +40,7 @@ const unknownMs = 600_000;
 
 const english = createTranslator('en');
 
-/** Returns the keeper of one pool's membership. `changed` is called after every try. */
+/** Returns the join loop of one pool. `changed` is called after every try. */
 export function createJoinLoop(
   pool: Pick<GossipPool, 'node' | 'members' | 'join'>,
   addresses: readonly string[],

@@ -92,12 +92,12 @@ export function viewPool(
     const candidates = all.filter(({ tags }) => tags.claim !== 'duplicate');
     // Others that use our name are refused, unless we are the duplicate.
     const kept = cluster === own.cluster ? own.registry : pinFor(cluster, candidates, pins);
-    const keeper = cluster === own.cluster ? own.node : ownerOf(cluster, kept, candidates, pins);
+    const owner = cluster === own.cluster ? own.node : ownerOf(cluster, kept, candidates, pins);
     const belongs = ({ member, tags }: Candidate): boolean => {
-      const isKeeper = keeper === undefined || member.name === keeper;
-      const likeness = isKeeper ? undefined : registries.compare(keeper, member.name);
+      const isOwner = owner === undefined || member.name === owner;
+      const likeness = isOwner ? undefined : registries.compare(owner, member.name);
       // The last sample of a member that is gone is out of date.
-      const areLive = isLive(member) && candidates.some((one) => isNamed(one, keeper));
+      const areLive = isLive(member) && candidates.some((one) => isNamed(one, owner));
       if (likeness === 'other' && areLive) return false;
       return likeness === 'same' || agrees(tags, kept);
     };
@@ -166,9 +166,9 @@ function ownerOf(
     ({ member, tags }) => member.status !== 'left' && agrees(tags, kept),
   );
   const before = present.find(({ member }) => member.name === pins.get(key));
-  const keeper = before ?? present.find(({ member }) => isLive(member)) ?? present[0];
-  if (keeper !== undefined) pins.set(key, keeper.member.name);
-  return keeper?.member.name;
+  const owner = before ?? present.find(({ member }) => isLive(member)) ?? present[0];
+  if (owner !== undefined) pins.set(key, owner.member.name);
+  return owner?.member.name;
 }
 
 function peerOf(cluster: string, registry: string, candidates: readonly Candidate[]): PeerCluster {

@@ -41,20 +41,20 @@ export interface CertificateSpec {
 }
 
 /** Returns the certificate in its binary form (DER). */
-export function makeCertificate(wish: CertificateSpec): Buffer {
+export function makeCertificate(spec: CertificateSpec): Buffer {
   const algorithm = new AlgorithmIdentifier({ algorithm: ecdsaWithSha256 });
-  const constraints = wish.isRoot
+  const constraints = spec.isRoot
     ? new BasicConstraints({ cA: true, pathLenConstraint: 0 })
     : new BasicConstraints();
   const body = new TBSCertificate({
     version: Version.v3,
     serialNumber: bytesOf(serialNumber()),
     signature: algorithm,
-    issuer: named(wish.issuer),
-    subject: named(wish.subject),
-    validity: new Validity({ notBefore: wish.begin, notAfter: wish.end }),
+    issuer: named(spec.issuer),
+    subject: named(spec.subject),
+    validity: new Validity({ notBefore: spec.begin, notAfter: spec.end }),
     subjectPublicKeyInfo: AsnConvert.parse(
-      wish.publicKey.export({ type: 'spki', format: 'der' }),
+      spec.publicKey.export({ type: 'spki', format: 'der' }),
       SubjectPublicKeyInfo,
     ),
     extensions: new Extensions([
@@ -63,10 +63,10 @@ export function makeCertificate(wish: CertificateSpec): Buffer {
         critical: true,
         extnValue: new OctetString(AsnConvert.serialize(constraints)),
       }),
-      ...alternativeNames(wish.hosts ?? []),
+      ...alternativeNames(spec.hosts ?? []),
     ]),
   });
-  const signature = sign('sha256', Buffer.from(AsnConvert.serialize(body)), wish.signer);
+  const signature = sign('sha256', Buffer.from(AsnConvert.serialize(body)), spec.signer);
   const whole = new Certificate({
     tbsCertificate: body,
     signatureAlgorithm: algorithm,

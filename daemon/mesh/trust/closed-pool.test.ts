@@ -24,7 +24,7 @@ it('goes on while its disk is full, and stores what it has learned as soon as th
   expect(() => pool.invite(['10.0.0.1:2'], 60_000)).toThrow('cannot be written');
 
   unblock();
-  pool.upkeep();
+  pool.retryWrites();
   const next = new ClosedPool(dataDir, clock);
   expect(next.neighbours).toEqual(neighbours);
   expect(next.keys[0]).toEqual(key);

@@ -93,8 +93,8 @@ export class ClosedPool {
     this.#key = key;
     this.#clock = clock;
     this.#invitations = new Invitations(content.invitations, clock);
-    const hasWitness = roster.sites.flatMap(({ members }) => members).length > 1;
-    this.#unconfirmed = new Set(hasWitness ? content.invitations.map((one) => one.hash) : []);
+    const hasOtherMembers = roster.sites.flatMap(({ members }) => members).length > 1;
+    this.#unconfirmed = new Set(hasOtherMembers ? content.invitations.map((one) => one.hash) : []);
     this.#keys = content.keys;
     this.#neighbours = content.neighbours;
     this.#certificate = key.issue(clock.nowMs());
@@ -135,8 +135,8 @@ export class ClosedPool {
   }
 
   /** Why something that is in effect is not stored, if that is so. */
-  get trouble(): string | undefined {
-    return this.#file?.trouble;
+  get writeError(): string | undefined {
+    return this.#file?.writeError;
   }
 
   /** Always a valid one: it is renewed in time. */
@@ -203,7 +203,7 @@ export class ClosedPool {
     const { secret, kept } = this.#invitations.make(expiresMs);
     this.#file?.write(this.#text({ invitations: [...kept] }));
     this.#invitations.kept = kept;
-    this.upkeep();
+    this.retryWrites();
     return { code: writeCode({ addresses, root: this.root, secret }), expiresMs };
   }
 
@@ -283,7 +283,7 @@ export class ClosedPool {
       .filter(({ name }) => name !== site && name !== this.site)
       .filter(({ members }) => members.some(({ by }) => roots.includes(by)))
       .map(({ name }) => name);
-    if (this.trouble !== undefined) this.#unreported.set(site, invited);
+    if (this.writeError !== undefined) this.#unreported.set(site, invited);
     return invited;
   }
 
@@ -350,7 +350,7 @@ export class ClosedPool {
   }
 
   /** Stores which invitations have expired, and retries writes that the disk has refused. */
-  upkeep(): void {
+  retryWrites(): void {
     if (this.#invitations.expire()) this.#save();
     else this.#file?.retry();
   }

@@ -190,8 +190,8 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
       });
       tls.on('tlsClientError', (error: NodeJS.ErrnoException) => {
         // Replicas check like this, several times a second, that we are alive (ha/failure-detector/tcp-probe.ts).
-        const isKnock = greets && error.code === 'ERR_SSL_UNSUPPORTED_PROTOCOL';
-        if (!isKnock) logger.debug({ error: error.message }, 'no TLS');
+        const isProbe = greets && error.code === 'ERR_SSL_UNSUPPORTED_PROTOCOL';
+        if (!isProbe) logger.debug({ error: error.message }, 'no TLS');
       });
 
       const places = new ConnectionLimiter(maxConnections);

@@ -27,7 +27,7 @@ export interface RegistryProbe {
   readonly address: string;
   readonly version: string;
   /** Why it is unusable; `undefined` if it answers. */
-  readonly trouble: { readonly reason: UnknownReason; readonly detail: string } | undefined;
+  readonly error: { readonly reason: UnknownReason; readonly detail: string } | undefined;
   readonly tookMs: number;
 }
 
@@ -88,7 +88,7 @@ export interface CheckContext {
     | {
         readonly node: string;
         /** Who may take part in the pool (`Pool.standing`), if known. */
-        readonly standing?: string;
+        readonly securityMode?: string;
         /** Whether `advertise` was an address of this machine at the start. Behind NAT it never is. */
         readonly hadAdvertised?: boolean;
         readonly sync: SyncStatus;

@@ -35,7 +35,7 @@ export function checkContextOf(
   configFile = '',
 ): CheckContext {
   const alone = isLoopbackOnly(config, set) ? 'local' : 'open';
-  const standing = running?.standing ?? (hasPool(config.dataDir) ? 'closed' : alone);
+  const standing = running?.securityMode ?? (hasPool(config.dataDir) ? 'closed' : alone);
   const closedMarkers = running === undefined ? markersOf(config, configFile) : undefined;
   const isClosed = standing === 'closed' || standing === 'waiting' || closedMarkers !== undefined;
   const isLocal = standing === 'local' && !isClosed;
@@ -119,7 +119,7 @@ async function probeRegistryOnce(
     const { address, version } = driver.facts();
     const problem =
       condition.state === 'answering' || answering.has(condition.reason) ? undefined : condition;
-    return { address, version, trouble: problem, tookMs: clock.monotonicMs() - beganMs };
+    return { address, version, error: problem, tookMs: clock.monotonicMs() - beganMs };
   } finally {
     await driver.stop();
   }

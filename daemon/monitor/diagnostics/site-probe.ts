@@ -50,7 +50,7 @@ const failing: ReadonlySet<ProbeFailure> = new Set(['certificate', 'not-syncer',
 
 interface SyncerFinding {
   readonly answers: boolean;
-  readonly troubles: readonly { readonly kind: ProbeFailure; readonly values: Values }[];
+  readonly failures: readonly { readonly kind: ProbeFailure; readonly values: Values }[];
   readonly clock: ClockOffset | undefined;
 }
 
@@ -64,12 +64,12 @@ export async function probeSite(site: OtherSite, probes: SiteProbes): Promise<Si
   }
   const found = await Promise.all(syncers.map((syncer) => probeSyncer(site, syncer, probes)));
   const answers = stream !== undefined || found.some((one) => one.answers);
-  const troubles = found.flatMap((one) => one.troubles);
-  const worst = troubles.find(({ kind }) => failing.has(kind)) ?? troubles[0];
+  const failures = found.flatMap((one) => one.failures);
+  const worst = failures.find(({ kind }) => failing.has(kind)) ?? failures[0];
   if (worst === undefined) {
     return { answers, status: 'ok', text: okText(site, found, probes), remedy: undefined };
   }
-  const texts = troubles.map(({ kind, values }) => textOf(`doctor.trouble.${kind}`, values));
+  const texts = failures.map(({ kind, values }) => textOf(`doctor.trouble.${kind}`, values));
   if (site.hasLeft === true && !answers) texts.unshift(textOf('doctor.text.peer-left'));
   if (stream !== undefined && !found.some((one) => one.answers)) {
     texts.push(textOf('doctor.text.peer-indirect'));
@@ -111,7 +111,7 @@ async function probeSyncer(
   const failed = (kind: ProbeFailure, detail = ''): SyncerFinding => ({
     answers: false,
     clock: undefined,
-    troubles: [{ kind, values: { address, detail } }, ...gossipProblem],
+    failures: [{ kind, values: { address, detail } }, ...gossipProblem],
   });
   if (answer.kind === 'unreachable') return failed('unreachable', answer.detail);
   if (answer.kind === 'silent') return failed('silent');
@@ -126,13 +126,13 @@ async function probeSyncer(
   };
   const isOff = Math.abs(offsetMs) - errorMs > clockToleranceMs;
   const clockProblem = isOff ? [{ kind: 'clock', values: skew } as const] : [];
-  return { answers: true, clock, troubles: [...gossipProblem, ...clockProblem] };
+  return { answers: true, clock, failures: [...gossipProblem, ...clockProblem] };
 }
 
 async function probeGossip(
   { node, gossip: address }: SyncerAddress,
   { ping }: SiteProbes,
-): Promise<SyncerFinding['troubles']> {
+): Promise<SyncerFinding['failures']> {
   if (address === undefined) return [];
   const [detail, pinged] = await Promise.all([connectError(address), ping?.(node, address)]);
   const udp = pinged === undefined ? 'untried' : pinged.udp ? 'yes' : 'no';

@@ -14,7 +14,7 @@ import { distribution, type Distribution } from '../statistics.ts';
 import { treeCores } from '../process-tree.ts';
 
 const settleMs = 15_000;
-const patienceMs = 120_000;
+const timeoutMs = 120_000;
 
 export type ShellFigures =
   { readonly usableMs: Distribution; readonly idleCores: number } | { readonly missing: string };
@@ -63,10 +63,10 @@ export async function measureShell(
         XDG_STATE_HOME: path.join(folder, 'state'),
         XDG_CONFIG_HOME: path.join(folder, 'config'),
       },
-      timeout: patienceMs,
+      timeout: timeoutMs,
     });
-    const page = await app.firstWindow({ timeout: patienceMs });
-    await page.getByRole('heading', { level: 1 }).waitFor({ timeout: patienceMs });
+    const page = await app.firstWindow({ timeout: timeoutMs });
+    await page.getByRole('heading', { level: 1 }).waitFor({ timeout: timeoutMs });
     return { app, usableMs: performance.now() - startMs };
   };
   const end = async ({ app }: { readonly app: ElectronApplication }): Promise<void> => {
@@ -87,7 +87,7 @@ export async function measureShell(
   const shell = await launch();
   stack.defer(() => end(shell));
   const page = await shell.app.firstWindow();
-  await page.getByText('beijing').first().waitFor({ timeout: patienceMs });
+  await page.getByText('beijing').first().waitFor({ timeout: timeoutMs });
   await wait(settleMs, undefined, { signal });
   say(`shell: idle for ${seconds} s`);
   const daemon = await page.evaluate<{ value: { pid: number } }>(

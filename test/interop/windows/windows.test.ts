@@ -16,7 +16,7 @@ import { startWindows, windowsPath, wineUnavailable } from './wine.ts';
 import type { Windows, WindowsProcess } from './wine.ts';
 
 const unavailable = wineUnavailable();
-const patienceMs = 300_000;
+const timeoutMs = 300_000;
 let windows: Windows;
 
 /** Runs the program that was built under Wine. */
@@ -30,7 +30,7 @@ async function succeeds(program: WindowsProcess): Promise<string> {
 }
 
 async function prints(program: WindowsProcess, text: string): Promise<void> {
-  await expect.poll(() => program.output(), { timeout: patienceMs }).toContain(text);
+  await expect.poll(() => program.output(), { timeout: timeoutMs }).toContain(text);
 }
 
 async function demoFolders(): Promise<string[]> {
@@ -95,7 +95,7 @@ describe.skipIf(unavailable !== undefined)(`on Windows${skipNote(unavailable)}`,
         expect(contents.map(({ content }) => content.instances.length)).toEqual([2, 2]);
         expect(compareSites(contents)).toEqual([]);
         return true;
-      }, patienceMs);
+      }, timeoutMs);
       const state = JSON.parse(await succeeds(syncer('status', '--json', ...dataDir))) as State;
       expect(state.peers?.peers).toMatchObject([{ cluster: 'linux', copies: 1 }]);
 

@@ -44,13 +44,13 @@ export const registry: Check = {
   },
 };
 
-function findingOf({ address, version, trouble, tookMs }: RegistryProbe): CheckFinding {
-  if (trouble === undefined) {
+function findingOf({ address, version, error, tookMs }: RegistryProbe): CheckFinding {
+  if (error === undefined) {
     const took = { durationMs: tookMs };
     const values = { address, version: version || 'unknown', measured: 'yes', took };
     return ok('doctor.text.registry', values);
   }
-  const { reason, detail } = trouble;
+  const { reason, detail } = error;
   if (reason === 'replaced') {
     return fail('errors.registry.replaced.text', 'errors.registry.replaced.remedy', { detail });
   }
