@@ -16,15 +16,15 @@ it.each([
   ['a key of a closed pool, and no list of members', 'waiting', {}, 'pool.key'],
   ['a data directory that has been in a pool', 'open', {}, 'gossip.snapshot'],
   [
-    'a place in a closed pool, and addresses',
+    'a setup in a closed pool, and addresses',
     'closed',
     { 'bind-addr': '10.0.0.10:1' },
     'pool.json',
   ],
-])('a syncer with %s is %s', async (_, standing, flags, found) => {
-  const place = await setupWith(flags, found);
-  expect(place.mode).toBe(standing);
-  const { host } = place.listen({ host: '0.0.0.0', port: 30_190 });
-  expect(host).toBe(standing === 'local' ? '127.0.0.1' : '0.0.0.0');
-  place.certificates?.close();
+])('a syncer with %s is %s', async (_, mode, flags, found) => {
+  const setup = await setupWith(flags, found);
+  expect(setup.mode).toBe(mode);
+  const { host } = setup.listen({ host: '0.0.0.0', port: 30_190 });
+  expect(host).toBe(mode === 'local' ? '127.0.0.1' : '0.0.0.0');
+  setup.certificates?.close();
 });

@@ -35,10 +35,11 @@ export function checkContextOf(
   configFile = '',
 ): CheckContext {
   const alone = isLoopbackOnly(config, set) ? 'local' : 'open';
-  const standing = running?.securityMode ?? (hasPool(config.dataDir) ? 'closed' : alone);
+  const securityMode = running?.securityMode ?? (hasPool(config.dataDir) ? 'closed' : alone);
   const closedMarkers = running === undefined ? markersOf(config, configFile) : undefined;
-  const isClosed = standing === 'closed' || standing === 'waiting' || closedMarkers !== undefined;
-  const isLocal = standing === 'local' && !isClosed;
+  const isClosed =
+    securityMode === 'closed' || securityMode === 'waiting' || closedMarkers !== undefined;
+  const isLocal = securityMode === 'local' && !isClosed;
   return {
     clock,
     dataDirectory: config.dataDir,
