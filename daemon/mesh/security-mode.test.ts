@@ -16,7 +16,7 @@ it.each([
   ['a key of a closed pool, and no list of members', 'waiting', {}, 'pool.key'],
   ['a data directory that has been in a pool', 'open', {}, 'gossip.snapshot'],
   [
-    'a setup in a closed pool, and addresses',
+    'membership of a closed pool, and addresses',
     'closed',
     { 'bind-addr': '10.0.0.10:1' },
     'pool.json',
