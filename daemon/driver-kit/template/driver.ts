@@ -12,8 +12,24 @@ export const driver = defineDriver({
   kind,
   version: '0.1.0',
   title: { en: 'My registry', 'zh-CN': '我的注册中心' },
-  address: { usual: 'http://127.0.0.1:4000' },
   options: {
+    address: {
+      type: 'text',
+      required: true,
+      about: {
+        en: 'Address of the registry: http://host:port',
+        'zh-CN': '注册中心地址：http://host:port',
+      },
+    },
+    everyMs: {
+      type: 'number',
+      default: 500,
+      minimum: 20,
+      about: {
+        en: 'Shortest time between two polls, milliseconds',
+        'zh-CN': '两次读取的最短间隔（毫秒）',
+      },
+    },
     ownersWaitMs: {
       type: 'number',
       default: 120_000,
@@ -25,11 +41,11 @@ export const driver = defineDriver({
     },
   },
   create(options, environment) {
-    const { registry } = environment;
-    const { pollMinMs } = registry;
+    const registry = { ...environment.registry, addresses: [String(options.address)] };
+    const pollMinMs = Number(options.everyMs);
     const settings = { kind, pollMinMs, ownersWaitMs: Number(options.ownersWaitMs) };
     return assembleDriver(environment, settings, ({ informer }) => {
-      // Uses registry.addresses with failover, and registry.tls.
+      // Uses registry.tls, and fails over if it is given several addresses.
       const http = createHttpClient({ settings: registry, events: informer });
       return { source: createSource(http), sink: createSink(http), close: () => http.close() };
     });

@@ -17,8 +17,11 @@ export async function makeFixture(): Promise<DriverFixture> {
     refusedService: { name: '' },
     // Short, because some tests wait until it expires.
     shortLease: { mode: 'push', port: 0, interval: 2, times: 4, url: '' },
-    registry: { addresses: [registry.address] },
-    options: () => ({ ownersWaitMs: downMs }),
+    options: ({ pollMinMs = 100 }) => ({
+      address: registry.address,
+      everyMs: pollMinMs,
+      ownersWaitMs: downMs,
+    }),
     async restart(data) {
       await registry.shut();
       if (data === 'lose') registry.lose();
