@@ -2,7 +2,12 @@
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { JoinResult, PoolEvent, PoolMember, PoolSettings } from '../../daemon/mesh/gossip/pool.ts';
+import type {
+  JoinResult,
+  PoolEvent,
+  PoolMember,
+  PoolSettings,
+} from '../../daemon/mesh/gossip/pool.ts';
 import type { MemberReply, MemberRequest } from './gossip-member.ts';
 
 type Ask = MemberRequest extends infer R
