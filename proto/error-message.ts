@@ -5,5 +5,7 @@ export function errorMessage(thrown: unknown): string {
 
 /** Returns the code of a system error, such as `ENOENT`. */
 export function errorCode(thrown: unknown): string | undefined {
-  return thrown instanceof Error && 'code' in thrown ? String(thrown.code) : undefined;
+  // Not `instanceof Error`: an error that `node:vm` throws belongs to another realm.
+  const hasCode = typeof thrown === 'object' && thrown !== null && 'code' in thrown;
+  return hasCode ? String(thrown.code) : undefined;
 }

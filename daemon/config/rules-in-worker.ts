@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
+import { errorCode } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { LoadedRules } from './rules-file.ts';
 
@@ -32,7 +33,7 @@ export async function loadRulesInWorker(
     })) as [LoadedRules];
     return loaded;
   } catch (error) {
-    const isTooBig = (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY';
+    const isTooBig = errorCode(error) === 'ERR_WORKER_OUT_OF_MEMORY';
     if (!timeout.aborted && !isTooBig) throw error;
     throw new SyncerError('request.too-slow', { seconds: timeoutMs / 1_000 }, error);
   } finally {

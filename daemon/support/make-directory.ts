@@ -3,6 +3,7 @@
 
 import { mkdirSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { errorCode } from '../../proto/error-message.ts';
 
 /** Makes a directory (0700), and missing parents. Throws the system's error. */
 export function makeDirectory(directory: string): void {
@@ -22,7 +23,7 @@ export function makeDirectory(directory: string): void {
       mkdirSync(one, { mode: 0o700 });
     } catch (thrown) {
       // Another process was faster.
-      if ((thrown as NodeJS.ErrnoException).code !== 'EEXIST') throw thrown;
+      if (errorCode(thrown) !== 'EEXIST') throw thrown;
     }
   }
 }
@@ -34,7 +35,7 @@ function isThere(place: string): boolean {
     return statSync(place, { throwIfNoEntry: false }) !== undefined;
   } catch (thrown) {
     // `ENOTDIR`: something above is a file.
-    if ((thrown as NodeJS.ErrnoException).code === 'ENOTDIR') return false;
+    if (errorCode(thrown) === 'ENOTDIR') return false;
     throw thrown;
   }
 }

@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { statSync } from 'node:fs';
 import path from 'node:path';
+import { errorCode } from '../error-message.ts';
 import type { Environment } from './paths.ts';
 
 export interface CommandResult {
@@ -78,6 +79,6 @@ function exists(file: string): boolean {
     statSync(file);
     return true;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
+    return errorCode(error) === 'EPERM';
   }
 }

@@ -1,6 +1,7 @@
 // The daemon that an installer has registered with the system, for the command line and the desktop program.
 
 import { setTimeout } from 'node:timers/promises';
+import { errorCode } from '../error-message.ts';
 import { controlAddress, type ControlAddress } from '../control/address.ts';
 import { connectControl } from '../control/client.ts';
 import { probeControl } from '../control/probe.ts';
@@ -62,6 +63,6 @@ function hasExited(pid: number): boolean {
     process.kill(pid, 0);
     return false;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ESRCH';
+    return errorCode(error) === 'ESRCH';
   }
 }

@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright';
 import prettier from 'prettier';
+import { errorCode } from '../../proto/error-message.ts';
 
 /** Cells of the grid: a line of a table is two cells high. A higher value sees more, and keeps more. */
 const grid = { width: 60, height: 42 };
@@ -72,7 +73,7 @@ function readBaseline(): Record<string, string> {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return {};
+    if (errorCode(error) === 'ENOENT') return {};
     throw error;
   }
 }

@@ -3,6 +3,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { createContext, runInContext, type Context } from 'node:vm';
+import { errorCode } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { PlanResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { loadRulesInWorker } from '../../config/rules-in-worker.ts';
@@ -83,7 +84,7 @@ function withTimeout<Result>(work: () => Result): Result {
     context.work = work;
     return runInContext('work()', context, { timeout: maxStepMs }) as Result;
   } catch (error) {
-    const isTimeout = (error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
+    const isTimeout = errorCode(error) === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
     throw isTimeout ? tooSlow(maxStepMs) : error;
   } finally {
     delete context.work;

@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { open, type FileHandle } from 'node:fs/promises';
 import { setTimeout } from 'node:timers/promises';
-import { errorMessage } from '../../../proto/error-message.ts';
+import { errorCode, errorMessage } from '../../../proto/error-message.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { asSyncerError, describeError, SyncerError } from '../../../proto/errors.ts';
 import type { ClusterState, Replica } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -133,7 +133,7 @@ async function installer(
     }
     const [code] = (await once(child, 'close')
       .catch((cause: unknown) => {
-        if ((cause as NodeJS.ErrnoException).code !== 'ENOENT') throw cause;
+        if (errorCode(cause) !== 'ENOENT') throw cause;
         throw new SyncerError('cluster.upgrade-needs-shell', {}, cause);
       })
       .finally(() => opened?.close())) as [number | null];

@@ -3,6 +3,7 @@
 
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { errorCode } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { renameWithRetry, replaceFile } from '../../../proto/replace-file.ts';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
@@ -347,7 +348,7 @@ function load(file: string, random: Random): StoredState {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as StoredState;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
+    if (errorCode(error) === 'ENOENT') {
       const incarnation = newIncarnation(random);
       return { incarnation, founding: initialAcceptorState, formed: undefined, outside: false };
     }

@@ -2,6 +2,7 @@
 
 import { appendFileSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { errorCode } from '../../../proto/error-message.ts';
 import { makeDirectory } from '../../support/make-directory.ts';
 
 export interface RotatingFileSettings {
@@ -43,7 +44,7 @@ export class RotatingFile {
     try {
       appendFileSync(file, line, { mode: 0o600 });
     } catch (thrown) {
-      if ((thrown as NodeJS.ErrnoException).code !== 'ENOENT') throw thrown;
+      if (errorCode(thrown) !== 'ENOENT') throw thrown;
       // Somebody has tidied up its directory.
       makeDirectory(path.dirname(file));
       appendFileSync(file, line, { mode: 0o600 });

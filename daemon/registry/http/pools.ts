@@ -20,8 +20,8 @@ export interface HttpPoolsOptions<Use extends string> {
   /** Cut connections of this use are ignored, because they show nothing about the registry. */
   readonly aside?: Use | undefined;
   /**
-   * No connection is left after the other side cut one: a process that ended and came back between two calls shows
-   * itself only so.
+   * The other side cut a connection, and no older one is left. This is the only sign of a process that restarted
+   * between two calls.
    */
   cut(origin: string, detail: string): void;
 }

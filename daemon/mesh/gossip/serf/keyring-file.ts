@@ -2,6 +2,7 @@
 // owner can read it. After a crash there is either the old or the new file, but never half of one.
 
 import { readFile } from 'node:fs/promises';
+import { errorCode } from '../../../../proto/error-message.ts';
 import { replaceFileAsync } from '../../../../proto/replace-file.ts';
 
 /** The keyring file cannot be used. The message contains the file, the reason and the remedy. */
@@ -33,7 +34,7 @@ export async function readKeyringFile(
   try {
     content = await readFile(file, 'utf8');
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    if (errorCode(error) === 'ENOENT') return undefined;
     throw new KeyringFileError(`the keyring ${file} cannot be read: ${String(error)}`);
   }
   let parsed: unknown;

@@ -44,7 +44,7 @@ function isWritable(directory: string): Promise<boolean> {
     .then(rmdir)
     .then(
       () => true,
-      (error: unknown) => (error as NodeJS.ErrnoException).code === 'ENOSPC',
+      (error: unknown) => errorCode(error) === 'ENOSPC',
     );
 }
 
