@@ -18,9 +18,9 @@
   import { stateLabel } from './lib/labels.ts';
   import Sidebar from './shell/Sidebar.svelte';
   import ActivityPage from './activity/ActivityPage.svelte';
-  import ClustersPage from './clusters/ClustersPage.svelte';
+  import SitesPage from './sites/SitesPage.svelte';
   import DiagnosticsPage from './diagnostics/DiagnosticsPage.svelte';
-  import HeldPage from './held/HeldPage.svelte';
+  import RemovalsPage from './removals/RemovalsPage.svelte';
   import InstancesPage from './instances/InstancesPage.svelte';
   import LinkPage from './link/LinkPage.svelte';
   import LogsPage from './logs/LogsPage.svelte';
@@ -39,8 +39,8 @@
     overview: OverviewPage,
     services: ServicesPage,
     instances: InstancesPage,
-    clusters: ClustersPage,
-    held: HeldPage,
+    clusters: SitesPage,
+    held: RemovalsPage,
     activity: ActivityPage,
     diagnostics: DiagnosticsPage,
     logs: LogsPage,
