@@ -1,0 +1,127 @@
+// The history of the sites in a cluster. The leader writes it, and every replica can show it.
+
+import { Emitter } from '../../../proto/emitter.ts';
+import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
+import type { StateStore } from '../ports.ts';
+import {
+  historyCache,
+  offeredPrefix,
+  unsharedStateKey,
+  untilKey,
+  type HistoryStore,
+} from '../site-history.ts';
+import type { StoreContext } from '../sqlite/store.ts';
+import { ownPrefix } from './mapping.ts';
+import type { Write } from './pending-writes.ts';
+import { encodeWith, ReplicatedMap } from './replicated-map.ts';
+
+const prefix = `${ownPrefix}site-history/`;
+/** No decision depends on the history, and a new leader reads it again. */
+const resyncMs = 60_000;
+/** Keeps a transaction far below etcd's limit of 1.5 MB. */
+const offeredPerCommit = 32;
+
+export class EtcdHistory implements HistoryStore {
+  readonly all: ReadonlyMap<string, string>;
+  readonly #map: ReplicatedMap<string>;
+  readonly #handOver = new Emitter();
+  /** What only this replica has: the history of a single syncer, or of an etcd that was lost. */
+  #offer: Write<string>[] = [];
+  #isOffering = false;
+
+  private constructor(
+    sqlite: StateStore,
+    context: StoreContext,
+    state: ReadonlyMap<string, string>,
+  ) {
+    const cache = historyCache(sqlite, state);
+    let isUnshared = state.has(unsharedStateKey);
+    this.all = cache.values;
+    this.#map = new ReplicatedMap<string>(
+      {
+        noun: 'a part of the history',
+        prefix,
+        codec: {
+          encode: encodeWith((value) => value),
+          decode: (_key, value) => Buffer.from(value).toString(),
+          equals: (one, other) => one === other,
+        },
+        leaderOnly: true,
+        writesMarker: true,
+        resyncMs,
+        cache: {
+          values: new Map([...cache.values].map(([key, value]) => [prefix + key, value])),
+          set: (key, value) => cache.set(key.slice(prefix.length), value),
+        },
+        beforeReplace: ({ hasMarker }) => {
+          if ((isUnshared || !hasMarker) && this.#offer.length === 0)
+            this.#offer = offerOf(this.all);
+          isUnshared = false;
+          sqlite.deleteState(unsharedStateKey);
+        },
+      },
+      context,
+    );
+    this.#map.onChange(() => void this.#sendOffer());
+  }
+
+  /** Returns the history as this replica last saw it. `attach` updates it. */
+  static async open(sqlite: StateStore, context: StoreContext): Promise<EtcdHistory> {
+    return new EtcdHistory(sqlite, context, await sqlite.loadState());
+  }
+
+  get isOpen(): boolean {
+    return this.#map.isReadInTerm;
+  }
+
+  put(key: string, value: string | undefined): void {
+    if (this.isOpen && this.all.get(key) !== value) this.#map.write(prefix + key, value);
+  }
+
+  onHandOver(listener: () => void): () => void {
+    return this.#handOver.on(listener);
+  }
+
+  attach(etcd: EtcdKv): void {
+    this.#map.attach(etcd);
+  }
+
+  /** Begins a term, which lasts while `guard` holds, or ends it. */
+  lead(guard: EtcdGuard | undefined): void {
+    this.#map.lead(guard);
+  }
+
+  /** Waits until etcd has the history up to now, for the next leader. Resolves with false after `timeoutMs`. */
+  flushed(timeoutMs: number): Promise<boolean> {
+    this.#handOver.emit();
+    return this.#map.flushed(timeoutMs);
+  }
+
+  close(): void {
+    this.#offer = [];
+    this.#map.close();
+  }
+
+  /** Any replica may offer, because the one that has the history need not win the election. */
+  async #sendOffer(): Promise<void> {
+    if (this.#isOffering || this.#map.state !== 'following') return;
+    this.#isOffering = true;
+    try {
+      while (this.#offer.length > 0) {
+        const batch = this.#offer.slice(0, offeredPerCommit);
+        if (await this.#map.compareAndSet(batch)) this.#offer.splice(0, batch.length);
+      }
+    } catch {
+      // etcd does not answer. The next change of the map tries again.
+    } finally {
+      this.#isOffering = false;
+    }
+  }
+}
+
+function offerOf(values: ReadonlyMap<string, string>): Write<string>[] {
+  return [...values]
+    .filter(([key]) => !key.startsWith(offeredPrefix))
+    .sort(([one], [other]) => Number(one === untilKey) - Number(other === untilKey))
+    .map(([key, value]) => ({ key: prefix + offeredPrefix + key, value }));
+}
