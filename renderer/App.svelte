@@ -17,6 +17,7 @@
   import { updates } from './lib/update-state.svelte.ts';
   import { stateLabel } from './lib/labels.ts';
   import Sidebar from './shell/Sidebar.svelte';
+  import TopBar from './shell/TopBar.svelte';
   import ActivityPage from './activity/ActivityPage.svelte';
   import SitesPage from './sites/SitesPage.svelte';
   import DiagnosticsPage from './diagnostics/DiagnosticsPage.svelte';
@@ -119,7 +120,8 @@
 >
 <div class="app">
   <Sidebar />
-  <div class="page">
+  <div class="frame">
+    <TopBar />
     <WhyBox />
     <main id="main" tabindex="-1" bind:this={main}>
       <!-- An error on one page must not take the others away. -->
@@ -147,22 +149,23 @@
   .app {
     display: grid;
     grid-template-columns: var(--sidebar) minmax(0, 1fr);
+    grid-template-rows: minmax(0, 1fr);
     height: 100%;
+    padding: var(--space-2) var(--space-2) var(--space-2) 0;
   }
-  @media (width <= 820px) {
-    .app {
-      grid-template-rows: max-content minmax(0, 1fr);
-      grid-template-columns: minmax(0, 1fr);
-    }
-  }
-  .page {
+  .frame {
     display: flex;
     flex-direction: column;
     min-width: 0;
-    min-height: 0;
-    height: 100%;
+    overflow: clip;
+    border: 1px solid var(--line);
+    border-radius: var(--radius-large);
+    background: var(--surface);
+    box-shadow: var(--shadow-box);
   }
   main {
+    /* Texts for screen readers are positioned within it, and so give the window no second scroll bar. */
+    position: relative;
     flex: 1;
     min-height: 0;
     overflow: auto;
@@ -170,7 +173,7 @@
   }
   @media print {
     .app,
-    .page,
+    .frame,
     main {
       display: block;
       height: auto;

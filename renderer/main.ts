@@ -5,8 +5,10 @@ import { mount } from 'svelte';
 import App from './App.svelte';
 import { findHost } from './lib/host.ts';
 import { showInvisibleCharacters } from './lib/invisible-characters.ts';
+import '@fontsource-variable/inter/wght.css';
 import './styles/tokens.css';
 import './styles/base.css';
+import './styles/parts.css';
 
 const target = document.getElementById('app');
 if (target === null) throw new Error('index.html has no element with the id "app"');

@@ -1,5 +1,7 @@
 <!-- A native select element. -->
 <script lang="ts" generics="Value extends string">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
+
   interface Props {
     label: string;
     value: Value;
@@ -26,10 +28,12 @@
       <option value={option.value}>{option.text}</option>
     {/each}
   </select>
+  <ChevronDown size={14} />
 </label>
 
 <style>
   label {
+    position: relative;
     display: inline-flex;
     align-items: center;
     gap: var(--space-2);
@@ -37,5 +41,17 @@
   }
   select {
     max-width: 220px;
+    padding-inline: 11px 30px;
+    border-color: var(--line-box);
+    appearance: none;
+    background: var(--surface-raised);
+    box-shadow: var(--shadow-box);
+    font-weight: 500;
+    text-overflow: ellipsis;
+  }
+  label > :global(svg) {
+    position: absolute;
+    inset-inline-end: 10px;
+    pointer-events: none;
   }
 </style>

@@ -1,9 +1,9 @@
 <!-- Asks for confirmation before an action that is hard to undo. Its buttons are verbs. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { withPlainSigns } from '../../proto/typed-text.ts';
   import { language } from '../lib/language.svelte.ts';
   import Button from './Button.svelte';
+  import TypedConfirmation from './TypedConfirmation.svelte';
 
   interface Props {
     title: string;
@@ -35,11 +35,9 @@
   }: Props = $props();
   const { t } = language;
   let dialog = $state<HTMLDialogElement>();
-  let text = $state('');
+  let isConfirmed = $state(false);
   const id = $props.id();
-  /** A Chinese keyboard may give full-width digits. */
-  const plain = (some: string): string => withPlainSigns(some).trim();
-  const ready = $derived(!busy && !blocked && (typed === '' || plain(text) === plain(typed)));
+  const ready = $derived(!busy && !blocked && (typed === '' || isConfirmed));
 
   $effect(() => {
     const before = document.activeElement;
@@ -57,6 +55,7 @@
 </script>
 
 <dialog
+  class="float"
   bind:this={dialog}
   aria-labelledby={id}
   oncancel={(event) => {
@@ -75,10 +74,11 @@
     <h2 {id}>{title}</h2>
     <div class="content">{@render children()}</div>
     {#if typed !== ''}
-      <label class="typed">
-        <span>{typedLabel}</span>
-        <input bind:value={text} autocomplete="off" spellcheck="false" />
-      </label>
+      <TypedConfirmation
+        expected={typed}
+        label={typedLabel}
+        onchange={(is: boolean) => (isConfirmed = is)}
+      />
     {/if}
     <footer>
       {#if verb === undefined}
@@ -97,34 +97,28 @@
   dialog {
     width: min(640px, calc(100vw - 48px));
     max-height: calc(100vh - 48px);
-    padding: 0;
-    border: 1px solid var(--line);
-    border-radius: var(--radius-large);
-    background: var(--surface);
-    color: var(--text);
-    box-shadow: 0 12px 48px var(--shadow);
-  }
-  dialog::backdrop {
-    background: rgb(0 0 0 / 40%);
+    font: var(--type-body);
+    white-space: normal;
   }
   form {
     display: flex;
     flex-direction: column;
     gap: var(--space-4);
     max-height: calc(100vh - 50px);
-    padding: var(--space-4) var(--space-6);
+    padding: 20px var(--space-6);
+  }
+  h2 {
+    font: var(--type-title);
   }
   .content {
     display: flex;
     flex-direction: column;
     gap: var(--space-3);
     min-height: 0;
+    /* Leaves room for focus rings. */
+    margin: calc(-1 * var(--space-1));
     overflow: auto;
-  }
-  .typed {
-    display: flex;
-    flex-direction: column;
-    gap: var(--space-1);
+    padding: var(--space-1);
   }
   footer {
     display: flex;

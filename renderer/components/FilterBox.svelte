@@ -1,5 +1,6 @@
 <!-- The filter of a page: `/` focuses it, Escape empties it, typing is enough. Blanks of what was pasted do not count. -->
 <script lang="ts">
+  import Search from '@lucide/svelte/icons/search';
   import { language } from '../lib/language.svelte.ts';
 
   interface Props {
@@ -12,6 +13,7 @@
 </script>
 
 <label class="filter">
+  <Search size={14} />
   <span class="spoken">{label}</span>
   <input
     type="search"
@@ -35,26 +37,27 @@
 <style>
   .filter {
     position: relative;
-    flex: 1 1 220px;
-    max-width: 380px;
+    display: flex;
+    flex: 1 1 180px;
+    align-items: center;
+    max-width: 280px;
   }
-  .filter input {
+  .filter > :global(svg) {
+    position: absolute;
+    inset-inline-start: 10px;
+    color: var(--text-quiet);
+  }
+  .filter input[type='search'] {
     width: 100%;
-    padding-inline-end: 28px;
+    padding-inline: 32px 28px;
     text-overflow: ellipsis;
+  }
+  .filter input[type='search']:not(:focus) {
+    border-color: var(--line-box);
   }
   kbd {
     position: absolute;
-    inset-block: 5px;
     inset-inline-end: 6px;
-    width: 18px;
-    border: 1px solid var(--line);
-    border-radius: var(--radius-small);
-    color: var(--text-quiet);
-    font: inherit;
-    font-size: 11px;
-    line-height: 16px;
-    text-align: center;
     pointer-events: none;
   }
   /* A phone has no such key. */

@@ -16,49 +16,42 @@
   const { tone, word, text, remedy = '', actions, children }: Props = $props();
 </script>
 
-<div class="notice {tone}" role={tone === 'bad' ? 'alert' : 'status'}>
-  <StateBadge {tone} {word} compact />
+<div class="notice" data-tone={tone} role={tone === 'bad' ? 'alert' : 'status'}>
+  <span class="sign"><StateBadge {tone} {word} compact /></span>
   <div class="words">
-    <p>{text}</p>
-    {#if remedy !== ''}<p class="quiet">{remedy}</p>{/if}
+    <p class="medium">{text}</p>
+    {#if remedy !== ''}<p class="second">{remedy}</p>{/if}
     {#if children}{@render children()}{/if}
   </div>
-  {#if actions}<div class="actions">{@render actions()}</div>{/if}
+  {#if actions}<div class="tools">{@render actions()}</div>{/if}
 </div>
 
 <style>
   .notice {
     display: flex;
-    align-items: baseline;
-    gap: var(--space-2);
-    padding: var(--space-2) var(--space-3);
-    border: 1px solid var(--line);
-    border-inline-start: 3px solid var(--state-unknown);
-    border-radius: var(--radius-small);
-    background: var(--surface-raised);
+    flex: none;
+    flex-wrap: wrap;
+    align-items: start;
+    gap: var(--space-1) var(--space-2);
+    padding: var(--space-1) var(--space-1) var(--space-1) var(--space-3);
+    border: 1px solid var(--tone-line);
+    border-radius: var(--radius-large);
+    background: var(--tone-soft);
   }
-  .bad {
-    border-inline-start-color: var(--state-bad);
-    background: var(--state-bad-soft);
+  /* What is well is quiet. */
+  .notice[data-tone='good'] {
+    border-color: var(--line);
+    background: var(--surface-sunken);
   }
-  .warn {
-    border-inline-start-color: var(--state-warn);
-    background: var(--state-warn-soft);
-  }
-  .good {
-    border-inline-start-color: var(--state-good);
+  .sign {
+    display: flex;
+    align-items: center;
+    height: var(--control);
   }
   .words {
-    flex: 1;
+    flex: 1 1 220px;
     min-width: 0;
+    padding: 5px var(--space-2) 5px 0;
     overflow-wrap: anywhere;
-  }
-  .words .quiet {
-    color: var(--text);
-    opacity: 0.85;
-  }
-  .actions {
-    display: flex;
-    gap: var(--space-2);
   }
 </style>

@@ -1,39 +1,68 @@
-<!-- The frame of a page: title, buttons, one summary sentence, and the content. -->
+<!-- The frame of a page: a headline that says what is so, one sentence, the actions, and the content. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { daemonState } from '../lib/daemon-state.svelte.ts';
-  import { language } from '../lib/language.svelte.ts';
+  import type { Page } from '../lib/router.svelte.ts';
+  import { breadcrumb } from '../shell/breadcrumb.svelte.ts';
   import DaemonNotice from '../shell/DaemonNotice.svelte';
   import NewVersion from '../shell/NewVersion.svelte';
   import OpenPool from '../shell/OpenPool.svelte';
   import Standing from '../shell/Standing.svelte';
 
   interface Props {
+    /** The name of the page, in the top bar. */
     title: string;
-    sentence: Snippet;
+    /** The page before it in the top bar. */
+    parent?: Page;
+    /** By default the title. */
+    headline?: string;
+    /** Sets the headline in the largest type. */
+    verdict?: boolean;
+    /** Before the headline, 44 pixels wide. */
+    sign?: Snippet;
+    /** After the headline, such as a chip. */
+    badge?: Snippet;
+    sentence?: Snippet;
     actions?: Snippet;
     children: Snippet;
     /** The content takes the window's height and scrolls inside (tables), rather than the page. */
     fill?: boolean;
+    /** Leaves out pauses and pending restarts, for a page that lists them itself. */
+    withoutStanding?: boolean;
   }
-  const { title, sentence, actions, children, fill = false }: Props = $props();
+  const {
+    title,
+    parent,
+    headline = title,
+    verdict = false,
+    sign,
+    badge,
+    sentence,
+    actions,
+    children,
+    fill = false,
+    withoutStanding = false,
+  }: Props = $props();
 
-  /** Tells the tabs of two sites apart. */
-  const site = $derived(daemonState.state?.identity?.cluster ?? language.t('ui.app.name'));
-  $effect(() => {
-    document.title = language.t('ui.app.title', { page: title, site });
-  });
+  $effect(() => breadcrumb.show(title, parent));
 </script>
 
 <div class="page" class:fill>
   <header>
-    <h1>{title}</h1>
-    {#if actions}<div class="actions">{@render actions()}</div>{/if}
-    <div class="sentence">{@render sentence()}</div>
+    <div class="heading">
+      {@render sign?.()}
+      <div class="words">
+        <div class="headline">
+          <h1 class:verdict>{headline}</h1>
+          {@render badge?.()}
+        </div>
+        {#if sentence}<div class="sentence second">{@render sentence()}</div>{/if}
+      </div>
+    </div>
+    {#if actions}<div class="tools">{@render actions()}</div>{/if}
   </header>
   <DaemonNotice />
   <NewVersion />
-  <Standing />
+  <Standing isListed={withoutStanding} />
   <OpenPool />
   {@render children()}
 </div>
@@ -45,32 +74,36 @@
     gap: var(--space-4);
     max-width: 1680px;
     min-height: 100%;
-    padding: var(--space-2) var(--page-inset) var(--space-6);
+    margin-inline: auto;
+    padding: 20px var(--page-inset) var(--space-4);
   }
   .fill {
     height: 100%;
-    padding-bottom: var(--space-4);
   }
   header {
     display: flex;
     flex-wrap: wrap;
-    align-items: start;
-    gap: var(--space-1) var(--space-4);
+    align-items: center;
+    gap: var(--space-2) var(--space-4);
   }
-  /* The buttons are beside the title, or below it if the title needs the whole line. */
-  h1 {
-    flex: 1 1 auto;
-    min-height: 28px;
-    line-height: 28px;
+  .heading {
+    display: flex;
+    flex: 1 1 360px;
+    align-items: center;
+    gap: 14px;
+    min-width: 0;
   }
-  .actions {
+  .words {
+    min-width: 0;
+  }
+  .headline {
     display: flex;
     flex-wrap: wrap;
-    gap: var(--space-2);
+    align-items: center;
+    gap: 0 10px;
   }
-  .sentence {
-    flex: 1 0 100%;
-    max-width: 110ch;
-    font-size: var(--size-lead);
+  .verdict {
+    font: var(--type-verdict);
+    letter-spacing: -0.015em;
   }
 </style>

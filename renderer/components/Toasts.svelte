@@ -1,5 +1,6 @@
 <!-- Short notes about completed actions, below the page so that they cover nothing. Screen readers read them. -->
 <script lang="ts">
+  import X from '@lucide/svelte/icons/x';
   import { language } from '../lib/language.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
@@ -21,9 +22,12 @@
         <p>{toast.text}</p>
         {#if toast.remedy !== ''}<p class="quiet">{toast.remedy}</p>{/if}
       </div>
-      <Button kind="quiet" onclick={() => toasts.close(toast.id)} label={t('ui.do.close')}
-        ><span aria-hidden="true">✕</span></Button
-      >
+      <Button
+        kind="quiet"
+        onclick={() => toasts.close(toast.id)}
+        label={t('ui.do.close')}
+        icon={X}
+      />
     </div>
   {/each}
 </div>
@@ -42,11 +46,11 @@
     align-items: flex-start;
     gap: var(--space-2);
     padding: var(--space-1) var(--space-4) var(--space-1) var(--space-6);
-    background: var(--surface-raised);
+    background: var(--surface-sunken);
   }
   .words {
     flex: 1;
-    padding-block: 4px;
+    padding-block: 5px;
     overflow-wrap: anywhere;
   }
   .toast :global(.badge) {

@@ -1,2 +1,3 @@
-/** How a state is shown: each has a shape of its own (StateBadge.svelte), a word and a colour. */
-export type Tone = 'good' | 'busy' | 'warn' | 'bad' | 'unknown' | 'off' | 'paused';
+/** How a state is shown: each tone has its own shape (Sign.svelte) and colours (`data-tone` in styles/tokens.css). */
+export type Tone =
+  'good' | 'busy' | 'warn' | 'held' | 'bad' | 'silent' | 'unknown' | 'off' | 'paused';

@@ -13,14 +13,14 @@ const tones: Readonly<Record<string, Tone>> = {
   'in-sync': 'good',
   'catching-up': 'busy',
   degraded: 'warn',
-  holding: 'warn',
+  holding: 'held',
   paused: 'paused',
   alone: 'off',
   // Instances.
   native: 'good',
   pending: 'busy',
   kept: 'warn',
-  held: 'warn',
+  held: 'held',
   quarantined: 'warn',
   'left-out': 'off',
   refused: 'bad',
@@ -32,7 +32,7 @@ const tones: Readonly<Record<string, Tone>> = {
   // Links and members.
   connected: 'good',
   connecting: 'busy',
-  silent: 'bad',
+  silent: 'silent',
   left: 'off',
   alive: 'good',
   leaving: 'busy',
@@ -47,7 +47,7 @@ const tones: Readonly<Record<string, Tone>> = {
   warning: 'warn',
   error: 'bad',
   // Held removals.
-  waiting: 'warn',
+  waiting: 'held',
   keep: 'off',
   approved: 'off',
   // The daemon's process.

@@ -13,8 +13,11 @@ export const pages = [
   'settings',
 ] as const;
 
-/** Those of the side bar, the page of one link between clusters, and the first-run wizard. */
-export type Page = (typeof pages)[number] | 'link' | 'wizard';
+/** Pages that have no entry in the side bar. */
+const otherPages = ['link', 'wizard'] as const;
+
+export type MainPage = (typeof pages)[number];
+export type Page = MainPage | (typeof otherPages)[number];
 
 export interface Route {
   readonly page: Page;
@@ -24,8 +27,8 @@ export interface Route {
 /** Returns the route of a fragment; an unknown page is the overview. */
 function parseRoute(fragment: string): Route {
   const [path = '', search = ''] = fragment.replace(/^#\/?/, '').split('?');
-  const page = [...pages, 'link', 'wizard'].find((name) => name === path) ?? 'overview';
-  return { page: page as Page, query: Object.fromEntries(new URLSearchParams(search)) };
+  const page = [...pages, ...otherPages].find((name) => name === path) ?? 'overview';
+  return { page, query: Object.fromEntries(new URLSearchParams(search)) };
 }
 
 /** Returns the fragment of a route, without empty parts. */

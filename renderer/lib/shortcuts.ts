@@ -1,12 +1,17 @@
-// Keys that work everywhere: Ctrl+1…9 (⌘ on a Mac) for the pages, Ctrl+K for a question, `/` for the filter of a page.
-// Escape is the panel's and the dialogs' own.
+// Keys that work everywhere: Ctrl+1…9 (⌘ on a Mac) for the pages, Ctrl+, for the settings, Ctrl+K for the search, and `/`
+// for the filter of a page. Panels and dialogs handle Escape themselves.
 
 import { whyBox } from '../why/why-box.svelte.ts';
-import { pages, router } from './router.svelte.ts';
+import { pages, router, type MainPage } from './router.svelte.ts';
 
 /** Listens until the signal aborts. */
 export function installShortcuts(signal: AbortSignal): void {
   addEventListener('keydown', onKey, { signal });
+}
+
+/** Returns the key that opens a page together with Ctrl. */
+export function keyOf(page: MainPage): string {
+  return page === 'settings' ? ',' : String(pages.indexOf(page) + 1);
 }
 
 function onKey(event: KeyboardEvent): void {
@@ -17,10 +22,8 @@ function onKey(event: KeyboardEvent): void {
     whyBox.open();
     return;
   }
-  const digit = /^[1-9]$/.test(event.key) ? Number(event.key) : undefined;
-  if (isCommand && digit !== undefined) {
-    const page = pages[digit - 1];
-    if (page === undefined) return;
+  const page = pages.find((each) => keyOf(each) === event.key);
+  if (isCommand && page !== undefined) {
     event.preventDefault();
     router.go(page);
     return;

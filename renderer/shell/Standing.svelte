@@ -17,6 +17,8 @@
   import RulesDue from './RulesDue.svelte';
   import { standingOf } from './standing.ts';
 
+  /** The page lists the conditions itself. */
+  const { isListed }: { isListed: boolean } = $props();
   const { t } = language;
   const { daemon } = getHost();
   /** More are folded away: forty paused sites must leave room for the page. */
@@ -42,12 +44,12 @@
   {#each some as condition (`${condition.code} ${condition.subject}`)}
     {@const { code, subject, severity, text, remedy } = condition}
     {@const word = isPause(code) ? 'paused' : severity}
-    <div class="line {toneOf(word)}">
+    <div class="line" data-tone={toneOf(word)}>
       <StateBadge tone={toneOf(word)} word={stateLabel(word)} compact />
       <p>
         {text === undefined ? '' : renderText(text, t, clock.daemonMs)}
         {#if !hasWay(code) && remedy !== undefined}
-          <span class="quiet">{renderText(remedy, t, clock.daemonMs)}</span>
+          <span class="second">{renderText(remedy, t, clock.daemonMs)}</span>
         {/if}
       </p>
       {#if isPause(code)}
@@ -69,7 +71,7 @@
 {#if changeWatch.before !== undefined && !standing.some(({ code }) => code === 'config-restart')}
   {#key changeWatch.made}<HealthWatch before={changeWatch.before} />{/key}
 {/if}
-{#if standing.length > 0}
+{#if standing.length > 0 && !isListed}
   <section class="standing" aria-label={t('ui.standing.label')}>
     {@render list(standing.slice(0, atOnce))}
     {#if standing.length > atOnce}
@@ -93,11 +95,9 @@
     align-items: center;
     gap: var(--space-1) var(--space-2);
     padding: var(--space-1) var(--space-1) var(--space-1) var(--space-3);
-    border-radius: var(--radius-small);
-    background: var(--state-unknown-soft);
-  }
-  .line.warn {
-    background: var(--state-warn-soft);
+    min-height: var(--row);
+    border-radius: var(--radius-large);
+    background: var(--tone-soft);
   }
   p {
     flex: 1 1 300px;

@@ -100,16 +100,6 @@
   }
 </script>
 
-<button
-  type="button"
-  class="opener"
-  aria-keyshortcuts="Control+K Meta+K"
-  onclick={() => whyBox.open()}
->
-  <span>{t('ui.why.ask')}</span>
-  <kbd aria-hidden="true">{t('ui.why.key')}</kbd>
-</button>
-
 <dialog
   bind:this={dialog}
   aria-labelledby={id}
@@ -178,43 +168,6 @@
 </dialog>
 
 <style>
-  .opener {
-    display: flex;
-    flex-shrink: 0;
-    align-items: center;
-    justify-content: space-between;
-    width: min(420px, calc(100% - 2 * var(--page-inset)));
-    height: 30px;
-    /* The page scrolls away below the box, not along its edge. */
-    margin: var(--space-3) var(--page-inset) var(--space-2);
-    padding: 0 var(--space-2) 0 var(--space-3);
-    border: 1px solid var(--line-strong);
-    border-radius: var(--radius-large);
-    background: var(--surface);
-    color: var(--text-quiet);
-    cursor: text;
-  }
-  .opener:hover {
-    background: var(--surface-hover);
-  }
-  kbd {
-    padding: 0 6px;
-    border: 1px solid var(--line);
-    border-radius: var(--radius-small);
-    font: inherit;
-    font-size: 11px;
-    line-height: 16px;
-  }
-  @media (width <= 820px) {
-    .opener {
-      width: calc(100% - 2 * var(--page-inset));
-    }
-  }
-  @media (width <= 520px) {
-    kbd {
-      display: none;
-    }
-  }
   dialog {
     width: min(640px, calc(100vw - 2 * var(--space-3)));
     max-height: calc(100vh - 96px);
