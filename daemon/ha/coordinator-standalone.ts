@@ -4,6 +4,7 @@ import { forgetEtcd } from '../store/etcd/store.ts';
 import { openHeldList } from '../store/held-list.ts';
 import { localOverrides } from '../store/overrides.ts';
 import type { Store } from '../store/ports.ts';
+import { openLocalHistory } from '../store/site-history.ts';
 import { StandaloneRole } from '../sync/role-standalone.ts';
 import type { Coordinator } from './coordinator.ts';
 import { serveOverrides } from './standalone-overrides.ts';
@@ -14,6 +15,7 @@ export function createStandalone(store: Store): Coordinator {
     store,
     overrides: localOverrides(store),
     openHeldList: () => openHeldList(store),
+    openHistory: () => openLocalHistory(store),
     createRole: (deps) => new StandaloneRole(deps),
     tags: { clusterPort: 0, etcdTls: false },
     preferredHost: undefined,

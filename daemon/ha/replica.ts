@@ -5,6 +5,7 @@ import { describeError, SyncerError } from '../../proto/errors.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import { EtcdHeldList } from '../store/etcd/held.ts';
 import { EtcdOverrides } from '../store/etcd/overrides.ts';
+import { EtcdHistory } from '../store/etcd/site-history.ts';
 import { createEtcdStore } from '../store/etcd/store.ts';
 import type { Store } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
@@ -81,6 +82,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       : undefined;
   const store = await createEtcdStore(sqlite, options);
   const held = await EtcdHeldList.open(sqlite, options);
+  const history = await EtcdHistory.open(sqlite, options);
   const overrides = await EtcdOverrides.open(sqlite, options);
 
   const single = (): string | undefined => election?.standalone.node ?? peers?.standalone;
@@ -127,7 +129,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
 
   const join = async (context: CoordinatorContext, others: ReplicaPeers): Promise<void> => {
     const etcd = await connect(context);
-    for (const shared of [store, held, overrides]) shared.attach(etcd);
+    for (const shared of [store, held, overrides, history]) shared.attach(etcd);
     followStandaloneOverrides(
       {
         pool: context.pool,
@@ -147,11 +149,13 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
         clock,
         logger,
         isCurrent: () => overrides.isCurrent,
-        flushed: () => Promise.all([store.flushed(flushTimeoutMs), held.flushed(flushTimeoutMs)]),
+        flushed: () =>
+          Promise.all([store, held, history].map((shared) => shared.flushed(flushTimeoutMs))),
         leaderChanged(leader) {
           const guard = election?.leadership.guard;
           store.lead(guard);
           held.lead(guard);
+          history.lead(guard);
           overrides.lead(guard, roleChanges.emit);
           others.follow(leader?.node);
           roleChanges.emit();
@@ -189,6 +193,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     store,
     overrides,
     openHeldList: () => Promise.resolve(held),
+    openHistory: () => Promise.resolve(history),
     createRole: (deps) => new ElectedRole(outcome, deps),
     tags: {
       clusterPort: options.clusterPort,
@@ -236,6 +241,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       await election?.leadership.resign();
       await registration?.leave();
       held.close();
+      history.close();
       overrides.close();
       connection?.etcd.close();
       await managed?.stop();
