@@ -110,6 +110,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Reports whether a pool member answers at an address.',
     'zh-CN': '检测某个地址上是否有集群池成员。',
   },
+  probeInvitation: {
+    en: 'Reports whom an invitation would join, without using it. `address` is its code.',
+    'zh-CN': '查看邀请码将加入哪个站点，但不使用它。`address` 为邀请码。',
+  },
   probeListen: {
     en: 'Reports whether the daemon could listen on an address.',
     'zh-CN': '检测守护进程能否监听某个地址。',

@@ -172,6 +172,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     expelledBy: pool?.expulsion?.by ?? '',
     expelled: [...(pool?.roster.expelledSites ?? [])],
     certificateEndsMs: pool?.certificate.endMs,
+    used: pool && { invitations: [...pool.usedInvitations] },
   });
 
   if (pool !== undefined && ring !== undefined) {
@@ -210,8 +211,8 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       if (known === undefined && open.length > 0) {
         throw new SyncerError('pool.others-are-open', { sites: [...new Set(open)].join(', ') });
       }
-      const { code, expiresMs } = (known ?? found(true)).invite(reachable, forMs);
-      return { code, expiresMs, addresses: [...reachable], restarts: known === undefined };
+      const invited = (known ?? found(true)).invite(reachable, forMs);
+      return { ...invited, addresses: [...reachable], restarts: known === undefined };
     },
     async join({ code }) {
       if (place.mode === 'own') {

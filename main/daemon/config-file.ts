@@ -1,11 +1,9 @@
 // Reads and writes the daemon's configuration while no daemon is running, through its own command line (`syncer
 // config …`). So there is only one implementation.
 
-import { randomUUID } from 'node:crypto';
-import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../proto/error-message.ts';
-import { isErrorCode, SyncerError } from '../../proto/errors.ts';
+import { SyncerError } from '../../proto/errors.ts';
 import type {
   ApplyConfigResponse,
   ConfigProblem,
@@ -19,6 +17,7 @@ import { renameWithRetry } from '../../proto/replace-file.ts';
 import * as z from 'zod';
 import type { EndedRun } from './launcher.ts';
 import { ensureConfigFile } from './paths.ts';
+import { answerOf, parametersSchema, withPrivateFile } from './run-command.ts';
 
 type ConfigHandlers = Pick<
   DaemonHandlers,
@@ -59,23 +58,15 @@ const changed = z.object({
     z.object({
       code: z.string(),
       key: z.string(),
-      parameters: z.record(z.string(), z.union([z.string(), z.number()])),
+      parameters: parametersSchema,
       expects: z
         .object({
           key: z.string(),
-          parameters: z.record(z.string(), z.union([z.string(), z.number()])),
+          parameters: parametersSchema,
         })
         .optional(),
     }),
   ),
-});
-
-const failed = z.object({
-  error: z.object({
-    code: z.string(),
-    text: z.string(),
-    parameters: z.record(z.string(), z.union([z.string(), z.number()])).default({}),
-  }),
 });
 
 /** Returns the handlers of the contract that need no daemon. */
@@ -85,28 +76,19 @@ export function configFileHandlers(parts: ConfigFileOptions): ConfigHandlers {
     schema: z.ZodType<Answer>,
     name: string,
     more: readonly string[] = [],
-  ): Promise<Answer> => {
-    const { output, errors } = await parts.run(['config', name, ...pathFlags, ...more]);
-    const answer = schema.safeParse(jsonIn(output));
-    if (answer.success) return answer.data;
-    throw failureIn(errors);
-  };
-  /** Passes changes in a file, because other users can read a command line. */
+  ): Promise<Answer> => answerOf(schema, await parts.run(['config', name, ...pathFlags, ...more]));
   const set = async (
     changes: readonly { readonly key: string; readonly valueJson?: string | undefined }[],
     more: readonly string[],
   ): Promise<ApplyConfigResponse> => {
-    const file = path.join(path.dirname(parts.file), `changes-${randomUUID()}.json`);
     const values = changes.map(({ key, valueJson = 'null' }): [string, unknown] => [
       key,
       JSON.parse(valueJson),
     ]);
-    try {
-      writeFileSync(file, JSON.stringify(Object.fromEntries(values)), { mode: 0o600, flag: 'wx' });
-      return outcomeOf(await ask(changed, 'set', ['--changes', file, ...more]));
-    } finally {
-      rmSync(file, { force: true });
-    }
+    const text = JSON.stringify(Object.fromEntries(values));
+    return withPrivateFile(path.dirname(parts.file), text, async (file) =>
+      outcomeOf(await ask(changed, 'set', ['--changes', file, ...more])),
+    );
   };
   return {
     async config(): Promise<ConfigState> {
@@ -177,21 +159,4 @@ function outcomeOf({ version, restartKeys, problems }: z.output<typeof changed>)
     expects: expects && { key: expects.key, arguments: textArguments(expects.parameters) },
   }));
   return { version, restartKeys, problems: configProblems };
-}
-
-function failureIn(errors: string): SyncerError {
-  const reported = errors.split('\n').map((line) => failed.safeParse(jsonIn(line)));
-  const found = reported.find(({ success }) => success)?.data?.error;
-  if (found === undefined) return new SyncerError('internal.bug', { detail: errors.slice(-500) });
-  const { code, parameters, text } = found;
-  if (isErrorCode(code)) return new SyncerError(code, parameters);
-  return new SyncerError('internal.bug', { detail: text });
-}
-
-function jsonIn(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

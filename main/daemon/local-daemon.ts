@@ -2,14 +2,18 @@
 // our own. Every launch checks for the service first, so there is never a second daemon beside it.
 
 import { userInfo } from 'node:os';
+import path from 'node:path';
+import * as z from 'zod';
 import { Emitter } from '../../proto/emitter.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
+import type { ProbeResult } from '../../proto/probes/result.ts';
 import type { SystemService } from '../../proto/service/service.ts';
 import { configFileHandlers, configWithOrWithoutDaemon } from './config-file.ts';
 import { createDaemonLink, probeDaemon, type DaemonLink } from './daemon-link.ts';
 import type { Launcher } from './launcher.ts';
 import type { DaemonPaths } from './paths.ts';
+import { answerOf, parametersSchema, withPrivateFile } from './run-command.ts';
 import { superviseService, type ServiceSupervisor } from './service-supervisor.ts';
 import { createSupervisor, type Supervisor } from './supervisor.ts';
 
@@ -30,10 +34,14 @@ export interface LocalDaemon {
   command(verb: 'start' | 'stop' | 'restart'): Promise<void>;
   /** Lets this user use the service, after an elevation prompt. */
   allowUser(): Promise<{ readonly needsLogin: boolean }>;
+  /** Says whom a code would join, also while no daemon runs. */
+  probeInvitation(code: string): Promise<ProbeResult>;
   onChange(listener: () => void): () => void;
   /** Stops our own daemon gracefully, and leaves any other running. */
   close(): Promise<void>;
 }
+
+const probeResult = z.object({ ok: z.boolean(), found: z.string(), detail: parametersSchema });
 
 export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalDaemon> {
   const { version, places, launcher } = parts;
@@ -106,6 +114,10 @@ export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalD
       if (system === undefined) throw new SyncerError('service.not-installed');
       return system.service.allow(accountName());
     },
+    probeInvitation: (code) =>
+      withPrivateFile(path.dirname(places.configFile), code, async (codeFile) =>
+        answerOf(probeResult, await launcher.run(['join', '--dry-run', '--json', `@${codeFile}`])),
+      ),
     onChange: changes.on,
     async close() {
       system?.supervisor.close();

@@ -86,6 +86,18 @@ export function desktopHandlers(parts: DesktopOptions): DesktopHandlers {
     probeRegistry: ({ address }) => probeRegistry(address),
     probeJoin: ({ address }) => probeJoin(address),
     probeListen: ({ address }) => probeListen(address),
+    probeInvitation: ({ address }) => daemon.probeInvitation(address),
+
+    async choosePath({ kind, current }) {
+      const path = await askWhatToOpen(parts, {
+        ...(current === '' ? {} : { defaultPath: current }),
+        properties:
+          kind === 'file'
+            ? ['openFile', 'showHiddenFiles']
+            : ['openDirectory', 'createDirectory', 'showHiddenFiles'],
+      });
+      return { path: path ?? '' };
+    },
 
     async previewBundle() {
       previewed = await collectDesktopBundle(parts.bundle);
@@ -103,7 +115,13 @@ export function desktopHandlers(parts: DesktopOptions): DesktopHandlers {
       return { path };
     },
     async importSettings() {
-      const path = await askWhatToOpen(parts);
+      const path = await askWhatToOpen(parts, {
+        title: parts.t()('desktop.import.title'),
+        message: parts.t()('desktop.import.confirm'),
+        properties: ['openFile'],
+        filters: [{ name: 'YAML', extensions: ['yaml', 'yml'] }],
+      });
+      if (path === undefined) throw new SyncerError('request.cancelled');
       const state = settings.importText(await read(path), path);
       parts.setLogin(state.settings.startAtLogin);
       return state;
@@ -142,20 +160,15 @@ async function askWhereToSave(
   return filePath;
 }
 
-async function askWhatToOpen({ window, t }: DesktopOptions): Promise<string> {
-  const options: Electron.OpenDialogOptions = {
-    title: t()('desktop.import.title'),
-    message: t()('desktop.import.confirm'),
-    properties: ['openFile'],
-    filters: [{ name: 'YAML', extensions: ['yaml', 'yml'] }],
-  };
+async function askWhatToOpen(
+  { window }: DesktopOptions,
+  options: Electron.OpenDialogOptions,
+): Promise<string | undefined> {
   const parent = window();
   const { filePaths } = await (parent === undefined
     ? dialog.showOpenDialog(options)
     : dialog.showOpenDialog(parent, options));
-  const [path] = filePaths;
-  if (path === undefined) throw new SyncerError('request.cancelled');
-  return path;
+  return filePaths[0];
 }
 
 async function write(file: string, content: string | Uint8Array): Promise<void> {

@@ -110,6 +110,11 @@ export const desktopContract = {
   probeRegistry: call<ProbeResult>()(z.strictObject({ address: name })),
   probeJoin: call<ProbeResult>()(z.strictObject({ address: name })),
   probeListen: call<ProbeResult>()(z.strictObject({ address: name })),
+  probeInvitation: call<ProbeResult>()(z.strictObject({ address: name })),
+  /** Lets the person choose a file or a folder, beginning at `current`. The path is empty if they cancel. */
+  choosePath: call<{ readonly path: string }>()(
+    z.strictObject({ kind: z.enum(['file', 'directory']), current: z.string().max(4096) }),
+  ),
   /** The support bundle: what it would hold, then the file. */
   previewBundle: call<BundlePreview>()(nothing),
   saveBundle: call<{ readonly path: string }>()(nothing),

@@ -6,12 +6,15 @@ import type { ControlClient } from '../../../proto/control/client.ts';
 import type { RuleLoss } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import { shellWord, wordsOf } from '../../../proto/typed-text.ts';
+import { formatDuration } from '../../../proto/health.ts';
+import { probeInvitation } from '../../mesh/trust/invitation-probe.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { afterRestart } from '../after-restart.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { durationFrom } from '../duration.ts';
 import { canAsk, isConfirmed } from '../confirm.ts';
 import { printLosses } from '../losses.ts';
+import { readGiven } from '../read-file.ts';
 import type { Session } from '../session.ts';
 
 /** How long the command waits for the new site to be connected. */
@@ -57,12 +60,17 @@ export const joinCommand: CommandSpec = {
   oneDaemon: true,
   arguments: '<code...>',
   about: 'cli.about.join',
-  examples: ['syncer join 4G51A-0A00A-7ZQY1-…'],
+  examples: ['syncer join 4G51A-0A00A-7ZQY1-…', 'syncer join --dry-run @invitation.txt'],
+  options: [{ flags: '--dry-run', about: 'cli.option.join-dry-run' }],
   exits: ['permission', 'config'],
-  async run(session, parts) {
+  async run(session, parts, { dryRun }) {
     const { t } = session;
+    const typed = parts.join(' ');
+    // Other users of the machine can read a command line.
+    const code = typed.startsWith('@') ? readGiven(typed.slice(1)) : typed;
+    if (dryRun === true) return preview(session, code);
     const client = await session.connect();
-    const { site, sites } = await client.call('joinPool', { code: parts.join(' ') });
+    const { site, sites } = await client.call('joinPool', { code });
     if (!session.json) session.line(t('cli.say.joined', { site, sites: sites.join(', ') }));
     const back = await afterRestart(session, client);
     const connected = back === undefined ? [] : await connectedSites(session, back);
@@ -75,6 +83,19 @@ export const joinCommand: CommandSpec = {
     return isConnected ? exitCodes.ok : exitCodes.unavailable;
   },
 };
+
+async function preview(session: Session, code: string): Promise<number> {
+  const { t } = session;
+  const result = await probeInvitation(code);
+  const { validMs, ...facts } = result.detail;
+  if (session.json) session.printJson(result);
+  else if (validMs === undefined) session.paragraph(t('cli.say.join-preview-unnamed', facts));
+  else {
+    const valid = formatDuration(Number(validMs), t);
+    session.paragraph(t('cli.say.join-preview', { ...facts, valid }));
+  }
+  return exitCodes.ok;
+}
 
 async function connectedSites(session: Session, client: ControlClient): Promise<readonly string[]> {
   const { io } = session;

@@ -6,11 +6,14 @@ import {
   type JoinRequest,
   type JoinResponse,
   type Knowledge,
+  type PreviewRequest,
+  type PreviewResponse,
   type SiteTokens,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 
 interface Methods {
   readonly join: readonly [JoinRequest, JoinResponse];
+  readonly preview: readonly [PreviewRequest, PreviewResponse];
   readonly exchange: readonly [Knowledge, Knowledge];
   readonly shareTokens: readonly [SiteTokens, SiteTokens];
 }

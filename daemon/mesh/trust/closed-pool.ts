@@ -5,15 +5,17 @@ import { hash } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import { Emitter } from '../../../proto/emitter.ts';
 import { SyncerError } from '../../../proto/errors.ts';
+import type { UsedInvitation } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type {
   JoinRequest,
   JoinResponse,
   Knowledge,
+  PreviewResponse,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../support/stored-file.ts';
 import { writeCode } from './code.ts';
-import { Invitations } from './invitations.ts';
+import { hashOf, Invitations, shortId } from './invitations.ts';
 import {
   poolText,
   readPool,
@@ -59,6 +61,8 @@ export interface PoolChange {
 
 export interface Invited {
   readonly code: string;
+  /** As in `usedInvitations`. */
+  readonly id: string;
   readonly expiresMs: number;
 }
 
@@ -204,7 +208,24 @@ export class ClosedPool {
     this.#file?.write(this.#text({ invitations: [...kept] }));
     this.#invitations.kept = kept;
     this.retryWrites();
-    return { code: writeCode({ addresses, root: this.root, secret }), expiresMs };
+    const code = writeCode({ addresses, root: this.root, secret });
+    return { code, id: shortId(hashOf(secret)), expiresMs };
+  }
+
+  /** Says whom the holder of a secret would join. Throws `invite.…`, and counts a wrong secret, as `admit` does. */
+  preview(secret: Uint8Array, address: string): PreviewResponse {
+    const { endsMs } = this.#invitations.find(secret, '', address);
+    return { site: this.site, validMs: endsMs - this.#clock.nowMs(), replica: false };
+  }
+
+  /** Who has joined with an invitation of this syncer, until that invitation would have expired. */
+  get usedInvitations(): readonly UsedInvitation[] {
+    return this.#invitations.kept.flatMap(({ hash: secretHash, usedBy, isOver }) => {
+      const admitted = usedBy && this.roster.admissionOf(usedBy.root);
+      if (admitted === undefined || isOver === true) return [];
+      const { site, node, atMs } = admitted;
+      return [{ id: shortId(secretHash), site, node, usedMs: atMs }];
+    });
   }
 
   /** Admits a syncer that presents the secret of an invitation. Throws `invite.…`. */

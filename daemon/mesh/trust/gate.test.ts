@@ -16,7 +16,7 @@ import { credentialsFor } from './certificates.ts';
 import { createPool } from './enrolment.ts';
 import { ClosedPool } from './closed-pool.ts';
 import { createGate } from './gate.ts';
-import { joinPool } from './join.ts';
+import { joinPool, previewInvitation } from './join.ts';
 import { shareTokens, type TokenList } from './shared-tokens.ts';
 import { makeSiteKey } from './site-key.ts';
 import { consentText } from './statement.ts';
@@ -104,6 +104,20 @@ it('a code admits one site, once, under its own name, and before it expires', as
   expect(await failing(enter(invite(-1), 'xian'))).toBe('invite.ended');
   await enter(invite(), 'beijing', true);
   expect(pool.roster.rootsOf('beijing')).toHaveLength(2);
+});
+
+it('a preview names the inviter without using the code, and the inviter knows who has used it', async () => {
+  const { code, id } = pool.invite([address], day);
+  const preview = await previewInvitation(code, Date.now());
+  expect(preview).toMatchObject({ address, site: 'beijing', replica: false });
+  expect(preview.validMs).toBeGreaterThan(day / 2);
+  expect(pool.usedInvitations.filter((one) => one.id === id)).toEqual([]);
+  await enter(code, 'harbin');
+  expect(pool.usedInvitations.filter((one) => one.id === id)).toMatchObject([
+    { site: 'harbin', node: 'harbin-1' },
+  ]);
+  expect(await failing(previewInvitation(code, Date.now()))).toBe('invite.used');
+  expect(await failing(previewInvitation(invite(-1), Date.now()))).toBe('invite.ended');
 });
 
 it('cloned machines get different names', async () => {

@@ -11,6 +11,8 @@ import {
   type JoinRequest,
   type JoinResponse,
   type Knowledge,
+  type PreviewRequest,
+  type PreviewResponse,
   type SiteTokens,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Gate } from '../replication/certificates.ts';
@@ -106,6 +108,13 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
           (error: unknown) => callback(toServiceError(error)),
         );
     }) satisfies handleUnaryCall<JoinRequest, JoinResponse>,
+    preview: ((call, callback) => {
+      try {
+        callback(null, pool.preview(call.request.secret, hostOf(call.getPeer())));
+      } catch (error) {
+        callback(toServiceError(error));
+      }
+    }) satisfies handleUnaryCall<PreviewRequest, PreviewResponse>,
     exchange: ((call, callback) => {
       pool.recall(call.request.statements.slice(0, 1));
       callback(refusal(pool, callers.get(call.getPeer())));

@@ -101,3 +101,8 @@ function lifetimeOf({ madeMs, endsMs }: StoredInvitation): Lifetime {
 export function hashOf(secret: Uint8Array): string {
   return hash('sha256', secret, 'hex');
 }
+
+/** Names an invitation to people who may not know its secret. */
+export function shortId(secretHash: string): string {
+  return secretHash.slice(0, 8);
+}

@@ -1,11 +1,11 @@
 // Joins a pool with an invitation. Nothing is sent before it is certain who answers.
 
-import { ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
+import { ChannelCredentials, status, type ServiceError } from '@grpc/grpc-js';
 import { X509Certificate } from 'node:crypto';
 import { connect, createSecureContext } from 'node:tls';
 import { fromServiceError } from '../../../proto/control/error-transport.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import type { JoinResponse } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import type { JoinResponse, PreviewResponse } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import { readAddress } from '../../support/address.ts';
 import { enterPool, type EnrolmentTarget } from './enrolment.ts';
 import { callPool } from './call.ts';
@@ -18,6 +18,8 @@ import { pemOf, readRoot, type Root } from './site-key.ts';
 const timeoutMs = 5_000;
 /** The inviter may be restarting just now. */
 const retryTimeoutMs = 15_000;
+/** The same while a person waits for a preview. */
+const previewRetryMs = 3_000;
 const retryIntervalMs = 500;
 
 /** Joins, and stores the membership. Returns the inviting site, and all sites. Throws `invite.…` or `store.unwritable`. */
@@ -28,7 +30,7 @@ export async function joinPool(
 ): Promise<{ readonly site: string; readonly sites: readonly string[] }> {
   const invitation = readCode(typed);
   const key = joiningKey(place.dataDir, hashOf(invitation.secret));
-  const { address, root } = await findInviter(invitation, nowMs);
+  const { address, root } = await findInviter(invitation, nowMs, retryTimeoutMs);
   const { site, node, isReplica: replica } = place;
   const request = {
     secret: Buffer.from(invitation.secret),
@@ -39,10 +41,7 @@ export async function joinPool(
     consent: key.sign(consentText(site)),
     nowMs,
   };
-  const context = createSecureContext({ ca: pemOf(root.bytes), minVersion: 'TLSv1.3' });
-  const credentials = ChannelCredentials.createFromSecureContext(context, {
-    checkServerIdentity: () => undefined,
-  });
+  const credentials = credentialsOf(root);
   let answer: JoinResponse;
   try {
     answer = await callPool('join', request, { address, credentials, timeoutMs: retryTimeoutMs });
@@ -58,6 +57,35 @@ export async function joinPool(
   return { site: answer.site, sites };
 }
 
+/**
+ * Asks whom a code would join, without using it. An older syncer only proves that it has made the code. Throws
+ * `invite.…`.
+ */
+export async function previewInvitation(
+  typed: string,
+  nowMs: number,
+): Promise<{ readonly address: string } & Partial<PreviewResponse>> {
+  const invitation = readCode(typed);
+  const { address, root } = await findInviter(invitation, nowMs, previewRetryMs);
+  const to = { address, credentials: credentialsOf(root), timeoutMs };
+  try {
+    return {
+      address,
+      ...(await callPool('preview', { secret: Buffer.from(invitation.secret) }, to)),
+    };
+  } catch (error) {
+    if ((error as ServiceError).code === status.UNIMPLEMENTED) return { address };
+    throw fromServiceError(error as ServiceError, to);
+  }
+}
+
+function credentialsOf(root: Root): ChannelCredentials {
+  const context = createSecureContext({ ca: pemOf(root.bytes), minVersion: 'TLSv1.3' });
+  return ChannelCredentials.createFromSecureContext(context, {
+    checkServerIdentity: () => undefined,
+  });
+}
+
 /** Returns `address` with the port of another one. */
 function otherPort(address: string, other: string): string {
   return address.slice(0, address.lastIndexOf(':')) + other.slice(other.lastIndexOf(':'));
@@ -67,8 +95,9 @@ function otherPort(address: string, other: string): string {
 async function findInviter(
   { addresses, root: wanted }: Invitation,
   nowMs: number,
+  retryForMs: number,
 ): Promise<{ readonly address: string; readonly root: Root }> {
-  const untilMs = performance.now() + retryTimeoutMs;
+  const untilMs = performance.now() + retryForMs;
   for (;;) {
     const found = await Promise.allSettled(
       addresses.map((address) => fetchRoot(address, wanted, nowMs)),

@@ -87,6 +87,7 @@ export function createFakeDesktop(options: FakeDesktopOptions): DesktopHandlers 
       follow(() => ({ state: 'no-feed', version: '0.2.0' }) as const, signal),
     update: async () => null,
     ...fakeProbes,
+    choosePath: async () => ({ path: '/etc/syncer/chosen.pem' }),
     previewBundle: async () => ({
       files: [
         { name: 'versions.json', bytes: 212, text: '{\n  "syncer": "0.1.0"\n}\n' },

@@ -1,10 +1,13 @@
 // What the tries of addresses find: :30100 is a registry, :30190 a gossip port, :30191 an RPC port, and
-// every port is free to listen at but 1.
+// every port is free to listen at but 1. Every invitation is from shanghai.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DesktopHandlers } from '../../../proto/ipc/contract.ts';
 
-export const fakeProbes: Pick<DesktopHandlers, 'probeRegistry' | 'probeJoin' | 'probeListen'> = {
+export const fakeProbes: Pick<
+  DesktopHandlers,
+  'probeRegistry' | 'probeJoin' | 'probeListen' | 'probeInvitation'
+> = {
   probeRegistry: async ({ address }) => {
     await sleep(30);
     if (!address.startsWith('http')) {
@@ -14,7 +17,7 @@ export const fakeProbes: Pick<DesktopHandlers, 'probeRegistry' | 'probeJoin' | '
       ? {
           ok: true,
           found: 'servicecenter',
-          detail: { version: '2.3.0', services: 214, tookMs: 12 },
+          detail: { version: '2.3.0', services: 214, instances: 1_412, tookMs: 12 },
         }
       : { ok: false, found: 'nothing', detail: { reason: 'connect ECONNREFUSED' } };
   },
@@ -30,4 +33,9 @@ export const fakeProbes: Pick<DesktopHandlers, 'probeRegistry' | 'probeJoin' | '
     address.endsWith(':1')
       ? { ok: false, found: 'in-use', detail: {} }
       : { ok: true, found: 'free', detail: {} },
+  probeInvitation: async () => ({
+    ok: true,
+    found: 'site',
+    detail: { site: 'shanghai', address: '10.0.0.11:30191', validMs: 23 * 3_600_000 },
+  }),
 };
