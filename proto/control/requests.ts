@@ -283,6 +283,7 @@ export const requests = {
       probeRegistry: probe('registry'),
       probeJoin: probe('join'),
       probeListen: probe('listen'),
+      probeInvitation: probe('invitation'),
     },
   },
 } as const satisfies {

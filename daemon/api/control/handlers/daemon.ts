@@ -3,6 +3,7 @@
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import { because } from '../../../model/reason.ts';
+import { probeInvitation } from '../../../mesh/trust/invitation-probe.ts';
 import { textArguments } from '../../../../proto/health.ts';
 import type { ProbeResult } from '../../../../proto/probes/result.ts';
 import { probeJoin } from '../../../../proto/probes/join-probe.ts';
@@ -83,5 +84,6 @@ function probeOf(kind: string): (address: string) => Promise<ProbeResult> {
   if (kind === 'registry') return probeRegistry;
   if (kind === 'join') return probeJoin;
   if (kind === 'listen') return probeListen;
-  throw wrongArgument('kind', kind, 'registry, join, listen');
+  if (kind === 'invitation') return probeInvitation;
+  throw wrongArgument('kind', kind, 'registry, join, listen, invitation');
 }

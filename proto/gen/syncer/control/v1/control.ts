@@ -39,6 +39,8 @@ export interface InviteResponse {
   addresses: string[];
   /** The daemon starts anew to open its ports. */
   restarts: boolean;
+  /** As in `Pool.used`. */
+  id?: string | undefined;
 }
 
 export interface JoinPoolRequest {
@@ -102,6 +104,20 @@ export interface Pool {
   expelled: string[];
   /** When the certificate in use ends; it is renewed long before. */
   certificateEndsMs?: number | undefined;
+  /** Invitations of this syncer that were used, until they would have expired. */
+  used?: UsedInvitations | undefined;
+}
+
+export interface UsedInvitations {
+  invitations: UsedInvitation[];
+}
+
+export interface UsedInvitation {
+  id: string;
+  /** Who has joined with it. */
+  site: string;
+  node: string;
+  usedMs: number;
 }
 
 export interface VersionRequest {
@@ -1162,7 +1178,7 @@ export interface AcceptResponse {
 }
 
 export interface ProbeAddressRequest {
-  /** `registry`, `join`, `listen`. */
+  /** `registry`, `join`, `listen`; `invitation`: the address is the code of one, which is not used. */
   kind: string;
   address: string;
 }
@@ -1321,7 +1337,7 @@ export const InviteRequest: MessageFns<InviteRequest> = {
 };
 
 function createBaseInviteResponse(): InviteResponse {
-  return { code: '', expiresMs: 0, addresses: [], restarts: false };
+  return { code: '', expiresMs: 0, addresses: [], restarts: false, id: undefined };
 }
 
 export const InviteResponse: MessageFns<InviteResponse> = {
@@ -1337,6 +1353,9 @@ export const InviteResponse: MessageFns<InviteResponse> = {
     }
     if (message.restarts !== false) {
       writer.uint32(32).bool(message.restarts);
+    }
+    if (message.id !== undefined) {
+      writer.uint32(402).string(message.id);
     }
     return writer;
   },
@@ -1386,6 +1405,14 @@ export const InviteResponse: MessageFns<InviteResponse> = {
             message.restarts = reader.bool();
             continue;
           }
+          case 50: {
+            if (tag !== 402) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1407,6 +1434,7 @@ export const InviteResponse: MessageFns<InviteResponse> = {
     message.expiresMs = object.expiresMs ?? 0;
     message.addresses = object.addresses?.map((e) => e) || [];
     message.restarts = object.restarts ?? false;
+    message.id = object.id ?? undefined;
     return message;
   },
 };
@@ -1901,6 +1929,7 @@ function createBasePool(): Pool {
     expelledBy: '',
     expelled: [],
     certificateEndsMs: undefined,
+    used: undefined,
   };
 }
 
@@ -1923,6 +1952,9 @@ export const Pool: MessageFns<Pool> = {
     }
     if (message.certificateEndsMs !== undefined) {
       writer.uint32(41).double(message.certificateEndsMs);
+    }
+    if (message.used !== undefined) {
+      UsedInvitations.encode(message.used, writer.uint32(402).fork()).join();
     }
     return writer;
   },
@@ -1988,6 +2020,14 @@ export const Pool: MessageFns<Pool> = {
             message.certificateEndsMs = reader.double();
             continue;
           }
+          case 50: {
+            if (tag !== 402) {
+              break;
+            }
+
+            message.used = UsedInvitations.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2011,6 +2051,156 @@ export const Pool: MessageFns<Pool> = {
     message.expelledBy = object.expelledBy ?? '';
     message.expelled = object.expelled?.map((e) => e) || [];
     message.certificateEndsMs = object.certificateEndsMs ?? undefined;
+    message.used =
+      object.used !== undefined && object.used !== null
+        ? UsedInvitations.fromPartial(object.used)
+        : undefined;
+    return message;
+  },
+};
+
+function createBaseUsedInvitations(): UsedInvitations {
+  return { invitations: [] };
+}
+
+export const UsedInvitations: MessageFns<UsedInvitations> = {
+  encode(message: UsedInvitations, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.invitations) {
+      UsedInvitation.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UsedInvitations {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUsedInvitations();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.invitations.push(UsedInvitation.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<UsedInvitations>): UsedInvitations {
+    return UsedInvitations.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<UsedInvitations>): UsedInvitations {
+    const message = createBaseUsedInvitations();
+    message.invitations = object.invitations?.map((e) => UsedInvitation.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseUsedInvitation(): UsedInvitation {
+  return { id: '', site: '', node: '', usedMs: 0 };
+}
+
+export const UsedInvitation: MessageFns<UsedInvitation> = {
+  encode(message: UsedInvitation, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== '') {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.site !== '') {
+      writer.uint32(18).string(message.site);
+    }
+    if (message.node !== '') {
+      writer.uint32(26).string(message.node);
+    }
+    if (message.usedMs !== 0) {
+      writer.uint32(33).double(message.usedMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UsedInvitation {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUsedInvitation();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 33) {
+              break;
+            }
+
+            message.usedMs = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<UsedInvitation>): UsedInvitation {
+    return UsedInvitation.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<UsedInvitation>): UsedInvitation {
+    const message = createBaseUsedInvitation();
+    message.id = object.id ?? '';
+    message.site = object.site ?? '';
+    message.node = object.node ?? '';
+    message.usedMs = object.usedMs ?? 0;
     return message;
   },
 };

@@ -47,6 +47,20 @@ export interface JoinResponse {
   neighbours: Neighbour[];
 }
 
+export interface PreviewRequest {
+  /** Of the invitation. */
+  secret: Buffer;
+}
+
+export interface PreviewResponse {
+  /** The site that has invited. */
+  site: string;
+  /** How much longer the invitation is valid. */
+  validMs: number;
+  /** The invitation is for another syncer of that site. */
+  replica: boolean;
+}
+
 /** What members know of their pool. */
 export interface Knowledge {
   statements: SignedText[];
@@ -309,6 +323,140 @@ export const JoinResponse: MessageFns<JoinResponse> = {
     message.founder = object.founder ?? '';
     message.site = object.site ?? '';
     message.neighbours = object.neighbours?.map((e) => Neighbour.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBasePreviewRequest(): PreviewRequest {
+  return { secret: Buffer.alloc(0) };
+}
+
+export const PreviewRequest: MessageFns<PreviewRequest> = {
+  encode(message: PreviewRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.secret.length !== 0) {
+      writer.uint32(10).bytes(message.secret);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PreviewRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePreviewRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.secret = Buffer.from(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<PreviewRequest>): PreviewRequest {
+    return PreviewRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PreviewRequest>): PreviewRequest {
+    const message = createBasePreviewRequest();
+    message.secret = object.secret ?? Buffer.alloc(0);
+    return message;
+  },
+};
+
+function createBasePreviewResponse(): PreviewResponse {
+  return { site: '', validMs: 0, replica: false };
+}
+
+export const PreviewResponse: MessageFns<PreviewResponse> = {
+  encode(message: PreviewResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== '') {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.validMs !== 0) {
+      writer.uint32(17).double(message.validMs);
+    }
+    if (message.replica !== false) {
+      writer.uint32(24).bool(message.replica);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PreviewResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePreviewResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
+              break;
+            }
+
+            message.validMs = reader.double();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.replica = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<PreviewResponse>): PreviewResponse {
+    return PreviewResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PreviewResponse>): PreviewResponse {
+    const message = createBasePreviewResponse();
+    message.site = object.site ?? '';
+    message.validMs = object.validMs ?? 0;
+    message.replica = object.replica ?? false;
     return message;
   },
 };
@@ -686,6 +834,18 @@ export const PoolServiceService = {
       Buffer.from(JoinResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): JoinResponse => JoinResponse.decode(value),
   },
+  /** The same site asks whom it would join. The invitation is not used. */
+  preview: {
+    path: '/syncer.pool.v1.PoolService/Preview' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: PreviewRequest): Buffer =>
+      Buffer.from(PreviewRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): PreviewRequest => PreviewRequest.decode(value),
+    responseSerialize: (value: PreviewResponse): Buffer =>
+      Buffer.from(PreviewResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): PreviewResponse => PreviewResponse.decode(value),
+  },
   /** Between members: both sides end with all that either of them knew. */
   exchange: {
     path: '/syncer.pool.v1.PoolService/Exchange' as const,
@@ -712,6 +872,8 @@ export const PoolServiceService = {
 export interface PoolServiceServer extends UntypedServiceImplementation {
   /** Asked by a site that has an invitation and no certificate yet. */
   join: handleUnaryCall<JoinRequest, JoinResponse>;
+  /** The same site asks whom it would join. The invitation is not used. */
+  preview: handleUnaryCall<PreviewRequest, PreviewResponse>;
   /** Between members: both sides end with all that either of them knew. */
   exchange: handleUnaryCall<Knowledge, Knowledge>;
   /** Between the syncers of one site: both end with the same tokens. */
@@ -734,6 +896,22 @@ export interface PoolServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: JoinResponse) => void,
+  ): ClientUnaryCall;
+  /** The same site asks whom it would join. The invitation is not used. */
+  preview(
+    request: PreviewRequest,
+    callback: (error: ServiceError | null, response: PreviewResponse) => void,
+  ): ClientUnaryCall;
+  preview(
+    request: PreviewRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: PreviewResponse) => void,
+  ): ClientUnaryCall;
+  preview(
+    request: PreviewRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: PreviewResponse) => void,
   ): ClientUnaryCall;
   /** Between members: both sides end with all that either of them knew. */
   exchange(
