@@ -36,6 +36,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Why a service, an application or an address cannot be reached.',
     'zh-CN': '为什么访问不到某个服务、应用或地址。',
   },
+  impact: {
+    en: 'The services that would have no instance left here if a site failed, and their callers.',
+    'zh-CN': '某个站点故障后在本站点将没有实例的服务，以及它们的调用方。',
+  },
   suggest: { en: 'Completions for the subject of `why`.', 'zh-CN': '`why` 查询对象的补全建议。' },
   plan: {
     en: 'What would be written, optionally with other rules (YAML).',

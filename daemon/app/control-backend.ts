@@ -69,6 +69,7 @@ export function controlBackend(
           .filter(({ registryKind }) => registryKind !== '')
           .map((link) => [link.cluster, link.registryKind]),
       ),
+    consumersOf: sameRegistry.driver.consumersOf,
     checkContext: () => ({
       ...checkContextOf(config, clock, {
         node,

@@ -14,6 +14,7 @@ import { demoCommand } from './commands/demo.ts';
 import { doctorCommand } from './commands/doctor.ts';
 import { explainCommand } from './commands/explain.ts';
 import { heldCommand } from './commands/held.ts';
+import { impactCommand } from './commands/impact.ts';
 import { instancesCommand } from './commands/instances.ts';
 import { keysCommand } from './commands/keys.ts';
 import { labCommand } from './commands/lab.ts';
@@ -45,6 +46,7 @@ export const commands: readonly CommandSpec[] = [
   servicesCommand,
   instancesCommand,
   whyCommand,
+  impactCommand,
   diffCommand,
   explainCommand,
   planCommand,

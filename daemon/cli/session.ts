@@ -97,12 +97,13 @@ export function createSession(
     },
     line,
     linesOf(print) {
+      const before = out;
       let printed = '';
       out = (text) => (printed += text);
       try {
         print();
       } finally {
-        out = io.out;
+        out = before;
       }
       return printed.trimEnd().split('\n');
     },

@@ -19,15 +19,21 @@ import type { Cell } from './table.ts';
 
 /** Prints the whole state. */
 export function printState(session: Session, state: State): void {
-  const { summary, figures, registry } = state;
   printSentence(session, state);
-  if (figures !== undefined) printFigures(session, figures);
-  if (registry !== undefined) printRegistry(session, registry, state.nowMs);
-  if (state.pool !== undefined) printPool(session, state.pool);
+  printFacts(session, state);
   printPeers(session, state);
   printLinks(session, state.links?.links ?? [], state.nowMs);
   printObjectives(session, state.identity?.cluster ?? '', state.peers?.peers ?? []);
-  printConditions(session, summary?.conditions ?? [], state.nowMs);
+  const conditions = state.summary?.conditions ?? [];
+  if (conditions.length > 0) session.line();
+  for (const condition of conditions) printCondition(session, condition, state.nowMs);
+}
+
+/** Prints the figures, the registry and the pool. */
+export function printFacts(session: Session, { figures, registry, pool, nowMs }: State): void {
+  if (figures !== undefined) printFigures(session, figures);
+  if (registry !== undefined) printRegistry(session, registry, nowMs);
+  if (pool !== undefined) printPool(session, pool);
 }
 
 /** Prints the sentence that sums it up. */
@@ -106,7 +112,11 @@ function printPeers(session: Session, state: State): void {
     { title: t('cli.column.copies'), align: 'right', cell: (peer) => words.count(peer.copies) },
     { title: t('cli.column.pending'), align: 'right', cell: (peer) => words.count(peer.pending) },
     { title: t('cli.column.held'), align: 'right', cell: (peer) => words.count(peer.held) },
-    { title: t('cli.column.heard'), cell: (peer) => words.ago(peer.lastHeardMs, nowMs) },
+    {
+      title: t('cli.column.heard'),
+      spare: true,
+      cell: (peer) => words.ago(peer.lastHeardMs, nowMs),
+    },
     {
       title: t('cli.column.gone-in'),
       cell: (peer) => words.left(peer.expiresAtMs, nowMs),
@@ -146,6 +156,7 @@ function printLinks(session: Session, links: readonly Link[], nowMs: number): vo
     },
     {
       title: t('cli.column.worst'),
+      spare: true,
       align: 'right',
       cell: (link) => figure(session, link, 'worst'),
     },
@@ -224,18 +235,21 @@ function printObjectives(session: Session, own: string, peers: readonly Peer[]):
   }
 }
 
-function printConditions(session: Session, conditions: readonly Condition[], nowMs: number): void {
-  if (conditions.length === 0) return;
-  session.line();
-  for (const { severity, text, remedy } of conditions) {
-    const { mark, tone } = markOf(severity);
-    if (text !== undefined) {
-      const rendered = renderText(text, session.t, nowMs);
-      session.paragraph(rendered, '  ', `${session.style.paint(mark, tone)} `);
-    }
-    if (remedy !== undefined)
-      session.paragraph(renderText(remedy, session.t, nowMs), '    ', '  → ');
+/** Prints what is wrong, and its remedy. */
+export function printCondition(
+  session: Session,
+  { severity, text, remedy }: Condition,
+  nowMs: number,
+): void {
+  const { mark, tone } = markOf(severity);
+  if (text !== undefined) {
+    session.paragraph(
+      renderText(text, session.t, nowMs),
+      '  ',
+      `${session.style.paint(mark, tone)} `,
+    );
   }
+  if (remedy !== undefined) session.paragraph(renderText(remedy, session.t, nowMs), '    ', '  → ');
 }
 
 /** A state as a cell: its mark, its word, its colour. */

@@ -1,5 +1,5 @@
-// Tables that fit the terminal. Columns are as wide as their content. If they do not fit, the widest
-// ones are cut.
+// Tables that fit the terminal. Columns are as wide as their content. If they do not fit, spare columns
+// are left out, and then the widest ones are cut.
 
 import stringWidth from 'string-width';
 import { harmless } from '../../proto/harmless.ts';
@@ -15,8 +15,8 @@ export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => string | Cell;
   readonly align?: 'left' | 'right';
-  /** Where to cut a text that does not fit. The default is its end. */
-  readonly cut?: 'middle';
+  /** Left out before any other column is cut. */
+  readonly spare?: boolean;
   /** Shown with `--output wide` only. */
   readonly wide?: boolean;
 }
@@ -38,18 +38,29 @@ export function renderTable<Row>(
   columns: readonly Column<Row>[],
   layout: TableLayout,
 ): readonly string[] {
-  const shown = columns.filter((column) => layout.wide || column.wide !== true);
-  const body = rows.map((row) => shown.map((column) => cellOf(column.cell(row))));
-  const natural = shown.map((column, index) =>
-    Math.max(stringWidth(column.title), ...body.map((row) => stringWidth(row[index]?.text ?? ''))),
+  const measured = columns
+    .filter((column) => layout.wide || column.wide !== true)
+    .map((column) => {
+      const cells = rows.map((row) => cellOf(column.cell(row)));
+      const width = cells.reduce(
+        (most, { text }) => Math.max(most, stringWidth(text)),
+        stringWidth(column.title),
+      );
+      return { ...column, cells, width };
+    });
+  const room = layout.wide ? Infinity : layout.columns;
+  const shown = withoutSpare(measured, room);
+  const widths = fit(
+    shown.map(({ width }) => width),
+    room,
   );
-  const widths = layout.wide ? natural : fit(natural, layout.columns);
+  const body = rows.map((_, row) => shown.map(({ cells }) => cells[row] ?? { text: '' }));
   const line = (cells: readonly Cell[]): string =>
     cells
       .map(({ text, tone }, index) => {
         const width = widths[index] ?? 0;
         const column = shown[index];
-        const cut = column?.cut === 'middle' ? truncateMiddle(text, width) : truncate(text, width);
+        const cut = isSentence(text) ? truncate(text, width) : truncateMiddle(text, width);
         const filled = pad(cut, width, column?.align ?? 'left');
         return layout.style.paint(filled, tone ?? 'plain');
       })
@@ -58,12 +69,29 @@ export function renderTable<Row>(
   return [line(shown.map(({ title }) => ({ text: title, tone: 'quiet' }))), ...body.map(line)];
 }
 
+/** A sentence is cut at its end. Names and addresses are cut in the middle, because they differ at the end. */
+function isSentence(text: string): boolean {
+  return /^(\S+ ){3}|[，。：；]/u.test(text);
+}
+
+function totalOf(widths: readonly number[]): number {
+  return widths.reduce((sum, width) => sum + width, 0) + gap * Math.max(0, widths.length - 1);
+}
+
+/** Leaves out spare columns, the last one first, until the others fit. */
+function withoutSpare<Measured extends { readonly width: number; readonly spare?: boolean }>(
+  columns: readonly Measured[],
+  room: number,
+): readonly Measured[] {
+  const last = columns.findLastIndex(({ spare }) => spare === true);
+  if (last < 0 || totalOf(columns.map(({ width }) => width)) <= room) return columns;
+  return withoutSpare(columns.toSpliced(last, 1), room);
+}
+
 /** Shrinks the widest column, step by step, until all columns fit. */
 function fit(natural: readonly number[], columns: number): readonly number[] {
   const widths = [...natural];
-  const total = (): number =>
-    widths.reduce((sum, width) => sum + width, 0) + gap * Math.max(0, widths.length - 1);
-  for (let excess = total() - columns; excess > 0; excess = total() - columns) {
+  for (let excess = totalOf(widths) - columns; excess > 0; excess = totalOf(widths) - columns) {
     const widest = widths.indexOf(Math.max(...widths));
     const width = widths[widest];
     if (width === undefined || width <= narrowest) break;

@@ -1,7 +1,8 @@
 // Builds a driver from a source and a sink. This is the only way in which a driver reaches the informer and the writer.
 
 import { BackgroundWrites } from './background-writes.ts';
-import type { DriverEnvironment, InstanceRef, RegistryDriver } from './driver.ts';
+import type { Service } from '../model/service.ts';
+import type { Consumer, DriverEnvironment, InstanceRef, RegistryDriver } from './driver.ts';
 import { Informer } from './informer/informer.ts';
 import type { Cached, InformerContext, Source } from './informer/source.ts';
 import type { Sink, Traits } from './writer/sink.ts';
@@ -38,6 +39,8 @@ export interface DriverParts<Raw, Data = undefined> extends Partial<
   readonly source: Source<Data>;
   readonly sink: Sink<Raw>;
   readonly traits?: Traits;
+  /** Built-in drivers only. Returns `undefined` if the registry does not tell who asks for this service. */
+  consumersOf?(service: Service, signal: AbortSignal): Promise<readonly Consumer[] | undefined>;
   /** Closes the connections, which also ends the requests in flight. */
   close?(): Promise<void> | void;
 }
@@ -90,6 +93,10 @@ export function assembleDriver<Raw, Data = undefined>(
     ...(normalise && { normalise }),
     ...(losses && { losses }),
     blindSpots,
+    async consumersOf(serviceId, signal) {
+      const service = cache.service(serviceId);
+      return service && (await parts.consumersOf?.(service, signal));
+    },
     renewEveryMs: traits.renewEveryMs,
     longestLeaseSeconds: traits.longestLeaseSeconds,
     writesPerCall: traits.writesPerCall,

@@ -151,6 +151,14 @@ export interface Loss {
   readonly value: string;
 }
 
+/** An application that has asked the registry for a service. */
+export interface Consumer {
+  /** Its address, if the registry knows no name. */
+  readonly name: string;
+  /** Set if the registry remembers consumers that have ended: this one runs while its service has instances. */
+  readonly serviceId?: string;
+}
+
 /** What `status` shows of the server. */
 export interface RegistryFacts {
   readonly kind: string;
@@ -270,6 +278,10 @@ export interface RegistryDriver {
   /** The registry treats `Orders` and `orders` as the same name. */
   readonly ignoresCase?: boolean | undefined;
   readonly blindSpots?: (() => BlindSpots) | undefined;
+  /** Built-in drivers only. Returns `undefined` if the registry does not tell who asks for this service. */
+  readonly consumersOf?:
+    | ((serviceId: string, signal: AbortSignal) => Promise<readonly Consumer[] | undefined>)
+    | undefined;
 }
 
 /** Places in the registry whose instances are not exported, as people name them. */

@@ -118,6 +118,11 @@ export const requests = {
   },
   explain: { role: 'viewer', routes: { explain: body({ subject: name }) } },
   why: { role: 'viewer', routes: { why: body({ subject: name }) } },
+  getImpact: {
+    role: 'viewer',
+    timeoutMs: slow,
+    routes: { impact: body({ cluster: name, limit: z.int().min(0).max(100_000) }) },
+  },
   suggest: { role: 'viewer', routes: { suggest: body({ text: name }) } },
   plan: {
     role: 'viewer',

@@ -119,6 +119,7 @@ export function fixtureBackend(
     }),
     poolView: () => ({ peers: [], conflicts: [], replicas: [] }),
     troubles: () => [],
+    consumersOf: undefined,
     peerRegistryKinds: () => new Map([['shanghai', 'eureka']]),
     certificates: () => [],
     failingWebhooks: () => [],

@@ -15,6 +15,7 @@ import type { ImportReport } from '../../model/import-report.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
 import type { Auth } from '../auth/auth.ts';
 import type { AcceptResponse, Person } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { RegistryDriver } from '../../registry/driver.ts';
 import type { AuditLog } from '../../store/ports.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -109,6 +110,7 @@ export interface ControlBackend {
   exportLinks(): readonly ExportLink[];
   /** The kinds of the peers' registries by cluster, if known. */
   peerRegistryKinds(): ReadonlyMap<string, string>;
+  readonly consumersOf: RegistryDriver['consumersOf'];
   /** Returns the current facts for the self-checks. */
   checkContext(): CheckContext;
   /**

@@ -7,7 +7,8 @@ import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import type { CommandSpec } from '../command.ts';
 import { openScreen } from '../screen.ts';
 import type { Session } from '../session.ts';
-import { printSentence, printState } from '../status-view.ts';
+import { printFittedState } from '../status-summary.ts';
+import { printSentence } from '../status-view.ts';
 
 /** Time between two refreshes, or two attempts to connect again. */
 const minIntervalMs = 500;
@@ -41,7 +42,7 @@ export const statusCommand: CommandSpec = {
     const state = await client.call('getState', {});
     if (session.json) session.printJson(state);
     else if (options.check === true) printSentence(session, state);
-    else printState(session, state);
+    else printFittedState(session, state);
     return options.check === true ? checkCode(state) : exitCodes.ok;
   },
 };
@@ -77,7 +78,7 @@ async function watch(session: Session): Promise<void> {
           const now = merged === undefined ? update : merge(merged, update);
           merged = now;
           if (json) session.printJson(now, true);
-          else show(() => printState(session, now));
+          else show(() => printFittedState(session, now));
         }
       } catch (error) {
         if (!(error instanceof SyncerError && cuts.has(error.code))) throw error;
@@ -93,7 +94,7 @@ async function watch(session: Session): Promise<void> {
     client.close();
     screen?.close();
     // The last state stays on the terminal.
-    if (screen !== undefined && merged !== undefined) printState(session, merged);
+    if (screen !== undefined && merged !== undefined) printFittedState(session, merged);
   }
 }
 

@@ -10,6 +10,7 @@ import {
 } from '../../../daemon/api/control/row-view.ts';
 import { listServices } from '../../../daemon/api/control/service-list.ts';
 import type { InstanceFilter, InstanceRow } from '../../../daemon/sync/types.ts';
+import { impactOf } from '../../../daemon/api/control/impact.ts';
 import { suggest } from '../../../daemon/api/control/suggest.ts';
 import { why } from '../../../daemon/api/control/why.ts';
 import type {
@@ -156,6 +157,15 @@ export function createFakeDaemon({
       viewInstanceDetail(findInstance(engine, instanceId, serviceId)),
     explain: async ({ subject }) => explain(rows, subject, activity),
     why: async ({ subject }) => why(sources, subject),
+    impact: (request) =>
+      impactOf(
+        {
+          engine: { ...sources.engine, services: () => [] },
+          consumersOf: async (id) => (id.length % 2 === 0 ? [{ name: 'checkout' }] : []),
+        },
+        request,
+        new AbortController().signal,
+      ),
     suggest: async ({ text }) => ({ subjects: [...suggest(sources.engine, text)] }),
     plan: async () => ({
       items: held.map((removal) => planItem(rows, removal)),

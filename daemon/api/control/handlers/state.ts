@@ -4,6 +4,7 @@ import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/
 import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-checks.ts';
 import { topologyOf } from '../../../../proto/topology.ts';
 import { compareSites } from '../difference-list.ts';
+import { impactOf } from '../impact.ts';
 import { findInstance, listInstances } from '../instance-list.ts';
 import { streamLogs } from '../log-stream.ts';
 import { createPlanner } from '../planner.ts';
@@ -56,6 +57,7 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       requireText('subject', subject.trim());
       return why(backend, subject);
     }),
+    getImpact: serve.unary((request, signal) => impactOf(backend, request, signal)),
     suggest: serve.unary(({ text }) => ({ subjects: [...suggest(engine, text)] })),
     plan: serve.unary(({ rules }, signal, _by, inTurn) => plan(rules, signal, inTurn)),
     listDifferences: serve.unary((request) => compareSites(backend, request)),

@@ -1,5 +1,6 @@
 // The calls that the driver makes to a Nacos server, in the API of its version.
 
+import type { Consumer } from '../../driver.ts';
 import { decoded } from '../../http/json.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
 import { isOfNacosSync } from '../../codec/nacos-sync.ts';
@@ -42,6 +43,8 @@ export interface NacosApi {
     location: ServiceLocation,
     options?: ReadOptions,
   ): Promise<Result<readonly NacosInstance[]>>;
+  /** Returns the applications that subscribe to a service. Those that only ask over HTTP are not recorded. */
+  subscribers(location: ServiceLocation, signal: AbortSignal): Promise<Result<readonly Consumer[]>>;
   /** Registers an instance, and replaces any other at its address. */
   register(instance: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
   /** Registers an instance if its address is free. Returns what is registered there afterwards. */
@@ -193,6 +196,9 @@ export function createApi(
       );
       return { ok: true, value: own };
     },
+
+    subscribers: (location, signal) =>
+      ask((dialect) => dialect.subscribers(location, namespaceOf(location.project)), { signal }),
 
     register: (instance, signal) =>
       writes.run((dialect) =>

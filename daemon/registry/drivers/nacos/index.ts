@@ -17,7 +17,7 @@ import { contentKeys } from './metadata-keys.ts';
 import { nacos, nacosSettings } from './options.ts';
 import { createSubscriptions } from './push/subscriptions.ts';
 import { createRegistrar } from './registrar.ts';
-import { identityFor } from './service-id.ts';
+import { identityFor, parseServiceId } from './service-id.ts';
 import { createSink, type Found } from './sink.ts';
 import { NacosSource } from './source.ts';
 import { WriteHistory } from './write-history.ts';
@@ -94,6 +94,11 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         traits: { longestLeaseSeconds: settings.longestSilenceSeconds },
         normalise: normaliseInstance,
         losses: losses(settings.projects),
+        async consumersOf({ serviceId }, signal) {
+          const location = parseServiceId(serviceId)?.location;
+          const read = location && (await api.subscribers(location, signal));
+          return read?.ok === true ? read.value : undefined;
+        },
         close: () => client.close(),
       };
     },

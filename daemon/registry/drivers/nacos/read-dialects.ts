@@ -1,9 +1,11 @@
 // The read calls of Nacos 3.x and 2.x, each with a decoder for its answer (docs/protocols/nacos.md). The writes
 // are in write-dialects.ts.
 
-import { objectOf } from '../../http/json.ts';
+import type { Consumer } from '../../driver.ts';
+import { listIn, objectOf, stringAt } from '../../http/json.ts';
 import type { Call } from './client.ts';
 import {
+  clientName,
   decodeCounts,
   decodeData,
   decodeInstances,
@@ -12,6 +14,7 @@ import {
   type Namespace,
   type Page,
   type ServiceCount,
+  type ServiceLocation,
 } from './wire.ts';
 
 /**
@@ -45,6 +48,7 @@ export interface ServerState {
 export interface ReadDialect {
   instances(query: PageQuery): ApiRequest<Page<NacosInstance>>;
   counts(query: PageQuery): ApiRequest<Page<ServiceCount>>;
+  subscribers(location: ServiceLocation, namespace: string): ApiRequest<readonly Consumer[]>;
   namespaces(): ApiRequest<readonly Namespace[]>;
   state(): ApiRequest<ServerState>;
   /**
@@ -52,6 +56,8 @@ export interface ReadDialect {
    */
   clearOverlay(edited: NacosInstance, namespace: string): ApiRequest<void>;
 }
+
+const subscriberPage = { pageNo: '1', pageSize: '1000' } as const;
 
 /** Nacos 3.x. */
 export const readsV3: ReadDialect = {
@@ -62,6 +68,15 @@ export const readsV3: ReadDialect = {
   counts: (query) => ({
     call: read('/v3/admin/ns/service/list', { ...pageForm(query), withInstances: 'false' }),
     decode: (body) => decodeCounts(decodeData(body), query.project),
+  }),
+  subscribers: ({ group, name }, namespaceId) => ({
+    call: read('/v3/admin/ns/service/subscribers', {
+      ...subscriberPage,
+      namespaceId,
+      groupName: group,
+      serviceName: name,
+    }),
+    decode: (body) => consumersIn(objectOf(decodeData(body), 'page').pageItems, 'appName'),
   }),
   namespaces: () => ({
     call: read('/v3/admin/core/namespace/list', {}),
@@ -111,6 +126,14 @@ export const readsV2: ReadDialect = {
       return decodeCounts(page, query.project);
     },
   }),
+  subscribers: ({ group, name }, namespaceId) => ({
+    call: read('/v1/ns/service/subscribers', {
+      ...subscriberPage,
+      namespaceId,
+      serviceName: `${group}@@${name}`,
+    }),
+    decode: (body) => consumersIn(objectOf(body, 'answer').subscribers, 'app'),
+  }),
   namespaces: () => ({
     call: read('/v1/console/namespaces', {}),
     decode: (body) => decodeNamespaces(objectOf(body, 'answer').data),
@@ -152,6 +175,16 @@ function pageForm({ namespace, number, size, name, group }: PageQuery): Record<s
     pageSize: String(size),
     ...(name === '' ? {} : { serviceNameParam: name, groupNameParam: group }),
   };
+}
+
+/** Leaves out syncers, which subscribe to every service. */
+function consumersIn(subscribers: unknown, nameKey: string): readonly Consumer[] {
+  return listIn(subscribers, 'subscribers').flatMap((each) => {
+    const subscriber = objectOf(each, 'subscriber');
+    if (stringAt(subscriber, 'agent').startsWith(clientName)) return [];
+    const name = stringAt(subscriber, nameKey);
+    return [{ name: ['', '-', 'unknown'].includes(name) ? stringAt(subscriber, 'ip') : name }];
+  });
 }
 
 function stateIn(state: unknown): ServerState {

@@ -5,6 +5,9 @@ import type { StringMap } from '../../../model/service.ts';
 import { AnswerError, emptyMap, listOf, objectOf, positive, type Json } from '../../http/json.ts';
 import { leaseKeys } from './metadata-keys.ts';
 
+/** Shown in consoles, and as the agent of our subscriptions. */
+export const clientName = 'ServiceCenter-Syncer';
+
 /** The location of a service: a namespace (by its project), a group and a name. */
 export interface ServiceLocation {
   readonly project: string;

@@ -2,8 +2,9 @@
 // contain no decisions.
 
 import type { Instance, Schema, StringMap } from '../../../model/service.ts';
+import type { Consumer } from '../../driver.ts';
 import type { Answer } from '../../http/answer.ts';
-import { AnswerError, decoded, listIn, objectOf } from '../../http/json.ts';
+import { AnswerError, decoded, listIn, objectOf, stringAt } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import { createSharedRead } from '../../../support/single-flight.ts';
 import { findBodies, type AskedName } from './find-bodies.ts';
@@ -87,6 +88,12 @@ export interface ServiceCenterApi {
     signal?: AbortSignal,
     use?: Call['use'],
   ): Promise<Result<Instance | undefined>>;
+  /** Returns the services that have ever asked for this one with their own id, also those without instances. */
+  consumers(
+    tenant: Tenant,
+    serviceId: string,
+    signal: AbortSignal,
+  ): Promise<Result<readonly Consumer[]>>;
   tags(tenant: Tenant, serviceId: string, signal?: AbortSignal): Promise<Result<StringMap>>;
   schemas(
     tenant: Tenant,
@@ -214,6 +221,11 @@ export function createApi(http: Client): ServiceCenterApi {
       if (!all.ok) return all;
       return { ok: true, value: all.value?.find((found) => found.instanceId === instanceId) };
     },
+    consumers: async (tenant, serviceId, signal) =>
+      decodeAnswer(
+        await get(tenant, `${serviceAt(serviceId)}/consumers`, { signal }),
+        decodeConsumers,
+      ),
     tags: async (tenant, serviceId, signal) =>
       decodeAnswer(
         await get(tenant, `${serviceAt(serviceId)}/tags?noCache=1`, { signal }),
@@ -278,6 +290,13 @@ function decodeFound(body: unknown, count: number): readonly FoundItem[] {
     for (const index of listIn(indexes, 'indexes')) place(index, item);
   }
   return Array.from(items, (item) => item ?? { kind: 'error', detail: 'left out of a batch find' });
+}
+
+function decodeConsumers(body: unknown): readonly Consumer[] {
+  return listIn(objectOf(body ?? {}, 'consumers answer').consumers, 'consumers').map((each) => {
+    const consumer = objectOf(each, 'consumer');
+    return { name: stringAt(consumer, 'serviceName'), serviceId: stringAt(consumer, 'serviceId') };
+  });
 }
 
 function decodeStatistics(body: unknown): { services: number; instances: number } {

@@ -61,6 +61,10 @@ export function createDriver(
       normalise: (instance) => defaults.normalise(instance),
       // Nothing is lost, because values that do not fit are kept in the properties.
       losses: () => [],
+      async consumersOf(service, signal) {
+        const read = await api.consumers(service, service.serviceId, signal);
+        return read.ok ? read.value : undefined;
+      },
       close: () => client.close(),
     };
   });

@@ -8,6 +8,7 @@ import {
   type OptionValues,
 } from '../../plugin/definition.ts';
 import type { Instance } from '../../../model/service.ts';
+import { consumersOf } from './consumers.ts';
 import { createContext } from './context.ts';
 import { zookeeper, zookeeperSettings } from './options.ts';
 import { createReconciler } from './reconciler.ts';
@@ -68,6 +69,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         source,
         sink: createSink(context),
         blindSpots: () => ({ unreadable: source.deniedSample() }),
+        consumersOf: (service, signal) => consumersOf(context, service, signal),
         close: () => session.close(),
       };
     },

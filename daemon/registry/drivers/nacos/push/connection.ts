@@ -11,6 +11,7 @@ import {
 import { sleep, type Clock, type Timer } from '../../../../support/clock.ts';
 import type { Json } from '../../../http/json.ts';
 import type { ServiceLocation } from '../wire.ts';
+import { clientName } from '../wire.ts';
 import { decodeMessage, encodeMessage, type Message } from './envelope.ts';
 
 export interface ConnectionOptions {
@@ -174,8 +175,7 @@ export async function openConnection(options: ConnectionOptions): Promise<PushCo
   return { request, ended: ended.promise, close: (reason) => end(reason) };
 }
 
-/** Shown in consoles. */
-const clientVersion = 'ServiceCenter-Syncer:v1';
+const clientVersion = `${clientName}:v1`;
 
 /** Waits until the server knows the connection. */
 async function untilRegistered(

@@ -1,0 +1,187 @@
+// What consumers here would lose if a site failed, and who they are.
+
+import { SyncerError } from '../../../proto/errors.ts';
+import type {
+  Callers,
+  Impact,
+  ImpactedService,
+  ImpactRequest,
+} from '../../../proto/gen/syncer/control/v1/impact.ts';
+import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';
+import type { Consumer, RegistryDriver } from '../../registry/driver.ts';
+import { inBatches } from '../../support/batches.ts';
+import { compareStrings } from '../../support/compare-strings.ts';
+import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
+
+export interface ImpactSources {
+  readonly engine: Pick<SyncEngine, 'status' | 'instances' | 'services'>;
+  readonly consumersOf: RegistryDriver['consumersOf'];
+}
+
+/** Each service costs the registry a request per version. The callers of later ones are unknown. */
+const maxAskedServices = 500;
+const concurrentRequests = 4;
+/** How long the registry may take for all callers. */
+const callersTimeoutMs = 15_000;
+const outcomes = ['lost', 'uncertain', 'version-lost'];
+
+/** The instances of one service that are up. */
+interface Supply {
+  readonly key: ServiceKey;
+  /** At the failing site. */
+  instances: number;
+  readonly failingVersions: Set<string>;
+  readonly remainingVersions: Set<string>;
+  /** Other sites whose instances cannot be relied on. */
+  readonly uncertainSites: Set<string>;
+  /** In the registry here, one for each version. */
+  readonly serviceIds: Set<string>;
+}
+
+/** Throws if the site is unknown. */
+export async function impactOf(
+  sources: ImpactSources,
+  { cluster, limit }: ImpactRequest,
+  signal: AbortSignal,
+): Promise<Impact> {
+  const status = sources.engine.status();
+  const own = cluster === status.cluster;
+  if (!own && !status.peers.some((peer) => peer.cluster === cluster)) {
+    throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
+  }
+  const supplies = suppliesOf(sources.engine.instances({}), status, cluster);
+  const affected = supplies
+    .flatMap((supply) => {
+      const service = judge(supply);
+      return service === undefined ? [] : [{ supply, service }];
+    })
+    .sort((a, b) => worstFirst(a.service, b.service));
+  const listed = limit === 0 ? affected : affected.slice(0, limit);
+  const current = status.condition.state === 'answering';
+  const asked = current ? listed.slice(0, maxAskedServices).map(({ supply }) => supply) : [];
+  const callers = await callersOf(sources, asked, signal);
+  const count = (outcome: string): number =>
+    affected.filter(({ service }) => service.outcome === outcome).length;
+  return {
+    cluster,
+    own,
+    current,
+    services: listed.map(({ supply, service }) => ({ ...service, callers: callers.get(supply) })),
+    lost: count('lost'),
+    versionsLost: count('version-lost'),
+    uncertain: count('uncertain'),
+    unaffected: supplies.length - affected.length,
+  };
+}
+
+/** Returns the services that have an instance up at the failing site. */
+function suppliesOf(rows: Iterable<InstanceRow>, status: SyncStatus, failing: string): Supply[] {
+  const unreliable = new Set(
+    status.peers
+      .filter(
+        (peer) =>
+          peer.link !== 'connected' ||
+          peer.originHealth !== 'healthy' ||
+          peer.paused ||
+          peer.relay === failing,
+      )
+      .map((peer) => peer.cluster),
+  );
+  const supplies = new Map<string, Supply>();
+  for (const row of rows) {
+    if (!(failing === status.cluster ? isUp(row) : isCallable(row))) continue;
+    const { key, originCluster, state } = row;
+    const name = withoutVersion(serviceKeyText(key));
+    const id = status.ignoresCase === true ? name.toLowerCase() : name;
+    const supply = supplies.get(id) ?? emptySupply(key);
+    supplies.set(id, supply);
+    if (state !== 'left-out' && state !== 'pending') supply.serviceIds.add(row.instance.serviceId);
+    if (originCluster === failing) {
+      supply.instances += 1;
+      supply.failingVersions.add(key.version);
+    } else if (unreliable.has(originCluster) || ['kept', 'held', 'pending'].includes(state)) {
+      supply.uncertainSites.add(originCluster);
+    } else supply.remainingVersions.add(key.version);
+  }
+  return [...supplies.values()].filter(({ instances }) => instances > 0);
+}
+
+function emptySupply(key: ServiceKey): Supply {
+  return {
+    key,
+    instances: 0,
+    failingVersions: new Set(),
+    remainingVersions: new Set(),
+    uncertainSites: new Set(),
+    serviceIds: new Set(),
+  };
+}
+
+function isUp({ instance, state }: InstanceRow): boolean {
+  return instance.status === 'UP' && state !== 'quarantined';
+}
+
+/** Whether a consumer here gets the instance, and can reach it as far as is known. */
+function isCallable(row: InstanceRow): boolean {
+  return row.state !== 'left-out' && isUp(row) && row.unreachable === undefined;
+}
+
+/** Returns `undefined` if every version would have an instance left. */
+function judge(supply: Supply): ImpactedService | undefined {
+  const { key, instances, failingVersions, remainingVersions, uncertainSites } = supply;
+  const versions = [...failingVersions].filter((each) => !remainingVersions.has(each)).sort();
+  if (versions.length === 0) return undefined;
+  const { name, app, environment } = key;
+  const service = {
+    name,
+    app,
+    environment,
+    instances,
+    versions: [],
+    remainingAt: [],
+    callers: undefined,
+  };
+  if (remainingVersions.size > 0) return { ...service, outcome: 'version-lost', versions };
+  if (uncertainSites.size === 0) return { ...service, outcome: 'lost' };
+  return { ...service, outcome: 'uncertain', remainingAt: [...uncertainSites].sort() };
+}
+
+function worstFirst(a: ImpactedService, b: ImpactedService): number {
+  return (
+    outcomes.indexOf(a.outcome) - outcomes.indexOf(b.outcome) ||
+    b.instances - a.instances ||
+    compareStrings(a.name, b.name) ||
+    compareStrings(a.app, b.app)
+  );
+}
+
+/** Leaves out the services that the registry does not tell about in time. */
+async function callersOf(
+  { engine, consumersOf }: ImpactSources,
+  supplies: readonly Supply[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<Supply, Callers>> {
+  const found = new Map<Supply, Callers>();
+  if (consumersOf === undefined || supplies.length === 0) return found;
+  const running = new Set(
+    engine.services().flatMap((row) => (row.nativeInstances > 0 ? [row.serviceId] : [])),
+  );
+  const isRunning = ({ serviceId }: Consumer): boolean =>
+    serviceId === undefined || running.has(serviceId);
+  const limited = AbortSignal.any([signal, AbortSignal.timeout(callersTimeoutMs)]);
+  const ask = async (supply: Supply): Promise<void> => {
+    const names = new Set<string>();
+    for (const serviceId of supply.serviceIds) {
+      const consumers = await consumersOf(serviceId, limited);
+      if (consumers === undefined) return;
+      for (const { name } of consumers.filter(isRunning)) names.add(name);
+    }
+    if (supply.serviceIds.size > 0) found.set(supply, { names: [...names].sort() });
+  };
+  try {
+    for (const batch of inBatches(supplies, concurrentRequests)) await Promise.all(batch.map(ask));
+  } catch (error) {
+    if (signal.aborted || !limited.aborted) throw error;
+  }
+  return found;
+}

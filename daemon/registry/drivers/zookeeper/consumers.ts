@@ -1,0 +1,34 @@
+// Dubbo's consumers at interface level: ephemeral nodes in `/dubbo/<interface>/consumers`. Other layouts record none.
+
+import type { Service } from '../../../model/service.ts';
+import { dubboServiceKey } from '../../codec/dubbo.ts';
+import type { Consumer } from '../../driver.ts';
+import { errors, ZooKeeperError } from './client/protocol.ts';
+import type { Context } from './context.ts';
+import { tryRead } from './failures.ts';
+
+export async function consumersOf(
+  context: Pick<Context, 'client' | 'roots' | 'permissionsHelp'>,
+  { properties }: Service,
+  signal: AbortSignal,
+): Promise<readonly Consumer[] | undefined> {
+  const dubboKey = properties[dubboServiceKey];
+  if (dubboKey === undefined) return undefined;
+  const [name = '', version = '', group = ''] = dubboKey.split(':');
+  const read = await tryRead(context, signal, () =>
+    context.client.children(`${context.roots.dubbo}/${name}/consumers`).catch((error: unknown) => {
+      if (error instanceof ZooKeeperError && error.code === errors.noNode) return [];
+      throw error;
+    }),
+  );
+  if (!read.ok) return undefined;
+  return read.value.flatMap((node) => {
+    // The name of a node is an encoded URL. Decoding it as a form value tolerates stray `%` signs.
+    const url = URL.parse(new URLSearchParams(`url=${node}`).get('url') ?? '');
+    if (url === null) return [];
+    const asksFor = (key: string, value: string): boolean =>
+      (url.searchParams.get(key) ?? '').split(',').some((each) => each === value || each === '*');
+    if (!asksFor('version', version) || !asksFor('group', group)) return [];
+    return [{ name: url.searchParams.get('application') ?? url.hostname }];
+  });
+}
