@@ -149,6 +149,7 @@ export const errorTable = {
   'invite.not-stored': { grpc: 'UNAVAILABLE', exit: 'io' },
   'invite.unconfirmed': { grpc: 'UNAVAILABLE', exit: 'temporary' },
   'invite.clocks-apart': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
+  'invite.for-replica': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'pool.damaged': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
   'pool.expelled': { grpc: 'FAILED_PRECONDITION', exit: 'permission' },
   'pool.own-certificates': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
@@ -251,6 +252,13 @@ export const errorTable = {
   'accept.holder-runs': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
 
   'bundle.unwritable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
+
+  'replicas.not-new': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
+  'replicas.complete': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'replicas.not-ready': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'replicas.hand-over-failed': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'replicas.switched': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'replicas.not-waiting': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
 
   'internal.bug': { grpc: 'INTERNAL', exit: 'internal' },
 } as const satisfies Record<string, ErrorEntry>;
