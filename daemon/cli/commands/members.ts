@@ -38,7 +38,6 @@ export const membersCommand: CommandSpec = {
     session.table(members, [
       {
         title: t('cli.column.member'),
-        cut: 'middle',
         cell: ({ name, self }) => (self ? t('cli.say.own', { name }) : name),
       },
       { title: t('cli.column.cluster'), cell: ({ cluster }) => cluster || '–' },

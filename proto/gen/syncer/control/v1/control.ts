@@ -20,6 +20,7 @@ import {
   type ServiceError,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
+import { Impact, ImpactRequest } from './impact.ts';
 
 export const protobufPackage = 'syncer.control.v1';
 
@@ -15272,6 +15273,17 @@ export const ControlServiceService = {
     responseSerialize: (value: WhyAnswer): Buffer => Buffer.from(WhyAnswer.encode(value).finish()),
     responseDeserialize: (value: Buffer): WhyAnswer => WhyAnswer.decode(value),
   },
+  /** Which services would have no instance left here if a site failed. */
+  getImpact: {
+    path: '/syncer.control.v1.ControlService/GetImpact' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ImpactRequest): Buffer =>
+      Buffer.from(ImpactRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ImpactRequest => ImpactRequest.decode(value),
+    responseSerialize: (value: Impact): Buffer => Buffer.from(Impact.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Impact => Impact.decode(value),
+  },
   /** What can be asked about, by the beginning of its name or address. */
   suggest: {
     path: '/syncer.control.v1.ControlService/Suggest' as const,
@@ -15754,6 +15766,8 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   explain: handleUnaryCall<ExplainRequest, Explanation>;
   /** Why can't I reach it? One sentence, one thing to do, and what they rest on. */
   why: handleUnaryCall<WhyRequest, WhyAnswer>;
+  /** Which services would have no instance left here if a site failed. */
+  getImpact: handleUnaryCall<ImpactRequest, Impact>;
   /** What can be asked about, by the beginning of its name or address. */
   suggest: handleUnaryCall<SuggestRequest, SuggestResponse>;
   plan: handleUnaryCall<PlanRequest, PlanResponse>;
@@ -15957,6 +15971,22 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: WhyAnswer) => void,
+  ): ClientUnaryCall;
+  /** Which services would have no instance left here if a site failed. */
+  getImpact(
+    request: ImpactRequest,
+    callback: (error: ServiceError | null, response: Impact) => void,
+  ): ClientUnaryCall;
+  getImpact(
+    request: ImpactRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: Impact) => void,
+  ): ClientUnaryCall;
+  getImpact(
+    request: ImpactRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: Impact) => void,
   ): ClientUnaryCall;
   /** What can be asked about, by the beginning of its name or address. */
   suggest(
