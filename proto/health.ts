@@ -35,6 +35,7 @@ export const healthTable = {
   'refused-there': 'warning',
   'peer-foreign-version': 'warning',
   'clock-skew': 'warning',
+  'link-between': 'info',
 
   'join-unreachable': 'error',
   'join-timeout': 'error',
@@ -95,6 +96,11 @@ export const healthTable = {
 } as const satisfies Record<string, Severity>;
 
 export type HealthCode = keyof typeof healthTable;
+
+/** Whether nothing new is written to the registry here while the condition lasts. No site is in sync then. */
+export function stopsWriting({ code }: { readonly code: string }): boolean {
+  return ['no-leader', 'etcd-away', 'withdrawn'].includes(code) || code.startsWith('registry-');
+}
 
 /** The overall state in one word. Each has its own icon and text. */
 export type Overall =

@@ -65,6 +65,8 @@ export interface ExportHealth {
   readonly canary?: CanaryChange | undefined;
   /** Whether some records are offered to some sites only. Then nobody may pass on the export. */
   readonly limited?: boolean | undefined;
+  /** For display. Missing or empty if it is not known. */
+  readonly registryVersion?: string | undefined;
 }
 
 /** When a site's registry accepted the last change of the canary (sync/measure/canary.ts), as in `ExportRecord`. */

@@ -30,7 +30,7 @@ import type { SyncState } from './plan/state.ts';
 import type { Reconciler } from './reconciler.ts';
 import type { Role } from './role.ts';
 
-/** How many links we report to other sites at most. More cannot be drawn (renderer/topology). */
+/** How many links each heartbeat reports at most. In a larger pool it reports only broken ones. */
 const maxReportedLinks = 10;
 
 interface EventDependencies {
@@ -91,6 +91,7 @@ export class Events implements RegistryObserver {
     }
     decisions.registry(condition);
     exporter.condition(condition, clock.nowMs());
+    this.#deps.log.updateHealth({ registryVersion: this.#deps.driver.facts().version });
     if (mayHaveLost(before, condition)) leases.renewSoon();
     if (before.state === 'unknown' && condition.state === 'answering') {
       queue.retryNow();
@@ -155,7 +156,9 @@ export class Events implements RegistryObserver {
     const { state, dirty, decisions, log } = this.#deps;
     decisions.peer(peer);
     const { all } = state.peers;
-    const reported = all.size > maxReportedLinks ? [] : [...all.values()];
+    const reported = [...all.values()]
+      .filter(({ linkState }) => all.size <= maxReportedLinks || linkState === 'silent')
+      .slice(0, maxReportedLinks);
     const links = reported.map(({ cluster, linkState: state, sinceMs }): SiteLink => {
       return { cluster, state, sinceMs };
     });

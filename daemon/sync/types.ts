@@ -90,6 +90,8 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly withheld?: number | undefined;
   /** Its links to other sites; missing if it does not report them. */
   readonly links?: readonly SiteLink[] | undefined;
+  /** Missing if it does not report it. */
+  readonly registryVersion?: string | undefined;
   /** Missing if it has no objective. */
   readonly objective?: ObjectiveStatus | undefined;
 }

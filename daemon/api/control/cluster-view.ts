@@ -4,7 +4,7 @@ import type { ClusterState } from '../../../proto/gen/syncer/control/v1/control.
 import { SyncerError } from '../../../proto/errors.ts';
 import { textOf } from '../../../proto/health.ts';
 import { encryptionText, leadCondition } from '../../monitor/health/cluster-conditions.ts';
-import type { ClusterOperations } from '../../ha/operations.ts';
+import type { ClusterOperations, ClusterView } from '../../ha/operations.ts';
 import type { ControlBackend } from './ports.ts';
 
 /** Returns the operations of cluster mode. Throws `cluster.single-mode`. */
@@ -40,7 +40,11 @@ export function viewCluster(backend: ControlBackend): ClusterState {
     },
     trouble:
       trouble === undefined ? undefined : leadCondition(cluster, trouble, leaderlessMs, nowMs).text,
-    oneMayFail: spare.type === 'yes' || spare.type === 'foreign',
+    oneMayFail: oneMayFail(view),
     oneMayFailText: textOf('health.spare', { answering: 0, members: 0, ...spare }),
   };
+}
+
+export function oneMayFail({ spare }: ClusterView): boolean {
+  return spare.type === 'yes' || spare.type === 'foreign';
 }

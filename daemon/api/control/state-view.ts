@@ -6,7 +6,7 @@ import { incidentOf } from '../../monitor/health/incident-of.ts';
 import type { LeadView } from '../../monitor/health/cluster-conditions.ts';
 import type { Condition } from '../../monitor/health/condition.ts';
 import { isRefused } from '../../monitor/health/peer-conditions.ts';
-import { overallOf, probes, sentence } from '../../monitor/health/summary.ts';
+import { isCatchingUp, overallOf, probes, sentence } from '../../monitor/health/summary.ts';
 import { readTags } from '../../mesh/membership/tags.ts';
 import type { LagFigures } from '../../model/import-report.ts';
 import type { SiteLink } from '../../model/records.ts';
@@ -24,12 +24,14 @@ import type {
   State,
   Summary,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { oneMayFail } from './cluster-view.ts';
 import type { ControlBackend, ExportLink } from './ports.ts';
 
 /** Returns the whole present state. */
 export function viewState(backend: ControlBackend): State {
   const nowMs = backend.clock.nowMs();
   const sync = backend.engine.status();
+  const replicas = backend.replicas?.view();
   return {
     nowMs,
     identity: {
@@ -38,6 +40,8 @@ export function viewState(backend: ControlBackend): State {
       version: backend.identity.version,
       startedMs: backend.identity.startedMs,
       role: sync.role,
+      leader: replicas?.leader?.node,
+      oneMayFail: replicas && oneMayFail(replicas),
     },
     summary: viewSummary(backend, sync, nowMs),
     registry: viewRegistry(sync),
@@ -166,12 +170,22 @@ function viewFigures(sync: SyncStatus): Figures {
 }
 
 function viewPeers(backend: ControlBackend, sync: SyncStatus): Peer[] {
-  const kinds = backend.peerRegistryKinds();
+  const imports = new Map(backend.importLinks().map((link) => [link.cluster, link]));
+  const leaders = new Map(
+    backend
+      .exportLinks()
+      .filter(({ state, report }) => state === 'connected' && report !== undefined)
+      .map(({ cluster, node }) => [cluster, node]),
+  );
   return sync.peers.map((peer) => ({
     ...peer,
     roundTripMs: measuredNow(peer, peer.roundTripMs),
     clockOffsetMs: measuredNow(peer, peer.clockOffsetMs),
-    registryKind: kinds.get(peer.cluster) ?? '',
+    registryKind: imports.get(peer.cluster)?.registryKind ?? '',
+    relay: imports.get(peer.cluster)?.relay,
+    dialsOut: peer.link === 'connected' && imports.get(peer.cluster)?.via === 'push',
+    leader: leaders.get(peer.cluster),
+    catchingUp: isCatchingUp(peer),
     links: peer.links && { links: peer.links.map((link) => linkBetween(link, peer.cluster)) },
   }));
 }

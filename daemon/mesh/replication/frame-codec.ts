@@ -298,13 +298,15 @@ function healthMessage(health: ExportHealth): HealthMessage {
     limited,
     links: [...links],
     unmeasured: [...unmeasured],
+    registryVersion: health.registryVersion ?? '',
   };
 }
 
 /** A peer that does not report its health is `unknown`. */
 function healthOf(message: HealthMessage | undefined): ExportHealth {
   if (message === undefined) return { state: 'unknown', reason: 'the peer does not say' };
-  const { healthy, reason, withheld, links, unmeasured, canary, limited } = message;
+  const { healthy, reason, withheld, links, unmeasured, canary, limited, registryVersion } =
+    message;
   return {
     state: healthy ? 'healthy' : 'unknown',
     reason: shorten(reason),
@@ -313,6 +315,7 @@ function healthOf(message: HealthMessage | undefined): ExportHealth {
     ...(unmeasured.length === 0 ? {} : { unmeasured: unmeasured.slice(0, maxSites).map(shorten) }),
     ...(canary === undefined ? {} : { canary: canaryOf(canary) }),
     ...(limited ? { limited } : {}),
+    ...(registryVersion === '' ? {} : { registryVersion: shorten(registryVersion) }),
   };
 }
 

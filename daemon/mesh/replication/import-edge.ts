@@ -25,6 +25,8 @@ export interface ImportEdgeOptions {
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
   readonly logger: Logger;
+  /** The relay that is tried first, if any. */
+  readonly relay?: string | undefined;
   /** How many peers share the echoes of this syncer. */
   readonly streams: () => number;
   /** Called when the replica at the other end has been unsure of its registry for too long. */
@@ -59,11 +61,14 @@ export class ImportEdge {
   #address = '';
   #node = '';
   #registryKind = '';
+  /** Changes only when a stream connects, not with each attempt to reach a silent site. */
+  #relay: string | undefined;
   /** A refused export is asked for again and again, but logged only once. */
   #isRefused = false;
 
   constructor(options: ImportEdgeOptions) {
     this.#options = options;
+    this.#relay = options.relay;
     this.#sinceMs = options.clock.nowMs();
     this.#heardMs = options.clock.monotonicMs();
     this.#unsureTimeoutMs = options.limits.unsureAfterMs;
@@ -77,6 +82,7 @@ export class ImportEdge {
       cluster: this.#options.sink.cluster,
       node: this.#node,
       registryKind: this.#registryKind,
+      relay: this.#relay,
       via: this.#via,
       address: this.#address,
       state: this.#state,
@@ -148,6 +154,7 @@ export class ImportEdge {
       onConnected: (hello) => {
         this.#node = hello.node;
         this.#registryKind = hello.registryKind;
+        this.#relay = own === undefined ? undefined : address;
         this.#relayed = hello.relays ? this.#streamsInside(port) : undefined;
         this.#set('connected', '');
         this.#watchSilence();

@@ -11,6 +11,8 @@ export interface LinkStatus extends Readonly<EdgeFigures> {
   readonly node: string;
   /** Kind of the peer's registry, only for imports. Empty until known. */
   readonly registryKind: string;
+  /** Only for imports: the site through which the peer was last followed. Missing if that was directly. */
+  readonly relay?: string | undefined;
   /** `pull` if the importing side opened the stream, `push` if the exporting side did. */
   readonly via: 'pull' | 'push' | undefined;
   /** Address of the other end. Empty until known. */

@@ -202,12 +202,14 @@ export function createReplication(options: ReplicationOptions): Replication {
     return ends.findLast(({ code }) => code !== 'unknown-cluster');
   };
 
+  const isDirect = (peer: ReplicationPeer): boolean =>
+    peer.cluster === cluster || through.includes(peer.cluster);
+
   const pull = async (current: Peer, address: string, signal: AbortSignal): Promise<StreamEnd> => {
     const { edge, peer } = current;
     if (edge.isConnected) return { code: 'duplicate', reason: 'the export is pushed to us' };
     edge.wantedRegistry = peer.registry ?? '';
-    const isDirect = peer.cluster === cluster || through.includes(peer.cluster);
-    const end = isDirect ? undefined : await followThrough(current, signal);
+    const end = isDirect(peer) ? undefined : await followThrough(current, signal);
     if (end !== undefined) return end;
     return subscribe(clientOptions(peer, address), (port) =>
       openImport(edge, 'pull', address, port),
@@ -245,6 +247,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       cluster,
       sink,
       logger,
+      relay: isDirect(peer) ? undefined : through[0],
       onUnsure: () => void changeReplica(added),
       onEnded: (end) => relay?.lost(peer.cluster, end),
       followers: () => relay?.followersOf(peer.cluster) ?? [],

@@ -17,7 +17,7 @@ import { leadConditions, type LeadView } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
 import { notifyConditions, type FailingWebhook } from './notify-conditions.ts';
 import { ownNameRefused, refusedPeerNames } from './name-conditions.ts';
-import { pauseFacts, peerConditions } from './peer-conditions.ts';
+import { linksBetween, pauseFacts, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
 import { storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
@@ -69,6 +69,7 @@ export function assess(input: HealthInput): readonly Condition[] {
       .flatMap((peer) => peerConditions(peer, input.nowMs, input.pool?.expelled))
       // A pause of all sites is one matter, and no site can be resumed by itself.
       .filter(({ code }) => code !== 'peer-paused' || !input.sync.pausedAll),
+    ...linksBetween(peers),
     ...(input.pausedThere ?? []).map(({ cluster, sinceMs }) => {
       const facts = pauseFacts({ pausedSinceMs: sinceMs });
       const values = { ...facts.values, own: shellWord(input.sync.cluster) };

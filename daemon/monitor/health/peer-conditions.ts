@@ -55,6 +55,23 @@ export function peerConditions(
   return found;
 }
 
+/**
+ * Returns one condition for each site that does not hear other sites which we hear. A site that nobody hears has a
+ * condition of its own.
+ */
+export function linksBetween(peers: readonly PeerStatus[]): readonly Condition[] {
+  const connected = peers.filter(({ link }) => link === 'connected');
+  const heard = new Set(connected.map(({ cluster }) => cluster));
+  return connected.flatMap(({ cluster: subject, links = [], clockOffsetMs = 0 }) => {
+    const broken = links.filter(({ cluster, state }) => state === 'silent' && heard.has(cluster));
+    if (broken.length === 0) return [];
+    const sinceMs =
+      Math.min(...broken.map((link) => link.sinceMs)) - Math.round(clockOffsetMs / 1_000) * 1_000;
+    const values = { sites: broken.map(({ cluster }) => cluster).join(', ') };
+    return [condition('link-between', { subject, sinceMs, values })];
+  });
+}
+
 /** Whether its export does not fit into our memory. The link is down for a moment whenever that is asked for again. */
 export function isRefused({ excess, link }: PeerStatus): boolean {
   return excess !== undefined && (link === 'connected' || link === 'connecting');

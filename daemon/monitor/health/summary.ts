@@ -4,7 +4,7 @@
 import { isWaitForOwners } from '../../registry/informer/trust.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf, type Overall } from '../../../proto/health.ts';
+import { stopsWriting, textOf, type Overall } from '../../../proto/health.ts';
 import type { Condition } from './condition.ts';
 import { hasLeft, staleAfterMs } from './peer-conditions.ts';
 
@@ -54,16 +54,19 @@ function isPresent(peer: PeerStatus): boolean {
   return peer.link === 'connected' || (!hasLeft(peer) && peer.awayUntilMs === undefined);
 }
 
+/** While an export is still being read, none of its instances count as waiting. */
+export function isCatchingUp({ isWhole, pending, pendingForMs = Infinity }: PeerStatus): boolean {
+  return isWhole === false || (pending > 0 && pendingForMs >= catchingUpAfterMs);
+}
+
 /** Whether a recent heartbeat reports a healthy registry, and nothing from the peer has been waiting here for long. */
 function isInSync(peer: PeerStatus, nowMs: number): boolean {
   return (
     peer.link === 'connected' &&
-    // While an export is still being read, none of its instances count as waiting.
-    peer.isWhole !== false &&
     peer.lastHeardMs !== undefined &&
     nowMs - peer.lastHeardMs <= staleAfterMs &&
     peer.originHealth === 'healthy' &&
-    (peer.pending === 0 || (peer.pendingForMs ?? Infinity) < catchingUpAfterMs) &&
+    !isCatchingUp(peer) &&
     peer.held === 0 &&
     !peer.paused
   );
@@ -104,7 +107,9 @@ function main(
       ({ code, subject }) =>
         (code === 'refused-there' || code === 'backlog-there') && subject === cluster,
     );
-  const good = present.filter((peer) => isInSync(peer, nowMs) && !lacksOurs(peer)).length;
+  const good = conditions.some(stopsWriting)
+    ? 0
+    : present.filter((peer) => isInSync(peer, nowMs) && !lacksOurs(peer)).length;
   switch (overall) {
     case 'in-sync':
       return textOf('health.sentence.in-sync', { count: good });

@@ -275,7 +275,7 @@ export class ExportLog implements ExportSource {
   }
 
   /** Sets what heartbeats report besides the registry's health. */
-  updateHealth(facts: Pick<ExportHealth, 'links' | 'unmeasured' | 'canary' | 'limited'>): void {
+  updateHealth(facts: Omit<ExportHealth, 'state' | 'reason' | 'withheld'>): void {
     this.#health = { ...this.#health, ...facts };
   }
 

@@ -125,6 +125,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     lag: sources.readBack.meter(cluster).figures(),
     withheld: peer.health.withheld,
     links: peer.health.links,
+    registryVersion: peer.health.registryVersion,
     ...sources.differences(peer),
     objective: sources.objectives.status(cluster),
   };

@@ -16,6 +16,12 @@ export interface Site {
   readonly medianMs: number | undefined;
   /** Instances of each of its services. */
   readonly perService?: number;
+  readonly relay?: string;
+  readonly dialsOut?: boolean;
+  /** Why the state of its registry is unknown, as it reports. */
+  readonly originReason?: string;
+  /** It is paused when the scenario begins. */
+  readonly isPaused?: boolean;
 }
 
 export const ownCluster = 'beijing';
@@ -37,6 +43,35 @@ const well = (name: string, instances: number, medianMs: number, replicas = 1): 
   medianMs,
 });
 
+const withKind = (registryKind: string, site: Site): Site => ({ ...site, registryKind });
+
+const silent = (site: Site, forSeconds: number): Site => ({
+  ...site,
+  link: 'silent',
+  forSeconds,
+  replicas: site.replicas.map(({ node }) => ({ node, status: 'failed' })),
+});
+
+const frankfurt = withKind('kubernetes', well('frankfurt', 156, 238, 3));
+const guangzhou = withKind('eureka', well('guangzhou', 214, 112));
+const holding = { ...guangzhou, held: 180 };
+const shanghai = withKind('nacos', well('shanghai', 638, 84, 3));
+const shenzhen = withKind('nacos', well('shenzhen', 271, 95, 3));
+const singapore = silent(withKind('kubernetes', well('singapore', 133, 140, 3)), 252);
+const behindShanghai = [
+  withKind('zookeeper', well('plant-wuxi', 46, 131)),
+  withKind('consul', well('port-ningbo', 28, 149)),
+].map((site) => ({ ...site, relay: 'shanghai' }));
+
+function store(number: number): Site {
+  const site = {
+    ...well(`store-${String(number).padStart(3, '0')}`, 4, 120 + ((number * 37) % 400)),
+    relay: number <= 96 ? 'shanghai' : 'shenzhen',
+  };
+  if (number === 32) return silent(site, 1_560);
+  return number === 71 ? { ...site, originReason: 'unreachable: connection refused' } : site;
+}
+
 /** Returns the peers of a scenario; the own cluster is not among them. */
 export function sitesOf(scenario: Scenario): readonly Site[] {
   switch (scenario) {
@@ -56,7 +91,7 @@ export function sitesOf(scenario: Scenario): readonly Site[] {
           medianMs: 97,
           replicas: [{ node: 'guangzhou-1', status: 'failed' }],
         },
-        { ...well('lab-1', 40, 31), held: 12 },
+        { ...well('lab-1', 40, 31), held: 12, dialsOut: true },
         {
           ...well('chengdu-factory-floor-3', 0, 0),
           link: 'connecting',
@@ -64,6 +99,27 @@ export function sitesOf(scenario: Scenario): readonly Site[] {
           forSeconds: 312,
           medianMs: undefined,
         },
+      ];
+    case 'sites-1':
+      return [shanghai];
+    case 'sites-5':
+      return [frankfurt, guangzhou, shanghai, ...behindShanghai];
+    case 'sites-14':
+      return [
+        ...[frankfurt, holding, shanghai, ...behindShanghai, singapore, shenzhen],
+        { ...well('lab-1', 12, 53), isPaused: true },
+        well('chengdu', 188, 88, 3),
+        withKind('nacos', well('hangzhou', 204, 76, 3)),
+        withKind('eureka', well('nanjing', 97, 104)),
+        withKind('consul', well('partner-a', 24, 121)),
+        withKind('kubernetes', well('sao-paulo', 86, 372)),
+        well('xian', 134, 81),
+      ];
+    case 'sites-180':
+      return [
+        ...[holding, singapore, shanghai, shenzhen],
+        ...Array.from({ length: 8 }, (_, at) => well(`region-${at + 1}`, 30, 70 + at)),
+        ...Array.from({ length: 168 }, (_, at) => store(at + 1)),
       ];
     case 'clusters-50':
       return Array.from({ length: 49 }, (_, at) => {
@@ -100,5 +156,6 @@ function crowdedSite(at: number): Site {
 /** Instances that applications have registered here. */
 export function nativeCount(scenario: Scenario): number {
   if (scenario === 'empty') return 0;
+  if (scenario.startsWith('sites-')) return 412;
   return scenario === 'instances-20000' ? 3_000 : 120;
 }

@@ -11,6 +11,7 @@ import type {
   State,
   Text,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { originCause } from '../../../daemon/monitor/health/peer-conditions.ts';
 import { textOf } from '../../../proto/health.ts';
 import type { Scenario } from './scenario.ts';
 import { nativeCount, ownCluster, sitesOf, type Site } from './sites.ts';
@@ -30,6 +31,17 @@ export interface Changing {
   /** Whether the syncer waits for applications to register again. */
   readonly isWaiting: boolean;
   readonly pool: Pool;
+}
+
+export function pausesAtStart(scenario: Scenario, startMs: number): Map<string, Paused> {
+  const pause = { sinceMs: startMs - 6_720_000, untilMs: startMs + 4_080_000 };
+  const sites = sitesOf(scenario).filter(({ isPaused }) => isPaused === true);
+  return new Map(sites.map(({ name }) => [name, pause]));
+}
+
+/** Three syncers run at our own site in the scenarios of larger pools. */
+function ownSyncers(scenario: Scenario): number {
+  return ['sites-5', 'sites-14', 'sites-180'].includes(scenario) ? 3 : 1;
 }
 
 /** Returns the whole state of a scenario at `nowMs`; it began at `startMs`. */
@@ -54,6 +66,7 @@ export function makeState(
       version: '0.1.0',
       startedMs: startMs - 7_320_000,
       role: 'leader',
+      ...(ownSyncers(scenario) > 1 ? { leader: `${ownCluster}-1`, oneMayFail: true } : {}),
     },
     summary: {
       ...summaryOf(peers, conditions, changing, median),
@@ -104,7 +117,7 @@ export function makeState(
     peers: { peers },
     links: { links: linksOf(scenario, startMs, changing) },
     members: {
-      members: membersOf(sites, startMs),
+      members: membersOf(sites, ownSyncers(scenario), startMs),
       joinState: joinStateOf(sites),
       joinFailures: failuresOf(scenario),
     },
@@ -156,8 +169,13 @@ function peerOf(site: Site, startMs: number, nowMs: number, changing: Changing):
         : reached
           ? startMs - site.forSeconds * 1_000
           : undefined,
-    originHealth: reached ? 'healthy' : 'unknown',
-    originReason: '',
+    originHealth: reached && site.originReason === undefined ? 'healthy' : 'unknown',
+    originReason: site.originReason ?? '',
+    registryVersion: reached ? '2.3.0' : undefined,
+    leader: site.link === 'connected' ? site.replicas[0]?.node : undefined,
+    relay: site.relay,
+    dialsOut: site.dialsOut,
+    catchingUp: site.pending > 0,
     provenEqualMs: site.link === 'connected' ? nowMs - 21_000 : undefined,
     clockOffsetMs: reached ? 3 : undefined,
     roundTripMs: site.link === 'connected' ? (site.medianMs ?? 0) / 4 : undefined,
@@ -239,7 +257,7 @@ function linksOf(scenario: Scenario, startMs: number, changing: Changing): Link[
   });
 }
 
-function membersOf(sites: readonly Site[], startMs: number): Member[] {
+function membersOf(sites: readonly Site[], own: number, startMs: number): Member[] {
   const member = (name: string, cluster: string, status: string, at: number): Member => ({
     name,
     address: `10.${20 + Math.floor(at / 200)}.0.${(at % 200) + 10}`,
@@ -260,8 +278,10 @@ function membersOf(sites: readonly Site[], startMs: number): Member[] {
     site.replicas.map(({ node, status }) => ({ node, status, cluster: site.name })),
   );
   return [
-    member(`${ownCluster}-1`, ownCluster, 'alive', 0),
-    ...others.map(({ node, status, cluster }, at) => member(node, cluster, status, at + 1)),
+    ...Array.from({ length: own }, (_, at) =>
+      member(`${ownCluster}-${at + 1}`, ownCluster, 'alive', at),
+    ),
+    ...others.map(({ node, status, cluster }, at) => member(node, cluster, status, at + own)),
   ];
 }
 
@@ -312,6 +332,14 @@ function conditionsOf(peers: readonly Peer[], changing: Changing): Condition[] {
         ...(['peer-connecting', 'warning', subject, peer.sinceMs] as const),
         textOf('health.text.peer-connecting', values),
         textOf('health.remedy.peer-connecting', { subject }),
+      );
+    }
+    if (peer.originReason !== '') {
+      const values = { subject, ...originCause(peer.originReason), count: peer.copies };
+      say(
+        ...(['peer-origin-unknown', 'warning', subject, undefined] as const),
+        textOf('health.text.peer-origin-unknown', values),
+        textOf('health.remedy.peer-origin-unknown', { subject }),
       );
     }
     if (peer.held > 0) {

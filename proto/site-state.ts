@@ -1,0 +1,251 @@
+// The state of each other site: the worst of its link, its registry and its removals, in words. Every picture, table
+// and menu takes it from here, so that they agree.
+
+import type { Condition, Link, Peer, State, Text } from './gen/syncer/control/v1/control.ts';
+import { stopsWriting, textOf, type TextValue } from './health.ts';
+
+/** The states with their tones, in the order of lists: what waits for a person comes first. */
+const tones = {
+  held: 'held',
+  refused: 'bad',
+  silent: 'silent',
+  unreachable: 'silent',
+  'registry-down': 'warn',
+  'registry-incomplete': 'warn',
+  'registry-unknown': 'warn',
+  'refused-there': 'warn',
+  'one-way': 'warn',
+  foreign: 'warn',
+  paused: 'paused',
+  'paused-there': 'paused',
+  unknown: 'unknown',
+  connecting: 'busy',
+  'catching-up': 'busy',
+  away: 'off',
+  left: 'off',
+  'in-sync': 'good',
+} as const;
+
+type SiteKind = keyof typeof tones;
+export type SiteTone = (typeof tones)[SiteKind];
+
+export interface Syncer {
+  readonly name: string;
+  /** Only among several syncers, and only if it is known. */
+  readonly leads: boolean;
+  readonly answers: boolean;
+}
+
+/** One direction of the link with a site. */
+export interface Direction {
+  /** Whether changes arrive at its end. */
+  readonly flows: boolean;
+  readonly isPaused: boolean;
+  /** The median delay of the last minutes. `undefined` if nothing flows, or nothing was measured. */
+  readonly delayMs: number | undefined;
+}
+
+export interface SiteState {
+  readonly name: string;
+  readonly kind: SiteKind;
+  readonly tone: SiteTone;
+  /** For a chip: "Silent". */
+  readonly word: Text;
+  /** With its figure or time: "Silent for 4 min 12 s". */
+  readonly text: Text;
+  /** When the state began, if that is known. */
+  readonly sinceMs: number | undefined;
+  /** `undefined` for a site of Go syncers, with which nothing is synchronised. */
+  readonly peer: Peer | undefined;
+  /** Empty if the pool does not list them. */
+  readonly syncers: readonly Syncer[];
+  /** The site through which it is followed. A relay is never behind another relay. */
+  readonly relay: string | undefined;
+  /** How many sites are followed through it. */
+  readonly relayFor: number;
+  /** From that site to this one. */
+  readonly inward: Direction;
+  readonly outward: Direction;
+}
+
+/** Returns all other sites by name. `isOutdated`: the daemon does not answer, so every state is unknown. */
+export function siteStates(state: State, isOutdated = false): readonly SiteState[] {
+  const conditions = state.summary?.conditions ?? [];
+  const about = Map.groupBy(conditions, ({ subject }) => subject);
+  const links = state.links?.links ?? [];
+  const outward = new Map(links.map((link) => [link.to, link]));
+  const members = Map.groupBy(state.members?.members ?? [], ({ cluster }) => cluster);
+  const peers = new Map(state.peers?.peers.map((peer) => [peer.cluster, peer]));
+  const foreign = conditions.filter(({ code }) => code === 'peer-foreign-version');
+  const names = new Set([...peers.keys(), ...foreign.map(({ subject }) => subject)]);
+  const relayOf = (name: string): string | undefined => {
+    const relay = peers.get(peers.get(name)?.relay ?? '');
+    return relay?.relay === undefined ? relay?.cluster : undefined;
+  };
+  const behind = Map.groupBy(names, relayOf);
+  const isWritten = !conditions.some(stopsWriting);
+  const isAllPaused = state.figures?.pausedAll === true;
+
+  return [...names].sort(compareNames).map((name) => {
+    const peer = peers.get(name);
+    const facts = { out: outward.get(name), conditions: about.get(name) ?? [], isAllPaused };
+    const found: Finding = isOutdated
+      ? { kind: 'unknown' }
+      : peer === undefined
+        ? { kind: 'foreign' }
+        : worstOf(peer, facts, isWritten);
+    const { kind, sinceMs, values } = found;
+    const isConnected = !isOutdated && peer?.link === 'connected';
+    const isPaused = isConnected && (peer.paused || isAllPaused);
+    const arrives = isConnected && isWritten && !isPaused && !stopsInward.has(kind);
+    const leaves = isConnected && state.registry?.state === 'answering' && kind !== 'registry-down';
+    return {
+      name,
+      kind,
+      tone: tones[kind],
+      word: textOf(`health.site.word.${kind}`),
+      text: values === undefined ? textOf(`health.site.word.${kind}`) : detailed(kind, values),
+      sinceMs,
+      peer,
+      syncers: syncersOf(members.get(name) ?? [], isConnected ? peer.leader : undefined),
+      relay: relayOf(name),
+      relayFor: behind.get(name)?.length ?? 0,
+      inward: directionOf(arrives, isPaused, peer?.lag),
+      outward: directionOf(
+        leaves && facts.out?.state === 'connected',
+        isConnected && facts.out?.state === 'paused',
+        facts.out?.lag,
+      ),
+    };
+  });
+}
+
+/** Returns the syncers of our own site by name. */
+export function ownSyncers({ identity, members }: State): readonly Syncer[] {
+  if (identity === undefined) return [];
+  const own = members?.members.filter(({ cluster }) => cluster === identity.cluster) ?? [];
+  const listed = own.length > 0 ? own : [{ name: identity.node, status: 'alive' }];
+  return syncersOf(listed, identity.leader);
+}
+
+/** Whether a person should look at the site. Catching up ends by itself, and a stop was intended. */
+export function isInTrouble({ tone }: Pick<SiteState, 'tone'>): boolean {
+  return tone !== 'good' && tone !== 'busy' && tone !== 'off';
+}
+
+const order = Object.keys(tones);
+
+/** Orders sites for a list. Sites in the same state keep their order. */
+export function worstFirst<Site extends Pick<SiteState, 'kind'>>(sites: readonly Site[]): Site[] {
+  return sites.toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));
+}
+
+const collator = new Intl.Collator('en', { numeric: true });
+
+/** `site-2` comes before `site-10`, in every language of the page. */
+function compareNames(a: string, b: string): number {
+  return collator.compare(a, b) || (a < b ? -1 : 1);
+}
+
+interface Finding {
+  readonly kind: SiteKind;
+  readonly sinceMs?: number | undefined;
+  /** For `health.site.text`. Without them, the word is the whole text. */
+  readonly values?: Readonly<Record<string, TextValue>>;
+}
+
+interface Facts {
+  readonly out: Link | undefined;
+  readonly conditions: readonly Condition[];
+  readonly isAllPaused: boolean;
+}
+
+const stopsInward: ReadonlySet<SiteKind> = new Set(['refused', 'registry-down', 'unknown']);
+
+function worstOf(peer: Peer, facts: Facts, isWritten: boolean): Finding {
+  const has = (code: string) => facts.conditions.find((one) => one.code === code);
+  if (has('peer-too-large') !== undefined) return { kind: 'refused', values: {} };
+  const absence = absenceOf(peer, has);
+  if (absence !== undefined && tones[absence.kind] === 'silent') return absence;
+  if (peer.held > 0) return { kind: 'held', values: { count: peer.held } };
+  if (absence !== undefined) return absence;
+  if (has('peer-stale') !== undefined) return { kind: 'unknown' };
+  if (peer.originHealth !== 'healthy') return originOf(peer.originReason);
+  if (peer.paused || facts.isAllPaused) {
+    const { pausedSinceMs: sinceMs, pausedUntilMs: atMs } = peer;
+    return {
+      kind: 'paused',
+      sinceMs,
+      ...(atMs === undefined ? {} : { values: { end: { atMs } } }),
+    };
+  }
+  if (!isWritten) return { kind: 'unknown' };
+  const { state, sinceMs } = facts.out ?? {};
+  if (state === 'refused') return { kind: 'refused-there', values: {} };
+  if (state === 'silent') return { kind: 'one-way', sinceMs, values: {} };
+  if (state === 'paused') return { kind: 'paused-there', sinceMs, values: {} };
+  const isBehind = peer.catchingUp === true || has('backlog-there') !== undefined;
+  return { kind: isBehind ? 'catching-up' : 'in-sync' };
+}
+
+/** The times are those of the conditions, so that one silence has one length everywhere. */
+function absenceOf(peer: Peer, has: (code: string) => Condition | undefined): Finding | undefined {
+  if (peer.link === 'connected') return undefined;
+  const lasting = (kind: SiteKind, sinceMs = peer.sinceMs): Finding => ({
+    kind,
+    sinceMs,
+    values: { since: { elapsedSinceMs: sinceMs } },
+  });
+  if (has('peer-away') !== undefined && peer.awayUntilMs !== undefined) {
+    return { kind: 'away', values: { end: { atMs: peer.awayUntilMs } } };
+  }
+  const silence = has('peer-silent') ?? has('peer-overdue');
+  if (silence !== undefined || peer.link === 'silent') return lasting('silent', silence?.sinceMs);
+  const departure = has('peer-left') ?? has('peer-expelled');
+  if (departure !== undefined || peer.link === 'left') {
+    return { kind: 'left', sinceMs: departure?.sinceMs };
+  }
+  const attempt = has('peer-connecting') ?? has('unknown-copies');
+  return attempt === undefined ? { kind: 'connecting' } : lasting('unreachable', attempt.sinceMs);
+}
+
+/** `reason` is `code: detail`. A registry that answers is never said not to. */
+function originOf(reason: string): Finding {
+  switch (reason.split(':')[0]) {
+    case 'starting':
+      return { kind: 'catching-up' };
+    case 'unreachable':
+      return { kind: 'registry-down', values: {} };
+    case 'waiting-for-owners':
+    case 'suspicious-loss':
+    case 'differing-nodes':
+      return { kind: 'registry-incomplete', values: {} };
+    default:
+      return { kind: 'registry-unknown', values: {} };
+  }
+}
+
+function detailed(kind: SiteKind, values: Readonly<Record<string, TextValue>>): Text {
+  // Message branches cannot contain hyphens.
+  return textOf('health.site.text', { kind: kind.replaceAll('-', '_'), ...values });
+}
+
+function directionOf(flows: boolean, isPaused: boolean, lag: Peer['lag']): Direction {
+  return { flows, isPaused, delayMs: flows ? lag?.p50Ms : undefined };
+}
+
+/** A syncer that was stopped on purpose is left out, unless all were. */
+function syncersOf(
+  members: readonly { readonly name: string; readonly status: string }[],
+  leader: string | undefined,
+): Syncer[] {
+  const present = members.filter(({ status }) => status !== 'left');
+  const listed = present.length > 0 ? present : members;
+  return listed
+    .map(({ name, status }) => ({
+      name,
+      leads: listed.length > 1 && name === leader,
+      answers: status === 'alive' || status === 'leaving',
+    }))
+    .sort((a, b) => compareNames(a.name, b.name));
+}
