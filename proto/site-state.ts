@@ -97,8 +97,10 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
     const { kind, sinceMs, values } = found;
     const isConnected = !isOutdated && peer?.link === 'connected';
     const isPaused = isConnected && (peer.paused || isAllPaused);
-    const arrives = isConnected && isWritten && !isPaused && !stopsInward.has(kind);
-    const leaves = isConnected && state.registry?.state === 'answering' && kind !== 'registry-down';
+    const isOpen =
+      isConnected && kind !== 'unknown' && !peer.originReason.startsWith('unreachable');
+    const arrives = isOpen && isWritten && !isPaused && kind !== 'refused';
+    const leaves = isOpen && state.registry?.state === 'answering';
     return {
       name,
       kind,
@@ -159,8 +161,6 @@ interface Facts {
   readonly conditions: readonly Condition[];
   readonly isAllPaused: boolean;
 }
-
-const stopsInward: ReadonlySet<SiteKind> = new Set(['refused', 'registry-down', 'unknown']);
 
 function worstOf(peer: Peer, facts: Facts, isWritten: boolean): Finding {
   const has = (code: string) => facts.conditions.find((one) => one.code === code);

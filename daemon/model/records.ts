@@ -67,6 +67,8 @@ export interface ExportHealth {
   readonly limited?: boolean | undefined;
   /** For display. Missing or empty if it is not known. */
   readonly registryVersion?: string | undefined;
+  /** Removals that wait for a person there, by the site that the copies came from. Missing if it does not say. */
+  readonly held?: Readonly<Record<string, number>> | undefined;
 }
 
 /** When a site's registry accepted the last change of the canary (sync/measure/canary.ts), as in `ExportRecord`. */

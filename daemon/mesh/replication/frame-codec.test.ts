@@ -45,7 +45,7 @@ const position = fc.record({ epoch: name, revision: count });
 const links = fc.constantFrom(
   {},
   { links: [{ cluster: '北京', state: 'silent' as const, sinceMs: 5 }] },
-  { registryVersion: '1.4.8' },
+  { registryVersion: '1.4.8', held: { 北京: 180 } },
   { unmeasured: ['北京'], canary: { originTimeMs: 1_700_000_000_000.5, spreadMs: 2 } },
 );
 const health = fc

@@ -299,6 +299,7 @@ function healthMessage(health: ExportHealth): HealthMessage {
     links: [...links],
     unmeasured: [...unmeasured],
     registryVersion: health.registryVersion ?? '',
+    held: health.held && { waiting: { ...health.held } },
   };
 }
 
@@ -316,7 +317,13 @@ function healthOf(message: HealthMessage | undefined): ExportHealth {
     ...(canary === undefined ? {} : { canary: canaryOf(canary) }),
     ...(limited ? { limited } : {}),
     ...(registryVersion === '' ? {} : { registryVersion: shorten(registryVersion) }),
+    ...(message.held === undefined ? {} : { held: heldOf(message.held.waiting) }),
   };
+}
+
+function heldOf(waiting: Readonly<Record<string, number>>): Record<string, number> {
+  const counts = Object.entries(waiting).slice(0, maxSites);
+  return Object.fromEntries(counts.map(([cluster, count]) => [shorten(cluster), count]));
 }
 
 function canaryOf({ originTimeMs, spreadMs }: CanaryMessage): CanaryChange {
