@@ -62,13 +62,7 @@ export function controlBackend(
     certificates: certificateValidities(config, clock),
 
     exportLinks: () => exportLinks(cluster, replication.links()),
-    peerRegistryKinds: () =>
-      new Map(
-        replication
-          .links()
-          .filter(({ registryKind }) => registryKind !== '')
-          .map((link) => [link.cluster, link.registryKind]),
-      ),
+    importLinks: () => replication.links().filter(({ direction }) => direction === 'import'),
     consumersOf: sameRegistry.driver.consumersOf,
     checkContext: () => ({
       ...checkContextOf(config, clock, {

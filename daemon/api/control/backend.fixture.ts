@@ -120,7 +120,7 @@ export function fixtureBackend(
     poolView: () => ({ peers: [], conflicts: [], replicas: [] }),
     troubles: () => [],
     consumersOf: undefined,
-    peerRegistryKinds: () => new Map([['shanghai', 'eureka']]),
+    importLinks: () => [{ cluster: 'shanghai', registryKind: 'eureka', via: 'pull' }],
     certificates: () => [],
     failingWebhooks: () => [],
     exportLinks: () => [

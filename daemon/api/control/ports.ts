@@ -11,6 +11,7 @@ import type { CertificateValidity } from '../../monitor/health/certificate-condi
 import type { FailingWebhook } from '../../monitor/health/notify-conditions.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
+import type { LinkStatus } from '../../mesh/replication/link-status.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
 import type { Auth } from '../auth/auth.ts';
@@ -40,6 +41,8 @@ export interface DaemonIdentity {
 /** A link on which a peer reads our export. */
 export interface ExportLink {
   readonly cluster: string;
+  /** The syncer at the other end. It is the leader there if it sends a report. */
+  readonly node?: string;
   readonly state: 'connecting' | 'connected' | 'silent' | 'left';
   readonly reason: string;
   readonly sinceMs: number;
@@ -108,8 +111,8 @@ export interface ControlBackend {
   certificates(): readonly CertificateValidity[];
   failingWebhooks(): readonly FailingWebhook[];
   exportLinks(): readonly ExportLink[];
-  /** The kinds of the peers' registries by cluster, if known. */
-  peerRegistryKinds(): ReadonlyMap<string, string>;
+  /** How the export of each peer comes here, and the kind of its registry. */
+  importLinks(): readonly Pick<LinkStatus, 'cluster' | 'registryKind' | 'relay' | 'via'>[];
   readonly consumersOf: RegistryDriver['consumersOf'];
   /** Returns the current facts for the self-checks. */
   checkContext(): CheckContext;

@@ -31,7 +31,7 @@ import { fakeProbes } from './probes.ts';
 import { makeInstances, makeServices } from './instances.ts';
 import type { Scenario } from './scenario.ts';
 import { ownCluster, sitesOf } from './sites.ts';
-import { makeState, type Paused } from './state.ts';
+import { makeState, pausesAtStart } from './state.ts';
 import { recordOf } from './record.ts';
 import { makeActivity } from './story.ts';
 import { whySources } from './why-sources.ts';
@@ -61,7 +61,7 @@ export function createFakeDaemon({
   let tokens: readonly Token[] = [];
   const configuration = new FakeConfiguration();
   /** The empty name stands for all. */
-  const paused = new Map<string, Paused>();
+  const paused = pausesAtStart(scenario, startMs);
   let rows: readonly InstanceRow[] = makeInstances(scenario, startMs);
   let held: readonly HeldRemoval[] = rows
     .filter(({ state }) => state === 'held')

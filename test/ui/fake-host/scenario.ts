@@ -11,6 +11,13 @@ export const scenarios = [
   'error',
   /** The registry has lost its data, and the syncer waits for the applications. */
   'wiped',
+  /** In sync with one site, and with five, of which two are behind a relay. */
+  'sites-1',
+  'sites-5',
+  /** One site holds removals, one is silent, and one is paused. */
+  'sites-14',
+  /** Most are behind two relays, and four are in trouble. */
+  'sites-180',
   'clusters-50',
   /** Forty clusters with long names, Chinese among them, and 5,000 services. */
   'crowded',

@@ -207,6 +207,9 @@ export interface Identity {
   startedMs: number;
   /** `leader`, `follower`. */
   role: string;
+  /** In cluster mode: the replica that leads, if one does, and whether one more may fail now. */
+  leader?: string | undefined;
+  oneMayFail?: boolean | undefined;
 }
 
 export interface Summary {
@@ -328,6 +331,16 @@ export interface Peer {
   objective?: Objective | undefined;
   /** What it hears of other sites, as it tells; absent where it does not. */
   links?: Links | undefined;
+  /** Absent where the site does not report it. */
+  registryVersion?: string | undefined;
+  /** The syncer that writes the copies there; absent while none reports to us. */
+  leader?: string | undefined;
+  /** The site through which it was last followed; absent: directly. */
+  relay?: string | undefined;
+  /** It has opened the stream with its export, as a site does that cannot be dialled. */
+  dialsOut?: boolean | undefined;
+  /** Its export has not arrived completely, or a change of it has been waiting here for a second. */
+  catchingUp?: boolean | undefined;
 }
 
 /** How fast changes are to arrive, and how that went. */
@@ -3135,7 +3148,15 @@ export const State: MessageFns<State> = {
 };
 
 function createBaseIdentity(): Identity {
-  return { cluster: '', node: '', version: '', startedMs: 0, role: '' };
+  return {
+    cluster: '',
+    node: '',
+    version: '',
+    startedMs: 0,
+    role: '',
+    leader: undefined,
+    oneMayFail: undefined,
+  };
 }
 
 export const Identity: MessageFns<Identity> = {
@@ -3154,6 +3175,12 @@ export const Identity: MessageFns<Identity> = {
     }
     if (message.role !== '') {
       writer.uint32(42).string(message.role);
+    }
+    if (message.leader !== undefined) {
+      writer.uint32(82).string(message.leader);
+    }
+    if (message.oneMayFail !== undefined) {
+      writer.uint32(88).bool(message.oneMayFail);
     }
     return writer;
   },
@@ -3211,6 +3238,22 @@ export const Identity: MessageFns<Identity> = {
             message.role = reader.string();
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.leader = reader.string();
+            continue;
+          }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.oneMayFail = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3233,6 +3276,8 @@ export const Identity: MessageFns<Identity> = {
     message.version = object.version ?? '';
     message.startedMs = object.startedMs ?? 0;
     message.role = object.role ?? '';
+    message.leader = object.leader ?? undefined;
+    message.oneMayFail = object.oneMayFail ?? undefined;
     return message;
   },
 };
@@ -4181,6 +4226,11 @@ function createBasePeer(): Peer {
     withheld: undefined,
     objective: undefined,
     links: undefined,
+    registryVersion: undefined,
+    leader: undefined,
+    relay: undefined,
+    dialsOut: undefined,
+    catchingUp: undefined,
   };
 }
 
@@ -4269,6 +4319,21 @@ export const Peer: MessageFns<Peer> = {
     }
     if (message.links !== undefined) {
       Links.encode(message.links, writer.uint32(274).fork()).join();
+    }
+    if (message.registryVersion !== undefined) {
+      writer.uint32(322).string(message.registryVersion);
+    }
+    if (message.leader !== undefined) {
+      writer.uint32(330).string(message.leader);
+    }
+    if (message.relay !== undefined) {
+      writer.uint32(338).string(message.relay);
+    }
+    if (message.dialsOut !== undefined) {
+      writer.uint32(344).bool(message.dialsOut);
+    }
+    if (message.catchingUp !== undefined) {
+      writer.uint32(352).bool(message.catchingUp);
     }
     return writer;
   },
@@ -4510,6 +4575,46 @@ export const Peer: MessageFns<Peer> = {
             message.links = Links.decode(reader, reader.uint32());
             continue;
           }
+          case 40: {
+            if (tag !== 322) {
+              break;
+            }
+
+            message.registryVersion = reader.string();
+            continue;
+          }
+          case 41: {
+            if (tag !== 330) {
+              break;
+            }
+
+            message.leader = reader.string();
+            continue;
+          }
+          case 42: {
+            if (tag !== 338) {
+              break;
+            }
+
+            message.relay = reader.string();
+            continue;
+          }
+          case 43: {
+            if (tag !== 344) {
+              break;
+            }
+
+            message.dialsOut = reader.bool();
+            continue;
+          }
+          case 44: {
+            if (tag !== 352) {
+              break;
+            }
+
+            message.catchingUp = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4562,6 +4667,11 @@ export const Peer: MessageFns<Peer> = {
       object.links !== undefined && object.links !== null
         ? Links.fromPartial(object.links)
         : undefined;
+    message.registryVersion = object.registryVersion ?? undefined;
+    message.leader = object.leader ?? undefined;
+    message.relay = object.relay ?? undefined;
+    message.dialsOut = object.dialsOut ?? undefined;
+    message.catchingUp = object.catchingUp ?? undefined;
     return message;
   },
 };

@@ -259,6 +259,20 @@ export interface Health {
   canary: Canary | undefined;
   /** Some records are offered to some sites only, so nobody may relay this export. */
   limited: boolean;
+  /** The version of the exporter's registry, for display. Empty if it is not known. */
+  registryVersion: string;
+  /** Removals that wait for a person at the exporter's site. Absent: it does not say. */
+  held: HeldReport | undefined;
+}
+
+export interface HeldReport {
+  /** By the site that the copies came from. */
+  waiting: { [key: string]: number };
+}
+
+export interface HeldReport_WaitingEntry {
+  key: string;
+  value: number;
 }
 
 /** A service of the syncer's own has changed in the exporter's registry: nobody's application. */
@@ -2564,6 +2578,8 @@ function createBaseHealth(): Health {
     unmeasured: [],
     canary: undefined,
     limited: false,
+    registryVersion: '',
+    held: undefined,
   };
 }
 
@@ -2589,6 +2605,12 @@ export const Health: MessageFns<Health> = {
     }
     if (message.limited !== false) {
       writer.uint32(272).bool(message.limited);
+    }
+    if (message.registryVersion !== '') {
+      writer.uint32(322).string(message.registryVersion);
+    }
+    if (message.held !== undefined) {
+      HeldReport.encode(message.held, writer.uint32(482).fork()).join();
     }
     return writer;
   },
@@ -2662,6 +2684,22 @@ export const Health: MessageFns<Health> = {
             message.limited = reader.bool();
             continue;
           }
+          case 40: {
+            if (tag !== 322) {
+              break;
+            }
+
+            message.registryVersion = reader.string();
+            continue;
+          }
+          case 60: {
+            if (tag !== 482) {
+              break;
+            }
+
+            message.held = HeldReport.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2689,6 +2727,146 @@ export const Health: MessageFns<Health> = {
         ? Canary.fromPartial(object.canary)
         : undefined;
     message.limited = object.limited ?? false;
+    message.registryVersion = object.registryVersion ?? '';
+    message.held =
+      object.held !== undefined && object.held !== null
+        ? HeldReport.fromPartial(object.held)
+        : undefined;
+    return message;
+  },
+};
+
+function createBaseHeldReport(): HeldReport {
+  return { waiting: {} };
+}
+
+export const HeldReport: MessageFns<HeldReport> = {
+  encode(message: HeldReport, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    globalThis.Object.entries(message.waiting).forEach(([key, value]: [string, number]) => {
+      HeldReport_WaitingEntry.encode({ key: key as any, value }, writer.uint32(10).fork()).join();
+    });
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): HeldReport {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseHeldReport();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            const entry1 = HeldReport_WaitingEntry.decode(reader, reader.uint32());
+            if (entry1.value !== undefined) {
+              message.waiting[entry1.key] = entry1.value;
+            }
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<HeldReport>): HeldReport {
+    return HeldReport.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<HeldReport>): HeldReport {
+    const message = createBaseHeldReport();
+    message.waiting = (
+      globalThis.Object.entries(object.waiting ?? {}) as [string, number][]
+    ).reduce((acc: { [key: string]: number }, [key, value]: [string, number]) => {
+      if (value !== undefined) {
+        acc[key] = globalThis.Number(value);
+      }
+      return acc;
+    }, {});
+    return message;
+  },
+};
+
+function createBaseHeldReport_WaitingEntry(): HeldReport_WaitingEntry {
+  return { key: '', value: 0 };
+}
+
+export const HeldReport_WaitingEntry: MessageFns<HeldReport_WaitingEntry> = {
+  encode(
+    message: HeldReport_WaitingEntry,
+    writer: BinaryWriter = new BinaryWriter(),
+  ): BinaryWriter {
+    if (message.key !== '') {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== 0) {
+      writer.uint32(16).uint64(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): HeldReport_WaitingEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseHeldReport_WaitingEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.value = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<HeldReport_WaitingEntry>): HeldReport_WaitingEntry {
+    return HeldReport_WaitingEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<HeldReport_WaitingEntry>): HeldReport_WaitingEntry {
+    const message = createBaseHeldReport_WaitingEntry();
+    message.key = object.key ?? '';
+    message.value = object.value ?? 0;
     return message;
   },
 };
