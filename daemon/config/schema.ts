@@ -3,8 +3,10 @@
 
 import * as z from 'zod';
 import { webhookFormats } from '../model/webhook-format.ts';
+import { driverNames } from '../registry/driver-names.ts';
 import { exportRule, importRule, unreachablePolicy } from './rule-schema.ts';
 import {
+  absenceKinds,
   absencePolicy,
   baseUrl,
   domainName,
@@ -31,6 +33,10 @@ export interface KeyFacts {
   readonly argument?: string;
   /** A secret: `config show`, errors and logs only say `<redacted>`. */
   readonly secret?: boolean;
+  /** How a form asks for it, if the schema does not tell. */
+  readonly input?: 'directory' | 'share' | 'absence';
+  /** The usual values of a text that is no enum. */
+  readonly choices?: readonly string[];
 }
 
 export const keyFacts = z.registry<KeyFacts>();
@@ -43,7 +49,9 @@ const port = z.int().min(1).max(65_535);
 export const rulesSchema = z.strictObject({
   export: z.array(exportRule).max(10_000).prefault([]).register(keyFacts, {}),
   import: z.array(importRule).max(10_000).prefault([]).register(keyFacts, {}),
-  absence: absencePolicy.prefault('keep').register(keyFacts, {}),
+  absence: absencePolicy
+    .prefault('keep')
+    .register(keyFacts, { input: 'absence', choices: absenceKinds }),
   unreachable: unreachablePolicy.prefault('show').register(keyFacts, {}),
 });
 
@@ -66,11 +74,14 @@ export const configSchema = z.strictObject({
     .register(keyFacts, { flag: 'mode', argument: 'single|cluster' }),
   node: poolName.clone().register(keyFacts, { flag: 'node', argument: 'name' }),
   clusterName: poolName.clone().register(keyFacts, { flag: 'cluster-name', argument: 'name' }),
-  dataDir: filePath.clone().register(keyFacts, { flag: 'data-dir', argument: 'directory' }),
+  dataDir: filePath
+    .clone()
+    .register(keyFacts, { flag: 'data-dir', argument: 'directory', input: 'directory' }),
   registry: z.strictObject({
     kind: text.prefault('servicecenter').register(keyFacts, {
       flag: 'sc-plugin',
       argument: 'name|path|package',
+      choices: driverNames,
     }),
     addresses: z
       .array(baseUrl)
@@ -155,7 +166,7 @@ export const configSchema = z.strictObject({
     try: z.array(triedNetwork).min(1).max(1000).prefault(['near']).register(keyFacts, {}),
   }),
   guard: z.strictObject({
-    share: z.number().min(0).max(1).prefault(0.2).register(keyFacts, {}),
+    share: z.number().min(0).max(1).prefault(0.2).register(keyFacts, { input: 'share' }),
     count: z.int().min(0).max(10_000_000).prefault(50).register(keyFacts, {}),
     windowSeconds: z.int().min(1).max(86_400).prefault(60).register(keyFacts, {}),
   }),

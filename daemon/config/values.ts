@@ -200,6 +200,13 @@ export const triedNetwork = readAs('config.expects.tried-network', (text) => {
 
 const longestAbsenceMs = 365 * 86_400_000;
 
+export const absenceKinds: readonly AbsencePolicy['kind'][] = [
+  'keep',
+  'drop',
+  'grace',
+  'quarantine',
+];
+
 /** `keep`, `drop`, `grace 10m`, `quarantine 1h`, `quarantine` (without end). */
 export const absencePolicy = readAs('config.expects.absence', (text): AbsencePolicy | undefined => {
   const [, kind, duration] = /^([a-z]+)(?:\s+(.+))?$/.exec(text.trim().toLowerCase()) ?? [];

@@ -14,6 +14,8 @@ export interface DriverOption {
   readonly default?: string | number | boolean | readonly string[] | undefined;
   /** Never displayed. */
   readonly secret?: boolean | undefined;
+  /** The text is the path of a file. */
+  readonly file?: boolean | undefined;
   /** The allowed values of a text. */
   readonly words?: readonly string[] | undefined;
   readonly minimum?: number | undefined;

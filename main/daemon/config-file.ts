@@ -6,10 +6,12 @@ import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type {
   ApplyConfigResponse,
+  ConfigEntry,
   ConfigProblem,
   ConfigState,
   ValidateConfigResponse,
 } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { ConfigField } from '../../proto/gen/syncer/control/v1/settings.ts';
 import { textArguments } from '../../proto/health.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
 import { redacted } from '../../proto/redact.ts';
@@ -46,8 +48,10 @@ const shown = z.object({
       locked: z.boolean(),
       live: z.boolean(),
       about: z.record(z.string(), z.string()).default({}),
+      field: z.custom<ConfigField>().optional(),
     }),
   ),
+  driverOptions: z.array(z.custom<ConfigEntry>()).default([]),
 });
 
 /** What `syncer config set --json` and `config back --json` print. */
@@ -95,13 +99,14 @@ export function configFileHandlers(parts: ConfigFileOptions): ConfigHandlers {
       const { entries, ...rest } = await ask(shown, 'show');
       return {
         ...rest,
-        entries: entries.map(({ key, value, source, from, locked, live, about }) => ({
+        entries: entries.map(({ key, value, source, from, locked, live, about, field }) => ({
           key,
           valueJson: JSON.stringify(value === redacted ? '(hidden)' : value),
           source: from === 'default' || from === 'derived' ? from : source,
           locked,
           live,
           about,
+          field,
         })),
       };
     },

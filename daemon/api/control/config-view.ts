@@ -4,13 +4,17 @@ import type {
   ApplyConfigResponse,
   Argument,
   ConfigChange,
+  ConfigEntry,
   ConfigProblem,
   ConfigState,
   ValidateConfigResponse,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { ConfigField } from '../../../proto/gen/syncer/control/v1/settings.ts';
 import { textArguments } from '../../../proto/health.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
-import type { MessageParameters } from '../../../proto/translate.ts';
+import { locales, type MessageParameters } from '../../../proto/translate.ts';
+import { optionsKey } from '../../config/driver-options.ts';
+import { builtInOptions, fieldOfKey, fieldOfOption } from '../../config/fields.ts';
 import type {
   ConfigEdit,
   ConfigError,
@@ -18,6 +22,7 @@ import type {
   ConfigValidation,
   ConfigView,
 } from '../../config/live/types.ts';
+import { inLanguage } from '../../registry/plugin/definition.ts';
 
 export function viewConfig(view: ConfigView): ConfigState {
   return {
@@ -26,17 +31,43 @@ export function viewConfig(view: ConfigView): ConfigState {
     previousVersion: view.previousVersion ?? '',
     secretsSealed: view.secretsSealed,
     sharesRules: view.sharesRules,
-    entries: view.values.map((entry) => ({
-      key: entry.key,
-      // `undefined`, for an option that is off, cannot be written as JSON.
-      valueJson: JSON.stringify(entry.value ?? null),
-      effective: entry.effective,
-      source: entry.source,
-      locked: entry.locked,
-      live: entry.live,
-      about: entry.about ?? {},
-    })),
+    entries: view.values.map((value) => viewEntry(value, fieldOfKey(value.key))),
+    driverOptions: driverOptionsOf(view.values),
   };
+}
+
+type ConfigValue = ConfigView['values'][number];
+
+function viewEntry(entry: ConfigValue, field: ConfigField | undefined): ConfigEntry {
+  return {
+    key: entry.key,
+    // `undefined`, for an option that is off, cannot be written as JSON.
+    valueJson: JSON.stringify(entry.value ?? null),
+    effective: entry.effective,
+    source: entry.source,
+    locked: entry.locked,
+    live: entry.live,
+    about: entry.about ?? {},
+    field,
+  };
+}
+
+/** Splits the options of a built-in driver into one entry each. Those of external drivers are entries already. */
+export function driverOptionsOf(values: readonly ConfigValue[]): ConfigEntry[] {
+  const kind = values.find(({ key }) => key === 'registry.kind')?.value;
+  const whole = values.find(({ key }) => key === optionsKey);
+  if (typeof whole?.value !== 'object' || whole.value === null) return [];
+  const given = new Map<string, unknown>(Object.entries(whole.value));
+  return Object.entries(builtInOptions(kind)).map(([name, option]) => {
+    const entry = {
+      ...whole,
+      key: `${optionsKey}.${name}`,
+      value: given.get(name) ?? option.default,
+      source: given.has(name) || whole.locked ? whole.source : 'default',
+      about: Object.fromEntries(locales.map((each) => [each, inLanguage(option.about, each)])),
+    };
+    return viewEntry(entry, fieldOfOption(name, option));
+  });
 }
 
 export function viewValidation(verdict: ConfigValidation): ValidateConfigResponse {

@@ -6,6 +6,8 @@ import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import type { Translate } from '../../../proto/translate.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl } from '../../../proto/control/client.ts';
+import { driverOptionsOf } from '../../api/control/config-view.ts';
+import { fieldOfKey } from '../../config/fields.ts';
 import { configFileOf, type LoadedConfig } from '../../config/load.ts';
 import {
   describeSource,
@@ -133,8 +135,10 @@ const showCommand: CommandSpec = {
         entries: entries.map((entry) => {
           const { key, value = null } = entry;
           const own = known.get(key);
-          return { ...entry, value, locked: own?.locked, live: own?.live, about: own?.about };
+          const { locked, live, about } = own ?? {};
+          return { ...entry, value, locked, live, about, field: fieldOfKey(key) };
         }),
+        driverOptions: running.daemon?.state.driverOptions ?? driverOptionsOf(values),
         problems: problemsJson(session, problems),
         notices: [...noticesJson(session, notices), ...notes],
       });

@@ -180,6 +180,7 @@ const option = z.strictObject({
   required: z.boolean().optional(),
   default: z.union([text, z.number(), z.boolean(), z.array(text).max(1_000)]).optional(),
   secret: z.boolean().optional(),
+  file: z.boolean().optional(),
   words: z.array(word).min(1).max(64).optional(),
   minimum: z.number().optional(),
   maximum: z.number().optional(),

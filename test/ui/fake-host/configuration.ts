@@ -1,7 +1,10 @@
 // The daemon's configuration: its real keys and their real checks, with values of a scenario.
 
+import { viewConfig } from '../../../daemon/api/control/config-view.ts';
 import { checkValue } from '../../../daemon/config/check.ts';
+import { optionsKey } from '../../../daemon/config/driver-options.ts';
 import { configKeys, findKey } from '../../../daemon/config/keys.ts';
+import { isLive } from '../../../daemon/config/live/diff.ts';
 import type {
   ApplyConfigResponse,
   ConfigProblem,
@@ -17,15 +20,6 @@ export interface Change {
   readonly valueJson?: string | undefined;
 }
 
-/** Keys that take effect without a restart, as the daemon has them. */
-const live = new Set([
-  'rules.export',
-  'rules.import',
-  'rules.absence',
-  'guard.share',
-  'guard.count',
-  'log.level',
-]);
 const file = '/etc/syncer/syncer.yaml';
 
 export class FakeConfiguration {
@@ -42,25 +36,28 @@ export class FakeConfiguration {
   waiting: readonly string[] = [];
 
   view(): ConfigState {
-    return {
+    const options = [...this.#values].flatMap(([key, value]) =>
+      key.startsWith(`${optionsKey}.`) ? [[key.slice(optionsKey.length + 1), value] as const] : [],
+    );
+    const values = new Map(this.#values);
+    if (options.length > 0) values.set(optionsKey, Object.fromEntries(options));
+    return viewConfig({
       version: `v${this.#version}`,
       file,
-      previousVersion: this.#before === undefined ? '' : `v${this.#version - 1}`,
+      previousVersion: this.#before === undefined ? undefined : `v${this.#version - 1}`,
       secretsSealed: false,
-      entries: configKeys.map(({ path, defaultValue, secret }, line) => {
+      values: configKeys.map(({ path, defaultValue, secret }, line) => {
         const flag = path === 'rpc.bind';
-        const value = this.#values.get(path) ?? defaultValue ?? null;
-        const given = this.#values.has(path);
+        const given = values.has(path);
         return {
           key: path,
-          valueJson: JSON.stringify(secret && given ? '(hidden)' : value),
-          about: {},
+          value: secret && given ? '(hidden)' : (values.get(path) ?? defaultValue),
           source: flag ? '--rpc-addr' : given ? `${file}:${line}` : 'default',
           locked: flag,
-          live: live.has(path),
+          live: isLive(path),
         };
       }),
-    };
+    });
   }
 
   validate(changes: readonly Change[]): ValidateConfigResponse {
@@ -70,7 +67,7 @@ export class FakeConfiguration {
         ? [{ service: 'shop/orders 1.4.0', cluster: 'shanghai', count: 18 }]
         : [],
       problems: changes.flatMap((change) => problemsOf(change)),
-      restartKeys: changes.map(({ key }) => key).filter((key) => !live.has(key)),
+      restartKeys: changes.map(({ key }) => key).filter((key) => !isLive(key)),
     };
   }
 

@@ -16,6 +16,7 @@ export const kubernetes = {
   options: {
     kubeconfig: {
       type: 'text',
+      file: true,
       about: {
         en: 'Kubeconfig file. Without one: the service account of the pod, else what kubectl uses',
         'zh-CN': 'kubeconfig 文件；未给出时使用 Pod 的服务账号，否则使用 kubectl 所用的配置',

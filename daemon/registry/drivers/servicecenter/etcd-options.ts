@@ -30,6 +30,7 @@ export const etcdOptions = {
   },
   etcdCa: {
     type: 'text',
+    file: true,
     about: {
       en: 'PEM file of the authorities that the certificate of that etcd is checked against',
       'zh-CN': '用于校验该 etcd 证书的 CA 文件（PEM）',
@@ -37,6 +38,7 @@ export const etcdOptions = {
   },
   etcdCert: {
     type: 'text',
+    file: true,
     about: {
       en: 'PEM file of our certificate for that etcd',
       'zh-CN': '访问该 etcd 的证书文件（PEM）',
@@ -44,6 +46,7 @@ export const etcdOptions = {
   },
   etcdKey: {
     type: 'text',
+    file: true,
     about: { en: 'PEM file of the key of that certificate', 'zh-CN': '该证书的私钥文件（PEM）' },
   },
 } as const satisfies Readonly<Record<string, DriverOption>>;

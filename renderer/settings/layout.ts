@@ -1,0 +1,122 @@
+// Where each key of the configuration stands on the page: sections, and groups of fields within them.
+
+import type { MessageKey, Translate } from '../../proto/translate.ts';
+
+/** The prefix of the options of the registry's driver. */
+export const optionsKey = 'registry.options';
+
+const under = (prefix: string, ...names: readonly string[]): readonly string[] =>
+  names.map((name) => `${prefix}.${name}`);
+
+const layout = {
+  registry: {
+    connection: under('registry', 'kind', 'addresses', 'tenants', 'pollMinMs'),
+    login: under('registry.credentials', 'account', 'password', 'token'),
+    'registry-tls': under('registry.tls', 'verify', 'ca', 'cert', 'key'),
+    driver: [optionsKey],
+  },
+  pool: {
+    names: ['clusterName', 'node'],
+    network: ['gossip.bind', 'gossip.advertise', 'rpc.bind', 'gossip.profile'],
+    joining: ['gossip.join', 'gossip.rejoinAfterLeave', 'peers.static', 'peers.through'],
+  },
+  sync: {
+    rules: under('rules', 'export', 'import'),
+    copies: ['rules.absence', 'rules.unreachable', 'reach.try'],
+    guard: under('guard', 'share', 'count', 'windowSeconds'),
+    delay: ['objectives', 'canary.everySeconds'],
+  },
+  cluster: {
+    syncers: ['mode'],
+    'own-etcd': under('cluster', 'port', 'etcdBinary'),
+    'other-etcd': [
+      'cluster.etcd',
+      ...under('cluster.etcdCredentials', 'user', 'password'),
+      ...under('cluster.etcdTls', 'ca', 'cert', 'key'),
+    ],
+  },
+  security: {
+    admission: ['pool.closed'],
+    certificates: [...under('tls', 'ca', 'cert', 'key'), 'gossip.keys'],
+  },
+  people: {
+    web: under('ui', 'bind', 'url'),
+    'sign-in': under('ui.signIn', 'issuer', 'clientId', 'secret', 'secretFile', 'ca', 'scopes'),
+    accounts: under('ui.signIn', 'domains', 'trustEmail'),
+    roles: under('ui.signIn', 'claim', 'administrators', 'operators', 'viewers'),
+  },
+  alerts: {
+    webhooks: under('notify', 'urls', 'form', 'secret', 'receivers'),
+    messages: under('notify', 'language', 'afterSeconds'),
+  },
+  advanced: {
+    log: under('log', 'level', 'format', 'file', 'fileMaxMb', 'filesKept'),
+    other: ['metrics.bind', 'dataDir'],
+  },
+  appearance: {},
+  desktop: {},
+} as const;
+
+export type Section = keyof typeof layout;
+export type Group = { [Name in Section]: keyof (typeof layout)[Name] }[Section];
+
+export interface Place {
+  readonly key: string;
+  readonly section: Section;
+  readonly group: Group;
+}
+
+export const sections = Object.keys(layout) as readonly Section[];
+
+/** Every known key, in the order of the page. */
+export const places: readonly Place[] = sections.flatMap((section) =>
+  (Object.entries(layout[section]) as [Group, readonly string[]][]).flatMap(([group, keys]) =>
+    keys.map((key) => ({ key, section, group })),
+  ),
+);
+
+/** A key of a newer daemon stands at the end. */
+export function placeOf(key: string): Place {
+  const known = key.startsWith(`${optionsKey}.`) ? optionsKey : key;
+  const place = places.find((each) => each.key === known);
+  return { section: 'advanced', group: 'other', ...place, key };
+}
+
+/** Returns the entries by group, in the order of the page. */
+export function inGroups<Entry extends { readonly key: string }>(
+  entries: readonly Entry[],
+): readonly (Omit<Place, 'key'> & { readonly entries: readonly Entry[] })[] {
+  const rankOf = ({ key }: Entry): number =>
+    places.findIndex((place) => `${key}.`.startsWith(`${place.key}.`));
+  const isKnown = (entry: Entry): boolean => rankOf(entry) >= 0;
+  const known = entries.filter(isKnown).sort((a, b) => rankOf(a) - rankOf(b));
+  const groups = new Map<Group, Omit<Place, 'key'> & { readonly entries: Entry[] }>();
+  for (const entry of [...known, ...entries.filter((each) => !isKnown(each))]) {
+    const { section, group } = placeOf(entry.key);
+    if (!groups.has(group)) groups.set(group, { section, group, entries: [] });
+    groups.get(group)?.entries.push(entry);
+  }
+  return [...groups.values()];
+}
+
+/** Returns a text that only some keys have: a newer daemon or an external driver brings keys of its own. */
+export function optionalText(key: string, translate: Translate): string | undefined {
+  const text = translate(key as MessageKey);
+  return text === `%${key}%` ? undefined : text;
+}
+
+export function labelOf(key: string, translate: Translate): string {
+  if (!key.startsWith(`${optionsKey}.`))
+    return optionalText(`config.label.${key}`, translate) ?? key;
+  const name = key.slice(optionsKey.length + 1);
+  return optionalText(`config.option.${name}`, translate) ?? name;
+}
+
+/** The description from the manual, unless that describes a spelling that the field hides. */
+export function helpOf(key: string, translate: Translate): string {
+  return (
+    optionalText(`config.help.${key}`, translate) ??
+    optionalText(`config.about.${key}`, translate) ??
+    ''
+  );
+}
