@@ -21,6 +21,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import { Impact, ImpactRequest } from './impact.ts';
+import { ConfigField } from './settings.ts';
 
 export const protobufPackage = 'syncer.control.v1';
 
@@ -1032,6 +1033,8 @@ export interface ConfigState {
   secretsSealed: boolean;
   /** The rules are those of a site of several replicas. A value that overrides the file has the source `site`. */
   sharesRules?: boolean | undefined;
+  /** The entry `registry.options` of a built-in driver, option by option. Empty if that entry is hidden. */
+  driverOptions: ConfigEntry[];
 }
 
 export interface ConfigEntry {
@@ -1048,6 +1051,8 @@ export interface ConfigEntry {
   about: { [key: string]: string };
   /** What the daemon uses instead of a default: a site that involves no other machine listens on loopback only. */
   effective?: string | undefined;
+  /** Absent: an earlier version, or an option of an external driver. */
+  field: ConfigField | undefined;
 }
 
 export interface ConfigEntry_AboutEntry {
@@ -12348,6 +12353,7 @@ function createBaseConfigState(): ConfigState {
     previousVersion: '',
     secretsSealed: false,
     sharesRules: undefined,
+    driverOptions: [],
   };
 }
 
@@ -12370,6 +12376,9 @@ export const ConfigState: MessageFns<ConfigState> = {
     }
     if (message.sharesRules !== undefined) {
       writer.uint32(320).bool(message.sharesRules);
+    }
+    for (const v of message.driverOptions) {
+      ConfigEntry.encode(v!, writer.uint32(642).fork()).join();
     }
     return writer;
   },
@@ -12435,6 +12444,14 @@ export const ConfigState: MessageFns<ConfigState> = {
             message.sharesRules = reader.bool();
             continue;
           }
+          case 80: {
+            if (tag !== 642) {
+              break;
+            }
+
+            message.driverOptions.push(ConfigEntry.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12458,6 +12475,7 @@ export const ConfigState: MessageFns<ConfigState> = {
     message.previousVersion = object.previousVersion ?? '';
     message.secretsSealed = object.secretsSealed ?? false;
     message.sharesRules = object.sharesRules ?? undefined;
+    message.driverOptions = object.driverOptions?.map((e) => ConfigEntry.fromPartial(e)) || [];
     return message;
   },
 };
@@ -12471,6 +12489,7 @@ function createBaseConfigEntry(): ConfigEntry {
     live: false,
     about: {},
     effective: undefined,
+    field: undefined,
   };
 }
 
@@ -12496,6 +12515,9 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
     });
     if (message.effective !== undefined) {
       writer.uint32(58).string(message.effective);
+    }
+    if (message.field !== undefined) {
+      ConfigField.encode(message.field, writer.uint32(642).fork()).join();
     }
     return writer;
   },
@@ -12572,6 +12594,14 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
             message.effective = reader.string();
             continue;
           }
+          case 80: {
+            if (tag !== 642) {
+              break;
+            }
+
+            message.field = ConfigField.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12604,6 +12634,10 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
       {},
     );
     message.effective = object.effective ?? undefined;
+    message.field =
+      object.field !== undefined && object.field !== null
+        ? ConfigField.fromPartial(object.field)
+        : undefined;
     return message;
   },
 };
