@@ -1,6 +1,11 @@
 // A month in the life of a site: two silences, a pause and a night without a syncer, and then its present state.
 
-import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { InstanceRow } from '../../../daemon/sync/types.ts';
+import type {
+  CloseSiteRequest,
+  CloseSiteResponse,
+  State,
+} from '../../../proto/gen/syncer/control/v1/control.ts';
 import type {
   SiteHistory,
   SiteSample,
@@ -66,4 +71,17 @@ export function siteHistoryOf(state: State, site: string): SiteHistory {
     };
   });
   return { nowMs, stepMs, spans, samples };
+}
+
+export function fakeRetire(
+  rows: readonly InstanceRow[],
+  { cluster, action }: CloseSiteRequest,
+): CloseSiteResponse {
+  const copies = rows.filter(({ originCluster }) => originCluster === cluster);
+  const services = [...Map.groupBy(copies, ({ key }) => key.name).values()].map((group) => ({
+    key: group[0]?.key,
+    copies: group.length,
+    removed: true,
+  }));
+  return { services, copies: copies.length, closed: action === 'close' };
 }
