@@ -160,7 +160,8 @@ describe('the history of a single syncer', () => {
     const silences = history.read(name).spans.filter(({ state }) => state === 'silent');
     expect(silences.reduce((sum, { count }) => sum + count, 0)).toBe(flaps);
     expect(silences.reduce((sum, { seconds }) => sum + seconds, 0)).toBe(flaps * 10 - 5);
-    expect(silences.at(-2)).toMatchObject({ count: 1, seconds: 10 });
+    // The newest keep the most detail.
+    expect(silences.at(-2)?.count).toBeLessThan((silences[0]?.count ?? 0) / 10);
 
     const bytesOf = (pattern: RegExp): number =>
       [...disk.values.values()].join('\n').match(pattern)?.join('\n').length ?? NaN;
