@@ -29,7 +29,7 @@ export function onePerAddress({ failures, ...join }: JoinState): JoinState {
 export function controlBackend(
   context: StartContext,
   parts: ControlParts,
-  listeners: Pick<ControlBackend, 'uiLink' | 'failingWebhooks'>,
+  listeners: Pick<ControlBackend, 'uiLink' | 'failingWebhooks' | 'history'>,
 ): ControlBackend {
   const { config, clock, requestExit } = context;
   const { site, engine, pool, membership, replication, claim, sameRegistry } = parts;

@@ -5,23 +5,29 @@ import { SyncerError } from '../../proto/errors.ts';
 import { startControlServer } from '../api/control/server.ts';
 import type { WebServer } from '../api/web/web-server.ts';
 import type { Notifier } from '../monitor/notify/notifier.ts';
+import { observeSites } from '../monitor/observability/site-observation.ts';
+import { SiteHistory } from '../sync/measure/site-history.ts';
 import { controlBackend, type ControlParts } from './control-backend.ts';
 import { servePage, servePrometheus } from './listeners.ts';
 import { startNotifications } from './notifications.ts';
 import type { StartContext } from './start-context.ts';
 
-/** Starts the control API, the page, the metrics and the notifications. */
+/** Starts the control API, the page, the metrics, the history of the sites and the notifications. */
 export async function startApi(context: StartContext, parts: ControlParts) {
-  const { config, random, loggerOf, onStop } = context;
+  const { config, clock, random, loggerOf, onStop } = context;
+  const history = new SiteHistory(await parts.coordinator.openHistory(), clock, parts.site.cluster);
   // These need the backend, which in turn asks them for links and failed deliveries.
   const started: { web?: WebServer | undefined; notifier?: Notifier | undefined } = {};
   const backend = controlBackend(context, parts, {
+    history,
     uiLink(person) {
       if (started.web === undefined) throw new SyncerError('ui.not-served');
       return started.web.link(person);
     },
     failingWebhooks: () => started.notifier?.failures() ?? [],
   });
+  const observe = () => observeSites(parts.engine.status(), backend.exportLinks(), clock.nowMs());
+  onStop('history', history.start(observe));
   const control = await startControlServer(controlAddress(config.dataDir), backend);
   onStop('control', () => control.stop());
   started.web = await servePage(config, backend, control.address, loggerOf('web'));

@@ -106,6 +106,7 @@ export const requests = {
     routes: { watchState: body({ minIntervalMs: z.number().min(0) }) },
   },
   getTopology: { role: 'viewer', routes: { topology: empty } },
+  getSiteHistory: { role: 'viewer', routes: { siteHistory: body({ site: name }) } },
 
   listServices: { role: 'viewer', routes: { services: body({ page, text: name, cluster: name }) } },
   listInstances: {
@@ -162,7 +163,14 @@ export const requests = {
   },
   resume: { role: 'operator', routes: { resume: body({ cluster: name }) } },
   stopWaiting: { role: 'operator', routes: { stopWaiting: empty } },
-  closeSite: { role: 'administrator', timeoutMs: slow },
+  closeSite: {
+    role: 'administrator',
+    timeoutMs: slow,
+    routes: {
+      // An empty name would withdraw all copies, which only the command line offers.
+      retire: body({ cluster: name.min(1), action: z.enum(['plan', 'close', 'reopen']) }),
+    },
+  },
 
   listMembers: { role: 'viewer' },
   query: {

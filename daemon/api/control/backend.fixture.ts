@@ -121,6 +121,10 @@ export function fixtureBackend(
     troubles: () => [],
     consumersOf: undefined,
     importLinks: () => [{ cluster: 'shanghai', registryKind: 'eureka', via: 'pull' }],
+    history: {
+      read: () => ({ spans: [], samples: [], stepMs: 300_000 }),
+      copiesDayAgo: () => undefined,
+    },
     certificates: () => [],
     failingWebhooks: () => [],
     exportLinks: () => [

@@ -18,6 +18,7 @@ import type { Auth } from '../auth/auth.ts';
 import type { AcceptResponse, Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import type { AuditLog } from '../../store/ports.ts';
+import type { SiteHistory } from '../../sync/measure/site-history.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
@@ -96,6 +97,7 @@ export interface ControlBackend {
   readonly poolAdmin: PoolAdmin;
   readonly storage: Storage;
   readonly audit: AuditLog;
+  readonly history: Pick<SiteHistory, 'read' | 'copiesDayAgo'>;
   readonly auth: Auth;
   readonly logs: LogSource;
   readonly config: ConfigAccess;

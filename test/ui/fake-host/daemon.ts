@@ -30,6 +30,7 @@ import { createFakePool } from './pool.ts';
 import { fakeProbes } from './probes.ts';
 import { makeInstances, makeServices } from './instances.ts';
 import type { Scenario } from './scenario.ts';
+import { fakeRetire, siteHistoryOf } from './site-history.ts';
 import { ownCluster, sitesOf } from './sites.ts';
 import { makeState, pausesAtStart } from './state.ts';
 import { recordOf } from './record.ts';
@@ -212,6 +213,8 @@ export function createFakeDaemon({
       else paused.delete(cluster);
       return pauseAnswer();
     },
+    siteHistory: async ({ site }) => siteHistoryOf(state(), site),
+    retire: async (request) => fakeRetire(rows, request),
     stopWaiting: async () => {
       const ended = isWaiting;
       isWaiting = false;

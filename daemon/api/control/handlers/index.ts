@@ -4,6 +4,7 @@ import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/
 import { accessHandlers } from './access.ts';
 import { daemonHandlers } from './daemon.ts';
 import { poolHandlers } from './pool.ts';
+import { siteHandlers } from './site.ts';
 import { stateHandlers } from './state.ts';
 import { syncHandlers } from './sync.ts';
 import type { ControlBackend } from '../ports.ts';
@@ -12,6 +13,7 @@ import type { Serve } from '../serve.ts';
 export function createHandlers(backend: ControlBackend, serve: Serve): ControlServiceServer {
   return {
     ...stateHandlers(backend, serve),
+    ...siteHandlers(backend, serve),
     ...syncHandlers(backend, serve),
     ...poolHandlers(backend, serve),
     ...accessHandlers(backend, serve),

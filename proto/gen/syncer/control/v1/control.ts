@@ -22,6 +22,7 @@ import {
 } from '@grpc/grpc-js';
 import { Impact, ImpactRequest } from './impact.ts';
 import { ConfigField } from './settings.ts';
+import { SiteHistory, SiteHistoryRequest } from './site_history.ts';
 
 export const protobufPackage = 'syncer.control.v1';
 
@@ -15361,6 +15362,18 @@ export const ControlServiceService = {
     responseSerialize: (value: Topology): Buffer => Buffer.from(Topology.encode(value).finish()),
     responseDeserialize: (value: Buffer): Topology => Topology.decode(value),
   },
+  /** The states of one site for a month, and its delays and copies for a day. */
+  getSiteHistory: {
+    path: '/syncer.control.v1.ControlService/GetSiteHistory' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SiteHistoryRequest): Buffer =>
+      Buffer.from(SiteHistoryRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SiteHistoryRequest => SiteHistoryRequest.decode(value),
+    responseSerialize: (value: SiteHistory): Buffer =>
+      Buffer.from(SiteHistory.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SiteHistory => SiteHistory.decode(value),
+  },
   listServices: {
     path: '/syncer.control.v1.ControlService/ListServices' as const,
     requestStream: false as const,
@@ -15904,6 +15917,8 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   /** The whole state, then sections as they change: a section that is present replaces the last one. */
   watchState: handleServerStreamingCall<WatchStateRequest, State>;
   getTopology: handleUnaryCall<TopologyRequest, Topology>;
+  /** The states of one site for a month, and its delays and copies for a day. */
+  getSiteHistory: handleUnaryCall<SiteHistoryRequest, SiteHistory>;
   listServices: handleUnaryCall<ListServicesRequest, ListServicesResponse>;
   listInstances: handleUnaryCall<ListInstancesRequest, ListInstancesResponse>;
   getInstance: handleUnaryCall<InstanceRequest, InstanceDetail>;
@@ -16039,6 +16054,22 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: Topology) => void,
+  ): ClientUnaryCall;
+  /** The states of one site for a month, and its delays and copies for a day. */
+  getSiteHistory(
+    request: SiteHistoryRequest,
+    callback: (error: ServiceError | null, response: SiteHistory) => void,
+  ): ClientUnaryCall;
+  getSiteHistory(
+    request: SiteHistoryRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SiteHistory) => void,
+  ): ClientUnaryCall;
+  getSiteHistory(
+    request: SiteHistoryRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SiteHistory) => void,
   ): ClientUnaryCall;
   listServices(
     request: ListServicesRequest,
