@@ -118,6 +118,7 @@ export function assembleDriver<Raw, Data = undefined>(
     wake: () => informer.wake(),
     awaited: (isAwaited) => informer.awaited(isAwaited),
     stopWaiting: () => informer.stopWaiting(),
+    lastListedMs: (ref) => informer.lastListedMs(ref),
     witnesses: () => informer.markers(),
   };
 }

@@ -278,6 +278,11 @@ export interface RegistryDriver {
   /** The registry treats `Orders` and `orders` as the same name. */
   readonly ignoresCase?: boolean | undefined;
   readonly blindSpots?: (() => BlindSpots) | undefined;
+  /**
+   * Built-in drivers only. For an instance that is missing, but not proven gone, returns when the registry last listed
+   * it: milliseconds since 1970, `-Infinity` if that is unknown. Returns `undefined` for any other instance.
+   */
+  readonly lastListedMs?: ((ref: InstanceRef) => number | undefined) | undefined;
   /** Built-in drivers only. Returns `undefined` if the registry does not tell who asks for this service. */
   readonly consumersOf?:
     | ((serviceId: string, signal: AbortSignal) => Promise<readonly Consumer[] | undefined>)

@@ -173,6 +173,26 @@ export interface KnownService extends ServiceKey {
   readonly offeredTo?: readonly string[] | undefined;
 }
 
+/** What the row of an instance does not show. */
+export interface Trace {
+  /** When the registry last listed it, if the registry has lost it. Its row stays until its removal is proven. */
+  readonly lostMs?: number;
+  /** The registry has lost data, and its driver cannot tell which. */
+  readonly mayBeLost?: boolean;
+  /** The export rule that keeps this native instance from other sites. */
+  readonly withheldBy?: string;
+}
+
+/** An endpoint that is different at other sites, by an export rule, or at its origin, by an import rule. */
+export interface Rewritten {
+  /** The origin. */
+  readonly cluster: string;
+  readonly service: ServiceKey;
+  readonly rule: string;
+  readonly here: string;
+  readonly there: string;
+}
+
 export interface InstanceRow {
   readonly key: ServiceKey;
   readonly instance: Instance;
@@ -331,6 +351,9 @@ export interface Queries {
   /** Where consumers here see something different from consumers at the origin, for one cluster or for all. */
   differences(cluster: string | undefined): Iterable<Difference>;
   explain(subject: string): Promise<Explanation>;
+  trace(row: InstanceRow): Trace;
+  /** The rewritten endpoints that have this host, in lower case, at the other end. */
+  rewrittenAt(host: string): Iterable<Rewritten>;
   /** What would be written now, or with `rules`, what these rules would change. Writes nothing. */
   plan(rules?: Rules): PlanView;
   /** The same in steps of one service, between which other work may run. */

@@ -11,10 +11,22 @@ import { renderText } from '../../proto/health.ts';
 import { createTranslator } from '../../proto/translate.ts';
 import { poll } from '../support/poll.ts';
 import { runSyncer } from '../support/run-syncer.ts';
-import { startSites } from './sites.ts';
+import { startSites, type Site } from './sites.ts';
 
 /** A local address, so that tests never try to connect to another machine. */
 const endpoints = ['rest://127.0.0.1:9'];
+
+/** Returns a function that asks until the answer has the wanted code, and returns its sentence. */
+async function askerAt({ dataDir }: Site) {
+  const client = await connectControl(controlAddress(dataDir), { version: 'test' });
+  onTestFinished(() => client.close());
+  return (subject: string, wanted: string): Promise<string> =>
+    poll(async () => {
+      const { code, sentence } = await client.call('why', { subject });
+      expect(code).toBe(wanted);
+      return renderText(sentence!, createTranslator('en'), Date.now());
+    }, 30_000);
+}
 
 it('says at one site what happened to the services of the other', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'syncer-why-'));
@@ -22,28 +34,26 @@ it('says at one site what happened to the services of the other', async () => {
   const config = join(directory, 'shanghai.yaml');
   await writeFile(
     config,
-    'rules:\n  export:\n    - { name: internals, match: { service: ledger }, action: exclude }\n',
+    `rules:
+  export:
+    - { name: internals, match: { service: ledger }, action: exclude }
+    - { name: bank, match: { service: loans }, to: [wuhan] }
+    - { name: gateway, match: { service: stock }, endpoints: [{ from: '127.0.0.1:9', to: '127.0.0.1:19' }] }
+  import:
+    - { name: nat, endpoints: [{ from: 127.0.0.0/24, to: 127.91.0.0/24 }] }
+`,
   );
   const sites = await startSites('lab', 2, (index) =>
     index === 0 ? {} : { flags: ['--config', config] },
   );
   onTestFinished(() => sites.close());
-  const [beijing, shanghai] = sites.all as [(typeof sites.all)[number], (typeof sites.all)[number]];
+  const [beijing, shanghai] = sites.all as [Site, Site];
   const { applications } = shanghai;
   const payments = await applications.service({ serviceName: 'payments' });
   const instance = await applications.instance(payments, { endpoints });
   await applications.instance(await applications.service({ serviceName: 'ledger' }), { endpoints });
 
-  const client = await connectControl(controlAddress(beijing.dataDir), { version: 'test' });
-  onTestFinished(() => client.close());
-  const say = createTranslator('en');
-  /** Asks until the answer has this code; returns its sentence. */
-  const ask = (subject: string, wanted: string): Promise<string> =>
-    poll(async () => {
-      const { code, sentence } = await client.call('why', { subject });
-      expect(code).toBe(wanted);
-      return renderText(sentence!, say, Date.now());
-    }, 30_000);
+  const [ask, askThere] = await Promise.all([askerAt(beijing), askerAt(shanghai)]);
 
   expect(await ask('payments', 'own-address')).toContain('127.0.0.1:9');
   expect(await ask('ledger', 'kept-there')).toBe(
@@ -51,9 +61,30 @@ it('says at one site what happened to the services of the other', async () => {
   );
   await applications.remove(payments, instance);
   expect(await ask('payments', 'gone')).toMatch(
-    /^shanghai offered payments until .+, and no site offers it now\.$/,
+    /^shanghai offered payments until .+, and no site offers it here now\.$/,
   );
   const { code, out } = await runSyncer(beijing.dataDir, ['why', 'payments']);
   expect(out).toContain('Show what happened: syncer activity --service payments');
   expect(code).toBe(exitCodes.notFound);
+
+  // A rule with `to` is named at the origin. Other sites do not learn that the service exists.
+  const register = async (site: Site, serviceName: string, endpoint: string) => {
+    const service = await site.applications.service({ serviceName });
+    await site.applications.instance(service, { endpoints: [endpoint] });
+  };
+  await register(shanghai, 'loans', 'rest://loans.invalid:9');
+  expect(await askThere('loans', 'here')).toContain('“bank” offers it only to wuhan');
+  expect(await ask('loans', 'nobody')).toContain('an export rule may keep it from this site');
+
+  await register(beijing, 'orders', 'rest://127.0.0.45:9');
+  expect(await askThere('127.0.0.45:9', 'rewritten')).toMatch(
+    /^beijing has .+orders.+ Here its address is 127\.91\.0\.45:9, by the import rule “nat”\.$/,
+  );
+  await register(shanghai, 'stock', 'rest://127.0.0.1:9');
+  expect(await askThere('127.0.0.1:19', 'rewritten-there')).toContain('export rule “gateway”');
+
+  shanghai.applications.stop();
+  await shanghai.registry.restart({ emptyData: true, downMs: 100 });
+  expect(await askThere('loans', 'lost')).toMatch(/^The registry here has lost .+ at \d\d:\d\d,/);
+  expect(await ask('never-there', 'not-known-there')).toContain('the registry of shanghai');
 });

@@ -60,6 +60,7 @@ it('takes case and blind spots from the driver, whatever the kind of the registr
   const sources = backend();
   const ask = async (subject: string, traits: Partial<SyncStatus>): Promise<string> => {
     const engine: WhySources['engine'] = {
+      ...sources.engine,
       instances: () => rows,
       knownServices: () => [],
       status: () => ({ ...sources.engine.status(), ...traits }),

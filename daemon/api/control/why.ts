@@ -14,7 +14,7 @@ import {
 } from '../../monitor/explain/question.ts';
 import { siteLines } from '../../monitor/explain/sites.ts';
 import { answerWhy } from '../../monitor/explain/why.ts';
-import type { InstanceRow } from '../../sync/types.ts';
+import type { InstanceRow, Queries, Trace } from '../../sync/types.ts';
 import { presentFacts, withDecisions, type FactSource } from '../../sync/views/facts.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewActivity, viewInstance } from './row-view.ts';
@@ -22,7 +22,7 @@ import { sitesNotTaking } from './state-view.ts';
 
 /** The parts of the backend that the answer needs. */
 export interface WhySources {
-  readonly engine: FactSource;
+  readonly engine: FactSource & Pick<Queries, 'trace' | 'rewrittenAt'>;
   readonly audit: Pick<ControlBackend['audit'], 'read'>;
   readonly lookup: ControlBackend['lookup'];
   readonly exportLinks: ControlBackend['exportLinks'];
@@ -56,9 +56,12 @@ export async function why(sources: WhySources, subject: string): Promise<WhyAnsw
     ...(await withDecisions(present, audit, filters)),
     ...sitesNotTaking(sources.exportLinks()),
     question,
+    traces: tracesOf(engine, rows),
+    rewritten: rewrittenTo(engine, question, rows),
     sites: isUnknown ? await askSites(sources, question, present.sites) : present.sites,
   };
   const { code, sentence, action } = answerWhy(facts);
+  const listed = rows.filter((row) => facts.traces.get(row)?.lostMs === undefined);
   const target = action.target === '' ? 'none' : action.target;
   return {
     subject: question.text,
@@ -71,8 +74,8 @@ export async function why(sources: WhySources, subject: string): Promise<WhyAnsw
       command: commandOf(action, question.name, facts.cluster),
     },
     sites: siteLines(facts).map((line) => ({ ...line })),
-    instances: rows.slice(0, shownInstances).map(viewInstance),
-    total: rows.length,
+    instances: listed.slice(0, shownInstances).map(viewInstance),
+    total: listed.length,
     history: facts.decisions.map(viewActivity),
   };
 }
@@ -97,6 +100,28 @@ function matchingInstances(
     (row) => idsOf(row).includes(name),
     ({ key }) => key.app === name,
   ]);
+}
+
+function tracesOf(engine: WhySources['engine'], rows: readonly InstanceRow[]): WhyFacts['traces'] {
+  const traces = new Map<InstanceRow, Trace>();
+  for (const row of rows) {
+    const trace = engine.trace(row);
+    if (Object.keys(trace).length > 0) traces.set(row, trace);
+  }
+  return traces;
+}
+
+/** Looks for the address among those that rules rewrite, if no instance has it here. */
+function rewrittenTo(
+  engine: WhySources['engine'],
+  { address }: Question,
+  rows: readonly InstanceRow[],
+): WhyFacts['rewritten'] {
+  if (address === undefined || rows.some((row) => isAt(row, address))) return undefined;
+  for (const each of engine.rewrittenAt(address.host)) {
+    if (isAt({ instance: { hostName: '', endpoints: [each.there] } }, address)) return each;
+  }
+  return undefined;
 }
 
 /** Returns the rows that pass the first test that any row passes. */

@@ -1,10 +1,12 @@
 // The answer if no instance fits: another name for it, what became of it, or who may still have it.
 
+import { textOf } from '../../../proto/health.ts';
 import { nearest } from '../../support/nearest.ts';
+import { mayHaveLostData } from '../../sync/local/condition.ts';
 import { isLocalHost } from '../../sync/rules/address-scope.ts';
 import type { KnownService } from '../../sync/types.ts';
 import { answer, type Answer } from './answer.ts';
-import type { Site, WhyFacts } from './facts.ts';
+import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 import { isNamed, isOfVersion } from './question.ts';
 
@@ -66,7 +68,7 @@ function otherVersion({ question }: WhyFacts, named: readonly KnownService[]): A
 }
 
 /** Explains what happened to the copies that were here. */
-function fromRecord({ question, decisions, sites }: WhyFacts): Answer | undefined {
+function fromRecord({ question, decisions, sites, services }: WhyFacts): Answer | undefined {
   const last = decisions.find(({ action }) => action === 'removed');
   if (last === undefined) return undefined;
   const { cluster: site, timeMs, reason } = last;
@@ -85,7 +87,11 @@ function fromRecord({ question, decisions, sites }: WhyFacts): Answer | undefine
     }
   }
   const until = { atSecondMs: timeMs };
-  return answer('gone', { service, site, until }, 'show-activity', service);
+  const gone = answer('gone', { service, site, until }, 'show-activity', service);
+  // A site does not tell that it offers a service to other sites only. It stops offering the service as a whole.
+  const isOffered = services.some((each) => each.cluster === site && each.name === service);
+  if (isOffered || known?.link !== 'connected') return gone;
+  return { ...gone, sentence: textOf('why.gone-or-withheld', { service, site, until }) };
 }
 
 /** Nothing is known about it: a typing mistake, or a site that cannot be asked. */
@@ -109,6 +115,10 @@ export function notFound(facts: WhyFacts): Answer {
   if (name !== '' && path !== undefined) {
     return answer('unreadable-here', { name, path }, 'show-site');
   }
+  if (mayHaveLostData(registry.condition)) {
+    const since = { atMs: registry.sinceMs };
+    return answer('not-known-here', { name: asked, since }, 'show-site');
+  }
   const unheard = sites.find((site) => site.link !== 'connected' && !isBeingRead(site));
   if (unheard !== undefined) {
     return answer(
@@ -125,6 +135,11 @@ export function notFound(facts: WhyFacts): Answer {
   const unread = sites.find(isBeingRead);
   if (unread !== undefined)
     return answer('not-read', { name: asked, site: unread.cluster }, 'watch');
+  for (const each of sites) {
+    const [site, how] = [each.cluster, registryTrouble(each)];
+    if (how !== undefined)
+      return answer('not-known-there', { name: asked, site, how }, 'show-site', site);
+  }
   if (sites.length === 0) return answer('alone', { name: asked }, 'show-site');
   if (name === '') return answer('no-address', { address: asked }, 'show-services');
   return answer('nobody', { name: asked }, 'show-services');

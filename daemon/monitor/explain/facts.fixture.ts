@@ -66,6 +66,8 @@ export function site(cluster: string, more: Partial<Site> = {}): Site {
     lastHeardMs: nowMs,
     paused: false,
     isWhole: true,
+    originHealth: 'healthy',
+    originReason: '',
     withholds: false,
     ...more,
   };
@@ -102,6 +104,8 @@ export function factsOf(asked: string, more: Partial<WhyFacts> = {}): WhyFacts {
     waiting: 3,
     sites: [site('shanghai')],
     instances: [],
+    traces: new Map(),
+    rewritten: undefined,
     services: [],
     decisions: [],
     ...more,

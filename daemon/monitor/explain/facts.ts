@@ -1,6 +1,9 @@
 // What an answer is based on: the engine's facts about the subject, and what other sites have reported. Plain data:
 // api/control/why.ts gathers it, tests write it down.
 
+import { decodeHealthReason } from '../../model/health-reason.ts';
+import { isLoss, isResponding } from '../../sync/local/condition.ts';
+import type { InstanceRow, Rewritten, Trace } from '../../sync/types.ts';
 import type { Facts, SiteFacts } from '../../sync/views/facts.ts';
 import type { Question } from './question.ts';
 
@@ -13,8 +16,20 @@ export interface Site extends SiteFacts {
 export interface WhyFacts extends Facts {
   readonly question: Question;
   readonly sites: readonly Site[];
+  /** For those of `instances` that have one. */
+  readonly traces: ReadonlyMap<InstanceRow, Trace>;
+  /** The endpoint that has the address of the question only at the other end of a rule. */
+  readonly rewritten: Rewritten | undefined;
   /** Sites where a person has paused the import from here. */
   readonly pausedThere: readonly { readonly cluster: string; readonly sinceMs?: number }[];
   /** Sites that have too little memory for our export. */
   readonly refusedThere: readonly string[];
+}
+
+/** Returns why a connected site cannot vouch for what its registry has, if it cannot. */
+export function registryTrouble(site: Site | undefined): 'lost' | 'away' | undefined {
+  if (site?.link !== 'connected' || site.originHealth !== 'unknown') return undefined;
+  const { code = '' } = decodeHealthReason(site.originReason);
+  if (isLoss(code)) return 'lost';
+  return isResponding(code) || site.isWhole === false ? undefined : 'away';
 }

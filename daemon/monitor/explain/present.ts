@@ -4,13 +4,15 @@ import { textArgument, textOf, type TextValue } from '../../../proto/health.ts';
 import type { Reason } from '../../model/reason.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { hostLocalReason } from '../../sync/rules/address-scope.ts';
-import type { InstanceRow } from '../../sync/types.ts';
+import type { InstanceRow, KnownService, Trace } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
-import type { Site, WhyFacts } from './facts.ts';
+import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
 
 /** The situations of an instance, the most important first: what consumers get, then what prevents the others. */
 const situations = [
   'here',
+  'lost',
+  'unconfirmed',
   'unreachable',
   'own-address',
   'held',
@@ -38,7 +40,9 @@ export function answerFromInstances(facts: WhyFacts): Answer | undefined {
 
 function judge(facts: WhyFacts, instances: readonly InstanceRow[]): Answer {
   const sites = new Map(facts.sites.map((site) => [site.cluster, site]));
-  const by = groupsOf(instances, (each) => situationOf(each, sites.get(each.originCluster)));
+  const by = groupsOf(instances, (each) =>
+    situationOf(each, sites.get(each.originCluster), facts.traces.get(each)),
+  );
   const situation = situations.find((each) => by.has(each)) ?? 'down';
   return answerFor(facts, situation, by.get(situation) ?? [], sites);
 }
@@ -58,8 +62,9 @@ function groupsOf<Key>(
   return groups;
 }
 
-function situationOf(found: InstanceRow, site?: Site): Situation {
+function situationOf(found: InstanceRow, site?: Site, trace?: Trace): Situation {
   const { state, stateReason, instance, unreachable } = found;
+  if (trace?.lostMs !== undefined) return 'lost';
   switch (state) {
     case 'native':
     case 'in-sync':
@@ -82,7 +87,8 @@ function situationOf(found: InstanceRow, site?: Site): Situation {
   if (instance.status !== 'UP') return 'down';
   // Of copies, it is known whether they can be reached. A native instance has only its address.
   const reason = state === 'native' ? hostLocalReason(instance.endpoints) : unreachable;
-  return unreachability(reason) ?? 'here';
+  const isUnconfirmed = trace?.mayBeLost === true || registryTrouble(site) !== undefined;
+  return unreachability(reason) ?? (isUnconfirmed ? 'unconfirmed' : 'here');
 }
 
 /** Returns whether it is out of reach, according to a connection attempt or the kind of its address. */
@@ -115,22 +121,23 @@ function answerFor(
   const reason = first?.stateReason;
   const argument = (name: string): string => textArgument(reason, name) ?? '';
   switch (situation) {
-    case 'here': {
-      const own = ownServices(facts, instances);
-      const rule = own[0]?.rule ?? '';
-      if (own.length > 0 && own.every(({ included }) => !included)) {
-        return answer('kept-home', { service, rule }, 'edit-rule', rule);
-      }
-      const isOurs = instances.every(({ state }) => state === 'native');
-      const here = answer('here', { service, count, address }, 'show-instances', name);
-      const sites = [...new Set(own.flatMap(({ offeredTo = [] }) => offeredTo))].join(', ');
-      const isLimited = own.length > 0 && own.every(({ offeredTo }) => offeredTo !== undefined);
+    case 'here':
       return (
-        (isOurs ? notTakenThere(facts, service) : undefined) ??
-        (isLimited
-          ? { ...here, sentence: textOf('why.offered-to', { service, rule, sites }) }
-          : here)
+        notShared(facts, service, instances) ??
+        answer('here', { service, count, address }, 'show-instances', name)
       );
+    case 'lost': {
+      const lastMs = instances.reduce(
+        (latest, each) => Math.max(latest, facts.traces.get(each)?.lostMs ?? 0),
+        0,
+      );
+      return answer('lost', { service, count, time: { atMs: lastMs } }, 'show-site');
+    }
+    case 'unconfirmed': {
+      const how = registryTrouble(sites.get(site));
+      return how === undefined
+        ? answer('may-be-lost', { service }, 'show-site')
+        : answer('unconfirmed', { service, site, how }, 'show-site', site);
     }
     case 'unreachable': {
       const how =
@@ -200,14 +207,33 @@ function subjectOf(instances: readonly InstanceRow[]): string {
   return titles.size === 1 ? title : (instances[0]?.key.name ?? '');
 }
 
-/** Returns the services of these instances if all are native, and there are other sites to export them to. */
-function ownServices(
-  { services, cluster, sites }: WhyFacts,
+/** Returns the answer for instances of this site that do not reach all other sites. */
+function notShared(
+  facts: WhyFacts,
+  service: string,
   instances: readonly InstanceRow[],
-): WhyFacts['services'] {
-  if (sites.length === 0 || instances.some(({ state }) => state !== 'native')) return [];
+): Answer | undefined {
+  const { services, cluster, sites, traces } = facts;
+  if (sites.length === 0 || instances.some(({ state }) => state !== 'native')) return undefined;
+  const rules = instances.map((each) => traces.get(each)?.withheldBy);
+  const [excludedBy = ''] = rules;
+  if (!rules.includes(undefined)) {
+    return answer('kept-home', { service, rule: excludedBy }, 'edit-rule', excludedBy);
+  }
   const titles = new Set(instances.map(({ key }) => serviceTitle(key)));
-  return services.filter((each) => each.cluster === cluster && titles.has(serviceTitle(each)));
+  const limited = services.find(
+    (each) =>
+      each.cluster === cluster && each.offeredTo !== undefined && titles.has(serviceTitle(each)),
+  );
+  return notTakenThere(facts, service) ?? (limited && offeredToSome(limited));
+}
+
+/** Has the code `here`, as in earlier versions. */
+function offeredToSome(known: KnownService): Answer {
+  const { rule, offeredTo = [] } = known;
+  const values = { service: serviceTitle(known), rule, sites: offeredTo.join(', ') };
+  const action = { verb: 'edit-rule', target: rule } as const;
+  return { code: 'here', sentence: textOf('why.offered-to', values), action };
 }
 
 /** Returns the answer for a service of this site if another site takes nothing from here. */

@@ -3,9 +3,8 @@
 
 import { isIP } from 'node:net';
 import { withoutQuotes, withPlainSigns } from '../../../proto/typed-text.ts';
-import type { ServiceKey } from '../../model/service.ts';
+import type { Instance, ServiceKey } from '../../model/service.ts';
 import { bracketed, hostPort, readAddress } from '../../support/address.ts';
-import type { InstanceRow } from '../../sync/types.ts';
 
 export interface Address {
   /** In lower case, an IPv6 address without brackets. */
@@ -63,7 +62,7 @@ export function addressOf(word: string): Address | undefined {
 
 /** Whether an instance has an endpoint or a host name at this address; with `any-port`, the port does not matter. */
 export function isAt(
-  { instance }: Pick<InstanceRow, 'instance'>,
+  { instance }: { readonly instance: Pick<Instance, 'hostName' | 'endpoints'> },
   { host, port }: Address,
   match: 'exact' | 'any-port' = 'exact',
 ): boolean {

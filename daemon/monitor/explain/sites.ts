@@ -2,7 +2,7 @@
 
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/health.ts';
-import type { Site, WhyFacts } from './facts.ts';
+import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 
 export interface SiteLine {
@@ -14,9 +14,15 @@ export interface SiteLine {
 type Counts = Readonly<Record<'count' | 'up' | 'leftOut', number>>;
 const none: Counts = { count: 0, up: 0, leftOut: 0 };
 
-export function siteLines({ cluster, sites, instances }: WhyFacts): readonly SiteLine[] {
+export function siteLines({ cluster, sites, instances, traces }: WhyFacts): readonly SiteLine[] {
   const counts = new Map<string, Counts>();
-  for (const { originCluster, instance, state } of instances) {
+  let lost = 0;
+  for (const row of instances) {
+    const { originCluster, instance, state } = row;
+    if (state === 'native' && traces.get(row)?.lostMs !== undefined) {
+      lost += 1;
+      continue;
+    }
     const { count, up, leftOut } = counts.get(originCluster) ?? none;
     const isUp = instance.status === 'UP';
     counts.set(originCluster, {
@@ -36,7 +42,8 @@ export function siteLines({ cluster, sites, instances }: WhyFacts): readonly Sit
     without.length > maxNamed
       ? [{ cluster: '', text: textOf('why.site.others', { count: without.length }) }]
       : without.map((site) => ({ cluster: site.cluster, text: textOf('why.site.none') }));
-  return [{ cluster, text: textOf('why.site.own', countsOf(cluster)) }, ...lines, ...others];
+  const own = textOf(lost > 0 ? 'why.site.lost' : 'why.site.own', { ...countsOf(cluster), lost });
+  return [{ cluster, text: own }, ...lines, ...others];
 }
 
 /** How many sites without it are named. More are only counted. */
@@ -51,6 +58,8 @@ function lineOf(site: Site, counts: Counts): Text | undefined {
   }
   if (site.excess !== undefined) return textOf('why.site.too-large');
   if (site.isWhole === false) return textOf('why.site.not-read');
+  const how = registryTrouble(site);
+  if (how !== undefined) return textOf('why.site.unsure', { ...counts, how });
   if (counts.count === 0) return undefined;
   if (site.paused) return textOf('why.site.paused', { ...counts });
   return textOf(counts.leftOut > 0 ? 'why.site.left-out' : 'why.site.offers', { ...counts });

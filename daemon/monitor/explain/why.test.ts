@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { renderText, timeOfDay } from '../../../proto/health.ts';
 import { because } from '../../model/reason.ts';
+import type { InstanceRow, Trace } from '../../sync/types.ts';
 import { commandOf } from './answer.ts';
 import {
   decided,
@@ -18,6 +19,7 @@ import {
   site,
 } from './facts.fixture.ts';
 import type { WhyFacts } from './facts.ts';
+import { siteLines } from './sites.ts';
 import { answerWhy } from './why.ts';
 
 /** The question, what is known, the answer and the suggested command. */
@@ -28,6 +30,20 @@ type Situation = readonly [
   sentence: string,
   command: string,
 ];
+
+const wiped = registry({ condition: { state: 'unknown', reason: 'suspicious-loss', detail: '' } });
+const unsure = (originReason: string) =>
+  site('shanghai', { originHealth: 'unknown', originReason });
+const traced = (row: InstanceRow, trace: Trace) => ({
+  instances: [row],
+  traces: new Map([[row, trace]]),
+});
+const rewritten = {
+  service: key(),
+  rule: 'nat',
+  here: 'rest://10.91.0.45:8080',
+  there: 'rest://172.16.0.45:8080',
+};
 
 const situations: readonly Situation[] = [
   [
@@ -48,7 +64,7 @@ const situations: readonly Situation[] = [
     'registered here, and kept from others by a rule here',
     'payments',
     {
-      instances: [found('beijing', 'native')],
+      ...traced(found('beijing', 'native'), { withheldBy: 'internals' }),
       services: [known('beijing', { included: false, rule: 'internals' })],
     },
     'shop/payments 1.0.0 is here and UP, but the export rule “internals” keeps it from other sites.',
@@ -62,7 +78,76 @@ const situations: readonly Situation[] = [
       services: [known('beijing', { offeredTo: ['shanghai'], rule: 'bank' })],
     },
     'shop/payments 1.0.0 is here and UP, but the export rule “bank” offers it only to shanghai.',
-    'syncer instances payments',
+    'syncer config show',
+  ],
+  [
+    'an instance that an export rule excludes, of a service that is exported',
+    '10.0.0.7:8080',
+    {
+      ...traced(found('beijing', 'native'), { withheldBy: 'no canaries' }),
+      services: [known('beijing')],
+    },
+    'shop/payments 1.0.0 is here and UP, but the export rule “no canaries” keeps it from other sites.',
+    'syncer config show',
+  ],
+  [
+    'no longer offered by a site that answers, which may be its rule',
+    'payments',
+    { decisions: [decided(because('tombstone'))] },
+    `shanghai offered payments to this site until ${timeOfDay(minutesAgo(60), say, nowMs, '-second')}. It was deleted there, or an export rule there now keeps it from this site: ask at shanghai.`,
+    'syncer activity --service payments',
+  ],
+  [
+    'lost by the registry here',
+    'payments',
+    { ...traced(found('beijing', 'native'), { lostMs: minutesAgo(3) }), registry: wiped },
+    `The registry here has lost shop/payments 1.0.0: it last listed the instance at ${timeOfDay(minutesAgo(3), say, nowMs)}, and the application has not registered again.`,
+    'syncer status',
+  ],
+  [
+    'perhaps lost, with a driver that cannot tell',
+    'payments',
+    { ...traced(found('beijing', 'native'), { mayBeLost: true }), registry: wiped },
+    'The registry here has lost data, so it is not known whether it still lists shop/payments 1.0.0.',
+    'syncer status',
+  ],
+  [
+    'unknown to a syncer that started after the loss',
+    'payments',
+    { registry: wiped },
+    `Nothing is known about payments, but the registry here has probably lost data, as noticed at ${timeOfDay(minutesAgo(2), say, nowMs)}. If the application runs at this site, it has not registered again.`,
+    'syncer status',
+  ],
+  [
+    'a copy whose origin has lost its data',
+    'payments',
+    {
+      instances: [found('shanghai', 'in-sync')],
+      sites: [unsure('suspicious-loss: 20 instances are missing')],
+    },
+    'shop/payments 1.0.0 is listed here as UP, but the registry of shanghai has lost data, so it may have stopped there.',
+    'syncer status',
+  ],
+  [
+    'a site whose registry does not answer may have it',
+    'payments',
+    { sites: [unsure('unreachable')] },
+    'No site offers payments now, but the registry of shanghai cannot be read, and may have it.',
+    'syncer status',
+  ],
+  [
+    'an address that an import rule rewrites',
+    '172.16.0.45:8080',
+    { rewritten: { ...rewritten, cluster: 'partner-a' } },
+    'partner-a has shop/payments 1.0.0 at 172.16.0.45:8080. Here its address is 10.91.0.45:8080, by the import rule “nat”.',
+    'syncer why 10.91.0.45:8080',
+  ],
+  [
+    'an address that an export rule rewrites',
+    '172.16.0.45:8080',
+    { rewritten: { ...rewritten, cluster: 'beijing' } },
+    'Other sites get shop/payments 1.0.0 at 172.16.0.45:8080, by the export rule “nat”. Here its address is 10.91.0.45:8080.',
+    'syncer why 10.91.0.45:8080',
   ],
   [
     'registered here, and paused at another site',
@@ -141,14 +226,14 @@ const situations: readonly Situation[] = [
     'gone an hour ago',
     'payments',
     { decisions: [decided(because('tombstone'))], services: [known('shanghai', { instances: 0 })] },
-    `shanghai offered payments until ${timeOfDay(minutesAgo(60), say, nowMs, '-second')}, and no site offers it now.`,
+    `shanghai offered payments until ${timeOfDay(minutesAgo(60), say, nowMs, '-second')}, and no site offers it here now.`,
     'syncer activity --service payments',
   ],
   [
     'never there',
     'ledger',
     { services: [known('shanghai')] },
-    'No site offers ledger, and there is no record of it.',
+    'No site offers ledger here, and there is no record of it. If it runs at another site, ask there: an export rule may keep it from this site.',
     'syncer services',
   ],
   [
@@ -384,7 +469,7 @@ const situations: readonly Situation[] = [
     'an address that nobody registered',
     '10.0.0.9:8080',
     {},
-    'No instance is registered at 10.0.0.9:8080, here or at another site.',
+    'No instance of this site, and none that another site offers here, has the address 10.0.0.9:8080.',
     'syncer services',
   ],
 ];
@@ -403,6 +488,17 @@ describe('why something cannot be reached', () => {
       factsOf('shop', { instances: [found('beijing', 'native'), down] }),
     );
     expect([code, action.target]).toEqual(['down', 'stock']);
+  });
+
+  it('counts only the instances that have come back after a loss', () => {
+    const lost = found('beijing', 'native', { endpoint: 'rest://10.0.0.8:8080' });
+    const instances = [lost, found('beijing', 'native')];
+    const facts = factsOf('payments', { ...traced(lost, { lostMs: nowMs }), instances });
+    const texts = [answerWhy(facts).sentence, siteLines(facts)[0]!.text];
+    expect(texts.map((text) => renderText(text, say, nowMs))).toEqual([
+      expect.stringContaining('is here and UP at rest://10.0.0.7:8080.'),
+      'its registry has lost 1 instance; 1 listed, 1 UP',
+    ]);
   });
 
   it('prefers what consumers get to what is left out', () => {

@@ -1,16 +1,18 @@
 // Why something cannot be reached from here: one sentence, and one thing to do. Pure. The first answer that holds is
 // given: what blocks everything, then what is here, what other sites have, what was here before.
 
+import { serviceTitle } from '../../model/service.ts';
 import { absentNames, leftOutHere, notFound } from './absent.ts';
 import { answer, type Answer } from './answer.ts';
 import type { WhyFacts } from './facts.ts';
 import { answerFromInstances, endpointOf } from './present.ts';
-import { isAt, isNamed } from './question.ts';
+import { addressOf, isAt, isNamed } from './question.ts';
 
 /** Returns the answer to `facts.question`. */
 export function answerWhy(facts: WhyFacts): Answer {
   return (
     registryProblem(facts) ??
+    rewrittenAddress(facts) ??
     wrongAddress(facts) ??
     answerFromInstances(facts) ??
     leftOutHere(facts) ??
@@ -19,7 +21,7 @@ export function answerWhy(facts: WhyFacts): Answer {
   );
 }
 
-/** A registry that is only unsure of missing instances is still right about those that are there. */
+/** A registry that has lost data is still right about the instances that it lists. */
 function registryProblem({ registry }: WhyFacts): Answer | undefined {
   const { condition, address, sinceMs } = registry;
   if (condition.state === 'answering') return undefined;
@@ -38,6 +40,17 @@ function registryProblem({ registry }: WhyFacts): Answer | undefined {
     case 'differing-nodes':
       return undefined;
   }
+}
+
+/** The address that was asked for is valid at another site, and a rule of this site makes the difference. */
+function rewrittenAddress({ rewritten, question, cluster }: WhyFacts): Answer | undefined {
+  if (rewritten === undefined || question.address === undefined) return undefined;
+  const { cluster: site, service, rule, here } = rewritten;
+  const now = addressOf(here)?.text ?? here;
+  const values = { service: serviceTitle(service), address: question.address.text, now, rule };
+  return site === cluster
+    ? answer('rewritten-there', values, 'ask', now)
+    : answer('rewritten', { ...values, site }, 'ask', now);
 }
 
 /** The address that was asked for is another service's, or has another port. */

@@ -111,6 +111,13 @@ export class Informer<Data = undefined> {
     this.#store.reporter.stopWaiting();
   }
 
+  /** See `RegistryDriver.lastListedMs`. */
+  lastListedMs(ref: InstanceRef): number | undefined {
+    const missing = this.context.cacheOf(ref).find(ref)?.missing;
+    if (missing === undefined) return undefined;
+    return Math.round(this.#clock.nowMs() + missing.lastPresentMs - this.#clock.monotonicMs());
+  }
+
   markers(): readonly string[] | undefined {
     return this.source.markers === undefined ? this.#store.markers() : this.source.markers();
   }

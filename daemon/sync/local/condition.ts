@@ -13,6 +13,16 @@ export function isResponding(reason: string): boolean {
   return contentReasons.has(reason);
 }
 
+/** Whether the registry answers, and may lack what applications have registered. */
+export function mayHaveLostData(condition: RegistryCondition): boolean {
+  return condition.state === 'unknown' && isLoss(condition.reason);
+}
+
+/** The same by the reason alone, which is what other sites report. */
+export function isLoss(reason: string): boolean {
+  return reason === 'waiting-for-owners' || reason === 'suspicious-loss';
+}
+
 /** Whether the registry gives no usable answer at all. */
 export function isAway(condition: RegistryCondition): boolean {
   return condition.state === 'unknown' && !isResponding(condition.reason);

@@ -15,6 +15,8 @@ export type SiteFacts = Pick<
   | 'paused'
   | 'pausedSinceMs'
   | 'isWhole'
+  | 'originHealth'
+  | 'originReason'
   | 'excess'
 >;
 

@@ -30,12 +30,16 @@ import { closingServices } from './retire.ts';
 import { RowSearch } from './row-search.ts';
 import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
 import { syncStatus } from './status.ts';
+import { rewrittenAt, traceOf } from './traces.ts';
 
 /** The parts of the engine that the answers need. */
 export interface QueryDependencies {
   readonly state: SyncState;
   readonly plans: Plans;
-  readonly driver: Pick<RegistryDriver, 'facts' | 'losses' | 'ignoresCase' | 'blindSpots'>;
+  readonly driver: Pick<
+    RegistryDriver,
+    'facts' | 'losses' | 'ignoresCase' | 'blindSpots' | 'lastListedMs'
+  >;
   readonly store: Pick<Store, 'audit' | 'writeError'>;
   readonly clock: Clock;
   readonly role: { readonly name: SyncStatus['role']; readonly epoch: number };
@@ -73,6 +77,8 @@ export function createQueries(deps: QueryDependencies): Queries {
     differences: (cluster) => listDifferences(rows, cluster),
     explain: async (subject) =>
       explain(await gatherExplainFacts({ ...deps, engine, audit: deps.store.audit }, subject)),
+    trace: (row) => traceOf(state, deps.driver, row),
+    rewrittenAt: (host) => rewrittenAt(state, host),
     plan: (rules) => finish(previewPlan(deps, rules)),
     planInSteps: (rules) => previewPlan(deps, rules),
     held() {

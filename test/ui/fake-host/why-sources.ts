@@ -17,6 +17,8 @@ export function whySources({ rows, instances, state, activity }: FakeParts): Why
   return {
     engine: {
       instances,
+      trace: () => ({}),
+      rewrittenAt: () => [],
       knownServices: () => knownServices(rows()),
       status: () => statusOf(state()),
     },

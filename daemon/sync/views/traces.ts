@@ -1,0 +1,81 @@
+// What the rows of instances do not show: that the registry has lost one, and what rules do to one on its way between
+// sites. Worked out on request, for `why`.
+
+import { RecordError } from '../../model/record-codec.ts';
+import type { EndpointRewrite } from '../../model/rules.ts';
+import type { Instance } from '../../model/service.ts';
+import type { RegistryDriver } from '../../registry/driver.ts';
+import { mayHaveLostData } from '../local/condition.ts';
+import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
+import type { SyncState } from '../plan/state.ts';
+import { rewriteEndpoints } from '../rules/rewrites.ts';
+import { choiceFor } from '../rules/rules.ts';
+import type { InstanceRow, Rewritten, Trace } from '../types.ts';
+
+export function traceOf(
+  state: SyncState,
+  { lastListedMs }: Pick<RegistryDriver, 'lastListedMs'>,
+  row: InstanceRow,
+): Trace {
+  if (row.state !== 'native' && row.state !== 'in-sync') return {};
+  const { key, instance } = row;
+  if (mayHaveLostData(state.condition)) {
+    if (lastListedMs === undefined) return { mayBeLost: true };
+    const { serviceId, instanceId } = instance;
+    const listedMs = lastListedMs({ ...key, serviceId, instanceId });
+    if (listedMs !== undefined) {
+      return { lostMs: Number.isFinite(listedMs) ? listedMs : state.conditionSinceMs };
+    }
+  }
+  const service = row.state === 'native' ? state.view.byId(instance.serviceId)?.service : undefined;
+  if (service === undefined) return {};
+  const { included, ruleName } = choiceFor(state.rules.exportVerdict(service), instance, service);
+  return included ? {} : { withheldBy: ruleName };
+}
+
+/** Yields the endpoints that a rule of this site rewrites, and whose form at the other end of the rule has `host`. */
+export function* rewrittenAt(state: SyncState, host: string): Iterable<Rewritten> {
+  const { cluster, view, desired, rules } = state;
+  const hasHost = ({ there }: { there: string }): boolean => there.toLowerCase().includes(host);
+  for (const { service, natives } of view.services()) {
+    const verdict = rules.exportVerdict(service);
+    if (verdict.endpoints.length === 0) continue;
+    for (const instance of natives.values()) {
+      if (!choiceFor(verdict, instance, service).included) continue;
+      yield* changesOf(instance, verdict.endpoints)
+        .map(([here, there]) => ({ cluster, service, rule: verdict.ruleName, here, there }))
+        .filter(hasHost);
+    }
+  }
+  for (const keyText of desired.keys()) {
+    for (const { peer, source, service, verdict } of desired.contributions(keyText)) {
+      if (verdict.endpoints.length === 0) continue;
+      const from = { cluster: peer.cluster, service, rule: verdict.ruleName };
+      for (const instance of readable(source.instances.values())) {
+        yield* changesOf(instance, verdict.endpoints)
+          .map(([there, here]) => ({ ...from, here, there }))
+          .filter(hasHost);
+      }
+    }
+  }
+}
+
+function changesOf(
+  instance: Instance,
+  rewrites: readonly EndpointRewrite[],
+): readonly (readonly [before: string, after: string])[] {
+  const { endpoints } = rewriteEndpoints(instance, rewrites);
+  return instance.endpoints
+    .map((before, index) => [before, endpoints[index] ?? before] as const)
+    .filter(([before, after]) => before !== after);
+}
+
+function* readable(sources: Iterable<PeerInstance>): Iterable<Instance> {
+  for (const source of sources) {
+    try {
+      yield originalOf(source);
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error;
+    }
+  }
+}
