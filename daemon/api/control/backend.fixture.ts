@@ -230,6 +230,8 @@ function engineOf(
         return { ...key, cluster, origin: key, instances: 2, included: true, rule: '' };
       }),
     differences: () => [],
+    trace: () => ({}),
+    rewrittenAt: () => [],
     instances: ({ cluster, state, text }) =>
       backend().rows.filter(
         (row) =>
