@@ -16,6 +16,8 @@ export interface SyncerDependencies {
   readonly configAccess: ConfigAccess;
   /** A replica shares them with the others. */
   readonly rules?: ActiveRules;
+  /** Announced to the pool instead of the RPC port. The demo forwards it, so that it can cut the link. */
+  readonly forwardedRpcPort?: number;
 }
 
 /** Why a syncer ends by itself. `refused`: a replica cannot continue. */

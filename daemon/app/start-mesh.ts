@@ -97,7 +97,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
     ...coordinator.tags,
     cluster: site.cluster,
     registry: site.registry,
-    rpcPort: parts.rpc.port,
+    rpcPort: context.forwardedRpcPort ?? parts.rpc.port,
     tls: config.tls.cert !== undefined || security.pool?.roster.isClosed === true,
     claim: claim.tag,
     api: replicationApi,

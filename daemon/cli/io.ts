@@ -18,6 +18,8 @@ export interface CliIo {
   readonly clock: Clock;
   /** Aborted by Ctrl-C, which ends commands that keep running, or with `outputClosed`. */
   readonly interrupt: AbortSignal;
+  /** Reports each key without Enter, until the returned function is called. Missing without a keyboard. */
+  readonly onKey?: ((listener: (key: string) => void) => () => void) | undefined;
   /** From now on, the process goes on if its output cannot be written, as on a full disk. */
   readonly outliveOutput?: () => void;
 }
@@ -72,6 +74,18 @@ export function processIo(): CliIo {
     },
     clock: systemClock,
     interrupt: interrupt.signal,
+    get onKey() {
+      return process.stdin.isTTY
+        ? (listener: (key: string) => void) => readKeys(listener, interrupt)
+        : undefined;
+    },
     outliveOutput: () => void (isLog = true),
   };
+}
+
+function readKeys(listener: (key: string) => void, interrupt: AbortController): () => void {
+  // In raw mode, Ctrl-C arrives as a character instead of a signal.
+  const read = (key: string): void => (key === '\u0003' ? interrupt.abort() : listener(key));
+  process.stdin.setRawMode(true).setEncoding('utf8').on('data', read);
+  return () => void process.stdin.off('data', read).setRawMode(false).pause();
 }

@@ -81,3 +81,25 @@ describe('a table', () => {
     expect(lines[1]).toBe(row.join('  '));
   });
 });
+
+describe('a table that is too wide', () => {
+  const rows = ['8080', '8081'].map((port) => `rest://10.91.0.46:${port}`);
+  const render = (columns: number) =>
+    renderTable(
+      rows,
+      [
+        { title: 'ENDPOINT', cell: (endpoint) => endpoint },
+        { title: 'LEASE', spare: true, cell: () => '23 h 59 min' },
+      ],
+      { columns, wide: false, style },
+    ).slice(1);
+
+  it('leaves out a spare column before it cuts another', () => {
+    expect(render(35)[0]).toBe('rest://10.91.0.46:8080  23 h 59 min');
+    expect(render(34)).toEqual(rows);
+  });
+
+  it('keeps the end of an address', () => {
+    expect(render(16)).toEqual(['rest://….46:8080', 'rest://….46:8081']);
+  });
+});

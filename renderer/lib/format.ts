@@ -25,15 +25,15 @@ const shares = madeOnce(
       roundingMode: 'floor',
     }),
 );
-const quantities = madeOnce((locale, unit) => {
-  const maximumFractionDigits = unit === 'millisecond' ? 0 : 1;
-  return new Intl.NumberFormat(locale, {
-    style: 'unit',
-    unit,
-    unitDisplay: 'short',
-    maximumFractionDigits,
-  });
-});
+const quantities = madeOnce(
+  (locale, unit) =>
+    new Intl.NumberFormat(locale, {
+      style: 'unit',
+      unit,
+      unitDisplay: 'short',
+      maximumFractionDigits: 1,
+    }),
+);
 const clockTimes = madeOnce((locale, kind) => {
   const day = kind === 'today' ? {} : ({ month: 'short', day: 'numeric' } as const);
   return new Intl.DateTimeFormat(locale, {
@@ -44,6 +44,9 @@ const clockTimes = madeOnce((locale, kind) => {
     hourCycle: 'h23',
   });
 });
+
+/** As in the catalogues. `Intl` would write “sec”. */
+const delayUnits = { en: { ms: 'ms', s: 's' }, 'zh-CN': { ms: '毫秒', s: '秒' } } as const;
 
 /** `1,204` */
 export function formatCount(value: number, locale: Locale): string {
@@ -77,12 +80,11 @@ export function formatBriefly(durationMs: number, translate: Translate): string 
 
 /** `84 ms`, `1.3 s`: a delay to two figures that matter. */
 export function formatDelay(valueMs: number, locale: Locale): string {
-  const seconds = valueMs >= 1_000;
-  const format = quantities(locale, seconds ? 'second' : 'millisecond');
-  // Chinese units come without the blank that all our texts have before them.
-  return format
-    .format(seconds ? valueMs / 1_000 : valueMs)
-    .replace(/(?<=\d)(?=\p{Script=Han})/u, ' ');
+  const inSeconds = Math.round(valueMs) >= 1_000;
+  const figure = counts(locale, '').format(
+    inSeconds ? Math.round(valueMs / 100) / 10 : Math.round(valueMs),
+  );
+  return `${figure} ${delayUnits[locale][inSeconds ? 's' : 'ms']}`;
 }
 
 /** The same with what it may be off by, as it was measured. */

@@ -7,6 +7,7 @@ import type {
   ImpactedService,
   ImpactRequest,
 } from '../../../proto/gen/syncer/control/v1/impact.ts';
+import type { LinkStatus } from '../../mesh/replication/link-status.ts';
 import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';
 import type { Consumer, RegistryDriver } from '../../registry/driver.ts';
 import { inBatches } from '../../support/batches.ts';
@@ -16,6 +17,7 @@ import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
 export interface ImpactSources {
   readonly engine: Pick<SyncEngine, 'status' | 'instances' | 'services'>;
   readonly consumersOf: RegistryDriver['consumersOf'];
+  importLinks(): readonly Pick<LinkStatus, 'cluster' | 'relay'>[];
 }
 
 /** Each service costs the registry a request per version. The callers of later ones are unknown. */
@@ -49,7 +51,7 @@ export async function impactOf(
   if (!own && !status.peers.some((peer) => peer.cluster === cluster)) {
     throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
   }
-  const supplies = suppliesOf(sources.engine.instances({}), status, cluster);
+  const supplies = suppliesOf(sources, status, cluster);
   const affected = supplies
     .flatMap((supply) => {
       const service = judge(supply);
@@ -75,21 +77,20 @@ export async function impactOf(
 }
 
 /** Returns the services that have an instance up at the failing site. */
-function suppliesOf(rows: Iterable<InstanceRow>, status: SyncStatus, failing: string): Supply[] {
+function suppliesOf(sources: ImpactSources, status: SyncStatus, failing: string): Supply[] {
   const unreliable = new Set(
-    status.peers
-      .filter(
-        (peer) =>
-          peer.link !== 'connected' ||
-          peer.originHealth !== 'healthy' ||
-          peer.paused ||
-          peer.relay === failing,
-      )
-      .map((peer) => peer.cluster),
+    [
+      ...status.peers.filter(
+        (peer) => peer.link !== 'connected' || peer.originHealth !== 'healthy' || peer.paused,
+      ),
+      ...sources.importLinks().filter(({ relay }) => relay === failing),
+    ].map(({ cluster }) => cluster),
   );
   const supplies = new Map<string, Supply>();
-  for (const row of rows) {
-    if (!(failing === status.cluster ? isUp(row) : isCallable(row))) continue;
+  for (const row of sources.engine.instances({})) {
+    if (row.instance.status !== 'UP' || row.state === 'quarantined') continue;
+    // If this site fails, it does not matter which instances its own consumers get.
+    if (row.state === 'left-out' && failing !== status.cluster) continue;
     const { key, originCluster, state } = row;
     const name = withoutVersion(serviceKeyText(key));
     const id = status.ignoresCase === true ? name.toLowerCase() : name;
@@ -99,7 +100,7 @@ function suppliesOf(rows: Iterable<InstanceRow>, status: SyncStatus, failing: st
     if (originCluster === failing) {
       supply.instances += 1;
       supply.failingVersions.add(key.version);
-    } else if (unreliable.has(originCluster) || ['kept', 'held', 'pending'].includes(state)) {
+    } else if (unreliable.has(originCluster) || isDoubtful(row)) {
       supply.uncertainSites.add(originCluster);
     } else supply.remainingVersions.add(key.version);
   }
@@ -117,13 +118,8 @@ function emptySupply(key: ServiceKey): Supply {
   };
 }
 
-function isUp({ instance, state }: InstanceRow): boolean {
-  return instance.status === 'UP' && state !== 'quarantined';
-}
-
-/** Whether a consumer here gets the instance, and can reach it as far as is known. */
-function isCallable(row: InstanceRow): boolean {
-  return row.state !== 'left-out' && isUp(row) && row.unreachable === undefined;
+function isDoubtful({ state, unreachable }: InstanceRow): boolean {
+  return ['kept', 'held', 'pending'].includes(state) || unreachable !== undefined;
 }
 
 /** Returns `undefined` if every version would have an instance left. */

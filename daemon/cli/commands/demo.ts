@@ -3,14 +3,17 @@
 
 import { systemClock, sleep } from '../../support/clock.ts';
 import { systemRandom } from '../../support/random.ts';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { CommandSpec } from '../command.ts';
+import { DemoLink } from '../demo/link.ts';
 import { demoPicture, stepText, summaryOf, summaryText } from '../demo/picture.ts';
 import { createRegistryClient } from '../demo/registry-client.ts';
 import type { DemoSite } from '../demo/site.ts';
 import { DemoApplications, type StepKind, type StepResult } from '../demo/steps.ts';
 import { openScreen } from '../screen.ts';
 import type { Session } from '../session.ts';
+import { truncate, wrap } from '../width.ts';
 
 /** The steps of `--once`: every kind of change, in both directions. */
 const onceKinds: readonly StepKind[] = [
@@ -36,10 +39,12 @@ export const demoCommand: CommandSpec = {
     if (!session.json) session.line(session.t('cli.demo.starting'));
     // Loaded here, so that the other commands start without the daemon's parts.
     const { startDemoSite } = await import('../demo/site.ts');
-    const first = await startDemoSite('beijing', undefined);
-    const sites: DemoSite[] = [first];
+    const link = new DemoLink();
+    const sites: DemoSite[] = [];
     try {
-      const second = await startDemoSite('shanghai', first.gossip);
+      const first = await startDemoSite('beijing', undefined, link);
+      sites.push(first);
+      const second = await startDemoSite('shanghai', first.gossip, link);
       sites.push(second);
       const ends = [first, second].map(({ cluster, url }) => ({
         cluster,
@@ -47,11 +52,12 @@ export const demoCommand: CommandSpec = {
       }));
       const applications = new DemoApplications(
         ends as [(typeof ends)[0], (typeof ends)[0]],
+        link,
         systemClock,
         systemRandom,
       );
       if (options.once === true) return await once(session, applications);
-      await endless(session, applications, [first, second]);
+      await endless(session, applications, [first, second], link);
       return exitCodes.ok;
     } catch (error) {
       // An interrupted `--once` has not shown that every change arrives.
@@ -60,6 +66,7 @@ export const demoCommand: CommandSpec = {
     } finally {
       // One after the other: a site waits for seconds if nobody is left to hear that it leaves.
       for (const site of sites.reverse()) await site.close();
+      link.close();
     }
   },
 };
@@ -88,9 +95,11 @@ async function endless(
   session: Session,
   applications: DemoApplications,
   sites: readonly [DemoSite, DemoSite],
+  link: DemoLink,
 ): Promise<void> {
   const { io, t, style } = session;
   const steps: StepResult[] = [];
+  let page = '';
   const show = (): void => {
     const [left, right] = sites.map(({ cluster, url }) => ({
       cluster,
@@ -98,9 +107,25 @@ async function endless(
       native: applications.running(cluster),
     }));
     if (left === undefined || right === undefined) return;
-    screen?.show(demoPicture([left, right], steps, t, style, io));
+    const notes = [
+      ...(link.isCut
+        ? wrap(t('cli.demo.cut'), io.columns - 1).map((line) => style.paint(line, 'warning'))
+        : []),
+      // A terminal wraps a long link by itself, and keeps it clickable.
+      ...(page === '' ? [] : [page, '']),
+      style.paint(truncate(t('cli.demo.method'), io.columns - 1), 'quiet'),
+      io.onKey === undefined ? t('cli.demo.ends') : t('cli.demo.keys', { cut: String(link.isCut) }),
+    ];
+    const rows = io.rows - Math.floor(page.length / io.columns);
+    screen?.show(demoPicture([left, right], steps, notes, t, style, { columns: io.columns, rows }));
   };
   const screen = io.isTerminal ? openScreen(io) : undefined;
+  const onKey = async (key: string): Promise<void> => {
+    if (key === 'c') link.toggle();
+    if (key === 'p') page = await sites[0].pageLink().catch(errorMessage);
+    show();
+  };
+  const stopKeys = screen && io.onKey?.((key) => void onKey(key.toLowerCase()));
   show();
   const ended = (): boolean => io.interrupt.aborted;
   while (!ended()) {
@@ -113,10 +138,12 @@ async function endless(
       await sleep(systemClock, pauseMs, io.interrupt);
     } catch (error) {
       if (ended()) break;
+      stopKeys?.();
       screen?.close();
       throw error;
     }
   }
+  stopKeys?.();
   screen?.close();
   if (screen !== undefined && steps.length > 0) session.line(summaryText(steps, t));
 }

@@ -21,8 +21,9 @@ it.each(['en', 'zh-CN'] as const)('fits a terminal of 80×24, and cuts nothing, 
   }));
   const style = createStyle({ isTerminal: false, environment: {} });
   const t = createTranslator(locale);
+  const notes = [t('cli.demo.cut'), t('cli.demo.method'), t('cli.demo.keys', { cut: 'true' })];
   const size = { columns: 80, rows: 24 };
-  const lines = demoPicture([site('beijing'), site('shanghai')], steps, t, style, size);
+  const lines = demoPicture([site('beijing'), site('shanghai')], steps, notes, t, style, size);
   expect(lines.length).toBeLessThanOrEqual(24);
   for (const line of lines) {
     expect(stringWidth(line)).toBeLessThan(80);

@@ -13,12 +13,13 @@ export interface PictureSite {
 }
 
 /** Lines beside those of the steps. */
-const otherLines = 9;
+const otherLines = 8;
 
-/** Returns the picture: two sites, the delay of each direction, the last steps. */
+/** Returns the picture: two sites, the delay of each direction, the last steps, and `notes` below them. */
 export function demoPicture(
   sites: readonly [PictureSite, PictureSite],
   steps: readonly StepResult[],
+  notes: readonly string[],
   t: Translate,
   style: Style,
   size: { readonly columns: number; readonly rows: number },
@@ -43,10 +44,10 @@ export function demoPicture(
     ),
     '',
     ...steps
-      .slice(-Math.max(1, size.rows - otherLines))
+      .slice(-Math.max(1, size.rows - otherLines - notes.length))
       .map((step) => fit(`  ${stepRow(step, t)}`)),
     '',
-    style.paint(fit(t('cli.demo.ends')), 'quiet'),
+    ...notes,
   ];
 }
 

@@ -3,6 +3,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { controlAddress } from '../../../proto/control/address.ts';
+import { connectControl } from '../../../proto/control/client.ts';
 import { loadConfig } from '../../config/load.ts';
 import { thisMachine } from '../../config/machine.ts';
 import { startLabRegistry, type LabRegistry } from '../../lab/lab.ts';
@@ -11,29 +13,51 @@ import { silentLogger } from '../../support/logger.ts';
 import { createSyncer } from '../../app/syncer.ts';
 import { createConfigAccess } from '../../config/live/access.ts';
 import { loadChecked } from '../../app/load-checked.ts';
+import type { DemoLink } from './link.ts';
+
+const version = 'demo';
 
 export interface DemoSite {
   readonly cluster: string;
   readonly url: string;
   readonly gossip: string;
+  /** Returns a link that opens the syncer's page once. */
+  pageLink(): Promise<string>;
   /** Stops it, and then deletes its files: Windows cannot delete them while they are open. */
   close(): Promise<void>;
 }
 
 /**
- * Starts a site on free ports of the loopback address; `join_` is the gossip address of another
+ * Starts a site on free ports of the loopback address; `seed` is the gossip address of another
  * site, if any.
  */
-export async function startDemoSite(cluster: string, join_: string | undefined): Promise<DemoSite> {
+export async function startDemoSite(
+  cluster: string,
+  seed: string | undefined,
+  link: DemoLink,
+): Promise<DemoSite> {
   const lab = await startLabRegistry({ name: `sc-${cluster}` });
   const dataDir = await mkdtemp(join(tmpdir(), `syncer-demo-${cluster}-`));
   try {
-    const syncer = demoSyncer(cluster, lab, dataDir, join_);
-    const { gossip } = await syncer.start();
+    let rpcPort: number | undefined = undefined;
+    const syncer = demoSyncer(await link.forward(() => rpcPort), {
+      'sc-addr': lab.url,
+      'cluster-name': cluster,
+      node: `${cluster}-${process.pid}`,
+      'data-dir': dataDir,
+      ...(seed === undefined ? {} : { 'join-addr': seed }),
+    });
+    const { gossip, rpc } = await syncer.start();
+    rpcPort = Number(rpc.split(':')[1]);
     return {
       cluster,
       url: lab.url,
       gossip,
+      async pageLink() {
+        const client = await connectControl(controlAddress(dataDir), { version });
+        const { url } = await client.call('makeUiLink', { role: '' }).finally(() => client.close());
+        return url;
+      },
       async close() {
         await syncer.stop();
         await clear(lab, dataDir);
@@ -51,21 +75,17 @@ async function clear(lab: LabRegistry, dataDir: string): Promise<void> {
 }
 
 function demoSyncer(
-  cluster: string,
-  lab: LabRegistry,
-  dataDir: string,
-  join_: string | undefined,
+  forwardedRpcPort: number,
+  flags: Readonly<Record<string, string>>,
 ): ReturnType<typeof createSyncer> {
+  const anyPort = '127.0.0.1:0';
   const input = {
     flags: {
-      'sc-addr': lab.url,
-      'bind-addr': '127.0.0.1:0',
-      'rpc-addr': '127.0.0.1:0',
-      'cluster-name': cluster,
-      node: `${cluster}-${process.pid}`,
-      'data-dir': dataDir,
+      'bind-addr': anyPort,
+      'rpc-addr': anyPort,
+      'ui-addr': anyPort,
       profile: 'local',
-      ...(join_ === undefined ? {} : { 'join-addr': join_ }),
+      ...flags,
     },
     // Ignores the environment, so that the demo is the same on every machine.
     environment: {},
@@ -75,7 +95,8 @@ function demoSyncer(
   const loaded = loadConfig(input);
   if (loaded.config === undefined) throw new Error(JSON.stringify(loaded.problems));
   return createSyncer(loaded.config, {
-    version: 'demo',
+    version,
+    forwardedRpcPort,
     logger: silentLogger,
     logs: new LogRing(),
     configAccess: createConfigAccess({

@@ -37,6 +37,8 @@ interface Running {
 /** How long, and how often, to look for a change in the other registry. */
 const limitMs = 30_000;
 const checkIntervalMs = 5;
+/** While the link is cut, a change waits for as long as it takes. */
+const cutIntervalMs = 200;
 
 const services = ['orders', 'payment', 'stock', 'carts', 'users'];
 
@@ -45,12 +47,19 @@ export class DemoApplications {
   readonly #ends: readonly [DemoEnd, DemoEnd];
   readonly #clock: Clock;
   readonly #random: Random;
+  readonly #link: { readonly isCut: boolean };
   readonly #running: Running[] = [];
   #count = 0;
   /** Steps since the last one that removed an instance. */
   #sinceRemoval = 0;
 
-  constructor(ends: readonly [DemoEnd, DemoEnd], clock: Clock, random: Random) {
+  constructor(
+    ends: readonly [DemoEnd, DemoEnd],
+    link: { readonly isCut: boolean },
+    clock: Clock,
+    random: Random,
+  ) {
+    this.#link = link;
     this.#ends = ends;
     this.#clock = clock;
     this.#random = random;
@@ -137,12 +146,14 @@ export class DemoApplications {
 
   async #look(isThere: () => Promise<boolean>, signal: AbortSignal): Promise<number | undefined> {
     const start = this.#clock.monotonicMs();
+    let deadlineMs = start + limitMs;
     for (;;) {
       const there = await isThere();
       const passedMs = this.#clock.monotonicMs() - start;
       if (there) return passedMs;
-      if (passedMs > limitMs) return undefined;
-      await sleep(this.#clock, checkIntervalMs, signal);
+      if (this.#link.isCut) deadlineMs = start + passedMs + limitMs;
+      if (start + passedMs > deadlineMs) return undefined;
+      await sleep(this.#clock, this.#link.isCut ? cutIntervalMs : checkIntervalMs, signal);
     }
   }
 }

@@ -4,10 +4,12 @@
 
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Impact } from '../../../proto/gen/syncer/control/v1/impact.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { freePort } from '../../support/free-port.ts';
 import { javaMissing, startJavaProcess, type JavaProcess } from '../../support/java-process.ts';
 import { poll } from '../../support/poll.ts';
+import { runSyncer } from '../../support/run-syncer.ts';
 import { startSpringCloud } from '../kinds/clients/spring-cloud.ts';
 import { nacosSite } from '../kinds/nacos-site.ts';
 import { serviceCenterSite } from '../kinds/servicecenter-site.ts';
@@ -74,6 +76,15 @@ describe.skipIf(skipped !== '')(`consumers at a ZooKeeper${skipped}`, () => {
     }, limitMs);
   };
 
+  /** Returns what `syncer impact` at one site says about the callers of a service of another. */
+  const callersOf = async (service: string, here: string, there: string): Promise<unknown> => {
+    const { dataDir } = daemons.find(({ cluster }) => cluster === here)!;
+    const { services } = JSON.parse(
+      (await runSyncer(dataDir, ['impact', there, '--json'])).out,
+    ) as Impact;
+    return services.find(({ name }) => name === service)?.callers?.names;
+  };
+
   beforeAll(async () => {
     [south, north, center, hub] = await Promise.all([
       startZooKeeper(),
@@ -134,7 +145,15 @@ describe.skipIf(skipped !== '')(`consumers at a ZooKeeper${skipped}`, () => {
       for (const [way, { from, to, api }] of ways.entries()) {
         const text = `from the other site, ${way}`;
         await provide(from, `provider-${generation}-${way}`, { interface: api, text }, profile);
-        await callsAll(await dubbo(to, `consumer-${generation}-${way}`, profile), api, [text]);
+        const consumer = `consumer-${generation}-${way}`;
+        await callsAll(await dubbo(to, consumer, profile), api, [text]);
+        // Dubbo does not tell a Nacos the name of the application.
+        const caller = to === hub ? expect.stringMatching(/^[\d.:a-f]+$/) : consumer;
+        await expect
+          .poll(() => callersOf(api, to === hub ? 'hub' : 'south', to === hub ? 'south' : 'hub'), {
+            timeout: 30_000,
+          })
+          .toEqual([caller]);
       }
     },
   );

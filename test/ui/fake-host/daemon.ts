@@ -162,6 +162,7 @@ export function createFakeDaemon({
       impactOf(
         {
           engine: { ...sources.engine, services: () => [] },
+          importLinks: () => [],
           consumersOf: async (id) => (id.length % 2 === 0 ? [{ name: 'checkout' }] : []),
         },
         request,

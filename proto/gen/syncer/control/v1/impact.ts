@@ -39,7 +39,7 @@ export interface ImpactedService {
   environment: string;
   /**
    * lost: no instance would be left. version-lost: only other versions would be left. uncertain: what would be
-   * left cannot be checked, because its site is silent or is followed through the failing site.
+   * left is unreachable, or of a site that is silent, paused or followed through the failing site.
    */
   outcome: string;
   /** Instances that are up at the failing site. */
