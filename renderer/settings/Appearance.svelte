@@ -1,37 +1,37 @@
-<!-- Language and theme, as in the side bar. -->
+<!-- Language and theme, as in the side bar. They take effect at once. -->
 <script lang="ts">
-  import Choice from '../components/Choice.svelte';
   import { locales, type Locale } from '../../proto/translate.ts';
+  import Card from '../components/Card.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { preferences, themes, type Theme } from '../lib/preferences.svelte.ts';
+  import Select from './Select.svelte';
+  import SettingRow from './SettingRow.svelte';
 
   const { t } = language;
-  /** The file of the administrator who fixes one of them. */
-  const by = $derived(preferences.locked.language ?? preferences.locked.theme);
+  const lockedBy = (source: string | undefined) => source && t('ui.settings.locked', { source });
 </script>
 
-<div class="tools">
-  <Choice
-    shown
-    label={t('ui.settings.language')}
-    value={language.locale}
-    disabled={'language' in preferences.locked}
-    options={locales.map((name) => ({ value: name, text: t(`ui.language.${name}`) }))}
-    onchange={(locale: Locale) => preferences.setLanguage(locale)}
-  />
-  <Choice
-    shown
-    label={t('ui.settings.theme')}
-    value={preferences.theme}
-    disabled={'theme' in preferences.locked}
-    options={themes.map((name) => ({ value: name, text: t(`ui.theme.${name}`) }))}
-    onchange={(theme: Theme) => preferences.setTheme(theme)}
-  />
-  {#if by !== undefined}<span class="quiet">{t('ui.settings.locked', { source: by })}</span>{/if}
-</div>
-
-<style>
-  .tools {
-    padding: var(--space-2) 0;
-  }
-</style>
+<Card title={t('ui.section.appearance')}>
+  <SettingRow label={t('ui.settings.language')} help={lockedBy(preferences.locked.language)}>
+    {#snippet children(attributes)}
+      <Select
+        {...attributes}
+        value={language.locale}
+        disabled={'language' in preferences.locked}
+        options={locales.map((name) => ({ value: name, text: t(`ui.language.${name}`) }))}
+        onchange={(locale: Locale) => preferences.setLanguage(locale)}
+      />
+    {/snippet}
+  </SettingRow>
+  <SettingRow label={t('ui.settings.theme')} help={lockedBy(preferences.locked.theme)}>
+    {#snippet children(attributes)}
+      <Select
+        {...attributes}
+        value={preferences.theme}
+        disabled={'theme' in preferences.locked}
+        options={themes.map((name) => ({ value: name, text: t(`ui.theme.${name}`) }))}
+        onchange={(theme: Theme) => preferences.setTheme(theme)}
+      />
+    {/snippet}
+  </SettingRow>
+</Card>

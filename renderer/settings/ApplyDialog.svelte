@@ -1,41 +1,42 @@
-<!-- What applying would change, key by key, and what takes a restart. -->
+<!-- What applying would change, in the words of the fields; what that removes, and what takes a restart. -->
 <script lang="ts">
-  import type { ConfigEntry, RuleLoss } from '../../proto/gen/syncer/control/v1/control.ts';
+  import ArrowRight from '@lucide/svelte/icons/arrow-right';
+  import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
   import Counts from '../components/Counts.svelte';
   import Dialog from '../components/Dialog.svelte';
+  import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
-  import type { Change } from './drafts.svelte.ts';
-  import { kindOf } from './keys.ts';
+  import { draftsOf } from './drafts.svelte.ts';
+  import { labelOf, placeOf } from './layout.ts';
   import { lossRows } from './losses.ts';
+  import { valueWords } from './value-words.ts';
 
   interface Props {
     entries: readonly ConfigEntry[];
-    changes: readonly Change[];
-    restartKeys: readonly string[];
-    losses: readonly RuleLoss[];
     busy: boolean;
     onconfirm: () => void;
     oncancel: () => void;
   }
-  const { entries, changes, restartKeys, losses, busy, onconfirm, oncancel }: Props = $props();
+  const { entries, busy, onconfirm, oncancel }: Props = $props();
   const { t } = language;
+  const drafts = draftsOf(getHost().daemon);
 
-  const going = $derived(losses.reduce((sum, { count }) => sum + count, 0));
+  const going = $derived(drafts.losses.reduce((sum, { count }) => sum + count, 0));
   const rows = $derived(
-    changes.map(({ key, valueJson }) => {
+    drafts.changes.flatMap(({ key, valueJson }) => {
       const entry = entries.find((one) => one.key === key);
-      const secret = entry !== undefined && kindOf(entry).kind.startsWith('secret');
-      return {
-        key,
-        before: entry?.valueJson ?? 'null',
-        after: secret ? t('ui.settings.hidden') : (valueJson ?? t('ui.settings.to-default')),
-      };
+      if (entry === undefined) return [];
+      const afterJson = valueJson ?? entry.field?.defaultJson;
+      const before = valueWords(entry, entry.valueJson, t);
+      const after =
+        afterJson === undefined ? t('ui.settings.to-default') : valueWords(entry, afterJson, t);
+      return [{ key, before, after, live: entry.live }];
     }),
   );
 </script>
 
 <Dialog
-  title={t('ui.settings.apply-title', { count: changes.length })}
+  title={t('ui.settings.apply-title', { count: rows.length })}
   verb={t('ui.settings.apply')}
   danger={going > 0}
   typed={going > 0 ? String(going) : ''}
@@ -44,42 +45,56 @@
   {onconfirm}
   {oncancel}
 >
-  <dl class="diff">
-    {#each rows as { key, before, after } (key)}
-      <dt><code>{key}</code></dt>
-      <dd class="before"><span class="spoken">{t('ui.settings.before')}</span>− {before}</dd>
-      <dd class="after"><span class="spoken">{t('ui.settings.after')}</span>+ {after}</dd>
+  <dl>
+    {#each rows as { key, before, after, live } (key)}
+      <div>
+        <dt class="row">
+          <b>{labelOf(key, t)}</b>
+          <span class="small quiet">{t(`ui.section.${placeOf(key).section}`)}</span>
+          {#if !live}<span class="tag end">{t('ui.settings.needs-a-restart')}</span>{/if}
+        </dt>
+        <dd>
+          <span class="spoken">{t('ui.settings.before')}</span>
+          <span class="value quiet">{before}</span>
+          <ArrowRight size={14} />
+          <span class="spoken">{t('ui.settings.after')}</span>
+          <span class="value medium">{after}</span>
+        </dd>
+      </div>
     {/each}
   </dl>
   {#if going > 0}
     <h3>{t('ui.settings.loses-title')}</h3>
-    <Counts rows={lossRows(losses, t)} />
-  {:else if changes.some(({ key }) => key.startsWith('rules.'))}
+    <Counts rows={lossRows(drafts.losses, t)} />
+  {:else if rows.some(({ key }) => key.startsWith('rules.'))}
     <p>{t('ui.settings.loses-none')}</p>
   {/if}
-  <p>
-    {restartKeys.length === 0
-      ? t('ui.settings.all-live')
-      : t('ui.settings.needs-restart', { keys: restartKeys.join(t('ui.app.list-separator')) })}
+  <p class="second">
+    {t(drafts.restartKeys.length === 0 ? 'ui.settings.all-live' : 'ui.settings.restart-after')}
+    {t('ui.settings.apply-about')}
   </p>
-  <p class="quiet">{t('ui.settings.apply-about')}</p>
 </Dialog>
 
 <style>
-  dt {
-    margin-top: var(--space-2);
-    font-weight: 600;
+  dl {
+    border: 1px solid var(--line);
+    border-radius: var(--radius-large);
+  }
+  dl > div {
+    padding: 10px var(--space-3);
+  }
+  dl > div + div {
+    border-top: 1px solid var(--line);
   }
   dd {
-    padding: 2px var(--space-2);
-    font-family: var(--font-mono);
-    font-size: var(--size-small);
+    position: relative;
+    display: flex;
+    align-items: center;
+    gap: var(--space-2);
+    margin-top: 2px;
+  }
+  .value {
     overflow-wrap: anywhere;
-  }
-  .before {
-    background: var(--state-bad-soft);
-  }
-  .after {
-    background: var(--state-good-soft);
+    white-space: pre-wrap;
   }
 </style>

@@ -1,165 +1,141 @@
-<!-- A field for one key of the configuration, with its description, source and problems. -->
+<!-- One key of the configuration: its control, where its value comes from, and what is wrong with it. -->
 <script lang="ts">
+  import ArrowRight from '@lucide/svelte/icons/arrow-right';
+  import Lock from '@lucide/svelte/icons/lock';
   import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
-  import type { MessageKey } from '../../proto/translate.ts';
+  import Button from '../components/Button.svelte';
+  import { access } from '../lib/access.svelte.ts';
+  import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { router } from '../lib/router.svelte.ts';
+  import { draftsOf } from './drafts.svelte.ts';
   import { isPreset, kindOf, toText } from './keys.ts';
-  import { describeProblem } from './problem.ts';
+  import { helpOf, labelOf } from './layout.ts';
+  import { otherPageOf } from './other-pages.ts';
+  import { describeAnswer } from './problem.ts';
+  import SettingRow from './SettingRow.svelte';
+  import { valueWords } from './value-words.ts';
+  import ValueControl from './ValueControl.svelte';
 
-  interface Props {
-    entry: ConfigEntry;
-    /** The reader may not change it. */
-    readonly: boolean;
-    /** The content of the field; undefined: what is in force. */
-    draft: string | undefined;
-    unreadable: boolean;
-    problems: readonly ConfigProblem[];
-    onwrite: (text: string) => void;
-  }
-  const { entry, readonly, draft, unreadable, problems, onwrite }: Props = $props();
+  const { entry, problems }: { entry: ConfigEntry; problems: readonly ConfigProblem[] } = $props();
   const { t } = language;
-  const id = $props.id();
-  const examples: Readonly<Record<string, string>> = {
-    'rules.import': "- match: { service: 'lab-*' }\n  action: exclude",
-    'rules.export': "- match: { service: 'lab-*' }\n  action: exclude",
-  };
+  const drafts = draftsOf(getHost().daemon);
 
-  const kind = $derived(kindOf(entry));
-  const text = $derived(draft ?? toText(kind, entry.valueJson));
-  // A registry driver brings the texts of its own options.
-  const about = $derived(
-    entry.about[language.locale] ?? entry.about.en ?? t(`config.about.${entry.key}` as MessageKey),
-  );
-  const hidden = $derived(entry.valueJson === '"(hidden)"');
-  const said = $derived(
-    unreadable
+  const field = $derived(kindOf(entry));
+  const label = $derived(labelOf(entry.key, t));
+  const draft = $derived(drafts.all.get(entry.key));
+  const text = $derived(draft?.text ?? toText(field, entry.valueJson));
+  const disabled = $derived(entry.locked || !access.may('applyConfig'));
+  const otherPage = $derived(otherPageOf(entry, t));
+  const errors = $derived(
+    draft !== undefined && 'unreadable' in draft.meaning
       ? [{ text: unreadableText(), remedy: '' }]
-      : problems.map((problem) => describeProblem(problem, t)),
+      : problems.map((problem) => describeAnswer(problem, t)),
   );
+
   function unreadableText(): string {
-    if (kind.kind !== 'number') return t('ui.settings.unreadable');
-    return t('ui.wizard.wrong', { value: text, expected: t('config.expects.number') });
+    if (field.type !== 'number') return t('ui.settings.unreadable');
+    const expected = t(
+      field.unit === 'share' ? 'ui.settings.a-percentage' : 'config.expects.number',
+    );
+    return t('ui.wizard.wrong', { value: text, expected });
   }
-  let field = $state<HTMLElement>();
+
+  let errorList = $state<HTMLElement>();
+  const row = $derived(errorList?.closest<HTMLElement>('[data-key]'));
   // Below a field at the end of the window, the error would be behind the bar with the buttons.
   $effect(() => {
-    if (said.length > 0 && field?.contains(document.activeElement) === true) {
-      field.scrollIntoView({ block: 'nearest' });
+    if (errors.length > 0 && row?.contains(document.activeElement) === true) {
+      row.scrollIntoView({ block: 'nearest' });
     }
   });
-  const lines = $derived(Math.min(12, Math.max(2, text.split('\n').length + 1)));
-  const common = $derived({
-    id,
-    disabled: entry.locked || readonly,
-    'aria-describedby': `${id}-about ${id}-said`,
-    'aria-invalid': said.length > 0,
-  });
+
+  /** Undoes the draft, or else drafts the default. The button may disappear, so the focus goes to the control. */
+  function goBack(): void {
+    if (draft === undefined) drafts.reset(entry);
+    else drafts.undo(entry.key);
+    row?.querySelector<HTMLElement>('input, select, textarea')?.focus();
+  }
+
+  function backLabel(): string {
+    if (draft !== undefined) return t('ui.settings.undo');
+    if (field.secret) return t('ui.settings.remove');
+    const hasDefault = toText(field, field.defaultJson) !== '';
+    if (!hasDefault) return t('ui.settings.reset');
+    return t('ui.settings.reset-to', { value: valueWords(entry, field.defaultJson ?? 'null', t) });
+  }
 </script>
 
-<div class="field" class:changed={draft !== undefined} bind:this={field}>
-  <div class="name">
-    <label for={id}>{about.startsWith('%') ? entry.key : about}</label>
-    <code class="quiet">{entry.key}</code>
-  </div>
-  <div class="value">
-    {#if kind.kind === 'boolean'}
-      <input
-        type="checkbox"
-        {...common}
-        checked={text === 'true'}
-        onchange={(event) => onwrite(String(event.currentTarget.checked))}
+<SettingRow
+  {label}
+  help={entry.about[language.locale] ?? entry.about.en ?? helpOf(entry.key, t)}
+  key={entry.key}
+  changed={draft !== undefined}
+  sought={router.get('key') === entry.key}
+>
+  {#snippet children(attributes)}
+    {#if otherPage === undefined}
+      <ValueControl
+        {...attributes}
+        {entry}
+        {text}
+        {disabled}
+        changed={draft !== undefined}
+        aria-invalid={errors.length > 0}
+        onwrite={(written: string) => drafts.write(entry, written)}
       />
-    {:else if kind.kind === 'choice'}
-      <select {...common} value={text} onchange={(event) => onwrite(event.currentTarget.value)}>
-        {#each kind.words as word (word)}<option value={word}>{word}</option>{/each}
-      </select>
-    {:else if kind.kind === 'list' || kind.kind === 'structure' || kind.kind === 'secrets'}
-      <textarea
-        {...common}
-        rows={lines}
-        value={text}
-        spellcheck="false"
-        placeholder={hidden
-          ? t('ui.settings.hidden')
-          : (examples[entry.key] ?? t('ui.settings.one-a-line'))}
-        oninput={(event) => onwrite(event.currentTarget.value)}></textarea>
     {:else}
-      <input
-        type={kind.kind === 'secret' ? 'password' : 'text'}
-        inputmode={kind.kind === 'number' ? 'decimal' : 'text'}
-        {...common}
-        value={text}
-        autocomplete="off"
-        spellcheck="false"
-        placeholder={hidden ? t('ui.settings.hidden') : t('ui.settings.not-set')}
-        oninput={(event) => onwrite(event.currentTarget.value)}
-      />
+      <div class="elsewhere">
+        <output {...attributes}>{otherPage.value}</output>
+        <Button href={otherPage.href} iconAfter={ArrowRight}>{otherPage.action}</Button>
+      </div>
     {/if}
-    {#if entry.key === 'rules.absence'}
-      <p class="about quiet">{t('ui.settings.absence')}</p>
-    {/if}
-    {#if entry.effective !== undefined}
-      <p class="about quiet">{t('ui.settings.loopback-only', { address: entry.effective })}</p>
-    {/if}
-    <!-- Defaults are locked if there is no configuration file. The page says so once, not in every field. -->
-    {#if !isPreset(entry) || (draft !== undefined && !entry.live)}
-      <p class="about quiet" id={`${id}-about`}>
-        {#if entry.source === 'site'}
-          {t('config.source.site')}
-        {:else if !isPreset(entry)}
-          {entry.locked ? t('ui.settings.locked', { source: entry.source }) : entry.source}
-        {/if}
-        {#if draft !== undefined && !entry.live}{t('ui.settings.restart')}{/if}
-      </p>
-    {/if}
-    <div id={`${id}-said`} aria-live="polite">
-      {#each said as one, index (index)}
-        <p class="wrong">{one.text} <span>{one.remedy}</span></p>
+  {/snippet}
+  {#snippet notes()}
+    <div aria-live="polite" bind:this={errorList}>
+      {#each errors as error, index (index)}
+        <p class="note" data-tone="bad">{error.text} {error.remedy}</p>
       {/each}
     </div>
-  </div>
-</div>
+    {#if entry.effective !== undefined}
+      <p class="quiet">{t('ui.settings.loopback-only', { address: entry.effective })}</p>
+    {/if}
+    {#if entry.source === 'site'}
+      <p class="quiet">{t('ui.settings.of-site')}</p>
+    {:else if entry.locked && !isPreset(entry)}
+      <!-- Without a file, defaults are locked too. The page says so once. -->
+      <p class="row tight quiet">
+        <Lock size={12} />{t('ui.settings.locked', { source: entry.source })}
+      </p>
+    {/if}
+    {#if !disabled && otherPage === undefined && (draft !== undefined || !isPreset(entry))}
+      <div class="row">
+        {#if draft !== undefined && !entry.live}
+          <span class="tag">{t('ui.settings.needs-a-restart')}</span>
+        {/if}
+        <button type="button" class="truncate" onclick={goBack}>{backLabel()}</button>
+      </div>
+    {/if}
+  {/snippet}
+</SettingRow>
 
 <style>
-  .field {
-    display: grid;
-    grid-template-columns: minmax(0, 2fr) minmax(0, 3fr);
-    gap: var(--space-1) var(--space-4);
-    padding: var(--space-2) var(--space-2);
-    border-bottom: 1px solid var(--line);
-    border-inline-start: 3px solid transparent;
-    scroll-margin-block-end: 56px;
-  }
-  .changed {
-    border-inline-start-color: var(--accent);
-    background: var(--surface-raised);
-  }
-  .name {
+  .elsewhere {
     display: flex;
-    flex-direction: column;
+    flex-wrap: wrap;
+    align-items: center;
+    justify-content: space-between;
+    gap: var(--space-2);
   }
-  input:not([type='checkbox']),
-  textarea {
-    width: 100%;
-    resize: vertical;
+  button {
+    min-height: 24px;
+    padding: 0;
+    border: 0;
+    background: none;
+    color: var(--accent);
+    cursor: pointer;
   }
-  .about {
-    font-size: var(--size-small);
-    overflow-wrap: anywhere;
-  }
-  .wrong {
-    color: var(--state-bad);
-    overflow-wrap: anywhere;
-  }
-  .wrong span {
-    color: var(--text);
-  }
-  [aria-invalid='true'] {
-    border-color: var(--state-bad) !important;
-  }
-  @media (width <= 520px) {
-    .field {
-      grid-template-columns: minmax(0, 1fr);
-    }
+  button:hover {
+    text-decoration: underline;
   }
 </style>

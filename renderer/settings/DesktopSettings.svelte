@@ -4,16 +4,18 @@
   import type { Settings, SettingsState, SystemSupport } from '../../proto/ipc/settings.ts';
   import { RemoteError } from '../../proto/ipc/verbs.ts';
   import Button from '../components/Button.svelte';
-  import Choice from '../components/Choice.svelte';
+  import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
   import Notice from '../components/Notice.svelte';
+  import Switch from '../components/Switch.svelte';
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { updates } from '../lib/update-state.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
-  import Appearance from './Appearance.svelte';
+  import Select from './Select.svelte';
+  import SettingRow from './SettingRow.svelte';
   import UpdateNotice from './UpdateNotice.svelte';
 
   const { desktop }: { desktop: DesktopClient } = $props();
@@ -26,6 +28,7 @@
 
   const switches = ['startHidden', 'startDaemon', 'keepDaemonOnQuit'] as const;
   const categories = ['peers', 'registry', 'held', 'daemon'] as const;
+  const lockedBy = (source: string | undefined) => source && t('ui.settings.locked', { source });
 
   function change(changes: Partial<Omit<Settings, 'notifications'>>): void {
     void save(desktop.changeSettings({ changes }));
@@ -43,12 +46,6 @@
 
 <!-- The user may come back from the system's settings. -->
 <svelte:window onfocus={() => void kept.refresh()} />
-
-{#snippet fixed(source: string | undefined)}
-  {#if source !== undefined}
-    <span class="quiet">{t('ui.settings.locked', { source })}</span>
-  {/if}
-{/snippet}
 
 {#if kept.error !== undefined}
   <Failed what={t('ui.section.desktop')} error={kept.error} onretry={() => void kept.refresh()} />
@@ -71,96 +68,86 @@
     />
   {/if}
   {#if updates.now !== undefined}
-    <section class="section">
-      <h2>{t('desktop.update.title')}</h2>
+    <Card title={t('desktop.update.title')} padded>
       <UpdateNotice {desktop} update={updates.now} />
-    </section>
+    </Card>
   {/if}
-  <section class="section">
-    <h2>{t('ui.desktop.appearance')}</h2>
-    <Appearance />
-  </section>
-  <section class="section">
-    <h2>{t('ui.desktop.running')}</h2>
-    <!-- Only shown as on if the system confirms it. -->
-    <label>
-      <input
-        type="checkbox"
-        checked={settings.startAtLogin || startsAtLogin === true}
-        indeterminate={settings.startAtLogin && startsAtLogin !== true}
-        onchange={(event) => change({ startAtLogin: event.currentTarget.checked })}
-        disabled={'startAtLogin' in locked || startsAtLogin === undefined}
-      />
-      <span>
-        {t('ui.desktop.startAtLogin')}
-        {@render fixed(locked.startAtLogin)}
-        {#if startsAtLogin === undefined}
-          <span class="quiet">{t('ui.desktop.login-installed-only')}</span>
-        {/if}
-      </span>
-    </label>
-    {#if settings.startAtLogin && startsAtLogin === false}
-      <Notice
-        tone="warn"
-        word={stateLabel('warning')}
-        text={t('desktop.login.inactive')}
-        remedy={t('desktop.login.remedy')}
-      />
-    {/if}
+  {#if settings.startAtLogin && startsAtLogin === false}
+    <Notice
+      tone="warn"
+      word={stateLabel('warning')}
+      text={t('desktop.login.inactive')}
+      remedy={t('desktop.login.remedy')}
+    />
+  {/if}
+  <Card title={t('ui.desktop.running')}>
+    <SettingRow
+      label={t('ui.desktop.startAtLogin')}
+      help={lockedBy(locked.startAtLogin) ??
+        (startsAtLogin === undefined ? t('ui.desktop.login-installed-only') : '')}
+    >
+      {#snippet children(attributes)}
+        <!-- Only shown as on if the system confirms it. A switch has no third state, so this is a checkbox. -->
+        <Switch
+          {...attributes}
+          role="checkbox"
+          checked={settings.startAtLogin || startsAtLogin === true}
+          indeterminate={settings.startAtLogin && startsAtLogin !== true}
+          disabled={'startAtLogin' in locked || startsAtLogin === undefined}
+          onchange={(startAtLogin: boolean) => change({ startAtLogin })}
+        />
+      {/snippet}
+    </SettingRow>
     {#each switches as name (name)}
-      <label>
-        <input
-          type="checkbox"
-          checked={settings[name]}
-          disabled={name in locked}
-          onchange={(event) => change({ [name]: event.currentTarget.checked })}
-        />
-        <span>
-          {t(`ui.desktop.${name}`)}
-          {@render fixed(locked[name])}
-        </span>
-      </label>
+      <SettingRow label={t(`ui.desktop.${name}`)} help={lockedBy(locked[name])}>
+        {#snippet children(attributes)}
+          <Switch
+            {...attributes}
+            checked={settings[name]}
+            disabled={name in locked}
+            onchange={(isOn: boolean) => change({ [name]: isOn })}
+          />
+        {/snippet}
+      </SettingRow>
     {/each}
-    <div>
-      <Choice
-        shown
-        label={t('ui.desktop.onClose')}
-        value={settings.onClose}
-        disabled={'onClose' in locked}
-        options={(['hide', 'quit'] as const).map((value) => ({
-          value,
-          text: t(`ui.desktop.close.${value}`),
-        }))}
-        onchange={(onClose: Settings['onClose']) => change({ onClose })}
-      />
-      {@render fixed(locked.onClose)}
-    </div>
-  </section>
-  <section class="section">
-    <h2>{t('ui.desktop.notifications')}</h2>
-    {@render fixed(locked.notifications)}
-    {#if refusesNotifications}
-      <Notice
-        tone="warn"
-        word={stateLabel('warning')}
-        text={t('ui.desktop.notifications-failed')}
-        remedy={t('ui.desktop.notifications-remedy')}
-      />
-    {/if}
+    <SettingRow label={t('ui.desktop.onClose')} help={lockedBy(locked.onClose)}>
+      {#snippet children(attributes)}
+        <Select
+          {...attributes}
+          value={settings.onClose}
+          disabled={'onClose' in locked}
+          options={(['hide', 'quit'] as const).map((value) => ({
+            value,
+            text: t(`ui.desktop.close.${value}`),
+          }))}
+          onchange={(onClose: Settings['onClose']) => change({ onClose })}
+        />
+      {/snippet}
+    </SettingRow>
+  </Card>
+  {#if refusesNotifications}
+    <Notice
+      tone="warn"
+      word={stateLabel('warning')}
+      text={t('ui.desktop.notifications-failed')}
+      remedy={t('ui.desktop.notifications-remedy')}
+    />
+  {/if}
+  <Card title={t('ui.desktop.notifications')} hint={lockedBy(locked.notifications) ?? ''}>
     {#each categories as name (name)}
-      <label>
-        <input
-          type="checkbox"
-          checked={settings.notifications[name]}
-          disabled={'notifications' in locked}
-          onchange={(event) => notify(name, event.currentTarget.checked)}
-        />
-        <span>{t(`ui.desktop.notify.${name}`)}</span>
-      </label>
+      <SettingRow label={t(`ui.desktop.notify.${name}`)}>
+        {#snippet children(attributes)}
+          <Switch
+            {...attributes}
+            checked={settings.notifications[name]}
+            disabled={'notifications' in locked}
+            onchange={(isOn: boolean) => notify(name, isOn)}
+          />
+        {/snippet}
+      </SettingRow>
     {/each}
-  </section>
-  <section class="section">
-    <h2>{t('ui.desktop.file')}</h2>
+  </Card>
+  <Card title={t('ui.desktop.file')} padded>
     <div class="tools">
       <Button
         onclick={() =>
@@ -171,16 +158,5 @@
       <Button onclick={() => void save(desktop.importSettings({}))}>{t('ui.desktop.import')}</Button
       >
     </div>
-  </section>
+  </Card>
 {/if}
-
-<style>
-  label {
-    display: flex;
-    align-items: flex-start;
-    gap: var(--space-2);
-  }
-  label input {
-    margin-top: 2px;
-  }
-</style>

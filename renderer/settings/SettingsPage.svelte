@@ -1,60 +1,73 @@
-<!-- The configuration by section: checked while typing, shown as a difference, applied, watched. -->
+<!-- The configuration by section or by search: checked while typing, reviewed, applied, watched. -->
 <script lang="ts">
+  import type { ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
   import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';
   import Notice from '../components/Notice.svelte';
   import Page from '../components/Page.svelte';
-  import type { ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { getHost } from '../lib/context.ts';
   import { access } from '../lib/access.svelte.ts';
-  import { dependOn } from '../lib/depend-on.ts';
+  import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
   import { describeFailure } from '../lib/failure.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { noteFailure } from '../lib/order.ts';
-  import { Resource } from '../lib/resource.svelte.ts';
   import { processState } from '../lib/process-state.svelte.ts';
+  import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
-  import { stateLabel } from '../lib/labels.ts';
-  import ApplyDialog from './ApplyDialog.svelte';
   import Appearance from './Appearance.svelte';
+  import ApplyBar from './ApplyBar.svelte';
+  import { changeWatch } from './change-watch.svelte.ts';
   import ConfigField from './ConfigField.svelte';
   import DesktopSettings from './DesktopSettings.svelte';
   import { draftsOf } from './drafts.svelte.ts';
   import FileProblem from './FileProblem.svelte';
-  import { changeWatch } from './change-watch.svelte.ts';
-  import { isPreset, isSecret, sectionOf, sections } from './keys.ts';
+  import { focusKey } from './focus-key.ts';
+  import InForce from './InForce.svelte';
+  import { isPreset } from './keys.ts';
+  import { fieldKeyOf, fieldsOf, inGroups, placeOf, sections } from './layout.ts';
   import { describeProblem } from './problem.ts';
+  import { findSettings, rankOfKey } from './search.ts';
+  import SectionList from './SectionList.svelte';
   import Tokens from './Tokens.svelte';
 
   const { t } = language;
   const { daemon, desktop } = getHost();
   const config = new Resource(() => daemon.config({}));
   const drafts = draftsOf(daemon);
-  let asking = $state(false);
-  let busy = $state(false);
 
-  const section = $derived(sections.find((name) => name === router.get('section')) ?? sections[0]);
-  const entries = $derived(config.value?.entries ?? []);
-  const shown = $derived(entries.filter(({ key }) => sectionOf(key) === section));
-  const changes = $derived(drafts.changes);
-  const blocked = $derived(
-    drafts.problems.length > 0 || drafts.unreadable.size > 0 || drafts.checking,
+  const search = $derived(router.get('text'));
+  const soughtKey = $derived(router.get('key'));
+  const section = $derived.by(() => {
+    if (search !== '') return undefined;
+    if (soughtKey !== '') return placeOf(soughtKey).section;
+    const named = sections.find((name) => name === router.get('section'));
+    return named === 'desktop' && desktop === undefined ? 'appearance' : (named ?? 'registry');
+  });
+  const entries = $derived(fieldsOf(config.value, [...drafts.all.keys()]));
+  const shown = $derived(
+    entries.filter(({ key, about }) =>
+      search === ''
+        ? placeOf(key).section === section
+        : rankOfKey(search, key, t, about[language.locale]) >= 0,
+    ),
   );
-  /** A single change without removals or a restart needs no dialog, because its field shows all of it. */
-  const isPlain = $derived(
-    changes.length === 1 && drafts.losses.length === 0 && drafts.restartKeys.length === 0,
+  /** Matches that are no keys of the configuration. */
+  const links = $derived(
+    findSettings(search, t, { isDesktop: desktop !== undefined }).filter(
+      ({ route }) => route.query.key === undefined,
+    ),
   );
-  const changedIn = (name: string): boolean => changes.some(({ key }) => sectionOf(key) === name);
 
   /** Problems of the current file, shown here if no daemon runs that could report them. */
   let fileProblems = $state.raw<readonly ConfigProblem[]>([]);
   const problems = $derived(drafts.changes.length > 0 ? drafts.problems : fileProblems);
-  const shownKeys = $derived(new Set(shown.map(({ key }) => key)));
-  /** Problems of keys that are not shown. */
-  const elsewhere = $derived(problems.filter(({ key }) => !shownKeys.has(key)));
+  const problemsAt = (key: string | undefined): readonly ConfigProblem[] =>
+    problems.filter((problem) => fieldKeyOf(problem.key, shown) === key);
   const isDown = $derived(
     processState.process?.state === 'stopped' || processState.process?.state === 'failed',
   );
@@ -74,7 +87,7 @@
   // detects such a change.
   $effect(() => {
     dependOn(daemonState.pulse);
-    if (drafts.texts.size === 0 && !isDown) void config.refresh();
+    if (drafts.all.size === 0 && !isDown) void config.refresh();
   });
   // Reloads it on every new connection, because the file may have changed.
   $effect(() => {
@@ -83,12 +96,16 @@
   });
   void config.refresh();
 
+  const isLoaded = $derived(config.value !== undefined);
+  $effect(() => {
+    if (isLoaded && soughtKey !== '') focusKey(soughtKey);
+  });
+
   async function apply(): Promise<void> {
-    busy = true;
     try {
       const outcome = await daemon.applyConfig({
         expectedVersion: config.value?.version ?? '',
-        changes: [...changes],
+        changes: [...drafts.changes],
       });
       await config.refresh();
       if (outcome.problems.length > 0) drafts.problems = outcome.problems;
@@ -102,25 +119,27 @@
       noteFailure(error, t);
       await config.refresh();
     }
-    busy = false;
-    asking = false;
   }
 </script>
 
-<Page title={t('ui.page.settings')}>
+<Page
+  title={t('ui.page.settings')}
+  headline={isLoaded
+    ? t('ui.settings.headline', { count: entries.filter((entry) => !isPreset(entry)).length })
+    : t('ui.page.settings')}
+>
   {#snippet sentence()}
     <p>
       {#if config.value === undefined && config.error === undefined}
         <Loading text={t('ui.loading.settings')} brief />
       {:else if config.value === undefined}
         {t('ui.settings.unknown')}
+      {:else if !access.may('applyConfig')}
+        {t('ui.settings.read-only')}
       {:else if config.value.file === ''}
         {t('ui.settings.no-file')}
       {:else}
-        {t('ui.settings.sentence', {
-          file: config.value.file,
-          count: entries.filter((entry) => !isPreset(entry)).length,
-        })}
+        {t('ui.settings.written-to', { file: config.value.file })}
       {/if}
     </p>
   {/snippet}
@@ -128,19 +147,6 @@
     <Button does="applyConfig" onclick={() => router.go('wizard')}>{t('ui.settings.wizard')}</Button
     >
   {/snippet}
-
-  <nav aria-label={t('ui.settings.sections')}>
-    {#each sections as name (name)}
-      {#if name !== 'desktop' || desktop !== undefined}
-        <a
-          href={formatRoute({ page: 'settings', query: { section: name } })}
-          aria-current={section === name ? 'true' : undefined}
-          >{t(`ui.section.${name}`)}{#if changedIn(name)}
-            <span class="dot" title={t('ui.settings.changed')}>•</span>{/if}</a
-        >
-      {/if}
-    {/each}
-  </nav>
 
   {#if config.error !== undefined && (isDown || daemonState.connection.state === 'connected')}
     <Failed
@@ -150,109 +156,68 @@
       onretry={() => void config.refresh()}
     />
   {/if}
-  {#each elsewhere as problem, index (index)}
-    {@const { text, remedy } = describeProblem(problem, t)}
-    <Notice tone="bad" word={stateLabel('error')} {text} {remedy} />
+  {#each problemsAt(undefined) as problem, index (index)}
+    <Notice tone="bad" word={stateLabel('error')} {...describeProblem(problem, t)} />
   {/each}
   {#if fileProblems.length > 0}<FileProblem onended={() => void readFile()} />{/if}
   {#if drafts.error !== undefined}
-    {@const { text, remedy } = describeFailure(drafts.error, t)}
-    <Notice tone="bad" word={stateLabel('error')} {text} {remedy} />
+    <Notice tone="bad" word={stateLabel('error')} {...describeFailure(drafts.error, t)} />
   {/if}
 
-  {#if section === 'desktop' && desktop !== undefined}
-    <DesktopSettings {desktop} />
-  {:else}
-    <div>
-      {#if section === 'advanced'}<Appearance />{/if}
-      {#if section === 'people' && !isDown && access.may('listTokens')}<Tokens />{/if}
-      {#each shown as entry (entry.key)}
-        <ConfigField
-          {entry}
-          readonly={!access.may('applyConfig')}
-          draft={drafts.texts.get(entry.key)}
-          unreadable={drafts.unreadable.has(entry.key)}
-          problems={problems.filter(({ key }) => key === entry.key)}
-          onwrite={(text: string) => drafts.write(entry, text)}
-        />
-      {/each}
-      {#if config.value !== undefined && shown.some((entry) => isSecret(entry))}
-        <p class="quiet">
-          {t(
-            config.value.secretsSealed ? 'ui.settings.secrets-sealed' : 'ui.settings.secrets-plain',
-          )}
+  <div class="body">
+    <SectionList current={section} />
+    <div class="cards">
+      {#if section === undefined}
+        <p class="second found" role="status">
+          {t('ui.settings.found', { count: shown.length + links.length, text: search })}
         </p>
+      {:else if section === 'appearance'}
+        <Appearance />
+      {:else if section === 'desktop' && desktop !== undefined}
+        <DesktopSettings {desktop} />
+      {:else if section === 'security' && config.value !== undefined}
+        <InForce config={config.value} />
+      {:else if section === 'people' && !isDown && access.may('listTokens')}
+        <Tokens />
       {/if}
+      {#each inGroups(shown) as group (group.group)}
+        <Card
+          title={t(`ui.settings.group.${group.group}`)}
+          {...section === undefined && { hint: t(`ui.section.${group.section}`) }}
+        >
+          {#each group.entries as entry (entry.key)}
+            <ConfigField {entry} problems={problemsAt(entry.key)} />
+          {/each}
+        </Card>
+      {/each}
+      {#each links as link (link.label)}
+        <p><a href={formatRoute(link.route)}>{link.section} › {link.label}</a></p>
+      {/each}
     </div>
-  {/if}
-
-  {#if drafts.texts.size > 0}
-    <footer>
-      <span role="status">
-        {drafts.checking
-          ? t('ui.settings.checking')
-          : blocked
-            ? t('ui.settings.blocked', { count: drafts.problems.length + drafts.unreadable.size })
-            : t('ui.settings.changes', { count: changes.length })}
-      </span>
-      <Button onclick={() => drafts.discard()}>{t('ui.settings.discard')}</Button>
-      <Button
-        kind="main"
-        disabled={blocked || busy}
-        onclick={() => (isPlain ? void apply() : (asking = true))}
-        >{isPlain && !blocked ? t('ui.settings.apply') : t('ui.settings.review')}</Button
-      >
-    </footer>
-  {/if}
+  </div>
+  <ApplyBar {entries} {apply} />
 </Page>
 
-{#if asking}
-  <ApplyDialog
-    {entries}
-    {changes}
-    restartKeys={drafts.restartKeys}
-    losses={drafts.losses}
-    {busy}
-    onconfirm={() => void apply()}
-    oncancel={() => (asking = false)}
-  />
-{/if}
-
 <style>
-  nav {
+  .body {
+    display: grid;
+    grid-template-columns: 184px minmax(0, 1fr);
+    align-items: start;
+    gap: var(--space-4) var(--space-6);
+  }
+  .cards {
     display: flex;
-    flex-wrap: wrap;
-    gap: var(--space-1);
-    border-bottom: 1px solid var(--line);
+    flex-direction: column;
+    gap: var(--space-4);
+    max-width: 960px;
+    container-type: inline-size;
   }
-  nav a {
-    padding: var(--space-1) var(--space-3);
-    border-bottom: 2px solid transparent;
-    color: var(--text);
-    text-decoration: none;
+  .found {
+    line-height: var(--control);
   }
-  nav a:hover {
-    background: var(--surface-hover);
-  }
-  nav a[aria-current] {
-    border-bottom-color: var(--accent);
-    font-weight: 600;
-  }
-  .dot {
-    color: var(--accent);
-  }
-  footer {
-    position: sticky;
-    inset-block-end: 0;
-    display: flex;
-    align-items: center;
-    gap: var(--space-2);
-    margin-inline: calc(-1 * var(--page-inset));
-    padding: var(--space-2) var(--page-inset);
-    border-top: 1px solid var(--line);
-    background: var(--surface-raised);
-  }
-  footer span {
-    flex: 1;
+  @media (width < 900px) {
+    .body {
+      grid-template-columns: minmax(0, 1fr);
+    }
   }
 </style>

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { roles, type Role } from '../../proto/control/roles.ts';
   import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
   import Choice from '../components/Choice.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Failed from '../components/Failed.svelte';
@@ -45,9 +46,8 @@
   }
 </script>
 
-<section class="section">
-  <h2>{t('ui.tokens.title')}</h2>
-  <p class="quiet">{t('ui.tokens.about')}</p>
+<Card title={t('ui.tokens.title')} padded>
+  <p class="small quiet">{t('ui.tokens.about')}</p>
   {#if tokens.error !== undefined}
     <Failed
       what={t('ui.tokens.title')}
@@ -56,7 +56,7 @@
     />
   {/if}
   {#if tokens.value !== undefined && tokens.value.tokens.length > 0}
-    <div class="scroll">
+    <div class="scroll-x">
       <table>
         <thead>
           <tr>
@@ -129,7 +129,7 @@
       >{t('ui.tokens.make')}</Button
     >
   </form>
-</section>
+</Card>
 
 {#if made !== undefined}
   {@const { secret } = made}
@@ -155,15 +155,13 @@
 {/if}
 
 <style>
-  section {
-    margin-bottom: var(--space-6);
-  }
-  .scroll {
-    overflow-x: auto;
-  }
   .name,
   .secret {
     overflow-wrap: anywhere;
+    white-space: normal;
+  }
+  table {
+    --cell-inset: 0;
   }
   label {
     display: inline-flex;

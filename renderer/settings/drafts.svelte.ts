@@ -6,11 +6,16 @@ import type {
   RuleLoss,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
-import { fromText, kindOf, toText } from './keys.ts';
+import { fromText, kindOf, toText, type Meaning } from './keys.ts';
 
 export interface Change {
   readonly key: string;
   readonly valueJson?: string;
+}
+
+export interface Draft {
+  readonly text: string;
+  readonly meaning: Meaning;
 }
 
 const kept = new WeakMap<DaemonClient, Drafts>();
@@ -28,10 +33,8 @@ const checkAfterMs = 250;
 const recheckIntervalMs = 2_000;
 
 class Drafts {
-  /** Key → the text of its field, if it differs from the current value. */
-  texts = $state.raw<ReadonlyMap<string, string>>(new Map());
-  /** Keys whose text cannot be parsed. */
-  unreadable = $state.raw<ReadonlySet<string>>(new Set());
+  /** By key, for the fields that differ from the current value. */
+  all = $state.raw<ReadonlyMap<string, Draft>>(new Map());
   problems = $state.raw<readonly ConfigProblem[]>([]);
   restartKeys = $state.raw<readonly string[]>([]);
   /** Copies that the changes would remove at once. */
@@ -39,7 +42,6 @@ class Drafts {
   /** The daemon has not answered about the last change yet, so nobody knows which copies it would remove. */
   checking = $state(false);
   error = $state.raw<unknown>();
-  #changes = $state.raw<ReadonlyMap<string, Change>>(new Map());
   readonly #daemon: DaemonClient;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #asked = 0;
@@ -49,44 +51,55 @@ class Drafts {
   }
 
   get changes(): readonly Change[] {
-    return [...this.#changes.values()];
+    return [...this.all].flatMap(([key, { meaning }]): Change[] => {
+      if ('unreadable' in meaning) return [];
+      return [meaning.valueJson === undefined ? { key } : { key, valueJson: meaning.valueJson }];
+    });
+  }
+
+  get texts(): ReadonlyMap<string, string> {
+    return new Map(Array.from(this.all, ([key, { text }]) => [key, text]));
+  }
+
+  /** The number of fields whose text cannot be parsed. */
+  get unreadable(): number {
+    return this.all.size - this.changes.length;
   }
 
   write(entry: ConfigEntry, text: string): void {
-    const { key, valueJson } = entry;
     const kind = kindOf(entry);
-    const texts = new Map(this.texts);
-    const changes = new Map(this.#changes);
-    const unreadable = new Set(this.unreadable);
-    texts.delete(key);
-    changes.delete(key);
-    unreadable.delete(key);
-    if (text !== toText(kind, valueJson)) {
-      texts.set(key, text);
-      const meaning = fromText(kind, text, key);
-      if ('unreadable' in meaning) unreadable.add(key);
-      else {
-        const { valueJson: json } = meaning;
-        changes.set(key, json === undefined ? { key } : { key, valueJson: json });
-      }
-    }
-    this.texts = texts;
-    this.#changes = changes;
-    this.unreadable = unreadable;
+    if (text === toText(kind, entry.valueJson)) this.undo(entry.key);
+    else this.#set(entry.key, { text, meaning: fromText(kind, text, entry.key) });
+  }
+
+  /** Goes back to the default. That is also how a secret is removed. */
+  reset(entry: ConfigEntry): void {
+    const kind = kindOf(entry);
+    const text = toText(kind, kind.defaultJson);
+    this.#set(entry.key, { text, meaning: { valueJson: undefined } });
+  }
+
+  undo(key: string): void {
+    this.#set(key, undefined);
+  }
+
+  #set(key: string, draft: Draft | undefined): void {
+    const all = new Map(this.all);
+    if (draft === undefined) all.delete(key);
+    else all.set(key, draft);
+    this.all = all;
     this.#check();
   }
 
   discard(): void {
-    this.texts = new Map();
-    this.#changes = new Map();
-    this.unreadable = new Set();
+    this.all = new Map();
     this.#check();
   }
 
   #check(): void {
     clearTimeout(this.#timer);
     const asked = ++this.#asked;
-    if (this.#changes.size === 0) {
+    if (this.changes.length === 0) {
       this.problems = [];
       this.restartKeys = [];
       this.losses = [];

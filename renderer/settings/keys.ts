@@ -1,74 +1,31 @@
-// Maps the daemon's configuration keys to the sections and fields of the form.
+// Converts between the values of the configuration and the texts of their fields.
 
 import { parseDocument, stringify } from 'yaml';
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { ConfigField } from '../../proto/gen/syncer/control/v1/settings.ts';
 import { withPlainSigns } from '../../proto/typed-text.ts';
 import { withTypedDigits } from '../../proto/typed-yaml.ts';
 
-export const sections = [
-  'rules',
-  'registry',
-  'pool',
-  'cluster',
-  'security',
-  'people',
-  'desktop',
-  'advanced',
-] as const;
-export type Section = (typeof sections)[number];
+/** The value of a secret that is set. */
+export const hiddenJson = '"(hidden)"';
 
-/** The first matching prefix decides. Keys without a match are advanced. */
-const places: readonly (readonly [string, Section])[] = [
-  ['registry.', 'registry'],
-  ['gossip.keys', 'security'],
-  ['tls.', 'security'],
-  ['pool.', 'security'],
-  ['gossip.', 'pool'],
-  ['rpc.', 'pool'],
-  ['peers.', 'pool'],
-  ['clusterName', 'pool'],
-  ['mode', 'cluster'],
-  ['node', 'cluster'],
-  ['cluster.', 'cluster'],
-  ['rules.', 'rules'],
-  ['guard.', 'rules'],
-  ['ui.', 'people'],
-];
-
-export function sectionOf(key: string): Section {
-  return places.find(([prefix]) => key.startsWith(prefix))?.[1] ?? 'advanced';
+/** Older daemons and external drivers describe no field. Then the value shows what kind it is. */
+export function kindOf({ key, valueJson, field }: ConfigEntry): ConfigField {
+  const secret = valueJson === hiddenJson;
+  if (field !== undefined) return { ...field, secret: field.secret || secret };
+  return {
+    type: typeOf(JSON.parse(valueJson)),
+    secret: secret || /(password|token|secret|\.keys)$/i.test(key),
+    choices: [],
+    open: false,
+    unit: '',
+  };
 }
 
-/** The allowed values of keys with a fixed choice. */
-const choices: Readonly<Record<string, readonly string[]>> = {
-  mode: ['single', 'cluster'],
-  'gossip.profile': ['lan', 'wan', 'local'],
-  'rules.unreachable': ['show', 'leave-out', 'mark'],
-  'notify.form': ['auto', 'json', 'alertmanager', 'slack', 'teams', 'feishu', 'dingtalk', 'wecom'],
-  'notify.language': ['en', 'zh-CN'],
-  'log.level': ['debug', 'info', 'warn', 'error'],
-  'log.format': ['auto', 'pretty', 'json'],
-};
-const structures = new Set([
-  ...['rules.export', 'rules.import', 'peers.static', 'notify.receivers'],
-  ...['registry.options', 'objectives'],
-]);
-const hidden = '"(hidden)"';
-
-export type Kind =
-  | { readonly kind: 'boolean' | 'number' | 'list' | 'structure' | 'text' | 'secret' | 'secrets' }
-  | { readonly kind: 'choice'; readonly words: readonly string[] };
-
-export function kindOf({ key, valueJson }: Pick<ConfigEntry, 'key' | 'valueJson'>): Kind {
-  const words = choices[key];
-  if (words !== undefined) return { kind: 'choice', words };
-  if (structures.has(key)) return { kind: 'structure' };
-  if (key === 'gossip.keys') return { kind: 'secrets' };
-  if (valueJson === hidden || /\.(password|token|secret)$/.test(key)) return { kind: 'secret' };
-  const value = JSON.parse(valueJson) as unknown;
-  if (typeof value === 'boolean') return { kind: 'boolean' };
-  if (typeof value === 'number') return { kind: 'number' };
-  return { kind: Array.isArray(value) ? 'list' : 'text' };
+function typeOf(value: unknown): string {
+  if (Array.isArray(value)) return value.some(isGroup) ? 'structure' : 'list';
+  if (isGroup(value)) return 'structure';
+  return typeof value === 'boolean' || typeof value === 'number' ? typeof value : 'text';
 }
 
 /** Returns whether nobody has set a key. Some defaults depend on the machine or on other keys. */
@@ -76,20 +33,15 @@ export function isPreset({ source }: Pick<ConfigEntry, 'source'>): boolean {
   return source === 'default' || source === 'derived';
 }
 
-/** Returns whether the value of a key is hidden from everybody. */
-export function isSecret(entry: Pick<ConfigEntry, 'key' | 'valueJson'>): boolean {
-  return ['secret', 'secrets'].includes(kindOf(entry).kind);
-}
-
-/** The value as shown in its field. */
-export function toText(kind: Kind, valueJson: string): string {
-  if (valueJson === hidden) return '';
+/** The value as shown in its field. A share is shown in percent. */
+export function toText({ type, unit }: ConfigField, valueJson = 'null'): string {
   const value = JSON.parse(valueJson) as unknown;
-  if (value === null) return '';
-  if (kind.kind === 'structure') {
+  if (value === null || valueJson === hiddenJson) return '';
+  if (type === 'structure') {
     // The field shows an example if it is empty.
     return Object.keys(value as object).length === 0 ? '' : stringify(value).trimEnd();
   }
+  if (unit === 'share' && typeof value === 'number') return String(rounded(value * 100));
   if (Array.isArray(value)) return value.map(String).join('\n');
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
@@ -97,31 +49,30 @@ export function toText(kind: Kind, valueJson: string): string {
 /** The parsed text of a field: a value as JSON, `undefined` for the default, or unreadable. */
 export type Meaning = { readonly valueJson: string | undefined } | { readonly unreadable: true };
 
-export function fromText(kind: Kind, text: string, key = ''): Meaning {
+export function fromText({ type, unit }: ConfigField, text: string, key = ''): Meaning {
   const trimmed = text.trim();
-  switch (kind.kind) {
-    case 'boolean':
-    case 'number': {
-      const plain = withPlainSigns(trimmed);
-      if (plain === '') return { valueJson: undefined };
-      return isJson(plain) ? { valueJson: plain } : { unreadable: true };
-    }
-    case 'structure':
-      if (trimmed === '') return { valueJson: undefined };
-      return fromYaml(text, key);
-    case 'list':
-    case 'secrets': {
-      const items = trimmed
-        .split(/[\n,，]+/)
-        .map((item) => item.trim())
-        .filter((item) => item !== '');
-      return { valueJson: JSON.stringify(items) };
-    }
-    case 'choice':
-    case 'secret':
-    case 'text':
-      return { valueJson: trimmed === '' ? undefined : JSON.stringify(trimmed) };
+  if (type === 'list') {
+    const items = trimmed.split(/[\n,，]+/).map((item) => item.trim());
+    return { valueJson: JSON.stringify(items.filter((item) => item !== '')) };
   }
+  if (trimmed === '') return { valueJson: undefined };
+  if (type === 'structure') return fromYaml(text, key);
+  if (type === 'number') return fromNumber(withPlainSigns(trimmed), unit);
+  return { valueJson: JSON.stringify(type === 'boolean' ? trimmed === 'true' : trimmed) };
+}
+
+function fromNumber(text: string, unit: string): Meaning {
+  const number = Number(unit === 'share' ? text.replace(/(?<=\d) ?%$/, '') : text);
+  if (!Number.isFinite(number)) return { unreadable: true };
+  if (unit !== 'share') return { valueJson: String(number) };
+  // The daemon would name the limits as 0 and 1.
+  if (number < 0 || number > 100) return { unreadable: true };
+  return { valueJson: String(rounded(number / 100)) };
+}
+
+/** Removes the error of binary fractions: 0.07 * 100 is 7.000000000000001. */
+function rounded(value: number): number {
+  return Number(value.toPrecision(12));
 }
 
 /** Parses YAML, with or without the names of the groups around the key. */
@@ -144,13 +95,4 @@ function fromYaml(text: string, key: string): Meaning {
 
 function isGroup(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -1,9 +1,10 @@
 // Where each key of the configuration stands on the page: sections, and groups of fields within them.
 
+import type { ConfigEntry, ConfigState } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { MessageKey, Translate } from '../../proto/translate.ts';
 
 /** The prefix of the options of the registry's driver. */
-export const optionsKey = 'registry.options';
+const optionsKey = 'registry.options';
 
 const under = (prefix: string, ...names: readonly string[]): readonly string[] =>
   names.map((name) => `${prefix}.${name}`);
@@ -80,6 +81,29 @@ export function placeOf(key: string): Place {
   const known = key.startsWith(`${optionsKey}.`) ? optionsKey : key;
   const place = places.find((each) => each.key === known);
   return { section: 'advanced', group: 'other', ...place, key };
+}
+
+/**
+ * Returns the entries that get a field. The options of a built-in driver get one each, unless another kind of registry
+ * is among the `drafted` keys: its options are not known yet.
+ */
+export function fieldsOf(
+  config: ConfigState | undefined,
+  drafted: readonly string[],
+): readonly ConfigEntry[] {
+  const { entries = [], driverOptions = [] } = config ?? {};
+  const isWhole = drafted.includes('registry.kind') || drafted.includes(optionsKey);
+  if (driverOptions.length === 0) return entries;
+  const options = driverOptions.filter(({ key }) => !isWhole || drafted.includes(key));
+  return [...entries.filter(({ key }) => isWhole || key !== optionsKey), ...options];
+}
+
+/** Returns the field that shows a problem with `key`, such as `gossip.join` for `gossip.join[1]`. */
+export function fieldKeyOf(key: string, fields: readonly ConfigEntry[]): string | undefined {
+  const isWithin = (outer: string): boolean =>
+    key.startsWith(outer) && /^[.[]/.test(key.slice(outer.length));
+  return (fields.find((field) => field.key === key) ?? fields.find((field) => isWithin(field.key)))
+    ?.key;
 }
 
 /** Returns the entries by group, in the order of the page. */

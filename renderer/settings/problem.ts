@@ -23,13 +23,6 @@ export function describeAnswer(
   problem: ConfigProblem,
   translate: Translate,
 ): ReturnType<typeof describeProblem> {
-  // Its own remedy names flags, for which the wizard has fields.
-  if (problem.code === 'etcd.missing') {
-    return {
-      text: translate('ui.wizard.mode.etcd-missing'),
-      remedy: translate('ui.wizard.mode.etcd-missing-remedy'),
-    };
-  }
   const of = (name: string): string =>
     textArgument({ key: '', arguments: problem.arguments }, name) ?? '';
   const value = of('value');

@@ -1,0 +1,45 @@
+<!-- What protects this site now. It stands before the fields of Security, most of which are rightly empty. -->
+<script lang="ts">
+  import type { ConfigState } from '../../proto/gen/syncer/control/v1/control.ts';
+  import Card from '../components/Card.svelte';
+  import Sign from '../components/Sign.svelte';
+  import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { protections } from './in-force.ts';
+
+  const { config }: { config: ConfigState } = $props();
+  const { t } = language;
+  const state = $derived(
+    daemonState.connection.state === 'connected' ? daemonState.current : undefined,
+  );
+  const endsMs = $derived(state?.pool?.certificateEndsMs);
+</script>
+
+<Card title={t('ui.settings.in-force.title')}>
+  <dl>
+    {#each protections(state, config) as { subject, tone, text } (subject)}
+      <div>
+        <dt class="row medium"><Sign {tone} />{t(`ui.settings.protected.${subject}`)}</dt>
+        <dd class="second">
+          {t(text)}
+          {#if subject === 'sites' && state?.pool?.standing === 'closed' && endsMs !== undefined}
+            {t('ui.settings.in-force.renewed', {
+              date: new Date(endsMs).toLocaleDateString(language.locale, { dateStyle: 'medium' }),
+            })}
+          {/if}
+        </dd>
+      </div>
+    {/each}
+  </dl>
+</Card>
+
+<style>
+  div {
+    display: grid;
+    grid-template-columns: 140px minmax(0, 1fr);
+    align-items: start;
+    gap: var(--space-4);
+    padding: 10px var(--space-4);
+    border-top: 1px solid var(--line);
+  }
+</style>

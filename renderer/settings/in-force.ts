@@ -1,0 +1,63 @@
+// What protects this site now, whatever the fields say: a pool made by invitation has mutual TLS without any setting.
+
+import type { ConfigState, State } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { MessageKey } from '../../proto/translate.ts';
+import type { Tone } from '../components/tone.ts';
+import { hiddenJson } from './keys.ts';
+
+export interface Protection {
+  readonly subject: 'sites' | 'gossip' | 'registry' | 'secrets';
+  readonly tone: Tone;
+  readonly text: MessageKey;
+}
+
+type Finding = readonly [Tone, MessageKey];
+const unknown: Finding = ['unknown', 'ui.settings.in-force.unknown'];
+
+const ofStanding: Readonly<Record<string, Finding>> = {
+  closed: ['good', 'ui.settings.in-force.closed'],
+  own: ['good', 'ui.settings.in-force.own'],
+  local: ['good', 'ui.settings.in-force.local'],
+  waiting: ['good', 'ui.settings.in-force.waiting'],
+  closing: ['warn', 'ui.settings.in-force.closing'],
+  open: ['warn', 'ui.settings.in-force.open'],
+};
+
+/** `state` is `undefined` while the daemon does not answer. */
+export function protections(state: State | undefined, config: ConfigState): readonly Protection[] {
+  const standing = state?.pool?.standing ?? '';
+  const valueOf = (key: string): string | undefined =>
+    config.entries.find((entry) => entry.key === key)?.valueJson;
+  const findings: readonly (readonly [Protection['subject'], Finding | undefined])[] = [
+    ['sites', ofStanding[standing] ?? unknown],
+    ['gossip', ofGossip(standing, valueOf('gossip.keys') === hiddenJson)],
+    ['registry', ofRegistry(state?.registry?.address, valueOf('registry.tls.verify') !== 'false')],
+    ['secrets', config.file === '' ? undefined : ofSecrets(config.secretsSealed)],
+  ];
+  return findings.flatMap(([subject, finding]) =>
+    finding === undefined ? [] : [{ subject, tone: finding[0], text: finding[1] }],
+  );
+}
+
+function ofGossip(standing: string, hasKeys: boolean): Finding | undefined {
+  if (standing === 'closed') return ['good', 'ui.settings.in-force.gossip-pool'];
+  // In the other standings, the line about the sites says everything.
+  if (standing !== 'open' && standing !== 'own') return undefined;
+  return hasKeys
+    ? ['good', 'ui.settings.in-force.gossip-keys']
+    : ['warn', 'ui.settings.in-force.gossip-plain'];
+}
+
+/** Returns nothing for an address that does not tell, such as that of a ZooKeeper. */
+function ofRegistry(address: string | undefined, verifies: boolean): Finding | undefined {
+  if (address === undefined) return unknown;
+  if (address.startsWith('http://')) return ['off', 'ui.settings.in-force.registry-plain'];
+  if (!address.startsWith('https://')) return undefined;
+  return verifies
+    ? ['good', 'ui.settings.in-force.registry-tls']
+    : ['warn', 'ui.settings.in-force.registry-unverified'];
+}
+
+function ofSecrets(isSealed: boolean): Finding {
+  return isSealed ? ['good', 'ui.settings.secrets-sealed'] : ['off', 'ui.settings.secrets-plain'];
+}
