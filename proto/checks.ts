@@ -15,11 +15,14 @@ export function isPeerCheck(id: string): boolean {
   return id === peersCheckId || id.startsWith(peerPrefix);
 }
 
+export function siteOfCheck(id: string): string | undefined {
+  return id.startsWith(peerPrefix) ? id.slice(peerPrefix.length) : undefined;
+}
+
 /** A check of a newer daemon is shown by its id. */
 export function checkTitle(id: string, translate: Translate): string {
-  if (id.startsWith(peerPrefix)) {
-    return translate('doctor.title.peer', { cluster: id.slice(peerPrefix.length) });
-  }
+  const cluster = siteOfCheck(id);
+  if (cluster !== undefined) return translate('doctor.title.peer', { cluster });
   const key = `doctor.title.${id}` as MessageKey;
   const title = translate(key);
   return title === `%${key}%` ? id : title;

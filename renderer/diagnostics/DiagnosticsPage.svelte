@@ -1,47 +1,54 @@
 <!-- The self-checks (`syncer doctor`), each with what it found and what to do; and the support bundle. -->
 <script lang="ts">
+  import Copy from '@lucide/svelte/icons/copy';
+  import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import { onMount } from 'svelte';
-  import type { DiagnosticResult } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { checkTitle } from '../../proto/checks.ts';
+  import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { renderText } from '../../proto/health.ts';
   import Button from '../components/Button.svelte';
+  import type { ExportColumn } from '../components/export-list.ts';
+  import ExportMenu from '../components/ExportMenu.svelte';
   import Failed from '../components/Failed.svelte';
   import Page from '../components/Page.svelte';
-  import StateBadge from '../components/StateBadge.svelte';
-  import { isPeerCheck, peersCheckId } from '../../proto/checks.ts';
-  import { renderText } from '../../proto/health.ts';
+  import Sign from '../components/Sign.svelte';
   import { getHost } from '../lib/context.ts';
   import { copyText } from '../lib/copy-text.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { formatTime } from '../lib/format.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateLabel, toneOf } from '../lib/labels.ts';
-  import CheckRow from './CheckRow.svelte';
+  import CheckGroup from './CheckGroup.svelte';
+  import { countsOf, groupsOf, verdictOf, type Result } from './results.ts';
   import SupportBundle from './SupportBundle.svelte';
 
   const { t } = language;
   const { daemon } = getHost();
 
-  let results = $state.raw<readonly (DiagnosticResult & { readonly atMs: number })[]>([]);
+  let results = $state.raw<readonly Result[]>([]);
   /** Ids of the checks that are running; an empty string means all. */
-  let running = $state.raw<ReadonlySet<string>>(new Set());
+  let running = $state.raw<ReadonlySet<string>>(new Set(['']));
   let error = $state.raw<unknown>();
   let close: (() => void) | undefined;
 
-  const count = (status: string): number =>
-    results.filter((result) => result.status === status).length;
-  const worst = $derived(['fail', 'warn', 'ok'].find((status) => count(status) > 0) ?? 'unknown');
-
+  const groups = $derived(groupsOf(results));
+  const sorted = $derived(groups.flatMap((group) => group.results));
+  const verdict = $derived(
+    verdictOf(results, running.size > 0 ? 'running' : error === undefined ? 'done' : 'broken'),
+  );
   /** A check can be repeated alone, or its repetition fail. So this is the time of the oldest result. */
   const sinceMs = $derived(results.length === 0 ? 0 : Math.min(...results.map(({ atMs }) => atMs)));
 
-  /** Other sites come first. Within them and within the rest, what failed comes first and what was skipped last. */
-  const order = ['fail', 'warn', 'ok', 'skipped'];
-  const groupOf = ({ id }: DiagnosticResult): number =>
-    id === peersCheckId ? 0 : isPeerCheck(id) ? 1 : 2;
-  const sorted = $derived(
-    results.toSorted(
-      (a, b) => groupOf(a) - groupOf(b) || order.indexOf(a.status) - order.indexOf(b.status),
-    ),
-  );
+  const say = (text: Text | undefined): string =>
+    text === undefined ? '' : renderText(text, t, clock.daemonMs);
+  const columns: readonly ExportColumn<Result>[] = $derived([
+    { id: 'id', title: t('ui.diagnostics.column.id'), value: ({ id }) => id },
+    { id: 'check', title: t('ui.diagnostics.column.check'), value: ({ id }) => checkTitle(id, t) },
+    { id: 'status', title: t('ui.diagnostics.column.status'), value: ({ status }) => status },
+    { id: 'finding', title: t('ui.diagnostics.column.finding'), value: ({ text }) => say(text) },
+    { id: 'remedy', title: t('ui.diagnostics.remedy'), value: ({ remedy }) => say(remedy) },
+    { id: 'time', title: t('ui.logs.time'), value: ({ atMs }) => new Date(atMs) },
+  ]);
 
   onMount(() => {
     run([]);
@@ -53,55 +60,58 @@
     close?.();
     error = undefined;
     running = new Set(checks.length === 0 ? [''] : checks);
+    const before = new Set(results);
     close = daemon.diagnostics(
       { checks: [...checks] },
       (result) => {
-        const at = results.findIndex(({ id }) => id === result.id);
-        const found = { ...result, atMs: Date.now() };
-        results = at < 0 ? [...results, found] : results.with(at, found);
+        results = [
+          ...results.filter(({ id }) => id !== result.id),
+          { ...result, atMs: Date.now() },
+        ];
       },
       (failure) => {
         running = new Set();
         error = failure;
+        // A site that has been retired since has no check any more.
+        if (failure === undefined && checks.length === 0) {
+          results = results.filter((result) => !before.has(result));
+        }
       },
     );
   }
 
   function copy(): void {
-    const text = results
-      .map(({ id, status, text: found }) => {
-        const finding = found === undefined ? '' : renderText(found, t, clock.daemonMs);
-        return `${stateLabel(status)}\t${id}\t${finding}`;
-      })
-      .join('\n');
-    void copyText(text, t);
+    const lines = sorted.map(({ id, status, text, remedy }) =>
+      [stateLabel(status), id, say(text), say(remedy)].join('\t').trimEnd(),
+    );
+    void copyText(lines.join('\n'), t);
   }
 </script>
 
-<Page title={t('ui.page.diagnostics')}>
+<Page title={t('ui.page.diagnostics')} headline={say(verdict.text)}>
+  {#snippet sign()}
+    <span class="sign" data-tone={verdict.tone}><Sign tone={verdict.tone} size={20} /></span>
+  {/snippet}
   {#snippet sentence()}
     <p role="status">
       {#if running.size > 0}
-        <StateBadge tone="busy" word={t('ui.wizard.asking')} compact />
         {t('ui.diagnostics.running', { done: results.length })}
       {:else if results.length === 0}
-        <StateBadge tone="unknown" word={stateLabel('unknown')} compact />
         {t('ui.diagnostics.unknown')}
       {:else}
-        <StateBadge tone={toneOf(worst)} word={stateLabel(worst)} compact />
         {t('ui.diagnostics.outcome', {
-          ok: count('ok'),
-          warn: count('warn'),
-          fail: count('fail'),
-          skipped: count('skipped'),
+          ...countsOf(results),
           time: formatTime(sinceMs, Date.now(), language.locale),
         })}
       {/if}
     </p>
   {/snippet}
   {#snippet actions()}
-    <Button disabled={results.length === 0} onclick={copy}>{t('ui.diagnostics.copy')}</Button>
-    <Button kind="main" disabled={running.size > 0} onclick={() => run([])}
+    <ExportMenu name="diagnostics" {columns} rows={() => sorted} />
+    <Button icon={Copy} disabled={results.length === 0} onclick={copy}
+      >{t('ui.diagnostics.copy')}</Button
+    >
+    <Button kind="main" icon={RotateCw} disabled={running.size > 0} onclick={() => run([])}
       >{t('ui.diagnostics.run')}</Button
     >
   {/snippet}
@@ -114,21 +124,24 @@
       onretry={() => run([])}
     />
   {/if}
-  <ul>
-    {#each sorted as result (result.id)}
-      <CheckRow
-        {result}
-        running={running.has('') || running.has(result.id)}
-        onrun={() => run([...running, result.id])}
-      />
-    {/each}
-  </ul>
+  {#each groups as group (group.name)}
+    <CheckGroup
+      {group}
+      isRunning={(id: string) => running.has('') || running.has(id)}
+      onrun={(id: string) => run([...running, id])}
+    />
+  {/each}
   <SupportBundle />
 </Page>
 
 <style>
-  ul {
-    padding: 0;
-    list-style: none;
+  .sign {
+    display: grid;
+    flex: none;
+    place-items: center;
+    width: 44px;
+    height: 44px;
+    border-radius: 50%;
+    background: var(--tone-soft);
   }
 </style>

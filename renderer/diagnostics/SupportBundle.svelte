@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { BundleFile, BundlePreview } from '../../proto/ipc/contract.ts';
   import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
   import Dialog from '../components/Dialog.svelte';
   import { getHost } from '../lib/context.ts';
   import { formatBytes } from '../lib/format.ts';
@@ -52,11 +53,14 @@
   }
 </script>
 
-<section class="section" aria-labelledby="bundle">
-  <h2 id="bundle">{t('ui.bundle.title')}</h2>
-  <p class="quiet">{t('ui.bundle.about')}</p>
-  <div><Button disabled={busy} onclick={() => void look()}>{t('ui.bundle.look')}</Button></div>
-</section>
+<Card title={t('ui.bundle.title')} padded>
+  <div class="row">
+    <p class="second">{t('ui.bundle.about')}</p>
+    <div class="end">
+      <Button disabled={busy} onclick={() => void look()}>{t('ui.bundle.look')}</Button>
+    </div>
+  </div>
+</Card>
 
 {#if preview !== undefined}
   <Dialog

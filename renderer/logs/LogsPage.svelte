@@ -1,47 +1,63 @@
-<!-- The daemon's log, live: by level and part, searched, held still, copied. -->
+<!-- The daemon's log, live: by level and component, searched, paused, exported. -->
 <script lang="ts">
-  import { dependOn } from '../lib/depend-on.ts';
-  import { tick, untrack } from 'svelte';
+  import Copy from '@lucide/svelte/icons/copy';
+  import FolderOpen from '@lucide/svelte/icons/folder-open';
+  import Pause from '@lucide/svelte/icons/pause';
+  import Play from '@lucide/svelte/icons/play';
+  import { untrack } from 'svelte';
   import Button from '../components/Button.svelte';
   import Choice from '../components/Choice.svelte';
+  import type { ExportColumn } from '../components/export-list.ts';
+  import ExportMenu from '../components/ExportMenu.svelte';
   import Failed from '../components/Failed.svelte';
   import FilterBox from '../components/FilterBox.svelte';
   import Loading from '../components/Loading.svelte';
   import Page from '../components/Page.svelte';
+  import Segmented from '../components/Segmented.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { getHost } from '../lib/context.ts';
-  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
-  import { formatTime, formatUtc } from '../lib/format.ts';
+  import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { copyText } from '../lib/copy-text.ts';
   import { carryOut } from '../lib/order.ts';
   import { router } from '../lib/router.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
-  import { LogTail, type KeptLine } from './log-tail.svelte.ts';
+  import { fieldsText } from './fields.ts';
+  import { levels, LogTail, type KeptLine } from './log-tail.svelte.ts';
+  import LogRow from './LogRow.svelte';
 
   const { t } = language;
   const { daemon, desktop } = getHost();
-  const levels = ['debug', 'info', 'warn', 'error'] as const;
   const tail = new LogTail(daemon);
-  let paused = $state(false);
+  /** How far somebody may scroll up before the log pauses, in pixels. */
+  const slack = 24;
   let list = $state<HTMLElement>();
-  /** Held still: what there was at that moment. */
-  let still = $state.raw<readonly KeptLine[]>([]);
+  /** The lines at the moment of the pause. A pause by scrolling ends when the reader is back at the end. */
+  let pause = $state.raw<{ lines: readonly KeptLine[]; by: 'button' | 'scrolling' }>();
 
   const level = $derived(levels.find((name) => name === router.get('level')) ?? 'info');
   const part = $derived(router.get('part'));
   const search = $derived(router.get('text'));
-  const all = $derived(paused ? still : tail.lines);
-  const shown = $derived(
-    search === '' ? all : all.filter(({ haystack }) => haystack.includes(search.toLowerCase())),
-  );
-  const newestId = $derived(tail.lines.at(-1)?.id ?? 0);
-  let stillId = $state(0);
+  const shown = $derived.by(() => {
+    const words = search.toLowerCase().split(/\s+/);
+    const all = pause?.lines ?? tail.lines;
+    return all.filter(({ haystack }) => words.every((word) => haystack.includes(word)));
+  });
+  const newer = $derived((tail.lines.at(-1)?.id ?? 0) - (pause?.lines.at(-1)?.id ?? 0));
   const isAway = $derived(daemonState.connection.state === 'lost');
+  const isBroken = $derived(tail.error !== undefined || isAway);
+  const parts = $derived([...new Set([...tail.parts, part])].filter((name) => name !== '').sort());
+  const columns: readonly ExportColumn<KeptLine>[] = $derived([
+    { id: 'time', title: t('ui.logs.time'), value: ({ line }) => new Date(line.timeMs) },
+    { id: 'level', title: t('ui.logs.level'), value: ({ line }) => line.level },
+    { id: 'component', title: t('ui.logs.part'), value: ({ line }) => line.part },
+    { id: 'message', title: t('ui.logs.message'), value: ({ line }) => line.message },
+    { id: 'fields', title: t('ui.logs.fields'), value: ({ fields }) => fieldsText(fields) },
+  ]);
 
   $effect(() => {
-    // What is held still belongs to the filter before.
-    paused = false;
+    // Paused lines belong to the filter before.
+    untrack(resume);
     return tail.follow(level, part);
   });
 
@@ -52,35 +68,22 @@
     wasAway = isAway;
   });
 
-  // The newest line stays in view, unless somebody reads further up or has paused. Looks at the position before new
-  // lines are drawn, because many at once would seem to be a reader further up.
-  $effect.pre(() => {
-    const place = list;
-    dependOn(shown);
-    if (place === undefined || paused) return;
-    const atEnd = place.scrollHeight - place.scrollTop - place.clientHeight < 80;
-    if (atEnd || tail.isFresh) void tick().then(() => place.scrollTo(0, place.scrollHeight));
-  });
+  function resume(): void {
+    pause = undefined;
+    list?.scrollTo(0, 0);
+  }
 
-  function toggle(): void {
-    still = tail.lines;
-    stillId = newestId;
-    paused = !paused;
+  function scrolled(): void {
+    const isAtEnd = (list?.scrollTop ?? 0) > -slack;
+    if (!isAtEnd) pause ??= { lines: tail.lines, by: 'scrolling' };
+    else if (pause?.by === 'scrolling') pause = undefined;
   }
 
   function copy(): void {
-    const text = shown
-      .map(({ line }) =>
-        [
-          new Date(line.timeMs).toISOString(),
-          line.level,
-          line.part,
-          line.message,
-          line.fields,
-        ].join(' '),
-      )
-      .join('\n');
-    void copyText(text, t, t('ui.logs.copied', { count: shown.length }));
+    const lines = shown.map(({ line: { timeMs, level, part, message }, fields }) =>
+      [new Date(timeMs).toISOString(), level, part, message, fieldsText(fields)].join(' '),
+    );
+    void copyText(lines.join('\n'), t, t('ui.logs.copied', { count: shown.length }));
   }
 
   function openFolder(): void {
@@ -89,27 +92,38 @@
 </script>
 
 <Page title={t('ui.page.logs')} fill>
+  {#snippet badge()}
+    {#if isBroken}
+      <StateBadge chip tone="unknown" word={stateLabel('unknown')} />
+    {:else if pause !== undefined}
+      <StateBadge chip tone="paused" word={stateLabel('paused')} />
+    {:else}
+      <StateBadge chip tone="busy" word={t('ui.logs.is-live')} />
+    {/if}
+  {/snippet}
   {#snippet sentence()}
     <p>
-      {#if tail.error !== undefined || isAway}
-        <StateBadge tone="unknown" word={stateLabel('unknown')} compact />
+      {#if isBroken}
         {t('ui.logs.broken')}
-      {:else if paused}
-        <StateBadge tone="paused" word={stateLabel('paused')} compact />
-        {t('ui.logs.paused', { count: newestId - stillId })}
+      {:else if pause !== undefined}
+        {t('ui.logs.newer', { count: newer })}
       {:else}
-        <StateBadge tone="good" word={stateLabel('ok')} compact />
-        {t('ui.logs.live', { count: shown.length })}
+        {t('ui.logs.shown', { count: shown.length })}
       {/if}
     </p>
   {/snippet}
   {#snippet actions()}
+    <ExportMenu name="log" {columns} rows={() => shown} />
     {#if desktop !== undefined}
-      <Button onclick={openFolder}>{t('ui.logs.open')}</Button>
+      <Button icon={FolderOpen} onclick={openFolder}>{t('ui.logs.open')}</Button>
     {/if}
-    <Button disabled={shown.length === 0} onclick={copy}>{t('ui.do.copy')}</Button>
-    <Button pressed={paused} onclick={toggle}
-      >{paused ? t('ui.logs.go-on') : t('ui.logs.pause')}</Button
+    <Button icon={Copy} disabled={shown.length === 0} onclick={copy}>{t('ui.do.copy')}</Button>
+    <Button
+      kind={pause === undefined ? 'plain' : 'main'}
+      icon={pause === undefined ? Pause : Play}
+      onclick={() =>
+        pause === undefined ? (pause = { lines: tail.lines, by: 'button' }) : resume()}
+      >{t(pause === undefined ? 'ui.logs.pause' : 'ui.logs.go-on')}</Button
     >
   {/snippet}
 
@@ -119,8 +133,8 @@
       label={t('ui.logs.search')}
       onchange={(value: string) => router.refine({ text: value })}
     />
-    <Choice
-      label={t('ui.logs.level')}
+    <Segmented
+      label={t('ui.logs.lowest-level')}
       value={level}
       options={levels.map((name) => ({ value: name, text: t(`ui.level.${name}`) }))}
       onchange={(value: string) => router.refine({ level: value })}
@@ -130,9 +144,7 @@
       value={part}
       options={[
         { value: '', text: t('ui.logs.all-parts') },
-        ...[...new Set([...tail.parts, ...(part === '' ? [] : [part])])]
-          .sort()
-          .map((name) => ({ value: name, text: name })),
+        ...parts.map((name) => ({ value: name, text: name })),
       ]}
       onchange={(value: string) => router.refine({ part: value })}
     />
@@ -146,86 +158,48 @@
       onretry={() => tail.retry()}
     />
   {/if}
-  <!-- Scrolled by keyboard: it holds nothing that takes the focus. -->
+  <!-- Scrolled by keyboard: it may hold nothing that takes the focus. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <div class="lines mono" bind:this={list} role="log" aria-label={t('ui.page.logs')} tabindex="0">
-    {#each shown as { id, line } (id)}
-      {#if line.dropped > 0}
-        <p class="dropped">{t('ui.logs.dropped', { count: line.dropped })}</p>
-      {/if}
-      <p class={line.level}>
-        <time title={formatUtc(line.timeMs)}
-          >{formatTime(line.timeMs, clock.todayMs, language.locale)}</time
-        >
-        <span class="level">{line.level}</span>
-        <span class="part">{line.part}</span>
-        <span class="message">{line.message} <span class="fields">{line.fields}</span></span>
-      </p>
-    {:else}
-      <p class="none">
-        {#if tail.lines.length === 0}
-          <Loading text={t('ui.empty.logs')} error={tail.error} />
-        {:else}
-          {t('ui.empty.filtered')}
-        {/if}
-      </p>
-    {/each}
+  <div
+    class="lines"
+    bind:this={list}
+    role="log"
+    aria-label={t('ui.page.logs')}
+    tabindex="0"
+    onscroll={scrolled}
+  >
+    <div>
+      {#each shown as kept (kept.id)}
+        <LogRow {kept} />
+      {:else}
+        <p class="quiet">
+          {#if tail.lines.length === 0}
+            <Loading text={t('ui.empty.logs')} error={tail.error} />
+          {:else}
+            {t('ui.empty.filtered')}
+          {/if}
+        </p>
+      {/each}
+    </div>
   </div>
 </Page>
 
 <style>
+  /* A reversed column scrolls from its end, so the newest line stays in view however the lines above it wrap. */
   .lines {
+    display: flex;
     flex: 1;
-    min-height: 0;
+    flex-direction: column-reverse;
+    min-height: 120px;
     overflow: auto;
-    padding: var(--space-2) 0;
     border: 1px solid var(--line);
-    border-radius: var(--radius-small);
-    background: var(--surface-raised);
-    line-height: 1.5;
+    border-radius: var(--radius-large);
   }
-  .lines p {
-    display: grid;
-    grid-template-columns: max-content 44px 92px minmax(0, 1fr);
-    gap: var(--space-2);
-    padding: 1px var(--space-3);
-    content-visibility: auto;
-    contain-intrinsic-height: auto 20px;
+  .lines > div {
+    flex: 1 0 auto;
+    padding-block: var(--space-2);
   }
-  .lines p.dropped,
-  .lines p.none {
-    display: block;
-    color: var(--text-quiet);
-    font-family: var(--font);
-  }
-  time,
-  .part {
-    color: var(--text-quiet);
-  }
-  .message {
-    overflow-wrap: anywhere;
-  }
-  .fields {
-    color: var(--text-quiet);
-  }
-  @media (width <= 520px) {
-    .lines p {
-      grid-template-columns: max-content 44px minmax(0, 1fr);
-      row-gap: 0;
-      padding-bottom: 6px;
-    }
-    .message {
-      grid-column: 1 / -1;
-    }
-  }
-  .level {
-    font-weight: 600;
-  }
-  .warn .level {
-    color: var(--state-warn);
-  }
-  .error .level,
-  .fatal .level {
-    color: var(--state-bad);
+  p {
+    padding: var(--space-1) var(--space-4);
   }
 </style>

@@ -2,11 +2,15 @@
 
 import type { LogLine } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
+import { fieldsText, readFields, type LogField } from './fields.ts';
+
+export const levels = ['debug', 'info', 'warn', 'error'] as const;
 
 export interface KeptLine {
   /** Counts the lines, also those that are no longer kept. */
   readonly id: number;
   readonly line: LogLine;
+  readonly fields: readonly LogField[];
   /** In small letters, for searching. */
   readonly haystack: string;
 }
@@ -22,8 +26,6 @@ export class LogTail {
   /** Parts that have spoken. */
   parts = $state.raw<ReadonlySet<string>>(new Set());
   error = $state.raw<unknown>();
-  /** The first lines after a change of what is followed. */
-  isFresh = $state(true);
   readonly #daemon: DaemonClient;
   #gathered: KeptLine[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -41,7 +43,6 @@ export class LogTail {
     this.lines = [];
     this.#gathered = [];
     this.#lastId = 0;
-    this.isFresh = true;
     let close: (() => void) | undefined;
     const open = (): void => {
       close?.();
@@ -75,14 +76,14 @@ export class LogTail {
       this.#gathered = this.#gathered.filter(isOlder);
       this.#lastId = (this.#gathered.at(-1) ?? this.lines.at(-1))?.id ?? 0;
     }
-    const haystack = `${line.part} ${line.message} ${line.fields}`.toLowerCase();
-    this.#gathered.push({ id: ++this.#lastId, line, haystack });
+    const fields = readFields(line.fields);
+    const haystack = `${line.part} ${line.message} ${fieldsText(fields)}`.toLowerCase();
+    this.#gathered.push({ id: ++this.#lastId, line, fields, haystack });
     this.#timer ??= setTimeout(() => this.#show(), gatherMs);
   }
 
   #show(): void {
     this.#timer = undefined;
-    this.isFresh = this.lines.length === 0;
     this.lines = [...this.lines, ...this.#gathered].slice(-maxKept);
     const spoken = this.#gathered.map(({ line }) => line.part).filter((part) => part !== '');
     this.#gathered = [];

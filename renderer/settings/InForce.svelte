@@ -9,20 +9,20 @@
 
   const { config }: { config: ConfigState } = $props();
   const { t } = language;
-  const state = $derived(
-    daemonState.connection.state === 'connected' ? daemonState.current : undefined,
+  const current = $derived(
+    daemonState.connection.state === 'connected' ? daemonState.state : undefined,
   );
-  const endsMs = $derived(state?.pool?.certificateEndsMs);
+  const endsMs = $derived(current?.pool?.certificateEndsMs);
 </script>
 
 <Card title={t('ui.settings.in-force.title')}>
   <dl>
-    {#each protections(state, config) as { subject, tone, text } (subject)}
+    {#each protections(current, config) as { subject, tone, text } (subject)}
       <div>
         <dt class="row medium"><Sign {tone} />{t(`ui.settings.protected.${subject}`)}</dt>
         <dd class="second">
           {t(text)}
-          {#if subject === 'sites' && state?.pool?.standing === 'closed' && endsMs !== undefined}
+          {#if subject === 'sites' && current?.pool?.standing === 'closed' && endsMs !== undefined}
             {t('ui.settings.in-force.renewed', {
               date: new Date(endsMs).toLocaleDateString(language.locale, { dateStyle: 'medium' }),
             })}

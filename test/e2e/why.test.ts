@@ -37,10 +37,10 @@ it('says at one site what happened to the services of the other', async () => {
     `rules:
   export:
     - { name: internals, match: { service: ledger }, action: exclude }
-    - { name: bank, match: { service: loans }, to: [wuhan] }
-    - { name: gateway, match: { service: stock }, endpoints: [{ from: '127.0.0.1:9', to: '127.0.0.1:19' }] }
+    - { name: bank, match: { service: loans }, action: include, to: [wuhan] }
+    - { name: gateway, match: { service: stock }, action: include, endpoints: [{ from: '127.0.0.1:9', to: '127.0.0.1:19' }] }
   import:
-    - { name: nat, endpoints: [{ from: 127.0.0.0/24, to: 127.91.0.0/24 }] }
+    - { name: nat, action: include, endpoints: [{ from: 127.0.0.0/24, to: 127.91.0.0/24 }] }
 `,
   );
   const sites = await startSites('lab', 2, (index) =>

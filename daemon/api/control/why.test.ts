@@ -60,7 +60,8 @@ it('takes case and blind spots from the driver, whatever the kind of the registr
   const sources = backend();
   const ask = async (subject: string, traits: Partial<SyncStatus>): Promise<string> => {
     const engine: WhySources['engine'] = {
-      ...sources.engine,
+      trace: () => ({}),
+      rewrittenAt: () => [],
       instances: () => rows,
       knownServices: () => [],
       status: () => ({ ...sources.engine.status(), ...traits }),
