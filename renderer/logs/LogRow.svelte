@@ -24,7 +24,7 @@
   >
   <span class="row tight" class:quiet={tone === undefined} class:toned={tone !== undefined}>
     {#if tone !== undefined}<Sign {tone} />{/if}
-    {level === undefined ? line.level : t(`ui.level.${level}`)}
+    {level === undefined ? line.level : t(`ui.logs.of-level.${level}`)}
   </span>
   <span class="quiet truncate">{line.part}</span>
   <div class="message">

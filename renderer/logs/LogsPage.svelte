@@ -134,7 +134,7 @@
       onchange={(value: string) => router.refine({ text: value })}
     />
     <Segmented
-      label={t('ui.logs.lowest-level')}
+      label={t('ui.logs.level')}
       value={level}
       options={levels.map((name) => ({ value: name, text: t(`ui.level.${name}`) }))}
       onchange={(value: string) => router.refine({ level: value })}
