@@ -13,17 +13,33 @@ export type IncidentKind =
   | 'closed'
   /** The local registry gave no answer, or none that could be relied on. */
   | 'registry'
+  /** The same of the registry of another site, as that site reported. */
+  | 'origin'
   /** Removals waited for a person. */
   | 'held'
   /** This syncer was not running. */
   | 'restart'
   /** The registry refused writes. */
   | 'failed'
+  /** No instance of a service was up. */
+  | 'down'
+  /** A new site connected. */
+  | 'joined'
   /** Copies came, changed and went, and nothing was wrong. */
   | 'changes';
 
 export type Counter =
-  'added' | 'changed' | 'removed' | 'back' | 'held' | 'approved' | 'kept' | 'settled' | 'failed';
+  | 'added'
+  | 'changed'
+  | 'removed'
+  | 'back'
+  | 'held'
+  | 'approved'
+  | 'kept'
+  | 'settled'
+  | 'failed'
+  /** The registry answers again, and applications have time to register again. */
+  | 'waits';
 
 export interface Tally {
   readonly count: number;
@@ -37,6 +53,8 @@ export interface Incident {
   readonly kind: IncidentKind;
   /** The site that it is about; empty if it is about all of them, or this one. */
   readonly cluster: string;
+  /** Only for the kind `down`. */
+  readonly service?: string;
   readonly fromMs: number;
   /** Missing while it lasts. */
   readonly toMs?: number;
@@ -44,5 +62,7 @@ export interface Incident {
   readonly times: number;
   /** The reason of the decision that began it, or of the last failed write. */
   readonly reason: Reason;
+  /** The name of the person who began it. */
+  readonly by?: string;
   readonly counters: Readonly<Partial<Record<Counter, Tally>>>;
 }

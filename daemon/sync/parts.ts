@@ -19,6 +19,7 @@ import { Exporter } from './export/exporter.ts';
 import { FollowerLog } from './export/follower-log.ts';
 import { OfferingLog } from './export/offers.ts';
 import { DecisionLog } from './history/decision-log.ts';
+import { DownWatch } from './history/down-watch.ts';
 import { Canary } from './measure/canary.ts';
 import { DetectionLag } from './measure/detection-lag.ts';
 import { Objectives } from './measure/objectives.ts';
@@ -35,6 +36,7 @@ import { Plans } from './plan/plans.ts';
 import { SyncState } from './plan/state.ts';
 import { Reconciler } from './reconciler.ts';
 import { HeldRemovals } from './removal/held-removals.ts';
+import type { HeldSources } from './removal/held-review.ts';
 import type { EngineCoordinator } from './role.ts';
 import { importReport } from './views/queries.ts';
 
@@ -80,7 +82,37 @@ export function createParts(options: SyncEngineOptions, changed: () => void) {
     reconciler: new Reconciler(writing),
   };
   const events = new Events(parts);
-  return { ...parts, events };
+  const heldSources = heldSourcesOf(writing, parts.reconciler);
+  return { ...parts, events, heldSources, keepRecords: () => keepRecords(writing) };
+}
+
+/** Brings the incidents, and what other sites are told about held removals, up to date. */
+function keepRecords({ state, dirty, held, log, decisions, downWatch }: Writing): void {
+  log.updateHealth({ held: Object.fromEntries(held.waiting) });
+  decisions.held(held.waiting);
+  if (state.viewed && state.isAnswering && dirty.isEmpty) downWatch.record();
+  decisions.save();
+}
+
+function heldSourcesOf({ state, held, decisions }: Writing, { refused }: Reconciler): HeldSources {
+  const { view, peers } = state;
+  return {
+    removals: () => held.list(),
+    servicesOf: (cluster) =>
+      [...view.keysWithCopiesOf(cluster)].flatMap((key) => view.byKey(key) ?? []),
+    copiesOf: (cluster) => view.copiesOf(cluster),
+    answerOf: (copyId) => refused.answerOf(copyId),
+    incidents: () => decisions.incidents,
+    elsewhere: () =>
+      new Map(
+        [...peers.all.values()]
+          .filter(({ closed }) => closed !== 'retired')
+          .map(({ cluster, linkState, health }) => [
+            cluster,
+            linkState === 'connected' ? health.held : undefined,
+          ]),
+      ),
+  };
 }
 
 /** What is known, what should be here, and which services have to be planned again. */
@@ -124,6 +156,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     prober,
     reachability,
     decisions,
+    downWatch: new DownWatch(state.view, decisions, clock),
     held,
     absenceWatch,
   };

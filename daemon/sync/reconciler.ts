@@ -5,6 +5,7 @@ import { because, type Reason } from '../model/reason.ts';
 import type { Clock } from '../support/clock.ts';
 import type { WriteJob, WriteQueue } from './apply/write-queue.ts';
 import { copyJobKey, isStopped, type Writer } from './apply/writer.ts';
+import type { DownWatch } from './history/down-watch.ts';
 import type { LostCopy } from './local/lost-copies.ts';
 import type { Prober } from './peers/prober.ts';
 import { isFromSnapshot } from './plan/desired.ts';
@@ -26,10 +27,12 @@ export interface ReconcilerOptions {
   readonly writer: Writer;
   readonly clock: Clock;
   readonly prober: Prober;
+  readonly downWatch: DownWatch;
   readonly changed: () => void;
 }
 
 export class Reconciler {
+  readonly refused: RefusedEndpoints;
   readonly #options: ReconcilerOptions;
   readonly #absences: AbsenceGuard;
 
@@ -37,12 +40,13 @@ export class Reconciler {
     this.#options = options;
     const { state, dirty, held, queue, writer, clock, prober } = options;
     const recheck = (): void => dirty.markMissing();
+    this.refused = new RefusedEndpoints({ view: state.view, prober, clock, recheck });
     this.#absences = new AbsenceGuard({
       state,
       held,
       clock,
       recheck,
-      refused: new RefusedEndpoints({ view: state.view, prober, clock, recheck }),
+      refused: this.refused,
       isQueued: ({ keyText, unwanted }) =>
         queue.isPending(copyJobKey(keyText, unwanted.copy.instance.instanceId)),
       remove: ({ keyText, unwanted: { copy, cause } }) =>
@@ -105,6 +109,7 @@ export class Reconciler {
     this.#withdraw(keyText, before, wantedJobs);
     this.#absences.planned(plan, before, local);
     plans.put(plan, absent);
+    this.#options.downWatch.check(keyText);
   }
 
   /** Whether a copy may be removed without the check for mass losses, because of proof or a decision. */

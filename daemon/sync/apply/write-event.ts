@@ -20,6 +20,8 @@ export type WriteEvent =
       /** The record that was written, which may be newer than the planned one. */
       readonly source: PeerInstance;
       readonly isNew: boolean;
+      /** The copy as it was, if there was one. */
+      readonly before?: Instance | undefined;
       /** This record was written before, by this process or by the previous leader. */
       readonly isRepeat: boolean;
     }
@@ -37,6 +39,8 @@ export type WriteEvent =
       readonly copy: LocalCopy;
       readonly service: Service;
       readonly cause: RemovalCause;
+      /** A person had approved it. */
+      readonly wasApproved?: boolean;
       /** Another copy of the same instance remains, so consumers notice nothing. */
       readonly wasDuplicate: boolean;
     };

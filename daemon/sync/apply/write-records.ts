@@ -1,11 +1,12 @@
 // Records what became of writes: in the decision log, and in the delay figures.
 
-import { addressed, because } from '../../model/reason.ts';
+import { addressed, because, type Reason } from '../../model/reason.ts';
 import type { WriteFailure } from '../../registry/driver.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
+import { endpointKeys } from '../rules/copy.ts';
 import type { WriteEvent } from './write-event.ts';
 import type { WriteJob } from './write-queue.ts';
 
@@ -18,20 +19,39 @@ export function auditWrite(decisions: DecisionLog, event: WriteEvent): void {
       cluster: peer.cluster,
       service: service.name,
       instance,
-      reason: addressed(
-        because('written', { revision: event.source.revision }),
-        event.copy.endpoints,
-      ),
+      reason: addressed(changeOf(event), event.copy.endpoints),
     });
     return;
   }
   const names = { cluster: event.copy.stamp.originCluster, service: event.service.name, instance };
   if (event.type === 'restored') {
-    decisions.add({ action: 'created', ...names, reason: event.reason });
+    const reason = because('restored', { why: event.reason });
+    decisions.add({
+      action: 'created',
+      ...names,
+      reason: addressed(reason, event.copy.instance.endpoints),
+    });
     return;
   }
-  const reason = addressed(event.cause.reason, event.copy.instance.endpoints);
-  decisions.add({ action: 'removed', ...names, reason }, !event.wasDuplicate);
+  // A driver's stand-in is part of a change, and consumers notice nothing of it.
+  if (event.wasDuplicate) return;
+  const why = event.wasApproved === true ? because('person-approved') : event.cause.reason;
+  decisions.add({
+    action: 'removed',
+    ...names,
+    reason: addressed(why, event.copy.instance.endpoints),
+  });
+}
+
+/** Says what consumers notice of a write. */
+function changeOf({ before, copy, source }: Extract<WriteEvent, { type: 'put' }>): Reason {
+  const { revision } = source;
+  if (before === undefined) return because('written', { revision });
+  const [from, to] = [endpointKeys(before).join(', '), endpointKeys(copy).join(', ')];
+  if (from !== to) return because('address-changed', { revision, from, to });
+  return before.status === copy.status
+    ? because('written', { revision })
+    : because('status-changed', { revision, from: before.status, to: copy.status });
 }
 
 /** Samples the delay of a change. Only the first write of a record says anything about it. */

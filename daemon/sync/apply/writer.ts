@@ -163,6 +163,7 @@ export class Writer {
     const isRepeat =
       current.wasWritten ||
       (isInherited && (await readBack.isThere(peer.cluster, ref, hash, signal)));
+    const before = state.view.copy(ref)?.instance;
     const result = await driver.putInstance(contribution.service, copy, signal);
     if (!result.ok) {
       this.#noteFailure(result.failure, serviceId, keyText);
@@ -170,7 +171,17 @@ export class Writer {
     }
     state.view.putInstance(copy, hash);
     current.wasWritten = true;
-    this.#events.emit({ type: 'put', ref, copy, hash, planned, source: current, isNew, isRepeat });
+    this.#events.emit({
+      type: 'put',
+      ref,
+      copy,
+      hash,
+      planned,
+      source: current,
+      isNew,
+      before,
+      isRepeat,
+    });
     dirty.markWritten(keyText);
     return result;
   }
@@ -211,11 +222,20 @@ export class Writer {
       return undefined;
     }
     const ref = { ...refOf(local.service), instanceId: instance.instanceId };
+    const wasApproved = held.isApproved(instance.instanceId);
     const result = await driver.removeInstance(ref, stamp.originCluster, signal);
     if (!result.ok) return result;
     const wasDuplicate = hasDuplicate(local, copy);
     view.removeInstance(instance.serviceId, instance.instanceId);
-    this.#events.emit({ type: 'removed', ref, copy, service: local.service, cause, wasDuplicate });
+    this.#events.emit({
+      type: 'removed',
+      ref,
+      copy,
+      service: local.service,
+      cause,
+      wasApproved,
+      wasDuplicate,
+    });
     peer?.removalDone(
       instanceRecordKey({ serviceId: stamp.originService, instanceId: stamp.originInstance }),
     );

@@ -5,7 +5,7 @@ import { DecisionLog } from './decision-log.ts';
 
 it('reads and writes incidents in the format of earlier versions', async () => {
   const clock = new VirtualClock();
-  const reason = because('differs');
+  const reason = because('policy-over', { cluster: 'b', policy: 'grace' });
   const tally = { count: 1, firstMs: clock.nowMs(), lastMs: clock.nowMs() };
   const incident = { id: 1, kind: 'silent', cluster: 'b', fromMs: 1, times: 1, reason };
   const state = new Map([

@@ -1,6 +1,7 @@
 // Records every decision, and every event at the sites and at this syncer. Incidents are made from both, and are kept
 // longer than the record itself.
 
+import { textArgument } from '../../../proto/health.ts';
 import type { Incident } from '../../model/incident.ts';
 import { because, causeOf } from '../../model/reason.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
@@ -10,7 +11,12 @@ import type { PeerState } from '../peers/peer-state.ts';
 import { Incidents } from './incidents.ts';
 
 const prefix = 'incident/';
-/** State key: when this syncer was last alive, followed by ` stopped` after a regular stop. */
+/** Earlier versions fail on kinds that they do not know, and must still work after a roll-back. */
+const laterPrefix = 'incident-2/';
+const laterKinds: ReadonlySet<Incident['kind']> = new Set(['origin', 'joined', 'down']);
+/** Sites that connect this soon after we came into the pool were there before us. */
+const arrivalMs = 60_000;
+/** State key: when this syncer was last alive, followed by ` stopped` or ` restarted` after a regular end. */
 const aliveKey = 'alive';
 /** How often `aliveKey` is stored. After a crash, the recorded outage may be this much too long. */
 const aliveIntervalMs = 10_000;
@@ -24,6 +30,10 @@ export class DecisionLog {
   /** Incidents that changed since they were last stored. */
   readonly #changed = new Map<number, Incident>();
   #aliveMs = Number.NEGATIVE_INFINITY;
+  /** Sites whose first contact was noted in this run. */
+  readonly #met = new Set<string>();
+  /** Until when, on the monotonic clock, this syncer is the new one in the pool. */
+  #newUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(store: Pick<Store, 'audit' | 'putState' | 'deleteState'>, clock: Clock) {
     this.#store = store;
@@ -33,10 +43,13 @@ export class DecisionLog {
   /** Loads the incidents of earlier runs, and notes for how long no syncer ran. */
   async load(state: ReadonlyMap<string, string>): Promise<void> {
     const kept = [...state].flatMap(([key, value]) =>
-      key.startsWith(prefix) ? [decodeIncident(value)] : [],
+      key.startsWith(prefix) || key.startsWith(laterPrefix) ? [decodeIncident(value)] : [],
     );
     this.#incidents = new Incidents(kept);
     const alive = state.get(aliveKey)?.split(' ');
+    if (alive === undefined || (alive[1] === 'restarted' && (await this.#hasJustJoined()))) {
+      this.#newUntilMs = this.#clock.monotonicMs() + arrivalMs;
+    }
     if (alive === undefined) {
       const past = await this.#store.audit.read({ limit: longestPast });
       for (const entry of [...past].reverse()) this.#take(entry);
@@ -52,11 +65,10 @@ export class DecisionLog {
     return this.#incidents.all;
   }
 
-  /** Without `isSeen`, consumers notice nothing, so no incident counts it. */
-  readonly add = (entry: Omit<AuditEntry, 'timeMs'>, isSeen = true): void => {
+  readonly add = (entry: Omit<AuditEntry, 'timeMs'>): void => {
     const dated = { timeMs: this.#clock.nowMs(), ...entry };
     this.#store.audit.append(dated);
-    if (isSeen) this.#take(dated);
+    this.#take(dated);
   };
 
   /** Returns the absence of a site that is going on, which may have begun in an earlier run. */
@@ -64,12 +76,21 @@ export class DecisionLog {
     return this.#incidents.open('away', cluster) ?? this.#incidents.open('silent', cluster);
   }
 
-  /** Notes if the link to a site has changed. */
-  peer({ cluster, linkState, lastHeardMs, silentForMs }: PeerState): void {
+  /** The names of the services whose incident `down` is going on. */
+  get servicesDown(): readonly string[] {
+    return this.#incidents.openOf('down').map(({ service = '' }) => service);
+  }
+
+  /** Notes if the link to a site, or what the site reports about its registry, has changed. */
+  peer(peer: PeerState): void {
+    const { cluster, linkState, lastHeardMs, silentForMs, health } = peer;
     const isOpen = (kind: Incident['kind']): boolean => this.#incidents.isOpen(kind, cluster);
-    const isAbsent = isOpen('silent') || isOpen('away');
+    const isAbsent = isOpen('silent') || isOpen('away') || isOpen('closed');
     if (linkState === 'connected') {
-      if (isAbsent || isOpen('closed')) this.#note('heard', cluster, because('heard-again'));
+      if (isAbsent) this.#note('heard', cluster, because('heard-again'));
+      if (peer.isNew && !this.#met.has(cluster)) this.#meet(cluster);
+      const trouble = health.state === 'healthy' ? undefined : causeOf(peer.healthCode, 'none');
+      this.#registryOf('origin', cluster, trouble);
     } else if (linkState !== 'connecting' && !isAbsent && lastHeardMs !== undefined) {
       const time = { durationMs: Math.max(0, Math.round(silentForMs)) };
       if (linkState === 'silent') this.#note('silent', cluster, because('silent-for', { time }));
@@ -79,22 +100,32 @@ export class DecisionLog {
 
   /** Notes if the registry has gone away or come back. */
   registry(condition: RegistryCondition): void {
-    const isAway = this.#incidents.isOpen('registry', '');
     if (condition.state === 'answering') {
-      if (isAway) this.#note('registry-back', '', because('registry-back'));
+      this.#registryOf('registry', '', undefined);
       return;
     }
-    const { reason, missing } = condition;
-    // These belong to every start.
-    if (isAway || reason === 'starting' || reason === 'waiting-for-owners') return;
-    const detail = missing === undefined ? condition.detail : 'none';
-    this.#note('registry-away', '', because('registry-away', causeOf(reason, detail)));
+    const detail = condition.missing === undefined ? condition.detail : 'none';
+    this.#registryOf('registry', '', causeOf(condition.reason, detail));
+  }
+
+  /** Makes the held incidents agree with the number of removals that wait, by cluster. */
+  held(waiting: ReadonlyMap<string, number>): void {
+    const open = this.#incidents.openOf('held').map(({ cluster }) => cluster);
+    for (const cluster of new Set([...open, ...waiting.keys()])) {
+      const reason = because('absent', { cluster });
+      const entry = { timeMs: this.#clock.nowMs(), cluster, service: '', instance: '', reason };
+      const changed = this.#incidents.setWaiting(cluster, waiting.get(cluster) ?? 0, entry);
+      if (changed !== undefined) this.#changed.set(changed.id, changed);
+    }
   }
 
   /** Stores changed incidents, and the fact that we are alive. */
   save(): void {
     for (const [id, incident] of this.#changed) {
-      this.#store.putState(`${prefix}${id}`, encodeIncident(incident));
+      this.#store.putState(
+        `${laterKinds.has(incident.kind) ? laterPrefix : prefix}${id}`,
+        encodeIncident(incident),
+      );
     }
     this.#changed.clear();
     const nowMs = this.#clock.nowMs();
@@ -103,9 +134,52 @@ export class DecisionLog {
     this.#store.putState(aliveKey, String(nowMs));
   }
 
-  stop(): void {
+  /** With `restarts`, the syncer starts again by itself. */
+  stop(restarts = false): void {
+    const how = restarts ? 'restarted' : 'stopped';
     this.save();
-    this.#store.putState(aliveKey, `${this.#clock.nowMs()} stopped`);
+    this.#store.putState(aliveKey, `${this.#clock.nowMs()} ${how}`);
+  }
+
+  #meet(cluster: string): void {
+    this.#met.add(cluster);
+    if (this.#clock.monotonicMs() < this.#newUntilMs)
+      this.#note('met', cluster, because('met', { cluster }));
+    else this.#note('joined', cluster, because('joined', { cluster }));
+  }
+
+  /** Notes a change of the registry here or at another site. Without `trouble` it is reliable. */
+  #registryOf(
+    kind: 'registry' | 'origin',
+    cluster: string,
+    trouble: Readonly<Record<string, string>> | undefined,
+  ): void {
+    const open = this.#incidents.open(kind, cluster);
+    if (trouble === undefined) {
+      if (open !== undefined) this.#note(`${kind}-back`, cluster, because('registry-back'));
+      return;
+    }
+    const { cause = '' } = trouble;
+    // These belong to every start, or say nothing about the registry.
+    if (cause === 'starting' || cause === 'other') return;
+    const isWait = cause === 'waiting_for_owners' || cause === 'suspicious_loss';
+    const wasWait =
+      open?.counters.waits !== undefined ||
+      textArgument(open?.reason, 'cause') === 'suspicious_loss';
+    if (open !== undefined && isWait) {
+      if (!wasWait) this.#note(`${kind}-waits`, cluster, because('registry-waits'));
+    } else if (
+      cause !== 'waiting_for_owners' &&
+      (open === undefined || open.counters.waits !== undefined)
+    ) {
+      this.#note(`${kind}-away`, cluster, because('registry-away', trouble));
+    }
+  }
+
+  /** Whether this syncer has just accepted an invitation, after which it restarts. */
+  async #hasJustJoined(): Promise<boolean> {
+    const [entry] = await this.#store.audit.read({ action: 'joined-pool', limit: 1 });
+    return entry !== undefined && this.#clock.nowMs() - entry.timeMs < arrivalMs;
   }
 
   #note(action: string, cluster: string, reason: AuditEntry['reason']): void {
@@ -119,7 +193,7 @@ export class DecisionLog {
       if ('kind' in incident) this.#changed.set(incident.id, incident);
       else {
         this.#changed.delete(incident.id);
-        this.#store.deleteState(`${prefix}${incident.id}`);
+        for (const each of [prefix, laterPrefix]) this.#store.deleteState(`${each}${incident.id}`);
       }
     }
   }

@@ -7,13 +7,23 @@ import { waitingOf } from './incidents.ts';
 
 /** Returns the parts of one sentence for `renderSentence`, the main fact first. */
 export function incidentText(incident: Incident): readonly Text[] {
-  const { removed, back, approved, kept } = incident.counters;
+  const { removed, back, approved, kept, held, waits } = incident.counters;
+  const { kind, toMs } = incident;
   const clauses = [headOf(incident)];
-  if (incident.kind === 'changes') return clauses;
-  if (approved !== undefined) {
-    clauses.push(textOf('incident.approved', { count: approved.count }));
+  if (kind === 'changes') return clauses;
+  if (waits !== undefined) {
+    const span = toMs === undefined ? 'open' : 'over';
+    clauses.push(textOf('incident.waits', { span, to: { atSecondMs: toMs ?? waits.lastMs } }));
   }
-  if (kept !== undefined) clauses.push(textOf('incident.kept', { count: kept.count }));
+  // Only the replica that received an approval counts it, and only the leader counts the removals.
+  const count = Math.max(approved?.count ?? 0, kind === 'held' ? (removed?.count ?? 0) : 0);
+  if (count > 0) clauses.push(textOf('incident.approved', { count }));
+  if (kept !== undefined) {
+    // A copy may be kept again and again.
+    clauses.push(
+      textOf('incident.kept', { count: Math.min(kept.count, held?.count ?? kept.count) }),
+    );
+  }
   if (removed !== undefined) clauses.push(textOf('incident.removed', spanOf(removed)));
   if (back !== undefined) {
     const all = back.count >= (removed?.count ?? 0) ? 'yes' : 'no';
@@ -25,7 +35,9 @@ export function incidentText(incident: Incident): readonly Text[] {
 }
 
 function headOf(incident: Incident): Text {
-  const { kind, cluster, fromMs, toMs, times, reason, counters } = incident;
+  const { kind, cluster, fromMs, times, reason, counters, by = '' } = incident;
+  // A registry that answers again is not away any more, even while its content is in question.
+  const toMs = counters.waits?.firstMs ?? incident.toMs;
   const span = {
     from: { atSecondMs: fromMs },
     to: { atSecondMs: toMs ?? fromMs },
@@ -38,13 +50,24 @@ function headOf(incident: Incident): Text {
     case 'away':
     case 'paused':
     case 'closed':
-      return textOf(`incident.${kind}`, { ...span, ...whose, times });
+      return textOf(`incident.${kind}`, { ...span, ...whose, times, by });
     case 'registry':
-      return textOf('incident.registry', {
+    case 'origin': {
+      const cause = textArgument(reason, 'cause') ?? '';
+      return textOf(`incident.${kind}`, { ...span, cluster, times, cause });
+    }
+    case 'down': {
+      const value = reason.arguments.find(({ name }) => name === 'instances')?.value;
+      const instances = value?.$case === 'number' ? value.number : 0;
+      return textOf('incident.down', {
         ...span,
         times,
-        cause: textArgument(reason, 'cause') ?? '',
+        service: incident.service ?? '',
+        instances,
       });
+    }
+    case 'joined':
+      return textOf('incident.joined', { from: span.from, cluster });
     case 'restart':
       return textOf('incident.restart', { ...span, times, how: textArgument(reason, 'how') ?? '' });
     case 'held': {

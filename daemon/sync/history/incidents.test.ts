@@ -9,10 +9,11 @@ import { Incidents } from './incidents.ts';
 /** Local time, so that the texts are the same in every time zone. */
 const startMs = new Date(2026, 4, 6, 4, 50, 0).getTime();
 
-/** `seconds action cluster ×count`, one a line; the instances are numbered. */
+/** `seconds action:reason cluster ×count`, one a line; the instances are numbered. */
 function take(incidents: Incidents, story: string): void {
   for (const line of story.trim().split('\n')) {
-    const [second = '', action = '', cluster = '', times = '×1'] = line.trim().split(/\s+/);
+    const [second = '', word = '', cluster = '', times = '×1'] = line.trim().split(/\s+/);
+    const [action = ''] = word.split(':');
     for (let at = 0; at < Number(times.slice(1)); at++) {
       incidents.take({
         timeMs: startMs + Number(second) * 1000,
@@ -20,13 +21,20 @@ function take(incidents: Incidents, story: string): void {
         service: 'orders',
         cluster: cluster === '-' ? '' : cluster,
         instance: `i-${at}`,
-        reason: reasons[action] ?? because('written', { revision: 1 }),
+        reason: reasons[word] ?? because('written', { revision: 1 }),
       });
     }
   }
 }
 
 const reasons: Readonly<Record<string, AuditEntry['reason']>> = {
+  'removed:expired': because('policy-over', { cluster: 'beijing', policy: 'grace' }),
+  'removed:approved': because('person-approved'),
+  'removed:retired': because('retired', { cluster: 'beijing' }),
+  'removed:rule': because('excluded', { rule: 'no-lab' }),
+  'started:stopped': because('ran-again', { time: { durationMs: 5_000 }, how: 'stopped' }),
+  'started:restarted': because('ran-again', { time: { durationMs: 2_000 }, how: 'restarted' }),
+  'origin-away': because('registry-away', { cause: 'unreachable', detail: 'none' }),
   silent: because('silent-for', { time: { durationMs: 5_000 } }),
   started: because('ran-again', { time: { durationMs: 40_000 }, how: 'ended' }),
   'registry-away': because('registry-away', { cause: 'refused_rights', detail: '401' }),
@@ -42,7 +50,7 @@ describe('incidents', () => {
     [
       'a silence, the copies removed meanwhile, and the return',
       `5 silent beijing
-       69 removed beijing ×66
+       69 removed:expired beijing ×66
        90 heard beijing
        97 created beijing ×66`,
       [
@@ -54,7 +62,7 @@ describe('incidents', () => {
       `5 silent beijing
        6 created wuhan ×3
        7 updated wuhan
-       69 removed beijing`,
+       69 removed:expired beijing`,
       [
         'Copies of wuhan: 3 added, 1 changed, from 04:50:06 to 04:50:07.',
         'beijing silent since 04:50:00; 1 copy removed at 04:51:09.',
@@ -71,7 +79,7 @@ describe('incidents', () => {
     [
       'only some copies come back',
       `0 left beijing
-       5 removed beijing ×3
+       5 removed:expired beijing ×3
        9 heard beijing
        10 created beijing ×2`,
       [
@@ -92,17 +100,17 @@ describe('incidents', () => {
       'held removals until the last is decided',
       `0 held beijing ×5
        5 approved beijing ×2
-       6 removed beijing ×2
+       6 removed:approved beijing ×2
        7 kept beijing`,
       [
-        '5 instances of beijing no longer listed there since 04:50:00, 2 still to be decided; 2 approved by an operator; 1 kept by an operator; 2 copies removed at 04:50:06.',
+        '5 removals from beijing held since 04:50:00, 2 still to be decided; 2 approved by an operator; 1 kept by an operator; 2 copies removed at 04:50:06.',
       ],
     ],
     [
       'held removals that settled themselves',
       `0 held beijing ×2
        8 settled beijing ×2`,
-      ['2 instances of beijing no longer listed there from 04:50:00 to 04:50:08.'],
+      ['2 removals from beijing held from 04:50:00 to 04:50:08.'],
     ],
     [
       'a refused login, and a restart',
@@ -117,9 +125,67 @@ describe('incidents', () => {
     [
       'a site that a person has closed, until it connects again',
       `0 retired beijing
-       1 removed beijing ×9
+       1 removed:retired beijing ×9
        50 heard beijing`,
       ['beijing retired by an operator from 04:50:00 to 04:50:50; 9 copies removed at 04:50:01.'],
+    ],
+    [
+      'approved removals, even if the site falls silent meanwhile',
+      `0 held beijing ×2000
+       200 approved beijing ×2000
+       201 removed:approved beijing ×1971
+       206 silent beijing
+       207 removed:approved beijing ×29`,
+      [
+        'beijing silent since 04:53:21.',
+        '2,000 removals from beijing held from 04:50:00 to 04:53:20; 2,000 approved by an operator; 2,000 copies removed from 04:53:21 to 04:53:27.',
+      ],
+    ],
+    [
+      'removals by a rule, which a silence has not caused',
+      `5 silent beijing
+       9 removed:rule beijing ×4`,
+      ['Copies of beijing: 4 removed, at 04:50:09.', 'beijing silent since 04:50:00.'],
+    ],
+    [
+      'a copy that is kept again much later',
+      `0 held beijing
+       5 kept beijing
+       900 kept beijing`,
+      ['1 removal from beijing held from 04:50:00 to 04:50:05; 1 kept by an operator.'],
+    ],
+    [
+      'an invitation: a new site, and no stop',
+      `2 started:restarted -
+       30 joined shanghai`,
+      ['shanghai joined at 04:50:30.'],
+    ],
+    [
+      'a stop and a crash, each by itself',
+      `5 started:stopped -
+       60 started -`,
+      [
+        'This syncer ended unexpectedly, and did not run from 04:50:20 to 04:51:00.',
+        'This syncer was stopped, and did not run from 04:50:00 to 04:50:05.',
+      ],
+    ],
+    [
+      'a registry that answers again while its applications are awaited',
+      `0 origin-away beijing
+       20 origin-waits beijing
+       300 origin-back beijing`,
+      [
+        'The registry of beijing did not answer from 04:50:00 to 04:50:20; applications then had until 04:55:00 to register again.',
+      ],
+    ],
+    [
+      'a silence that ends when its site is retired',
+      `5 silent beijing
+       50 retired beijing`,
+      [
+        'beijing retired by an operator since 04:50:50.',
+        'beijing silent from 04:50:00 to 04:50:50.',
+      ],
     ],
     [
       'writes that the registry refuses',
@@ -164,9 +230,26 @@ describe('incidents', () => {
     expect(incidents.all.at(-1)?.kind).toBe('paused');
   });
 
+  it('follow the list of held removals, which other replicas decide about too', () => {
+    const incidents = new Incidents();
+    take(incidents, '0 held beijing ×5');
+    const setWaiting = (second: number, waiting: number) => {
+      const about = { cluster: 'beijing', service: '', instance: '', reason: because('differs') };
+      incidents.setWaiting('beijing', waiting, { ...about, timeMs: startMs + second * 1000 });
+      return notable(incidents)[0];
+    };
+    expect(setWaiting(5, 2)).toBe(
+      '5 removals from beijing held since 04:50:00, 2 still to be decided.',
+    );
+    expect(setWaiting(9, 0)).toBe('5 removals from beijing held from 04:50:00 to 04:50:09.');
+    expect(setWaiting(600, 3)).toBe(
+      '3 removals from beijing held since 05:00:00, 3 still to be decided.',
+    );
+  });
+
   it('continue after a restart', () => {
     const before = new Incidents();
-    take(before, '5 silent beijing\n9 removed beijing');
+    take(before, '5 silent beijing\n9 removed:expired beijing');
     const after = new Incidents(JSON.parse(JSON.stringify(before.all)) as typeof before.all);
     expect(after.isOpen('silent', 'beijing')).toBe(true);
     take(after, '60 heard beijing\n61 created beijing');

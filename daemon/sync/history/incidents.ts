@@ -1,6 +1,7 @@
 // Groups decisions that belong together into one incident, for example a silence with the removals that it caused, or
 // an import with its thousands of writes. Pure: decisions go in, in their order, and incidents come out.
 
+import { textArgument } from '../../../proto/health.ts';
 import type { Counter, Incident, IncidentKind } from '../../model/incident.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { AuditEntry } from '../../store/ports.ts';
@@ -22,6 +23,8 @@ const beginnings: Readonly<Record<string, IncidentKind>> = {
   retired: 'closed',
   withdrawn: 'closed',
   'registry-away': 'registry',
+  'origin-away': 'origin',
+  down: 'down',
 };
 
 const endings: Readonly<Record<string, readonly IncidentKind[]>> = {
@@ -29,6 +32,22 @@ const endings: Readonly<Record<string, readonly IncidentKind[]>> = {
   resumed: ['paused'],
   reopened: ['closed'],
   'registry-back': ['registry'],
+  'origin-back': ['origin'],
+  // Nobody waits for a retired site.
+  retired: ['silent', 'away', 'origin'],
+};
+
+const waits: Readonly<Record<string, IncidentKind>> = {
+  'registry-waits': 'registry',
+  'origin-waits': 'origin',
+};
+
+/** The incidents that a removal belongs to, by its reason. What merely happens at the same time is not its cause. */
+const causesOfRemoval: Readonly<Record<string, readonly IncidentKind[]>> = {
+  'reason.policy-over': ['silent', 'away'],
+  'reason.retired': ['closed'],
+  'reason.withdrawn': ['closed'],
+  'reason.person-approved': ['held'],
 };
 
 const counterOfAction: Readonly<Record<string, Counter>> = {
@@ -46,7 +65,7 @@ const counterOfAction: Readonly<Record<string, Counter>> = {
 export class Incidents {
   /** By id, oldest first. */
   readonly #all = new Map<number, Incident>();
-  /** The last incident of each kind and cluster. */
+  /** The last incident of each kind and subject (`keyOf`). */
   readonly #last = new Map<string, Incident>();
   #nextId = 1;
 
@@ -69,6 +88,10 @@ export class Incidents {
     return last?.toMs === undefined ? last : undefined;
   }
 
+  openOf(kind: IncidentKind): readonly Incident[] {
+    return [...this.#last.values()].filter((last) => last.kind === kind && last.toMs === undefined);
+  }
+
   /** Takes the next decision, and returns the changed incidents. One that has only an id was dropped. */
   take(entry: AuditEntry): readonly (Incident | Pick<Incident, 'id'>)[] {
     const before = this.#all.size;
@@ -77,16 +100,50 @@ export class Incidents {
     return this.#all.size > before ? [...changed, ...this.#trim()] : changed;
   }
 
+  /**
+   * Corrects the held incident of a cluster to the number of removals that really wait, and returns it if it changed.
+   * The log here lacks decisions at other replicas, and the end of a `keep`.
+   */
+  setWaiting(
+    cluster: string,
+    waiting: number,
+    entry: Omit<AuditEntry, 'action'>,
+  ): Incident | undefined {
+    const open = this.open('held', cluster);
+    if (waiting === (open === undefined ? 0 : waitingOf(open))) return undefined;
+    const { timeMs } = entry;
+    const begun = this.#begin('held', { ...entry, action: 'held' }, timeMs);
+    const { held, approved, kept } = begun.counters;
+    const tally = { firstMs: timeMs, lastMs: timeMs };
+    const count = Math.max(held?.count ?? 0, waiting);
+    const settled = count - (approved?.count ?? 0) - (kept?.count ?? 0) - waiting;
+    const counters = {
+      ...begun.counters,
+      held: { ...tally, ...held, count },
+      settled: { ...tally, count: settled },
+    };
+    const incident = { ...begun, counters, ...(waiting === 0 && { toMs: timeMs }) };
+    this.#put(incident);
+    return incident;
+  }
+
   *#changes(entry: AuditEntry): Iterable<Incident> {
     const { action, cluster, timeMs } = entry;
     const begins = beginnings[action];
     if (begins !== undefined) {
-      const noticedMs = begins === 'silent' ? durationOf(entry.reason) : 0;
+      const noticedMs = begins === 'silent' || begins === 'down' ? durationOf(entry.reason) : 0;
       yield this.#begin(begins, entry, timeMs - noticedMs);
     }
-    if (action === 'started') {
+    if (action === 'started' && !isBriefRestart(entry.reason)) {
       yield { ...this.#begin('restart', entry, timeMs - durationOf(entry.reason)), toMs: timeMs };
     }
+    if (action === 'joined') yield { ...this.#begin('joined', entry, timeMs), toMs: timeMs };
+    if (action === 'down-ended') {
+      const open = this.#last.get(keyOf({ kind: 'down', cluster, service: entry.service }));
+      if (open !== undefined) yield { ...open, toMs: timeMs };
+    }
+    const waited = waits[action] && this.open(waits[action], cluster);
+    if (waited !== undefined) yield counted(waited, 'waits', timeMs);
     for (const kind of endings[action] ?? []) {
       for (const open of this.#last.values()) {
         // Resuming all sites also ends the pauses of single ones.
@@ -99,21 +156,32 @@ export class Incidents {
     if (counter !== undefined) yield this.#count(counter, entry);
   }
 
-  #begin(kind: IncidentKind, { cluster, reason }: AuditEntry, fromMs: number): Incident {
-    const last = this.#last.get(`${kind} ${cluster}`);
+  #begin(
+    kind: IncidentKind,
+    { cluster, service, reason, by }: AuditEntry,
+    fromMs: number,
+  ): Incident {
+    const subject = { kind, cluster, ...(kind === 'down' && { service }) };
+    const last = this.#last.get(keyOf(subject));
     if (last !== undefined) {
       const { toMs, ...rest } = last;
-      if (toMs === undefined) return last;
-      if (fromMs - toMs < sameMs) return { ...rest, times: last.times + 1 };
+      const { waits: waited, ...counters } = last.counters;
+      if (toMs === undefined && waited === undefined) return last;
+      // Each start has its own story: a crash must not be told as the stop before it.
+      const isSame = textArgument(reason, 'how') === textArgument(last.reason, 'how');
+      if (isSame && fromMs - (toMs ?? fromMs) < sameMs) {
+        return { ...rest, counters, times: last.times + 1 };
+      }
     }
-    return { id: this.#nextId, kind, cluster, fromMs, times: 1, reason, counters: {} };
+    const person = by === undefined || by.name === '' ? {} : { by: by.name };
+    return { id: this.#nextId, ...subject, fromMs, times: 1, reason, ...person, counters: {} };
   }
 
   /** Counts a decision in the incident that it belongs to. */
   #count(counter: Counter, entry: AuditEntry): Incident {
     const { cluster, timeMs } = entry;
     if (counter === 'removed' || counter === 'added') {
-      const cause = this.#causeOf(counter, cluster, timeMs);
+      const cause = counter === 'added' ? this.#returnOf(entry) : this.#causeOfRemoval(entry);
       if (cause !== undefined)
         return counted(cause, counter === 'added' ? 'back' : counter, timeMs);
     }
@@ -123,26 +191,34 @@ export class Incidents {
     if (counter === 'added' || counter === 'changed' || counter === 'removed') {
       return counted(this.#period('changes', entry), counter, timeMs);
     }
-    const held = counted(this.#begin('held', entry, timeMs), counter, timeMs);
+    // A decision belongs to the removals that were held last, however late it comes.
+    const decided = counter === 'held' ? undefined : this.#last.get(`held ${cluster}`);
+    const held = counted(decided ?? this.#begin('held', entry, timeMs), counter, timeMs);
     const { toMs: _, ...open } = held;
-    return waitingOf(held) > 0 ? open : { ...held, toMs: timeMs };
+    return waitingOf(held) > 0 ? open : { toMs: timeMs, ...held };
   }
 
-  /** Returns the incident that explains why copies of a cluster go or come back. */
-  #causeOf(counter: 'removed' | 'added', cluster: string, nowMs: number): Incident | undefined {
-    const closed = [this.#last.get('closed '), this.#last.get(`closed ${cluster}`)];
-    const absent = [this.#last.get(`silent ${cluster}`), this.#last.get(`away ${cluster}`)];
-    const existing = [...closed, ...absent].filter((incident) => incident !== undefined);
-    if (counter === 'added') {
-      return existing.find(
-        ({ toMs = nowMs, counters: { removed, back } }) =>
-          nowMs - toMs < returnMs && (removed?.count ?? 0) > (back?.count ?? 0),
-      );
-    }
-    const held = this.#last.get(`held ${cluster}`);
-    const { approved, removed } = held?.counters ?? {};
-    const isApproved = (approved?.count ?? 0) > (removed?.count ?? 0);
-    return existing.find(({ toMs }) => toMs === undefined) ?? (isApproved ? held : undefined);
+  #causeOfRemoval({ cluster, reason }: AuditEntry): Incident | undefined {
+    const kinds = causesOfRemoval[reason.key] ?? [];
+    // A held incident ends with the decision, before its removals.
+    return this.#lastOf(kinds, cluster).find(
+      ({ kind, toMs }) => toMs === undefined || kind === 'held',
+    );
+  }
+
+  /** Returns the incident whose removed copies are coming back. */
+  #returnOf({ cluster, timeMs }: AuditEntry): Incident | undefined {
+    return this.#lastOf(['closed', 'silent', 'away'], cluster).find(
+      ({ toMs = timeMs, counters: { removed, back } }) =>
+        timeMs - toMs < returnMs && (removed?.count ?? 0) > (back?.count ?? 0),
+    );
+  }
+
+  /** Returns the last incidents of these kinds that are about a cluster, or about all. */
+  #lastOf(kinds: readonly IncidentKind[], cluster: string): readonly Incident[] {
+    return kinds
+      .flatMap((kind) => [this.#last.get(`${kind} `), this.#last.get(`${kind} ${cluster}`)])
+      .filter((incident) => incident !== undefined);
   }
 
   /** Continues the last period of this kind, or starts a new one. */
@@ -166,7 +242,7 @@ export class Incidents {
 
   #put(incident: Incident): void {
     this.#all.set(incident.id, incident);
-    this.#last.set(`${incident.kind} ${incident.cluster}`, incident);
+    this.#last.set(keyOf(incident), incident);
     this.#nextId = Math.max(this.#nextId, incident.id + 1);
   }
 
@@ -177,7 +253,9 @@ export class Incidents {
       const some = [...this.#all.values()].filter(({ kind }) => (kind === 'changes') === isChanges);
       const limit = isChanges ? maxIncidents.changes : maxIncidents.notable;
       const over = some.filter(({ toMs }) => toMs !== undefined);
-      for (const { id } of over.slice(0, Math.max(0, some.length - limit))) {
+      for (const incident of over.slice(0, Math.max(0, some.length - limit))) {
+        const { id } = incident;
+        if (this.#last.get(keyOf(incident))?.id === id) this.#last.delete(keyOf(incident));
         this.#all.delete(id);
         gone.push({ id });
       }
@@ -192,10 +270,23 @@ export function waitingOf({ counters: { held, approved, kept, settled } }: Incid
   return Math.max(0, (held?.count ?? 0) - decided);
 }
 
+function keyOf({
+  kind,
+  cluster,
+  service = '',
+}: Pick<Incident, 'kind' | 'cluster' | 'service'>): string {
+  return `${kind} ${cluster}${service}`;
+}
+
 function counted(incident: Incident, counter: Counter, atMs: number): Incident {
   const { count = 0, firstMs = atMs } = incident.counters[counter] ?? {};
   const tally = { count: count + 1, firstMs, lastMs: atMs };
   return { ...incident, counters: { ...incident.counters, [counter]: tally } };
+}
+
+/** Whether the syncer has restarted by itself, for example after an invitation, and was back at once. */
+function isBriefRestart(reason: Reason): boolean {
+  return textArgument(reason, 'how') === 'restarted' && durationOf(reason) < sameMs;
 }
 
 /** Returns how long an incident had lasted when it was noticed. */

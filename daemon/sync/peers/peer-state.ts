@@ -41,6 +41,8 @@ export class PeerState implements ImportSink {
   readonly cluster: string;
   /** Set if a person has closed the site, or withdrawn all copies here: then none of its instances is wanted. */
   closed: 'retired' | 'withdrawn' | undefined;
+  /** Whether no earlier process has heard this site. */
+  readonly isNew: boolean;
   readonly #clock: Clock;
   readonly #observer: PeerObserver;
   readonly #records = new PeerRecords();
@@ -78,6 +80,7 @@ export class PeerState implements ImportSink {
     awayUntilMs?: number,
   ) {
     this.cluster = cluster;
+    this.isNew = lastHeardMs === undefined;
     this.#clock = clock;
     this.#observer = observer;
     this.#silence = new SilenceClock(clock, lastHeardMs, awayUntilMs);
@@ -92,6 +95,10 @@ export class PeerState implements ImportSink {
   }
   get health(): ExportHealth {
     return this.#health;
+  }
+  /** The `UnknownReason` of its registry; `other` if it reports none. */
+  get healthCode(): string {
+    return /^([a-z-]+): /.exec(this.#health.reason)?.[1] ?? 'other';
   }
   get linkState(): LinkState {
     return this.#link;
@@ -309,9 +316,10 @@ export class PeerState implements ImportSink {
   }
 
   #setHealth(health: ExportHealth): boolean {
-    const changed = health.state !== this.#health.state;
+    const { state, reason } = this.#health;
+    const code = reason === health.reason ? undefined : this.healthCode;
     this.#health = health;
-    return changed;
+    return health.state !== state || (code !== undefined && code !== this.healthCode);
   }
 
   /** Concludes that unproven records are gone, if the peer is healthy and we have applied its log up to `position`. */

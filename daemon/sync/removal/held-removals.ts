@@ -18,6 +18,8 @@ export class HeldRemovals {
   readonly #services = new Map<string, string>();
   /** Removals that became moot while this replica did not lead: the leader may not have noticed. */
   readonly #over = new Map<string, HeldRemoval>();
+  /** Counted once per change of the list, or end of a `keep`: each status asks for every site. */
+  #waiting: { readonly counts: ReadonlyMap<string, number>; readonly untilMs: number } | undefined;
 
   constructor(
     clock: Clock,
@@ -32,8 +34,10 @@ export class HeldRemovals {
   /** Starts using `list`. `changed` is called when somebody else changed it, with the affected clusters. */
   use(list: HeldList, changed: (clusters: ReadonlySet<string>) => void): () => void {
     this.#list = list;
+    this.#waiting = undefined;
     return list.onChange((clusters) => {
       if (list.isOpen) this.#settle(list);
+      this.#waiting = undefined;
       changed(clusters);
     });
   }
@@ -70,14 +74,28 @@ export class HeldRemovals {
     return held?.decision === 'approved' ? undefined : held;
   }
   waitingOf(cluster: string): number {
-    return this.list().filter((held) => held.cluster === cluster && held.decision === 'waiting')
-      .length;
+    return this.waiting.get(cluster) ?? 0;
+  }
+  /** How many removals wait for a person, by cluster. */
+  get waiting(): ReadonlyMap<string, number> {
+    const nowMs = this.#clock.nowMs();
+    if (this.#waiting === undefined || nowMs >= this.#waiting.untilMs) {
+      const counts = new Map<string, number>();
+      let untilMs = Infinity;
+      for (const { cluster, decision, keepUntilMs } of this.list()) {
+        if (decision === 'waiting') counts.set(cluster, (counts.get(cluster) ?? 0) + 1);
+        untilMs = Math.min(untilMs, keepUntilMs ?? Infinity);
+      }
+      this.#waiting = { counts, untilMs };
+    }
+    return this.#waiting.counts;
   }
 
   /** Asks a person about a removal; `service` is the name of the copy's service. */
   hold(held: Omit<HeldRemoval, 'heldSinceMs' | 'decision'>, service: string): void {
     if (!this.isOpen || this.#list?.all.has(held.id) === true) return;
     this.#list?.put({ ...held, heldSinceMs: this.#clock.nowMs(), decision: 'waiting' });
+    this.#waiting = undefined;
     this.#services.set(held.id, service);
     this.#record('held', held, service, held.reason);
   }
@@ -91,6 +109,7 @@ export class HeldRemovals {
       return;
     }
     this.#list?.delete(id);
+    this.#waiting = undefined;
     const service = this.#services.get(id) ?? '';
     this.#services.delete(id);
     if (held.decision === 'waiting')
@@ -134,7 +153,8 @@ export class HeldRemovals {
       decision,
       ...(keepUntilMs === undefined ? {} : { keepUntilMs }),
     }));
-    const taken = (await this.#list?.decide(decided)) ?? [];
+    const deciding = this.#list?.decide(decided).finally(() => (this.#waiting = undefined));
+    const taken = (await deciding) ?? [];
     const names = this.#view.namesOf(new Set(taken.map(({ id }) => id)));
     for (const held of taken) {
       const service = names.get(held.id)?.service ?? held.originServiceId;

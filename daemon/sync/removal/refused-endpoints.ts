@@ -11,7 +11,7 @@ import { isIPv6 } from 'node:net';
 import type { Clock } from '../../support/clock.ts';
 import { expiringMap, type ExpiringMap } from '../../support/expiring-map.ts';
 import type { LocalCopy, LocalView } from '../local/local-view.ts';
-import type { ProbeLane, Prober, ProbeRound } from '../peers/prober.ts';
+import type { ProbeLane, Prober, ProbeResult, ProbeRound } from '../peers/prober.ts';
 import type { ProbeTarget } from '../rules/address-scope.ts';
 import { endpointKeys } from '../rules/copy.ts';
 
@@ -20,6 +20,8 @@ const roundSize = 64;
 const roundPauseMs = 10_000;
 /** How long a verdict is valid, and so how soon a copy is probed again. */
 const verdictTtlMs = 60_000;
+/** How long people are told what an address answered. This proves nothing, so it may be older than a verdict. */
+const answerTtlMs = 600_000;
 const maxVerdicts = 200_000;
 const maxControlProbes = 3;
 
@@ -39,11 +41,20 @@ export class RefusedEndpoints {
   readonly #lane: ProbeLane;
   /** By copy id: the endpoint at which provably nothing listens, or false if the probe gave no such proof. */
   readonly #verdicts: ExpiringMap<string, string | false>;
+  /** By copy id: what its first endpoint answered, or false if it may not be probed. */
+  readonly #answers: ExpiringMap<string, ProbeResult | false>;
 
   constructor(options: RefusedEndpointsOptions) {
     this.#options = options;
     this.#lane = options.prober.lane(options.recheck);
     this.#verdicts = expiringMap(options.clock, { ttlMs: verdictTtlMs, max: maxVerdicts });
+    this.#answers = expiringMap(options.clock, { ttlMs: answerTtlMs, max: maxVerdicts });
+  }
+
+  /** Returns what the first endpoint of a copy answered recently; `undefined` if it was not tried. */
+  answerOf(copyId: string): ProbeResult | undefined {
+    const answer = this.#answers.peek(copyId);
+    return answer === false ? undefined : answer;
   }
 
   /** Returns the endpoint of a copy at which provably nothing listens; `undefined` if there is no such proof. */
@@ -56,7 +67,13 @@ export class RefusedEndpoints {
   async probe(cluster: string, missing: readonly LocalCopy[]): Promise<void> {
     if (!this.#lane.isIdle) return;
     this.#verdicts.purgeStale();
-    const due = missing.filter((copy) => !this.#verdicts.has(idOf(copy)));
+    this.#answers.purgeStale();
+    // Untried copies go first. Otherwise the same few hundred would be tried again and again.
+    const { untried = [], tried = [] } = Object.groupBy(
+      missing.filter((copy) => !this.#verdicts.has(idOf(copy))),
+      (copy) => (this.#answers.has(idOf(copy)) ? 'tried' : 'untried'),
+    );
+    const due = [...untried, ...tried];
     this.#lane.wakeAfter(due.length > roundSize ? roundPauseMs : verdictTtlMs);
     if (due.length === 0) return;
     const neighbours = this.#neighboursOf(cluster, new Set(missing.map(idOf)));
@@ -72,7 +89,9 @@ export class RefusedEndpoints {
     const endpoints = endpointKeys(copy.instance);
     const targets = this.#options.prober.targetsOf(copy.stamp.originCluster, endpoints);
     const [first] = targets;
-    if (first === undefined || targets.length < endpoints.length) return false;
+    const mayProbe = first !== undefined && targets.length === endpoints.length;
+    this.#answers.set(idOf(copy), mayProbe && (await round.probe(first)));
+    if (!mayProbe) return false;
     for (const target of targets) {
       if ((await round.probe(target)) !== 'refused') return false;
       const controls = neighbourhoodsOf(target).flatMap((key) => neighbours.get(key) ?? []);
