@@ -5,6 +5,7 @@
 <script lang="ts">
   import { plainReason } from '../../proto/system-reason.ts';
   import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
   import Notice from '../components/Notice.svelte';
   import { getHost } from '../lib/context.ts';
@@ -31,8 +32,7 @@
   }
 </script>
 
-<section class="section" aria-labelledby="lookup">
-  <h2 id="lookup">{t('ui.lookup.title')}</h2>
+<Card title={t('ui.lookup.title')} padded>
   <form
     class="tools"
     onsubmit={(event) => {
@@ -82,7 +82,7 @@
       </ul>
     {/each}
   {/if}
-</section>
+</Card>
 
 <style>
   ul {

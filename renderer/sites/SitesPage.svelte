@@ -1,73 +1,58 @@
-<!-- The members of the pool, the state of each cluster, and failed attempts to join. -->
+<!-- All sites, those in trouble first, and then this site with its replicas. -->
 <script lang="ts">
+  import Plus from '@lucide/svelte/icons/plus';
+  import { isErrorCode } from '../../proto/errors.ts';
+  import { siteStates } from '../../proto/site-state.ts';
   import Button from '../components/Button.svelte';
-  import Choice from '../components/Choice.svelte';
+  import Card from '../components/Card.svelte';
+  import ExportMenu from '../components/ExportMenu.svelte';
+  import FilterBox from '../components/FilterBox.svelte';
+  import Loading from '../components/Loading.svelte';
   import Notice from '../components/Notice.svelte';
   import Page from '../components/Page.svelte';
-  import StateBadge from '../components/StateBadge.svelte';
-  import { isErrorCode } from '../../proto/errors.ts';
-  import { formatDuration } from '../../proto/health.ts';
   import { access } from '../lib/access.svelte.ts';
-  import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
-  import { language } from '../lib/language.svelte.ts';
-  import { carryOut } from '../lib/order.ts';
-  import { formatRoute, router } from '../lib/router.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
-  import { passingOf } from '../shell/standing.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { router } from '../lib/router.svelte.ts';
   import Conditions from '../overview/Conditions.svelte';
-  import Dialog from '../components/Dialog.svelte';
+  import { passingOf } from '../shell/standing.ts';
   import { writeInvitation } from '../wizard/invitation.ts';
-  import ExpelDialog from './ExpelDialog.svelte';
   import InviteDialog from './InviteDialog.svelte';
   import JoinPool from './JoinPool.svelte';
-  import Loading from '../components/Loading.svelte';
   import Lookup from './Lookup.svelte';
   import MemberTable from './MemberTable.svelte';
-  import PeerTable from './PeerTable.svelte';
+  import OwnSite from './OwnSite.svelte';
   import SecurePool from './SecurePool.svelte';
+  import { exportColumns, headlineOf, listed } from './site-list.ts';
+  import SiteTable from './SiteTable.svelte';
 
   const { t } = language;
-  const { daemon } = getHost();
-  let leaving = $state(false);
-  /** How long a planned absence lasts in milliseconds; 0 if unknown. */
-  let back = $state('0');
-  const hourMs = 3_600_000;
-  const absences = $derived([
-    { value: '0', text: t('ui.clusters.leave-back-unknown') },
-    ...[0.5, 2, 8, 24, 72].map((hours) => ({
-      value: String(hours * hourMs),
-      text: formatDuration(hours * hourMs, t),
-    })),
-  ]);
-  let evicted = $state<string | undefined>();
   let inviting = $state(false);
-  let expelled = $state<string | undefined>();
 
-  const cluster = $derived(router.get('cluster'));
-  const state_ = $derived(daemonState.state);
-  const peers = $derived(
-    (state_?.peers?.peers ?? []).filter((peer) => cluster === '' || peer.cluster === cluster),
+  const current = $derived(daemonState.state);
+  const isOutdated = $derived(daemonState.connection.state !== 'connected');
+  const sites = $derived(current === undefined ? [] : siteStates(current, isOutdated));
+  /** Addresses of earlier versions name one site as `cluster`. */
+  const text = $derived(router.get('text') || router.get('cluster'));
+  const rows = $derived(listed(sites, text));
+  const members = $derived(current?.members?.members ?? []);
+  /** Members that are no syncer of any site that has a page. */
+  const strangers = $derived(
+    members.filter(({ self, cluster }) => {
+      const isOwn = self || cluster === current?.identity?.cluster;
+      return !isOwn && !sites.some(({ name }) => name === cluster);
+    }),
   );
-  const members = $derived(
-    (state_?.members?.members ?? []).filter(
-      (member) => cluster === '' || member.cluster === cluster,
-    ),
-  );
-  const failures = $derived(state_?.members?.joinFailures ?? []);
-  const own = $derived(state_?.identity?.cluster ?? '');
-  /** Why a site is silent, and members that could not be decrypted, merged or understood. */
+  /** Members that could not be decrypted, merged or understood. What concerns one site is on its page. */
   const troubles = $derived(
-    passingOf(state_?.summary?.conditions ?? []).filter(
-      ({ code, subject }) =>
-        /^(pool|name)-|same-registry$/.test(code) ||
-        (/^peer-|^(paused|refused)-there$/.test(code) && (cluster === '' || cluster === subject)),
+    passingOf(current?.summary?.conditions ?? []).filter(({ code }) =>
+      /^(pool|name)-|same-registry$/.test(code),
     ),
   );
-  const alive = $derived(members.filter(({ status }) => status === 'alive').length);
-  const pool = $derived(state_?.pool);
-  const self = $derived(state_?.members?.members.find((member) => member.self));
-  const hasCompany = $derived((state_?.members?.members.length ?? 0) > 1);
+  const pool = $derived(current?.pool);
+  const self = $derived(members.find((member) => member.self));
+  const hasCompany = $derived(members.length > 1);
   /** The invitation to an open pool. It needs no code, only an address. */
   const openAddress = $derived(
     pool?.standing === 'open' && hasCompany && self !== undefined
@@ -81,7 +66,6 @@
         pool.standing === 'waiting' ||
         (pool.standing === 'open' && !hasCompany)),
   );
-  const node = $derived(state_?.identity?.node ?? '');
 
   function failureText(reason: string, address: string, detail: string): [string, string] {
     const code = `join.${reason}`;
@@ -91,135 +75,76 @@
       t(`errors.${code}.remedy`, { address, detail }),
     ];
   }
-
-  async function leave(): Promise<void> {
-    leaving = false;
-    const forMs = Number(back);
-    await carryOut(daemon.leave(forMs === 0 ? {} : { forMs }), t, () => t('ui.clusters.left'));
-  }
-
-  async function forceLeave(): Promise<void> {
-    const gone = evicted ?? '';
-    evicted = undefined;
-    await carryOut(daemon.forceLeave({ node: gone, prune: false }), t, () =>
-      t('ui.clusters.force-left', { node: gone }),
-    );
-  }
 </script>
 
-<Page title={t('ui.page.clusters')}>
+<Page
+  title={t('ui.page.clusters')}
+  headline={isOutdated ? t('ui.page.clusters') : headlineOf(sites)}
+>
   {#snippet sentence()}
     <p>
-      {#if state_?.members === undefined}
+      {#if current?.members === undefined}
         <Loading text={t('ui.loading.members')} brief />
-      {:else if state_.members.joinState === 'off'}
+      {:else if current.members.joinState === 'off'}
         {t('ui.clusters.no-pool')}
-      {:else}
-        {t('ui.clusters.sentence', {
-          alive,
+      {:else if sites.length === 0}
+        {t('ui.sites.invite-or-join')}
+      {:else if !isOutdated}
+        {t('ui.sites.sentence', {
+          alive: members.filter(({ status }) => status === 'alive').length,
           silent: members.filter(({ status }) => status === 'failed').length,
-          clusters: peers.length + Number(cluster === '' || cluster === own),
         })}
-      {/if}
-      {#if cluster !== ''}
-        <a href={formatRoute({ page: 'clusters', query: {} })}
-          >{t('ui.clusters.only', { cluster })}</a
-        >
       {/if}
     </p>
   {/snippet}
   {#snippet actions()}
     {#if pool?.standing !== 'own'}
-      <Button does="invite" kind="main" onclick={() => (inviting = true)}
-        >{t('ui.invite.title')}</Button
+      <Button
+        does="invite"
+        kind={sites.length === 0 ? 'main' : 'plain'}
+        icon={Plus}
+        onclick={() => (inviting = true)}>{t('ui.invite.title')}</Button
       >
     {/if}
   {/snippet}
 
   <SecurePool />
-  {#each failures as { address, reason, detail }, index (index)}
-    {@const [text, remedy] = failureText(reason, address, detail)}
-    <Notice tone="bad" word={stateLabel('failed')} {text} {remedy} />
+  {#each current?.members?.joinFailures ?? [] as { address, reason, detail }, index (index)}
+    {@const [said, remedy] = failureText(reason, address, detail)}
+    <Notice tone="bad" word={stateLabel('failed')} text={said} {remedy} />
   {/each}
   <Conditions conditions={troubles} />
 
-  <!-- Without a state, “none” would be wrong. -->
-  {#if state_ !== undefined}
-    {#if cluster === '' || cluster !== own}
-      <section class="section" aria-labelledby="peers">
-        <h2 id="peers">{t('ui.clusters.peers')}</h2>
-        {#if peers.length === 0}
-          <p class="quiet">{t('ui.empty.clusters')}</p>
-        {:else}
-          <PeerTable
-            {peers}
-            onexpel={pool?.standing === 'closed' ? (site: string) => (expelled = site) : undefined}
-          />
-        {/if}
-      </section>
-    {/if}
-
-    {#if mayJoin && access.may('joinPool')}<JoinPool />{/if}
-
-    <section class="section" aria-labelledby="members">
-      <h2 id="members">{t('ui.clusters.members')}</h2>
-      {#if members.length === 0}
-        <p class="quiet">{t('ui.empty.members')}</p>
-      {:else}
-        <MemberTable {members} onforce={(name: string) => (evicted = name)} />
-      {/if}
+  {#if current !== undefined}
+    {#if sites.length > 0}
       <div class="tools">
-        <Button does="leave" onclick={() => (leaving = true)}>{t('ui.clusters.leave')} …</Button>
+        <FilterBox
+          value={text}
+          label={t('ui.sites.filter')}
+          onchange={(value: string) => router.refine({ text: value, cluster: '' })}
+        />
+        <div class="end">
+          <ExportMenu name="sites" columns={exportColumns()} rows={() => rows} />
+        </div>
       </div>
-    </section>
-
-    <Lookup />
+      <Card padded={rows.length === 0}>
+        {#if rows.length === 0}
+          <p class="quiet" role="status">{t('ui.sites.no-match', { text })}</p>
+        {:else}
+          <SiteTable sites={rows} />
+        {/if}
+      </Card>
+    {/if}
+    {#if mayJoin && access.may('joinPool')}<JoinPool />{/if}
+    <OwnSite {current} />
+    {#if strangers.length > 0}<MemberTable
+        members={strangers}
+        title={t('ui.sites.strangers')}
+      />{/if}
+    {#if sites.length > 0}<Lookup />{/if}
   {/if}
 </Page>
 
 {#if inviting}
   <InviteDialog address={openAddress} onclose={() => (inviting = false)} />
-{:else if expelled !== undefined}
-  <ExpelDialog
-    site={expelled}
-    copies={peers.find((peer) => peer.cluster === expelled)?.copies ?? 0}
-    onclose={() => (expelled = undefined)}
-  />
-{/if}
-
-{#if leaving}
-  <Dialog
-    title={t('ui.clusters.leave-title')}
-    verb={t('ui.clusters.leave')}
-    danger
-    typed={node}
-    typedLabel={t('ui.clusters.leave-type', { node })}
-    onconfirm={() => void leave()}
-    oncancel={() => (leaving = false)}
-  >
-    <p>{t('ui.clusters.leave-about')}</p>
-    <Choice
-      label={t('ui.clusters.leave-back')}
-      value={back}
-      options={absences}
-      onchange={(value: string) => (back = value)}
-      shown
-    />
-    <p>
-      <StateBadge tone="warn" word={stateLabel('warning')} compact />
-      {t('ui.clusters.leave-copies', { count: state_?.figures?.foreignInstances ?? 0 })}
-    </p>
-  </Dialog>
-{:else if evicted !== undefined}
-  <Dialog
-    title={t('ui.clusters.force-title', { node: evicted })}
-    verb={t('ui.clusters.force')}
-    danger
-    typed={evicted}
-    typedLabel={t('ui.clusters.leave-type', { node: evicted })}
-    onconfirm={() => void forceLeave()}
-    oncancel={() => (evicted = undefined)}
-  >
-    <p>{t('ui.clusters.force-about')}</p>
-  </Dialog>
 {/if}

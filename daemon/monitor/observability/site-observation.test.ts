@@ -17,6 +17,7 @@ it.each<[Partial<PeerStatus>, string | undefined]>([
   [{ held: 3 }, 'held'],
   [{ paused: true, held: 3 }, 'paused'],
   [{ originHealth: 'unknown' }, 'registry'],
+  [{ originHealth: 'unknown', originReason: 'starting: ' }, undefined],
   [{ link: 'silent', paused: true }, 'silent'],
   [{ link: 'connecting', wasHeard: true }, 'silent'],
   [{ link: 'connecting', wasHeard: false }, undefined],

@@ -67,7 +67,9 @@ function peerState(peer: PeerStatus, sync: SyncStatus, nowMs: number): Stated {
   }
   if (nowMs - (peer.lastHeardMs ?? peer.sinceMs) > staleAfterMs) return { state: undefined };
   if (sync.condition.state !== 'answering') return { state: 'local-registry' };
-  if (peer.originHealth === 'unknown') return { state: 'registry' };
+  if (peer.originHealth === 'unknown') {
+    return { state: peer.originReason.startsWith('starting') ? undefined : 'registry' };
+  }
   if (peer.paused) return { state: 'paused' };
   return { state: peer.held > 0 ? 'held' : 'connected' };
 }

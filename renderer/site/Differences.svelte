@@ -1,5 +1,6 @@
 <!-- What consumers here find otherwise than those at another site, and why; nothing where there is nothing. -->
 <script lang="ts">
+  import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import Time from '../components/Time.svelte';
@@ -17,6 +18,7 @@
   const shown = 50;
   const found = new Resource(() => daemon.differences({ cluster, except: [], limit: shown }));
   const rows = $derived(found.value?.differences ?? []);
+  const more = $derived((found.value?.total ?? 0) - rows.length);
 
   $effect(() => {
     dependOn(daemonState.pulse);
@@ -24,9 +26,12 @@
   });
 </script>
 
+{#snippet rest()}
+  {t('ui.link.more', { shown: rows.length, total: rows.length + more, cluster })}
+{/snippet}
+
 {#if rows.length > 0 || (found.error !== undefined && daemonState.connection.state === 'connected')}
-  <section class="section" aria-labelledby="differences">
-    <h2 id="differences">{t('ui.link.differences')}</h2>
+  <Card title={t('ui.link.differences')} footer={more > 0 ? rest : undefined}>
     {#if found.error !== undefined}
       <Failed
         what={t('ui.link.differences')}
@@ -60,17 +65,12 @@
                 </td>
                 <td><code>{row.endpoints[0] ?? '–'}</code></td>
                 <td><Time timeMs={row.sinceMs} as="age" brief /></td>
-                <td>{reasonText(row.reason)}</td>
+                <td class="words">{reasonText(row.reason)}</td>
               </tr>
             {/each}
           </tbody>
         </table>
       </div>
     {/if}
-    {#if found.value !== undefined && found.value.total > rows.length}
-      <p class="quiet">
-        {t('ui.link.more', { shown: rows.length, total: found.value.total, cluster })}
-      </p>
-    {/if}
-  </section>
+  </Card>
 {/if}

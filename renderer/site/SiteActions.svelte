@@ -1,0 +1,77 @@
+<!-- What a person can do with a site. Whatever removes something is in the last menu, apart from the pause. -->
+<script lang="ts">
+  import type { Peer, State } from '../../proto/gen/syncer/control/v1/control.ts';
+  import Button from '../components/Button.svelte';
+  import Menu from '../components/Menu.svelte';
+  import type { MenuItem } from '../components/menu.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { formatRoute, router } from '../lib/router.svelte.ts';
+  import ExpelDialog from './ExpelDialog.svelte';
+  import LeaveDialog from './LeaveDialog.svelte';
+  import PauseMenu from './PauseMenu.svelte';
+  import RetireDialog from './RetireDialog.svelte';
+
+  interface Props {
+    name: string;
+    /** `undefined` for this site. */
+    peer: Peer | undefined;
+    current: State;
+  }
+  const { name, peer, current }: Props = $props();
+  const { t } = language;
+  let dialog = $state<'expel' | 'retire' | 'leave' | undefined>();
+  const onclose = (): void => (dialog = undefined);
+  const count = $derived(peer === undefined ? current.figures?.nativeServices : peer.services);
+
+  const items = $derived.by((): MenuItem[] => {
+    const activity = {
+      text: t('ui.page.activity'),
+      onselect: () => router.go('activity', { cluster: peer?.cluster ?? '' }),
+    };
+    const opening = (which: NonNullable<typeof dialog>, verb: string) => ({
+      text: `${verb} …`,
+      danger: true,
+      divided: true,
+      onselect: () => (dialog = which),
+    });
+    if (peer === undefined) {
+      const hint = t('ui.site.leave-hint', { node: current.identity?.node ?? '' });
+      return [activity, { ...opening('leave', t('ui.clusters.leave')), hint, does: 'leave' }];
+    }
+    const isClosed = current.pool?.standing === 'closed';
+    const isConnected = peer.link === 'connected';
+    return [
+      activity,
+      {
+        ...opening('expel', t('ui.expel.do')),
+        hint: t('ui.site.expel-hint', { possible: isClosed }),
+        disabled: !isClosed,
+        does: 'expel',
+      },
+      {
+        ...opening('retire', t('ui.site.retire.do')),
+        hint: t('ui.site.retire.hint', { possible: !isConnected }),
+        disabled: isConnected,
+        divided: false,
+        does: 'closeSite',
+      },
+    ];
+  });
+</script>
+
+<Button href={formatRoute({ page: 'services', query: { cluster: name } })}>
+  {t('ui.site.services', { count: count ?? 0 })}
+</Button>
+<PauseMenu
+  site={peer?.cluster ?? ''}
+  isPaused={peer?.paused ?? current.figures?.pausedAll === true}
+/>
+<Menu compact label={t('ui.site.actions', { site: name })} {items} />
+
+{#if dialog === 'expel'}
+  <ExpelDialog site={name} copies={peer?.copies ?? 0} {onclose} />
+{:else if dialog === 'retire'}
+  <RetireDialog site={name} {onclose} />
+{:else if dialog === 'leave'}
+  <LeaveDialog {onclose} />
+{/if}

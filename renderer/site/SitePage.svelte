@@ -1,0 +1,150 @@
+<!-- One site, another or this one: its state over time, both directions, and what its failure would cost. -->
+<script lang="ts">
+  import { formatDuration, renderText } from '../../proto/health.ts';
+  import { siteStates } from '../../proto/site-state.ts';
+  import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
+  import Failed from '../components/Failed.svelte';
+  import KindMark from '../components/KindMark.svelte';
+  import Loading from '../components/Loading.svelte';
+  import Page from '../components/Page.svelte';
+  import StateBadge from '../components/StateBadge.svelte';
+  import { getHost } from '../lib/context.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
+  import { stateLabel, toneOf } from '../lib/labels.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { Resource } from '../lib/resource.svelte.ts';
+  import { formatRoute, router } from '../lib/router.svelte.ts';
+  import Conditions from '../overview/Conditions.svelte';
+  import { passingOf } from '../shell/standing.ts';
+  import MemberTable from '../sites/MemberTable.svelte';
+  import Chart from './Chart.svelte';
+  import Differences from './Differences.svelte';
+  import Directions from './Directions.svelte';
+  import Impact from './Impact.svelte';
+  import { connectedSinceMs } from './periods.ts';
+  import SiteActions from './SiteActions.svelte';
+  import SiteFacts from './SiteFacts.svelte';
+  import Strip from './Strip.svelte';
+
+  const { t } = language;
+  const { daemon } = getHost();
+  const refreshMs = 15_000;
+  const current = $derived(daemonState.state);
+  const isOutdated = $derived(daemonState.connection.state !== 'connected');
+  const own = $derived(current?.identity?.cluster ?? '');
+  /** Earlier versions had a page per direction, `#/link?from=…&to=…`. */
+  const name = $derived(
+    router.get('name') ||
+      ([router.get('from'), router.get('to')].find((end) => end !== '' && end !== own) ?? own),
+  );
+  const isOwn = $derived(name === own);
+  const site = $derived(
+    current && siteStates(current, isOutdated).find((one) => one.name === name),
+  );
+  const isKnown = $derived(current !== undefined && (isOwn || site !== undefined));
+  const overall = $derived(isOutdated ? 'unknown' : (current?.summary?.overall ?? 'unknown'));
+  const troubles = $derived(
+    passingOf(isOutdated ? [] : (current?.summary?.conditions ?? [])).filter(({ code, subject }) =>
+      isOwn ? code.startsWith('registry-') : subject === name,
+    ),
+  );
+  const members = $derived(
+    current?.members?.members.filter(({ cluster }) => cluster === name) ?? [],
+  );
+
+  const history = new Resource(() => daemon.siteHistory({ site: name }));
+  const occasion = $derived(`${site?.kind ?? overall} ${Math.floor(clock.daemonMs / refreshMs)}`);
+  $effect(() => {
+    dependOn(occasion);
+    if (name !== '') void history.refreshAbout(name);
+  });
+
+  const stateText = $derived.by(() => {
+    if (site === undefined) return stateLabel(overall);
+    const sinceMs =
+      site.kind === 'in-sync' ? connectedSinceMs(history.value?.spans ?? []) : undefined;
+    const forMs = clock.daemonMs - (sinceMs ?? clock.daemonMs);
+    if (forMs < 60_000) return renderText(site.text, t, clock.daemonMs);
+    return t('ui.site.in-sync-for', { duration: formatDuration(forMs - (forMs % 60_000), t) });
+  });
+  const directions = $derived([t('ui.site.to', { own }), t('ui.site.from', { own })] as const);
+</script>
+
+<Page title={name || t('ui.page.clusters')} parent="clusters">
+  {#snippet sign()}
+    <KindMark
+      kind={(isOwn ? current?.registry?.kind : site?.peer?.registryKind) ?? ''}
+      own={isOwn}
+      size={44}
+    />
+  {/snippet}
+  {#snippet badge()}
+    {#if isKnown}
+      <StateBadge chip tone={site?.tone ?? toneOf(overall)} word={stateText} />
+      {#if isOwn}<span class="tag" data-tone="busy">{t('ui.site.own')}</span>{/if}
+    {/if}
+  {/snippet}
+  {#snippet sentence()}
+    {#if current === undefined}
+      <Loading text={t('ui.loading.members')} brief />
+    {:else if isKnown}
+      <SiteFacts {name} {site} {current} />
+    {:else}
+      <p>{t('ui.site.unknown')}</p>
+    {/if}
+  {/snippet}
+  {#snippet actions()}
+    {#if current !== undefined && (isOwn || site?.peer !== undefined)}
+      {#key name}<SiteActions {name} peer={site?.peer} {current} />{/key}
+    {:else}
+      <Button href={formatRoute({ page: 'clusters', query: {} })}>{t('ui.site.all')}</Button>
+    {/if}
+  {/snippet}
+
+  <Conditions conditions={troubles} />
+  {#if history.error !== undefined && !isOutdated}
+    <Failed
+      what={t('ui.site.history')}
+      error={history.error}
+      shownSinceMs={history.loadedMs}
+      onretry={() => void history.refresh()}
+    />
+  {/if}
+  <!-- A site that is gone keeps its history for a month. -->
+  {#if history.value !== undefined && (isKnown || history.value.spans.length > 0)}
+    <Card padded>
+      <Strip history={history.value} range="day" {isOwn} />
+      <Strip history={history.value} range="month" {isOwn} />
+    </Card>
+    <div class="two">
+      <Chart
+        history={history.value}
+        kind="delay"
+        names={isOwn ? [t('ui.site.slowest-in'), t('ui.site.slowest-out')] : directions}
+      />
+      <Chart
+        history={history.value}
+        kind="copies"
+        names={isOwn ? [t('ui.site.copies-here'), t('ui.site.offered')] : directions}
+      />
+    </div>
+  {/if}
+  {#if current !== undefined && site?.peer !== undefined}
+    <div class="two">
+      <Directions {site} {current} />
+      <Impact site={name} />
+    </div>
+    <Differences cluster={name} />
+  {/if}
+  {#if members.length > 0}<MemberTable {members} />{/if}
+</Page>
+
+<style>
+  .two {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 440px), 1fr));
+    gap: var(--space-4);
+  }
+</style>

@@ -1,0 +1,139 @@
+// Turns the spans of a site's history into the cells of a strip, its totals, and the marks above strips and charts.
+
+import type { StateSpan } from '../../proto/gen/syncer/control/v1/site_history.ts';
+import type { Tone } from '../components/tone.ts';
+
+/** The worst first. */
+const tones = {
+  silent: 'silent',
+  refused: 'bad',
+  'local-registry': 'warn',
+  registry: 'warn',
+  held: 'held',
+  paused: 'paused',
+  away: 'off',
+  connected: 'good',
+} as const satisfies Record<string, Tone>;
+export type PastState = keyof typeof tones;
+const states = Object.keys(tones) as PastState[];
+
+export interface Period {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export interface Total {
+  readonly state: PastState;
+  readonly tone: Tone;
+  readonly durationMs: number;
+  readonly count: number;
+}
+
+export interface Summary extends Period {
+  /** The worst first. */
+  readonly totals: readonly Total[];
+  readonly troubles: readonly Total[];
+  /** The time in which a syncer ran here. */
+  readonly recordedMs: number;
+}
+
+export interface Mark extends Total, Period {
+  /** Where its sign stands. */
+  readonly placeMs: number;
+}
+
+/** Adds up the time in each state. A merged span counts as if its time were spread evenly. */
+export function summarize(spans: readonly StateSpan[], period: Period): Summary {
+  const parts = marksWithin(spans, period);
+  const totals = states.flatMap((state) => {
+    const own = parts.filter((part) => part.state === state);
+    if (own.length === 0) return [];
+    const count = Math.max(1, sum(own.map((part) => part.count)));
+    return { state, tone: tones[state], count, durationMs: sum(own.map((one) => one.durationMs)) };
+  });
+  return {
+    ...period,
+    totals,
+    troubles: totals.filter(({ state }) => state !== 'connected'),
+    recordedMs: sum(totals.map(({ durationMs }) => durationMs)),
+  };
+}
+
+/**
+ * Returns the share of the recorded time in which the site was connected, or for this site itself, in which its
+ * registry answered. A pause does not break a link.
+ */
+export function connectedShare(
+  { totals, recordedMs }: Summary,
+  isOwn: boolean,
+): number | undefined {
+  const broken: readonly PastState[] = isOwn ? ['registry'] : ['silent', 'away'];
+  const lost = totals.filter(({ state }) => broken.includes(state));
+  return recordedMs === 0 ? undefined : 1 - sum(lost.map((one) => one.durationMs)) / recordedMs;
+}
+
+/** Returns the times of trouble within a period, in order. */
+export function marksOf(spans: readonly StateSpan[], period: Period): readonly Mark[] {
+  return marksWithin(spans, period).filter(({ state }) => state !== 'connected');
+}
+
+/** Returns the marks that get a sign, at least `distanceMs` apart. The worst and longest are chosen first. */
+export function spaced(marks: readonly Mark[], distanceMs: number): readonly Mark[] {
+  const chosen: Mark[] = [];
+  const byWeight = marks.toSorted(
+    (a, b) => states.indexOf(a.state) - states.indexOf(b.state) || b.durationMs - a.durationMs,
+  );
+  for (const mark of byWeight) {
+    if (chosen.every(({ placeMs }) => Math.abs(placeMs - mark.placeMs) >= distanceMs))
+      chosen.push(mark);
+  }
+  return chosen.sort((a, b) => a.placeMs - b.placeMs);
+}
+
+/** Returns 96 quarters of an hour. The last one contains `nowMs`. */
+export function lastQuarters(nowMs: number): readonly Period[] {
+  const quarterMs = 900_000;
+  const lastMs = Math.floor(nowMs / quarterMs) * quarterMs;
+  return periods(96, (offset) => lastMs + offset * quarterMs);
+}
+
+/** Returns 30 days of the reader's calendar, which need not have 24 hours. The last one is today. */
+export function lastDays(nowMs: number): readonly Period[] {
+  const now = new Date(nowMs);
+  return periods(30, (offset) =>
+    new Date(now.getFullYear(), now.getMonth(), now.getDate() + offset).getTime(),
+  );
+}
+
+/** Returns since when the site has been in sync without a break, if it is now. */
+export function connectedSinceMs(spans: readonly StateSpan[]): number | undefined {
+  const last = spans.at(-1);
+  // After a gap, the beginning is that of the recording, not of the state.
+  const isWhole = last?.state === 'connected' && last.durationMs === last.toMs - last.fromMs;
+  return isWhole && last.count > 0 ? last.fromMs : undefined;
+}
+
+function periods(count: number, startOf: (offset: number) => number): readonly Period[] {
+  return Array.from({ length: count }, (_, index) => ({
+    fromMs: startOf(index - count + 1),
+    toMs: startOf(index - count + 2),
+  }));
+}
+
+/** A state of a newer daemon is left out, like a time that was not recorded. */
+function marksWithin(spans: readonly StateSpan[], period: Period): Mark[] {
+  return spans.flatMap((span) => {
+    const state = states.find((known) => known === span.state);
+    const fromMs = Math.max(span.fromMs, period.fromMs);
+    const toMs = Math.min(span.toMs, period.toMs);
+    if (state === undefined || toMs <= fromMs) return [];
+    const share = (toMs - fromMs) / (span.toMs - span.fromMs);
+    const count = Math.ceil(span.count * share);
+    const durationMs = span.durationMs * share;
+    return { state, tone: tones[state], fromMs, toMs, placeMs: fromMs, durationMs, count };
+  });
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}

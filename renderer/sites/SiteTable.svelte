@@ -1,0 +1,98 @@
+<!-- The other sites, one per row. A row opens the page of its site. -->
+<script lang="ts">
+  import { renderText } from '../../proto/health.ts';
+  import type { SiteState } from '../../proto/site-state.ts';
+  import KindMark from '../components/KindMark.svelte';
+  import StateBadge from '../components/StateBadge.svelte';
+  import SyncerDots from '../components/SyncerDots.svelte';
+  import { countedHere } from '../lib/counted-here.ts';
+  import { clock } from '../lib/daemon-state.svelte.ts';
+  import { formatCount, formatDelay } from '../lib/format.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { formatRoute } from '../lib/router.svelte.ts';
+  import PauseMenu from '../site/PauseMenu.svelte';
+  import { registryText } from './site-list.ts';
+
+  const { sites }: { sites: readonly SiteState[] } = $props();
+  const { t } = language;
+  const shown = (value: number | undefined, format: typeof formatCount): string =>
+    value === undefined ? '–' : format(value, language.locale);
+</script>
+
+<table>
+  <thead>
+    <tr>
+      <th scope="col">{t('ui.column.cluster')}</th>
+      <th scope="col">{t('ui.column.state')}</th>
+      <th scope="col" class="ample">{t('ui.column.registry')}</th>
+      <th scope="col" class="roomy">{t('ui.clusters.members')}</th>
+      <th scope="col" class="numeric wide">{t('ui.column.copies')}</th>
+      <th scope="col" class="numeric wide" title={t('ui.column.delay-about')}
+        >{t('ui.sites.delay-in')}</th
+      >
+      <th scope="col" class="numeric roomy">{t('ui.sites.delay-out')}</th>
+      <th scope="col"><span class="spoken">{t('ui.column.action')}</span></th>
+    </tr>
+  </thead>
+  <tbody>
+    {#each sites as { name, tone, text, peer, syncers, relay, inward, outward } (name)}
+      <tr>
+        <th scope="row">
+          <span class="row">
+            <KindMark kind={peer?.registryKind ?? ''} size={26} />
+            <a href={formatRoute({ page: 'site', query: { name } })}>{name}</a>
+            {#if relay !== undefined}
+              <span class="small quiet ample">{t('ui.site.through', { relay })}</span>
+            {/if}
+          </span>
+        </th>
+        <td class="words">
+          <StateBadge
+            {tone}
+            word={renderText(text, t, text.arguments.length > 0 ? clock.daemonMs : 0)}
+            calm
+          />
+        </td>
+        <td class="ample second"
+          >{registryText(peer?.registryKind, peer?.registryVersion) || '–'}</td
+        >
+        <td class="roomy"><SyncerDots {syncers} /></td>
+        <td class="numeric wide">{shown(countedHere(peer?.copies), formatCount)}</td>
+        <td class="numeric wide">{shown(inward.delayMs, formatDelay)}</td>
+        <td class="numeric roomy">{shown(outward.delayMs, formatDelay)}</td>
+        <td class="numeric">
+          {#if peer !== undefined}
+            <span class="action" role="group" aria-label={name}>
+              <PauseMenu site={name} isPaused={peer.paused} size="low" />
+            </span>
+          {/if}
+        </td>
+      </tr>
+    {/each}
+  </tbody>
+</table>
+
+<style>
+  tbody tr {
+    position: relative;
+    height: 40px;
+  }
+  tbody tr:hover {
+    background: var(--surface-hover);
+  }
+  a {
+    color: inherit;
+  }
+  /* The link covers its row. */
+  a::after {
+    content: '';
+    position: absolute;
+    inset: 0;
+  }
+  .action {
+    position: relative;
+    display: inline-flex;
+    text-align: start;
+    vertical-align: middle;
+  }
+</style>

@@ -1,0 +1,74 @@
+// The list of the other sites: its headline, its filter, and the columns of its export.
+
+import { isInTrouble, worstFirst, type SiteState } from '../../proto/site-state.ts';
+import type { ExportColumn } from '../components/export-list.ts';
+import { countedHere } from '../lib/counted-here.ts';
+import { registryLabel } from '../lib/labels.ts';
+import { language } from '../lib/language.svelte.ts';
+
+const { t } = language;
+
+/** `Eureka 2.0`; empty if the kind is not known. */
+export function registryText(kind = '', version = ''): string {
+  return kind === '' ? '' : `${registryLabel(kind)} ${version}`.trim();
+}
+
+export function headlineOf(sites: readonly SiteState[]): string {
+  const count = sites.length;
+  const troubled = sites.filter(isInTrouble).length;
+  const synced = sites.filter(({ kind }) => kind === 'in-sync').length;
+  if (count === 0) return t('ui.sites.alone');
+  if (troubled > 0) return t('ui.sites.troubled', { troubled, count });
+  return synced === count ? t('ui.sites.all', { count }) : t('ui.sites.some', { synced, count });
+}
+
+/** Returns the sites whose name, state, registry or syncers contain `text`, trouble first. */
+export function listed(sites: readonly SiteState[], text: string): readonly SiteState[] {
+  const wanted = text.toLowerCase();
+  const words = ({ name, kind, peer, syncers }: SiteState): readonly string[] => [
+    name,
+    t(`health.site.word.${kind}`),
+    registryText(peer?.registryKind),
+    ...syncers.map((syncer) => syncer.name),
+  ];
+  return worstFirst(
+    sites.filter((site) => words(site).some((word) => word.toLowerCase().includes(wanted))),
+  );
+}
+
+export function exportColumns(): readonly ExportColumn<SiteState>[] {
+  const rounded = (ms: number | undefined) => ms && Math.round(ms);
+  return [
+    { id: 'site', title: t('ui.column.cluster'), value: ({ name }) => name },
+    { id: 'state', title: t('ui.column.state'), value: ({ kind }) => kind },
+    {
+      id: 'registry',
+      title: t('ui.column.registry'),
+      value: ({ peer }) => registryText(peer?.registryKind, peer?.registryVersion),
+    },
+    {
+      id: 'syncers',
+      title: t('ui.clusters.members'),
+      value: ({ syncers }) => syncers.map(({ name }) => name),
+    },
+    { id: 'copies', title: t('ui.column.copies'), value: ({ peer }) => countedHere(peer?.copies) },
+    { id: 'pending', title: t('ui.column.pending'), value: ({ peer }) => peer?.pending },
+    { id: 'held', title: t('ui.column.held'), value: ({ peer }) => peer?.held },
+    {
+      id: 'delayInMs',
+      title: `${t('ui.sites.delay-in')} (ms)`,
+      value: ({ inward }) => rounded(inward.delayMs),
+    },
+    {
+      id: 'delayOutMs',
+      title: `${t('ui.sites.delay-out')} (ms)`,
+      value: ({ outward }) => rounded(outward.delayMs),
+    },
+    {
+      id: 'lastHeard',
+      title: t('ui.column.heard'),
+      value: ({ peer }) =>
+        peer?.lastHeardMs === undefined ? undefined : new Date(peer.lastHeardMs),
+    },
+  ];
+}
