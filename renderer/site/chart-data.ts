@@ -16,16 +16,16 @@ export function chartPeriod({ nowMs, spans }: SiteHistory): Period {
   return { fromMs: nowMs - hours * hourMs, toMs: nowMs };
 }
 
-/** A line is broken where its figure was not measured, and where no syncer ran. */
-export function linesOf(
-  { samples, stepMs }: SiteHistory,
-  figures: readonly [Figure, Figure],
-): Lines {
+/** A line is broken where its figure was not measured and where no syncer ran, and a delay also by a short silence. */
+export function linesOf(history: SiteHistory, figures: readonly [Figure, Figure]): Lines {
+  const { samples, spans, stepMs } = history;
+  const silences =
+    figures[0] === 'delayInMs' ? spans.filter(({ state }) => state === 'silent') : [];
   const points = samples.flatMap((sample, index): SiteSample[] => {
-    const beforeMs = samples[index - 1]?.timeMs ?? sample.timeMs;
-    return sample.timeMs - beforeMs > 2 * stepMs
-      ? [{ timeMs: beforeMs + stepMs }, sample]
-      : [sample];
+    const [fromMs, toMs] = [samples[index - 1]?.timeMs ?? sample.timeMs, sample.timeMs];
+    const isBroken =
+      toMs - fromMs > 2 * stepMs || silences.some((one) => one.fromMs > fromMs && one.toMs < toMs);
+    return isBroken ? [{ timeMs: (fromMs + toMs) / 2 }, sample] : [sample];
   });
   const line = (figure: Figure) => points.map((point) => point[figure] ?? null);
   return [points.map(({ timeMs }) => timeMs), line(figures[0]), line(figures[1])];

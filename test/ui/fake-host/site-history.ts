@@ -59,7 +59,7 @@ export function siteHistoryOf(state: State, site: string): SiteHistory {
     const timeMs = nowMs - dayMs + index * stepMs;
     const word = spans.find(({ toMs }) => toMs >= timeMs)?.state;
     const evening = Math.exp(-(((index - 62) / 20) ** 2));
-    const wave = 1 + 0.025 * Math.sin(index * 0.9) + 0.015 * Math.sin(index * 2.3);
+    const wave = 1 + 0.04 * Math.sin(index / 13) + 0.015 * Math.sin(index * index);
     const level = 1 + 0.1 * Math.sin(Math.floor((288 - index) / 34) * 1.7);
     const scaled = (value: number | undefined, by: number) => value && Math.round(value * by);
     return {

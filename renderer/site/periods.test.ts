@@ -1,0 +1,66 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import {
+  connectedShare,
+  connectedSinceMs,
+  lastDays,
+  lastQuarters,
+  marksOf,
+  spaced,
+  summarize,
+} from './periods.ts';
+
+const span = (state: string, fromMs: number, toMs: number, more = {}) => ({
+  state,
+  fromMs,
+  toMs,
+  durationMs: toMs - fromMs,
+  count: 1,
+  ...more,
+});
+const period = { fromMs: 0, toMs: 1_000 };
+
+afterEach(() => vi.unstubAllEnvs());
+
+it('counts a gap neither as connected nor as silent, and a pause as connected', () => {
+  const spans = [
+    span('connected', -500, 200),
+    span('paused', 200, 300),
+    span('silent', 900, 1_000),
+  ];
+  const summary = summarize(spans, period);
+  expect(summary.recordedMs).toBe(400);
+  expect(summary.troubles.map(({ state }) => state)).toEqual(['silent', 'paused']);
+  expect(connectedShare(summary, false)).toBe(0.75);
+  expect(connectedShare(summarize([], period), false)).toBeUndefined();
+});
+
+it('holds a failed registry against this site, but not against the link with another', () => {
+  const summary = summarize([span('connected', 0, 900), span('registry', 900, 1_000)], period);
+  expect([connectedShare(summary, true), connectedShare(summary, false)]).toEqual([0.9, 1]);
+});
+
+it('spreads a merged span evenly, and counts a silence across a restart once', () => {
+  const merged = span('silent', -1_000, 1_000, { durationMs: 100, count: 10 });
+  expect(summarize([merged], period).totals).toMatchObject([{ durationMs: 50, count: 5 }]);
+  const twice = [span('silent', 0, 100), span('silent', 500, 600, { count: 0 })];
+  expect(summarize(twice, period).totals).toMatchObject([{ durationMs: 200, count: 1 }]);
+});
+
+it('gives a sign to the worst of incidents that are close together', () => {
+  const spans = [span('paused', 0, 10), span('silent', 10, 12), span('held', 500, 600)];
+  expect(spaced(marksOf(spans, period), 50).map(({ state }) => state)).toEqual(['silent', 'held']);
+});
+
+it('follows the calendar of the reader across a change to summer time', () => {
+  vi.stubEnv('TZ', 'Europe/Berlin');
+  const nowMs = Date.UTC(2026, 2, 30, 12, 7);
+  const hours = lastDays(nowMs).map(({ fromMs, toMs }) => (toMs - fromMs) / 3_600_000);
+  expect(hours.slice(-3)).toEqual([24, 23, 24]);
+  expect(lastQuarters(nowMs).at(-1)?.fromMs).toBe(Date.UTC(2026, 2, 30, 12));
+});
+
+it('says since when a site is in sync only if that beginning was seen', () => {
+  expect(connectedSinceMs([span('silent', 0, 5), span('connected', 5, 9)])).toBe(5);
+  expect(connectedSinceMs([span('connected', 5, 9, { count: 0 })])).toBeUndefined();
+  expect(connectedSinceMs([span('silent', 5, 9)])).toBeUndefined();
+});
