@@ -23,7 +23,7 @@
   import DiagnosticsPage from './diagnostics/DiagnosticsPage.svelte';
   import RemovalsPage from './removals/RemovalsPage.svelte';
   import InstancesPage from './instances/InstancesPage.svelte';
-  import LinkPage from './link/LinkPage.svelte';
+  import SitePage from './site/SitePage.svelte';
   import LogsPage from './logs/LogsPage.svelte';
   import OverviewPage from './overview/OverviewPage.svelte';
   import ServicesPage from './services/ServicesPage.svelte';
@@ -46,7 +46,7 @@
     diagnostics: DiagnosticsPage,
     logs: LogsPage,
     settings: SettingsPage,
-    link: LinkPage,
+    site: SitePage,
     wizard: WizardPage,
   };
   const View = $derived(views[router.route.page]);

@@ -14,7 +14,7 @@ export const pages = [
 ] as const;
 
 /** Pages that have no entry in the side bar. */
-const otherPages = ['link', 'wizard'] as const;
+const otherPages = ['site', 'wizard'] as const;
 
 export type MainPage = (typeof pages)[number];
 export type Page = MainPage | (typeof otherPages)[number];
@@ -27,7 +27,9 @@ export interface Route {
 /** Returns the route of a fragment; an unknown page is the overview. */
 function parseRoute(fragment: string): Route {
   const [path = '', search = ''] = fragment.replace(/^#\/?/, '').split('?');
-  const page = [...pages, ...otherPages].find((name) => name === path) ?? 'overview';
+  // The page of a site has replaced those of its two links, and reads their queries.
+  const wanted = path === 'link' ? 'site' : path;
+  const page = [...pages, ...otherPages].find((name) => name === wanted) ?? 'overview';
   return { page, query: Object.fromEntries(new URLSearchParams(search)) };
 }
 

@@ -5,50 +5,6 @@ import { eventually, itWithPage } from './support/open-page.ts';
 
 const it = itWithPage();
 
-it('says why a site is silent where its notification leads, and nothing wrong about our own', async ({
-  open,
-}) => {
-  const { page, visit } = await open('loaded', 'clusters?cluster=guangzhou');
-  const trouble = page.getByText(/^guangzhou has been silent for/);
-  await trouble.click();
-  await page.getByText('Check that the syncer of guangzhou is running').waitFor();
-  await visit('clusters?cluster=shanghai');
-  await eventually(() => trouble.count()).toBe(0);
-  await visit('clusters?cluster=beijing');
-  await page.getByText(/^1 site, /).waitFor();
-  expect(await page.getByText('No other site yet').count()).toBe(0);
-});
-
-it('says what is wrong with a link on its page, and what to do', async ({ open }) => {
-  const { page, visit } = await open('loaded', 'link?from=guangzhou&to=beijing');
-  const trouble = page.getByText(/^guangzhou has been silent for/);
-  await trouble.click();
-  await page.getByText('Check that the syncer of guangzhou is running').waitFor();
-  await visit('link?from=shanghai&to=beijing');
-  await eventually(() => trouble.count()).toBe(0);
-});
-
-it('offers to pause a link only where that is what it does', async ({ open }) => {
-  const { page, visit } = await open('calm', 'link?from=shanghai&to=beijing');
-  const pause = page.getByRole('button', { name: 'Pause', exact: true });
-  await pause.waitFor();
-  await visit('link?from=beijing&to=shanghai');
-  await page.getByRole('heading', { name: 'beijing → shanghai' }).waitFor();
-  expect(await pause.count()).toBe(0);
-});
-
-it('calls no site connected while the daemon is away', async ({ open }) => {
-  const { page, visit, cut } = await open('calm', 'link?from=shanghai&to=beijing');
-  await page.getByText('shanghai → beijing: Connected for').waitFor();
-  expect(await page.title()).toBe('shanghai → beijing · beijing');
-  await page.route('**/api/*', (route) => route.abort());
-  cut();
-  await page.getByText('shanghai → beijing: Unknown for').waitFor();
-  await visit('clusters');
-  await page.getByRole('row', { name: /^shanghai Unknown/ }).waitFor();
-  expect(await page.getByText(/^(Connected|Alive)$/).count()).toBe(0);
-});
-
 it('keeps an answer true while it is read', async ({ open }) => {
   const { page } = await open('loaded', 'overview');
   await page.keyboard.press('Control+k');

@@ -49,7 +49,7 @@ const views: readonly (readonly [string, string])[] = [
   ['diagnostics', '#/diagnostics'],
   ['logs', '#/logs'],
   ['settings', '#/settings'],
-  ['link', '#/link?from=shanghai&to=beijing'],
+  ['site', '#/site?name=shanghai'],
   ['wizard-language', '#/wizard?step=language'],
   ['wizard-registry', '#/wizard?step=registry'],
   ['wizard-pool', '#/wizard?step=pool'],

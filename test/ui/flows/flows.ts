@@ -78,15 +78,16 @@ export async function pauseALink(
   from: string,
   to: string,
 ): Promise<void> {
-  await goTo(page, `link?from=${from}&to=${to}`, `${from} → ${to}`);
+  await goTo(page, `link?from=${from}&to=${to}`, from);
   await page.getByRole('button', { name: 'Pause' }).first().click();
+  await page.getByRole('menuitem', { name: 'Until I resume' }).click();
   await page.getByRole('button', { name: 'Resume' }).first().waitFor();
   const serviceId = await elsewhere.service({ serviceName: 'parked' });
   await elsewhere.instance(serviceId, { endpoints: ['rest://10.5.5.5:5555'] });
   await goTo(page, 'instances?text=parked', 'Instances');
   // It is known of, and waits.
   await rowsWith(page, 'rest://10.5.5.5:5555').filter({ hasText: 'Pending' }).waitFor();
-  await goTo(page, `link?from=${from}&to=${to}`, `${from} → ${to}`);
+  await goTo(page, `site?name=${from}`, from);
   await page.getByRole('button', { name: 'Resume' }).first().click();
   await goTo(page, 'instances?text=parked', 'Instances');
   await rowsWith(page, 'rest://10.5.5.5:5555').filter({ hasText: 'In sync' }).waitFor();

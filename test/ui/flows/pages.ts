@@ -15,7 +15,7 @@ export const addresses = [
   'logs',
   'settings',
   'settings?section=rules',
-  'link?from=shanghai&to=beijing',
+  'site?name=shanghai',
   'wizard?step=language',
   'wizard?step=registry',
   'wizard?step=pool',
