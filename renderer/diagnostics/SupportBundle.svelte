@@ -83,6 +83,9 @@
 {/if}
 
 <style>
+  .row {
+    gap: var(--space-6);
+  }
   pre {
     max-height: 220px;
     overflow: auto;

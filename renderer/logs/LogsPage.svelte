@@ -20,7 +20,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { copyText } from '../lib/copy-text.ts';
   import { carryOut } from '../lib/order.ts';
-  import { router } from '../lib/router.svelte.ts';
+  import { formatRoute, router } from '../lib/router.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
   import { fieldsText } from './fields.ts';
   import { levels, LogTail, type KeptLine } from './log-tail.svelte.ts';
@@ -148,6 +148,12 @@
       ]}
       onchange={(value: string) => router.refine({ part: value })}
     />
+    {#if level === 'debug'}
+      <!-- The daemon keeps no lines below its own level. -->
+      <a href={formatRoute({ page: 'settings', query: { key: 'log.level' } })}
+        >{t('ui.logs.set-level')}</a
+      >
+    {/if}
   </div>
 
   {#if tail.error !== undefined}
@@ -199,7 +205,7 @@
     flex: 1 0 auto;
     padding-block: var(--space-2);
   }
-  p {
+  .lines p {
     padding: var(--space-1) var(--space-4);
   }
 </style>

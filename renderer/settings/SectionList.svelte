@@ -7,8 +7,12 @@
   import { draftsOf } from './drafts.svelte.ts';
   import { placeOf, sections, type Section } from './layout.ts';
 
-  /** `current` is undefined during a search. */
-  const { current }: { current: Section | undefined } = $props();
+  interface Props {
+    /** `set`: the keys that somebody has set, of all sections. `undefined` during a search. */
+    current: Section | 'set' | undefined;
+    setCount: number;
+  }
+  const { current, setCount }: Props = $props();
   const { t } = language;
   const { daemon, desktop } = getHost();
   const drafts = draftsOf(daemon);
@@ -37,6 +41,15 @@
         {/if}
       </a>
     {/each}
+    {#if setCount > 0}
+      <a
+        class="row set"
+        href={formatRoute({ page: 'settings', query: { section: 'set' } })}
+        aria-current={current === 'set' ? 'true' : undefined}
+      >
+        {t('ui.settings.set-by-you')}<span class="tag end">{setCount}</span>
+      </a>
+    {/if}
   </nav>
 </div>
 
@@ -73,6 +86,11 @@
     background: var(--surface-tint);
     color: var(--text);
     font-weight: 500;
+  }
+  @media (width >= 900px) {
+    .set {
+      margin-top: var(--space-3);
+    }
   }
   @media (width < 900px) {
     .sections {

@@ -27,7 +27,7 @@
   const id = $props.id();
 </script>
 
-<div class="setting" class:changed class:sought data-key={key} tabindex="-1">
+<div class="field" class:changed class:sought data-key={key} tabindex="-1">
   <div class="words">
     <label class="medium" for={id}>{label}</label>
     <p class="small quiet" id="{id}-help">{help}</p>
@@ -40,7 +40,7 @@
 </div>
 
 <style>
-  .setting {
+  .field {
     display: grid;
     grid-template-columns: repeat(2, minmax(0, 1fr));
     gap: var(--space-2) var(--space-6);
@@ -72,7 +72,7 @@
     overflow-wrap: anywhere;
   }
   @container (width < 460px) {
-    .setting {
+    .field {
       grid-template-columns: minmax(0, 1fr);
     }
   }

@@ -45,17 +45,20 @@
   const section = $derived.by(() => {
     if (search !== '') return undefined;
     if (soughtKey !== '') return placeOf(soughtKey).section;
+    if (router.get('section') === 'set') return 'set';
     const named = sections.find((name) => name === router.get('section'));
     return named === 'desktop' && desktop === undefined ? 'appearance' : (named ?? 'registry');
   });
   const entries = $derived(fieldsOf(config.value, [...drafts.all.keys()]));
-  const shown = $derived(
-    entries.filter(({ key, about }) =>
-      search === ''
-        ? placeOf(key).section === section
-        : rankOfKey(search, key, t, about[language.locale]) >= 0,
-    ),
-  );
+  const set = $derived(entries.filter((entry) => !isPreset(entry)));
+  const shown = $derived.by(() => {
+    if (section === 'set') return set;
+    return entries.filter(({ key, about }) =>
+      section === undefined
+        ? rankOfKey(search, key, t, about[language.locale]) >= 0
+        : placeOf(key).section === section,
+    );
+  });
   /** Matches that are no keys of the configuration. */
   const links = $derived(
     findSettings(search, t, { isDesktop: desktop !== undefined }).filter(
@@ -98,6 +101,8 @@
 
   const isLoaded = $derived(config.value !== undefined);
   $effect(() => {
+    dependOn(section);
+    document.querySelector('main')?.scrollTo(0, 0);
     if (isLoaded && soughtKey !== '') focusKey(soughtKey);
   });
 
@@ -124,9 +129,7 @@
 
 <Page
   title={t('ui.page.settings')}
-  headline={isLoaded
-    ? t('ui.settings.headline', { count: entries.filter((entry) => !isPreset(entry)).length })
-    : t('ui.page.settings')}
+  headline={isLoaded ? t('ui.settings.headline', { count: set.length }) : t('ui.page.settings')}
 >
   {#snippet sentence()}
     <p>
@@ -165,7 +168,7 @@
   {/if}
 
   <div class="body">
-    <SectionList current={section} />
+    <SectionList current={section} setCount={set.length} />
     <div class="cards">
       {#if section === undefined}
         <p class="second found" role="status">
@@ -183,7 +186,7 @@
       {#each inGroups(shown) as group (group.group)}
         <Card
           title={t(`ui.settings.group.${group.group}`)}
-          {...section === undefined && { hint: t(`ui.section.${group.section}`) }}
+          {...section !== group.section && { hint: t(`ui.section.${group.section}`) }}
         >
           {#each group.entries as entry (entry.key)}
             <ConfigField {entry} problems={problemsAt(entry.key)} />

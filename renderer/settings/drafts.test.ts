@@ -18,8 +18,8 @@ it('has nothing applied before the daemon has said which copies that removes', a
     .mockRejectedValueOnce(new Error('no answer'))
     .mockResolvedValue({ problems: [], restartKeys: [], losses });
   const drafts = draftsOf({ validateConfig } as unknown as DaemonClient);
-  const entry = { key: 'rules.import', valueJson: '[]' } as ConfigEntry;
-  drafts.write(entry, '- match: { service: orders }\n  action: exclude');
+  const entry = { key: 'rules.absence', valueJson: '"keep"' } as ConfigEntry;
+  drafts.write(entry, 'drop');
   await vi.advanceTimersByTimeAsync(500);
   expect(drafts).toMatchObject({ checking: true, error: new Error('no answer'), losses: [] });
   await vi.advanceTimersByTimeAsync(5_000);

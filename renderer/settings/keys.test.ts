@@ -1,29 +1,27 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { fromText, isPreset, kindOf, sectionOf, toText } from './keys.ts';
+import { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
+import { ConfigField } from '../../proto/gen/syncer/control/v1/settings.ts';
+import { readAbsence, writeAbsence } from './absence.ts';
+import { fromText, isPreset, kindOf, toText } from './keys.ts';
 
-const kind = (key: string, value: unknown) => kindOf({ key, valueJson: JSON.stringify(value) });
+const of = (type: string, unit = '') => ConfigField.create({ type, unit });
+const guessed = (key: string, value: unknown) =>
+  kindOf(ConfigEntry.create({ key, valueJson: JSON.stringify(value) }));
 
 describe('a key of the configuration as a field', () => {
   it.each([
-    ['mode', 'single', 'choice'],
-    ['registry.tls.verify', true, 'boolean'],
-    ['guard.share', 0.2, 'number'],
-    ['gossip.join', [], 'list'],
-    ['rules.import', [], 'structure'],
-    ['objectives', {}, 'structure'],
-    ['gossip.keys', '(hidden)', 'secrets'],
-    ['registry.credentials.password', null, 'secret'],
-    ['registry.tls.ca', null, 'text'],
-  ])('%s is edited as its value asks for', (key, value, expected) => {
-    expect(kind(key, value).kind).toBe(expected);
-  });
-
-  it('is in the section that its name says, and else in the last', () => {
-    expect(sectionOf('registry.tls.ca')).toBe('registry');
-    expect(sectionOf('gossip.keys')).toBe('security');
-    expect(sectionOf('gossip.bind')).toBe('pool');
-    expect(sectionOf('metrics.bind')).toBe('advanced');
+    ['registry.tls.verify', true, 'boolean', false],
+    ['guard.share', 0.2, 'number', false],
+    ['gossip.join', [], 'list', false],
+    ['peers.static', [{ cluster: 'a' }], 'structure', false],
+    ['objectives', {}, 'structure', false],
+    ['gossip.keys', [], 'list', true],
+    ['notify.urls', '(hidden)', 'text', true],
+    ['registry.credentials.password', null, 'text', true],
+    ['registry.tls.key', null, 'text', false],
+  ])('%s follows its value if the daemon describes no field', (key, value, type, secret) => {
+    expect(guessed(key, value)).toMatchObject({ type, secret });
   });
 
   it('is set by somebody, or not', () => {
@@ -33,50 +31,70 @@ describe('a key of the configuration as a field', () => {
 
   it('shows a value so that reading it back gives the same', () => {
     const word = fc.stringMatching(/^[a-z0-9.:/-]{1,20}$/);
+    const share = fc.integer({ min: 0, max: 10_000 }).map((parts) => parts / 10_000);
     fc.assert(
       fc.property(
         fc.oneof(
-          fc.tuple(fc.constant('registry.kind'), word),
-          fc.tuple(fc.constant('gossip.join'), fc.array(word)),
-          fc.tuple(fc.constant('guard.count'), fc.integer()),
-          fc.tuple(fc.constant('log.file'), fc.boolean()),
+          fc.tuple(fc.constant(of('text')), word),
+          fc.tuple(fc.constant(of('list')), fc.array(word)),
+          fc.tuple(fc.constant(of('number')), fc.integer()),
+          fc.tuple(fc.constant(of('number', 'share')), share),
+          fc.tuple(fc.constant(of('boolean')), fc.boolean()),
           fc.tuple(
-            fc.constant('rules.import'),
+            fc.constant(of('structure')),
             fc.array(fc.dictionary(word, word), { minLength: 1 }),
           ),
         ),
-        ([key, value]) => {
-          const of = kind(key, value);
-          const meaning = fromText(of, toText(of, JSON.stringify(value)));
-          expect(meaning).toEqual({ valueJson: JSON.stringify(value) });
+        ([field, value]) => {
+          const valueJson = JSON.stringify(value);
+          expect(fromText(field, toText(field, valueJson))).toEqual({ valueJson });
         },
       ),
     );
   });
 
-  it('takes rules as the manual has them, with the names around them', () => {
-    const rule = "- match: { service: 'lab-*' }\n  action: exclude";
-    const valueJson = '[{"match":{"service":"lab-*"},"action":"exclude"}]';
-    const pasted = `rules:\n  import:\n    ${rule.replace('\n', '\n    ')}\n`;
-    for (const text of [rule, pasted, valueJson]) {
-      expect(fromText({ kind: 'structure' }, text, 'rules.import')).toEqual({ valueJson });
+  it('shows a share in percent', () => {
+    const share = of('number', 'share');
+    expect(toText(share, '0.07')).toBe('7');
+    expect(fromText(share, '35 %')).toEqual({ valueJson: '0.35' });
+    for (const text of ['101', '-1', '%'])
+      expect(fromText(share, text)).toEqual({ unreadable: true });
+  });
+
+  it('takes YAML as the manual has it, with the names around it', () => {
+    const site = '- cluster: wuhan\n  address: b';
+    const valueJson = '[{"cluster":"wuhan","address":"b"}]';
+    const pasted = `peers:\n  static:\n    ${site.replace('\n', '\n    ')}\n`;
+    for (const text of [site, pasted, valueJson]) {
+      expect(fromText(of('structure'), text, 'peers.static')).toEqual({ valueJson });
     }
   });
 
-  it('keeps the version in a rule as it was typed', () => {
+  it('keeps a version as it was typed', () => {
     const valueJson = '[{"match":{"version":"1.10"},"reserve":2}]';
     const text = '- { match: { version: 1.10 }, reserve: 2 }';
-    expect(fromText({ kind: 'structure' }, text, 'rules.import')).toEqual({ valueJson });
+    expect(fromText(of('structure'), text)).toEqual({ valueJson });
   });
 
   it('never shows a secret, and takes an emptied text as the default', () => {
-    expect(toText({ kind: 'secret' }, '"(hidden)"')).toBe('');
-    expect(fromText({ kind: 'text' }, '  ')).toEqual({ valueJson: undefined });
-    expect(fromText({ kind: 'structure' }, '[{')).toEqual({ unreadable: true });
-    expect(fromText({ kind: 'structure' }, 'exclude')).toEqual({ unreadable: true });
-    expect(fromText({ kind: 'number' }, 'many')).toEqual({ unreadable: true });
+    expect(toText(of('text'), '"(hidden)"')).toBe('');
+    expect(fromText(of('text'), '  ')).toEqual({ valueJson: undefined });
+    expect(fromText(of('structure'), '[{')).toEqual({ unreadable: true });
+    expect(fromText(of('structure'), 'exclude')).toEqual({ unreadable: true });
+    expect(fromText(of('number'), 'many')).toEqual({ unreadable: true });
     // As a Chinese keyboard gives them.
-    expect(fromText({ kind: 'list' }, 'a:1，b:2')).toEqual({ valueJson: '["a:1","b:2"]' });
-    expect(fromText({ kind: 'number' }, '０。５')).toEqual({ valueJson: '0.5' });
+    expect(fromText(of('list'), 'a:1，b:2')).toEqual({ valueJson: '["a:1","b:2"]' });
+    expect(fromText(of('number'), '０。５')).toEqual({ valueJson: '0.5' });
   });
+});
+
+it.each([
+  ['keep', 'keep'],
+  ['quarantine', 'quarantine'],
+  ['grace 120s', 'grace 120s'],
+  ['Grace 1h30m', 'grace 90m'],
+  ['quarantine 2 hours', 'quarantine 2h'],
+  ['grace 10 分钟', 'grace 10m'],
+])('reads the policy “%s” into the inputs of its field', (text, written) => {
+  expect(writeAbsence(readAbsence(text))).toBe(written);
 });

@@ -62,10 +62,14 @@ export class FakeConfiguration {
 
   validate(changes: readonly Change[]): ValidateConfigResponse {
     const excluded = changes.find(({ key }) => key === 'rules.import')?.valueJson ?? '';
+    const drops = changes.some(
+      ({ key, valueJson }) => key === 'rules.absence' && valueJson === '"drop"',
+    );
     return {
-      losses: excluded.includes('orders')
-        ? [{ service: 'shop/orders 1.4.0', cluster: 'shanghai', count: 18 }]
-        : [],
+      losses:
+        drops || excluded.includes('orders')
+          ? [{ service: 'shop/orders 1.4.0', cluster: 'shanghai', count: 18 }]
+          : [],
       problems: changes.flatMap((change) => problemsOf(change)),
       restartKeys: changes.map(({ key }) => key).filter((key) => !isLive(key)),
     };

@@ -1,0 +1,143 @@
+// The settings page and the daemon's schema fit together: every key has a place, a short label and a suitable field.
+
+import { describe, expect, it } from 'vitest';
+import { builtInOptions, fieldOfKey } from '../../daemon/config/fields.ts';
+import { configKeys } from '../../daemon/config/keys.ts';
+import { driverNames } from '../../daemon/registry/driver-names.ts';
+import { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { createTranslator, locales } from '../../proto/translate.ts';
+import { protections } from '../../renderer/settings/in-force.ts';
+import { fieldKeyOf, fieldsOf, labelOf, places } from '../../renderer/settings/layout.ts';
+import { findSettings } from '../../renderer/settings/search.ts';
+import { choiceLabel, valueWords } from '../../renderer/settings/value-words.ts';
+import { FakeConfiguration } from '../ui/fake-host/configuration.ts';
+
+const en = createTranslator('en');
+const keys = configKeys.map(({ path }) => path);
+
+function configWith(values: Readonly<Record<string, unknown>> = {}) {
+  const config = new FakeConfiguration();
+  const changes = Object.entries(values).map(([key, value]) => ({
+    key,
+    valueJson: JSON.stringify(value),
+  }));
+  expect(config.apply('v1', changes).problems).toEqual([]);
+  return config.view();
+}
+
+it('has one place for every key', () => {
+  expect(places.map(({ key }) => key).sort()).toEqual(keys.toSorted());
+});
+
+describe.each(locales)('in %s', (locale) => {
+  const t = createTranslator(locale);
+
+  it('every key and every option of a built-in driver has a short label', () => {
+    const options = driverNames.flatMap((kind) => Object.keys(builtInOptions(kind)));
+    const lacking = [...keys, ...options.map((name) => `registry.options.${name}`)].filter(
+      (key) => {
+        const label = labelOf(key, t);
+        return key.endsWith(label) || label.length > 26;
+      },
+    );
+    expect(lacking).toEqual([]);
+  });
+
+  it('no two keys have the same label', () => {
+    expect(new Set(keys.map((key) => labelOf(key, t))).size).toBe(keys.length);
+  });
+
+  it('every choice has a name', () => {
+    const unnamed = keys.flatMap((key) =>
+      fieldOfKey(key)!.choices.filter((choice) => choiceLabel(key, choice, t) === choice),
+    );
+    expect(unnamed).toEqual([]);
+  });
+});
+
+it.each([
+  ['registry.kind', { choices: [...driverNames], open: true }],
+  ['rules.absence', { type: 'absence', choices: ['keep', 'drop', 'grace', 'quarantine'] }],
+  ['log.level', { choices: ['debug', 'info', 'warn', 'error'], open: false }],
+  ['guard.share', { type: 'number', unit: 'share', defaultJson: '0.2' }],
+  ['guard.windowSeconds', { unit: 's' }],
+  ['tls.ca', { type: 'file', defaultJson: undefined }],
+  ['cluster.etcdBinary', { type: 'file' }],
+  ['dataDir', { type: 'directory' }],
+  ['notify.urls', { type: 'list', secret: true }],
+])('takes the field of %s from the schema', (key, field) => {
+  expect(fieldOfKey(key)).toMatchObject(field);
+});
+
+it('gives each option of the driver a field, until another kind is chosen', () => {
+  const config = configWith({
+    'registry.kind': 'kubernetes',
+    'registry.options': { address: 'pod' },
+  });
+  const fields = fieldsOf(config, []);
+  const option = (name: string) => fields.find(({ key }) => key === `registry.options.${name}`);
+  expect(option('address')).toMatchObject({
+    valueJson: '"pod"',
+    source: expect.stringContaining('syncer.yaml') as string,
+  });
+  expect(option('export')).toMatchObject({ valueJson: '"all"', source: 'default' });
+  expect(option('kubeconfig')?.field?.type).toBe('file');
+  const optionKeys = (all: typeof fields) =>
+    all.map(({ key }) => key).filter((key) => key.startsWith('registry.options'));
+  expect(optionKeys(fields)).not.toContain('registry.options');
+  expect(optionKeys(fieldsOf(config, ['registry.kind']))).toEqual(['registry.options']);
+});
+
+it('shows a problem with an item at the field of its list', () => {
+  const { entries } = configWith();
+  const fields = ['gossip.join[1]', 'cluster.etcdTls.ca', 'nodes'].map((key) =>
+    fieldKeyOf(key, entries),
+  );
+  expect(fields).toEqual(['gossip.join', 'cluster.etcdTls.ca', undefined]);
+});
+
+it.each([
+  ['guard.share', 0.35, '35 %'],
+  ['log.file', true, 'On'],
+  ['registry.kind', 'zookeeper', 'ZooKeeper'],
+  ['rules.absence', 'quarantine 1h', 'Mark its copies out of service (removed after 1 h)'],
+  ['gossip.join', [], 'Not set'],
+  ['notify.urls', ['https://chat.example.com/secret'], '(hidden)'],
+  ['registry.credentials.password', 'secret', '(hidden)'],
+])('reviews %s in words', (key, value, words) => {
+  const entry = configWith().entries.find((each) => each.key === key)!;
+  expect(valueWords(entry, JSON.stringify(value), en)).toBe(words);
+});
+
+it('finds settings by label, key or help, the best first', () => {
+  const find = (text: string, isDesktop = true, t = en) =>
+    findSettings(text, t, { isDesktop }).map(({ route }) => route.query.key ?? route.query.section);
+  expect(find('LOG level')[0]).toBe('log.level');
+  expect(find('guard.share')).toEqual(['guard.share']);
+  expect(find('failover')).toEqual(['registry.addresses']);
+  expect(find('站点名称', true, createTranslator('zh-CN'))).toEqual(['clusterName']);
+  expect([find('in the tray'), find('in the tray', false), find(' ')]).toEqual([
+    ['desktop'],
+    [],
+    [],
+  ]);
+});
+
+it('says what protects the site, and nothing that the daemon does not report', () => {
+  const said = (standing?: string, values = {}) => {
+    const registry = { address: 'https://registry.example.com' };
+    const state =
+      standing === undefined ? undefined : State.fromPartial({ pool: { standing }, registry });
+    return protections(state, configWith(values))
+      .map(({ subject, tone }) => `${subject} ${tone}`)
+      .join();
+  };
+  expect(said('closed')).toBe('sites good,gossip good,registry good,secrets off');
+  expect(said('open', { 'registry.tls.verify': false })).toBe(
+    'sites warn,gossip warn,registry warn,secrets off',
+  );
+  expect(said('own', { 'gossip.keys': [btoa('sixteen bytes ok')] })).toContain(
+    'sites good,gossip good',
+  );
+  expect(said()).toBe('sites unknown,registry unknown,secrets off');
+});

@@ -1,0 +1,132 @@
+// Settings, Diagnostics and Logs in a real Chromium, against the fake host.
+
+import { readFile } from 'node:fs/promises';
+import type { Page } from 'playwright';
+import { expect } from 'vitest';
+import { axeFindings } from './flows/accessibility.ts';
+import { eventually, itWithPage } from './support/open-page.ts';
+
+const it = itWithPage();
+
+async function exportedJson(page: Page): Promise<readonly Record<string, string>[]> {
+  await page.getByRole('button', { name: 'CSV or JSON' }).click();
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    page.getByRole('menuitem', { name: 'JSON' }).click(),
+  ]);
+  return JSON.parse(await readFile(await download.path(), 'utf8')) as Record<string, string>[];
+}
+
+it('checks a setting while it is typed, applies it, and undoes it', async ({ open }) => {
+  const { page } = await open('calm', 'settings?key=guard.count');
+  const field = page.getByLabel('Number of copies');
+  await eventually(() => field.evaluate((input) => input.matches(':focus'))).toBe(true);
+  await field.fill('many');
+  await page.getByText('many is not valid: it must be a number.').waitFor();
+  // In a low and narrow window, too, nothing is beside the page or behind the bar with the buttons.
+  await page.setViewportSize({ width: 700, height: 480 });
+  await field.fill('');
+  await field.fill('-6');
+  const wrong = page.getByText('-6 is not valid');
+  await eventually(async () => {
+    const [said, bar] = [
+      await wrong.boundingBox(),
+      await page.locator('main footer').boundingBox(),
+    ];
+    return (said?.y ?? 0) + (said?.height ?? 0) - (bar?.y ?? 0);
+  }).toBeLessThan(0);
+  const beyond =
+    "document.querySelector('main').scrollWidth - document.querySelector('main').clientWidth";
+  expect(await page.evaluate(beyond)).toBe(0);
+  await field.fill('８０');
+  await page.getByRole('button', { name: 'Apply', exact: true }).click();
+  await page.getByText(/^Applied\./).waitFor();
+  expect(await field.inputValue()).toBe('80');
+  await page.getByRole('button', { name: 'Undo', exact: true }).click();
+  await eventually(() => field.inputValue()).toBe('50');
+});
+
+it('finds settings, offers a control that suits each, and reviews them in words', async ({
+  open,
+}) => {
+  const { page, visit, complaints } = await open('calm', 'settings?section=security');
+  await page.getByRole('region', { name: 'In force now' }).getByText('Mutual TLS').waitFor();
+  await page.getByRole('button', { name: /^Choose … ?CA of the pool/ }).click();
+  await page.getByRole('switch', { name: 'Require a closed pool' }).check();
+
+  await page.getByRole('searchbox', { name: 'Search settings' }).fill('copies');
+  await page.getByLabel('Share of copies').fill('35');
+  await page.getByLabel('When a site is silent').selectOption('Remove its copies later');
+  await page.getByLabel('Unit of time').selectOption('h');
+  expect(await axeFindings(page)).toEqual([]);
+
+  // The mode has no field: choosing `cluster` before two more machines run would stop the synchronisation.
+  await visit('settings?key=mode');
+  const mode = page.locator('[data-key=mode]');
+  expect(await mode.getByRole('link').getAttribute('href')).toBe('#/replicas');
+  expect(await mode.locator('input, select').count()).toBe(0);
+
+  await page.getByRole('button', { name: 'Review and apply' }).click();
+  const dialog = page.getByRole('dialog');
+  const review = (await dialog.locator('dd').allInnerTexts()).map((text) =>
+    text.replace(/\s+/g, ' '),
+  );
+  expect(review).toEqual([
+    'Before: Not set After: /etc/syncer/chosen.pem',
+    'Before: Off After: On',
+    'Before: 20 % After: 35 %',
+    'Before: Keep its copies After: Remove its copies later (removed after 10 h)',
+  ]);
+  expect(await dialog.getByText('Needs a restart').count()).toBe(2);
+  await dialog.getByRole('button', { name: 'Apply' }).click();
+  await page.getByText('waiting for a restart').waitFor();
+
+  await page.getByRole('link', { name: /^Not the default/ }).click();
+  await page.getByRole('button', { name: 'Reset to 20 %' }).click();
+  expect(await page.getByLabel('Share of copies').inputValue()).toBe('20');
+  expect(complaints).toEqual([]);
+});
+
+it('accepts a policy that removes copies only after their number was typed', async ({ open }) => {
+  const { page } = await open('calm', 'settings?key=rules.absence');
+  await page.getByLabel('When a site is silent').selectOption('Remove its copies at once');
+  await page.getByRole('button', { name: 'Review and apply' }).click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByRole('row', { name: 'shop/orders 1.4.0 shanghai 18' }).waitFor();
+  expect(await dialog.getByRole('button', { name: 'Apply' }).isDisabled()).toBe(true);
+  await dialog.getByLabel('Type 18 to confirm').fill('18');
+  await dialog.getByRole('button', { name: 'Apply' }).click();
+  await page.getByText(/^Applied\./).waitFor();
+});
+
+it('leads from a failed check to its setting, and keeps the log at its newest line', async ({
+  open,
+}) => {
+  const { page, visit, complaints } = await open('loaded', 'diagnostics');
+  await page.getByRole('heading', { level: 1, name: /failed|attention/ }).waitFor();
+  expect(await page.locator('main h2').first().innerText()).toBe('Needs attention');
+  expect((await exportedJson(page))[0]?.status).toMatch(/fail|warn/);
+  const row = page.getByRole('listitem').filter({ hasText: 'Advertised address' });
+  await row.getByRole('link', { name: 'Open the setting' }).click();
+  await page.locator('[data-key="gossip.advertise"] input:focus').waitFor();
+
+  await visit('logs');
+  const log = page.getByRole('log');
+  const isNewestInView = () =>
+    log.evaluate((list) => {
+      const last =
+        list.querySelector('.line:last-child')?.getBoundingClientRect().bottom ?? Infinity;
+      return list.scrollHeight > list.clientHeight && last <= list.getBoundingClientRect().bottom;
+    });
+  await eventually(isNewestInView).toBe(true);
+  expect(await log.innerText()).not.toContain('{"');
+  await log.press('PageUp');
+  await page.getByText('since the pause').waitFor();
+  await page.getByRole('button', { name: 'Resume', exact: true }).first().click();
+  await page.getByText('Live', { exact: true }).waitFor();
+  await eventually(isNewestInView).toBe(true);
+  await page.getByRole('searchbox', { name: 'Search', exact: true }).fill('peer=guangzhou silent');
+  const messages = new Set((await exportedJson(page)).map(({ message }) => message));
+  expect([...messages]).toEqual(['the peer has been silent']);
+  expect(complaints).toEqual([]);
+});
