@@ -1,6 +1,8 @@
 // What a cluster reports to the origin of its copies: how many there are, and how fast changes arrive. Only the
 // importing side can measure that.
 
+import { hash52 } from '../support/hash.ts';
+
 /** A figure measured over a window, with its age; `undefined` figures were not measured. */
 export interface LagFigures {
   readonly windowSeconds: number;
@@ -28,6 +30,25 @@ export interface DifferenceFigures {
   readonly answered?: number;
 }
 
+/** The sites of which the reporting site has every copy, apart from the services that it names. */
+export interface Coverage {
+  readonly origins: {
+    readonly cluster: string;
+    /** `serviceDigest` of the services that a rule leaves out completely. */
+    readonly leftOut: number[];
+    /** The same of the services whose copies differ from their origin in another way. */
+    readonly incomplete: number[];
+  }[];
+}
+
+/** The most services that are named for one origin. With more, the origin is not reported at all. */
+export const maxGaps = 64;
+
+/** Returns 32 bits that stand for the id of a service at its origin. */
+export function serviceDigest(serviceId: string): number {
+  return hash52(serviceId) >>> 0;
+}
+
 /** An older syncer does not report these figures. */
 export interface ImportReport extends Partial<DifferenceFigures> {
   /** Copies of the origin's instances in the registry of the reporting cluster. */
@@ -43,4 +64,5 @@ export interface ImportReport extends Partial<DifferenceFigures> {
   readonly backlogMs?: number | undefined;
   /** From a change in the registry of the origin until consumers here can read it. */
   readonly lag: LagFigures;
+  readonly coverage?: Coverage | undefined;
 }

@@ -15,6 +15,7 @@ import type {
 } from '../model/records.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
+import type { Presence } from '../model/service-presence.ts';
 import type { BlindSpots, RegistryCondition, RegistryFacts } from '../registry/driver.ts';
 import type { AuditEntry, HeldRemoval } from '../store/ports.ts';
 import type { Steps } from '../support/steps.ts';
@@ -342,6 +343,10 @@ export interface HeldRow extends HeldRemoval {
 export interface Queries {
   status(): SyncStatus;
   services(): readonly ServiceRow[];
+  /** The instances of every service, counted by site and status. */
+  presence(): Presence;
+  /** How many services have instances here of which none is UP; `undefined` while the registry does not answer. */
+  servicesDown(): number | undefined;
   /**
    * Everything that is registered here or exported by peers, including services without instances and excluded ones.
    */
@@ -424,6 +429,8 @@ export interface SyncEngine extends Queries, Commands {
 export interface InstanceFilter {
   readonly cluster?: string;
   readonly state?: InstanceRow['state'] | 'unreachable';
+  /** `withoutVersion` of the key of a service. */
+  readonly service?: string;
   /** Part of a service name, id, endpoint or host name, ignoring case. */
   readonly text?: string;
 }

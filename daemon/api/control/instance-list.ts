@@ -1,6 +1,7 @@
 // The list of instances, filtered, sorted and paged by the daemon.
 
 import type { InstanceFilter, InstanceRow, SyncEngine } from '../../sync/types.ts';
+import { statusFilters } from '../../../proto/control/instance-status.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type { TakenPage } from './page.ts';
 import { takeSortedPage, type Columns, type PageRequest } from './page-request.ts';
@@ -39,21 +40,43 @@ export interface InstanceListRequest {
   readonly text: string;
   readonly cluster: string;
   readonly state: string;
+  readonly status?: string | undefined;
+  readonly service?: string | undefined;
   readonly page: PageRequest | undefined;
 }
 
-/** Returns one page, and the number of all matching rows. */
+/** Returns one page, the number of all matching rows, and how many of them are not UP. */
 export function listInstances(
   engine: Pick<SyncEngine, 'instances'>,
   request: InstanceListRequest,
-): TakenPage<InstanceRow> {
-  return takeSortedPage(engine.instances(filterOf(request)), request.page, columns, byIdentity);
+): TakenPage<InstanceRow> & { readonly notUp: number } {
+  const wanted = statusOf(request.status ?? '');
+  let notUp = 0;
+  const rows = function* (): Iterable<InstanceRow> {
+    for (const row of engine.instances(filterOf(request))) {
+      const { status } = row.instance;
+      if (wanted === 'not-up' ? status === 'UP' : (wanted ?? status) !== status) continue;
+      if (status !== 'UP') notUp += 1;
+      yield row;
+    }
+  };
+  const page = takeSortedPage(rows(), request.page, columns, byIdentity);
+  return { ...page, notUp };
+}
+
+function statusOf(text: string): (typeof statusFilters)[number] | undefined {
+  const status = statusFilters.find((each) => each.toLowerCase() === text.toLowerCase());
+  if (status !== undefined || text === '') return status;
+  throw wrongArgument('status', text, statusFilters.join(', '));
 }
 
 function filterOf(request: InstanceListRequest): InstanceFilter {
   return {
     ...(request.text === '' ? {} : { text: request.text }),
     ...(request.cluster === '' ? {} : { cluster: request.cluster }),
+    ...(request.service === undefined || request.service === ''
+      ? {}
+      : { service: request.service }),
     ...(request.state === '' ? {} : { state: stateOf(request.state) }),
   };
 }

@@ -7,7 +7,6 @@ import type {
   InstanceRow,
   PlanItem,
   PlanView,
-  ServiceRow,
 } from '../../sync/types.ts';
 import { incidentText } from '../../sync/history/incident-text.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -26,14 +25,18 @@ import type {
   ServiceRow as ServiceRowMessage,
   Token as TokenMessage,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { ListedService } from './service-list.ts';
 
-export function viewService(row: ServiceRow): ServiceRowMessage {
+export function viewService(row: ListedService): ServiceRowMessage {
   return {
     key: viewKey(row),
     serviceId: row.serviceId,
     madeBy: row.madeBy,
     nativeInstances: row.nativeInstances,
     foreignInstances: { ...row.foreignInstances },
+    health: row.found.health,
+    upInstances: row.found.up,
+    keptInstances: row.found.kept,
   };
 }
 

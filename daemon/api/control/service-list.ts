@@ -1,16 +1,22 @@
 // The list of services, filtered, sorted and paged by the daemon.
 
+import { foundHere, serviceHealths, type Found } from '../../model/service-presence.ts';
 import type { ServiceRow, SyncEngine } from '../../sync/types.ts';
 import type { TakenPage } from './page.ts';
 import { takeSortedPage, type Columns, type PageRequest } from './page-request.ts';
 
-const columns: Columns<ServiceRow> = {
+export interface ListedService extends ServiceRow {
+  readonly found: Found;
+}
+
+const columns: Columns<ListedService> = {
   service: (row) => row.name,
   app: (row) => row.app,
   environment: (row) => row.environment,
   version: (row) => row.version,
   native: (row) => row.nativeInstances,
   foreign: foreignCount,
+  health: (row) => serviceHealths.indexOf(row.found.health),
   made_by: (row) => row.madeBy,
 };
 
@@ -21,18 +27,20 @@ function foreignCount(row: Pick<ServiceRow, 'foreignInstances'>): number {
 
 /** Returns one page, and the number of all matching rows. */
 export function listServices(
-  engine: Pick<SyncEngine, 'services' | 'status'>,
+  engine: Pick<SyncEngine, 'services' | 'presence'>,
   request: {
     readonly text: string;
     readonly cluster: string;
     readonly page: PageRequest | undefined;
   },
-): TakenPage<ServiceRow> {
+): TakenPage<ListedService> {
   const text = request.text.toLowerCase();
-  const own = engine.status().cluster;
+  const presence = engine.presence();
+  const origins = new Map(presence.services.map((each) => [each.serviceId, each.origins]));
   const rows = engine
     .services()
-    .filter((row) => matchesText(row, text) && matchesCluster(row, request.cluster, own));
+    .filter((row) => matchesText(row, text) && matchesCluster(row, request.cluster, presence.site))
+    .map((row) => ({ ...row, found: foundHere(origins.get(row.serviceId) ?? [], presence) }));
   return takeSortedPage(rows, request.page, columns, byIdentity);
 }
 

@@ -1,14 +1,27 @@
-// `syncer services`: services with their native instances and their copies.
+// `syncer services`: services with their health, their native instances and their copies.
 
+import { foundText, healthTone } from '../../../proto/control/service-health.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { printEmpty } from '../empty-list.ts';
 import { pageFrom, pageOptions, printRemainder } from '../paging.ts';
+
+const marks = {
+  bad: { sign: '✗', tone: 'bad' },
+  warn: { sign: '▲', tone: 'warning' },
+  unknown: { sign: '?', tone: 'warning' },
+  good: undefined,
+  off: undefined,
+} as const;
 
 export const servicesCommand: CommandSpec = {
   name: 'services',
   arguments: '[text]',
   about: 'cli.about.services',
-  examples: ['syncer services', 'syncer services orders --sort foreign --desc'],
+  examples: [
+    'syncer services',
+    'syncer services --sort health',
+    'syncer services orders --sort foreign --desc',
+  ],
   options: [{ flags: '--cluster <name>', about: 'cli.option.cluster' }, ...pageOptions],
   list: true,
   async run(session, [text = ''], options) {
@@ -33,6 +46,20 @@ export const servicesCommand: CommandSpec = {
       { title: t('cli.column.version'), cell: (row) => row.key?.version ?? '' },
       { title: t('cli.column.app'), cell: (row) => row.key?.app ?? '' },
       { title: t('cli.column.environment'), cell: (row) => row.key?.environment ?? '' },
+      {
+        title: t('cli.column.found-here'),
+        cell: ({ health, upInstances: up = 0, keptInstances: kept = 0, ...row }) => {
+          // An earlier daemon does not tell.
+          if (health === undefined) return '–';
+          const instances = Object.values(row.foreignInstances).reduce(
+            (sum, count) => sum + count,
+            row.nativeInstances,
+          );
+          const text = foundText({ health, instances, up, kept }, t);
+          const mark = marks[healthTone(health)];
+          return mark === undefined ? text : { text: `${mark.sign} ${text}`, tone: mark.tone };
+        },
+      },
       {
         title: t('cli.column.native'),
         align: 'right',

@@ -16,7 +16,7 @@ import type {
   Relayed as RelayedMessage,
   SiteLink as SiteLinkMessage,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
-import type { ImportReport } from '../../model/import-report.ts';
+import { maxGaps, type Coverage, type ImportReport } from '../../model/import-report.ts';
 import { bucketCount, longestAbsenceMs } from '../../model/records.ts';
 import type { CanaryChange, ExportHealth, LinkState, SiteLink } from '../../model/records.ts';
 import type {
@@ -113,6 +113,7 @@ function importReport(message: ReportMessage | undefined): ImportReport | undefi
     ...(message.differences === undefined ? {} : { differences: message.differences }),
     ...(message.leftOut === undefined ? {} : { leftOut: message.leftOut }),
     ...(message.unreachable === undefined ? {} : { unreachable: message.unreachable }),
+    ...(message.coverage === undefined ? {} : { coverage: coverageOf(message.coverage) }),
     backlogWrites: message.backlogWrites,
     backlogMs: optionalTime('backlog_ms', message.backlogMs),
     lag: {
@@ -126,6 +127,15 @@ function importReport(message: ReportMessage | undefined): ImportReport | undefi
       p99ErrorMs: optionalTime('p99_error_ms', lag.p99ErrorMs),
       worstErrorMs: optionalTime('worst_error_ms', lag.worstErrorMs),
     },
+  };
+}
+
+/** Ignores an origin with too many exceptions. Cutting them off would make the report untrue. */
+function coverageOf({ origins }: Coverage): Coverage {
+  return {
+    origins: origins
+      .slice(0, maxLinks)
+      .filter(({ leftOut, incomplete }) => leftOut.length + incomplete.length <= maxGaps),
   };
 }
 

@@ -22,8 +22,10 @@ import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import type { Queries, SyncStatus } from '../types.ts';
 import { backlogOf } from './backlog.ts';
+import { coverageFor } from './coverage.ts';
 import { listDifferences } from './differences.ts';
 import { explain } from './explain.ts';
+import { countServicesDown, presenceOf } from './presence.ts';
 import { previewPlan } from './preview.ts';
 import { gatherExplainFacts } from './provenance.ts';
 import { closingServices } from './retire.ts';
@@ -72,6 +74,8 @@ export function createQueries(deps: QueryDependencies): Queries {
         differences: (peer) => figuresOf(deps, peer),
       }),
     services: () => [...serviceRows(state.view)],
+    presence: () => presenceOf(rows),
+    servicesDown: () => countServicesDown(state),
     knownServices: () => knownServices(state),
     instances: (filter) => instanceRows(rows, filter),
     differences: (cluster) => listDifferences(rows, cluster),
@@ -109,6 +113,7 @@ export function importReport(deps: QueryDependencies, peer: PeerState): ImportRe
     ...backlogOf(deps, cluster),
     lag: deps.readBack.meter(cluster).figures(),
     ...figuresOf(deps, peer),
+    coverage: coverageFor(deps.state, deps.plans, peer),
   };
 }
 

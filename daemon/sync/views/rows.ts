@@ -2,7 +2,7 @@
 
 import { because, type Reason } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
-import type { Instance, ServiceKey } from '../../model/service.ts';
+import { withoutVersion, type Instance, type ServiceKey } from '../../model/service.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import { copyJobKey } from '../apply/writer.ts';
@@ -86,18 +86,22 @@ export function* knownServices({
  */
 export function* instanceRows(
   sources: RowSources,
-  { cluster, state: wantedState, text = '' }: InstanceFilter,
+  { cluster, state: wantedState, service, text = '' }: InstanceFilter,
 ): Iterable<InstanceRow> {
   const { state, plans, search } = sources;
   const pick = search.picking(text);
+  const isOther = (keyText: string): boolean =>
+    service !== undefined && withoutVersion(keyText) !== service;
   const areNativesWanted =
     (cluster === undefined || cluster === state.cluster) &&
     (wantedState === undefined || wantedState === 'native');
   for (const local of areNativesWanted ? state.view.services() : []) {
-    const { revision } = local;
+    const { revision, keyText } = local;
+    if (isOther(keyText)) continue;
     yield* pick({ of: local, revision, rows: () => nativeRows(sources, local) });
   }
   for (const { plan } of plans.all()) {
+    if (isOther(plan.keyText)) continue;
     for (const row of pick({ of: plan, revision: 0, rows: () => foreignRows(sources, plan) })) {
       const isOfCluster = cluster === undefined || row.originCluster === cluster;
       if (isOfCluster && isInState(row, wantedState)) yield row;
@@ -276,7 +280,7 @@ function expiresAtMs(sources: RowSources, { contribution }: DesiredInstance): nu
 }
 
 /** Returns the instance in a peer's record; if that cannot be read, one with only its ids. */
-function payloadOf(source: PeerInstance, serviceId: string): Instance {
+export function payloadOf(source: PeerInstance, serviceId: string): Instance {
   try {
     return originalOf(source);
   } catch (error) {

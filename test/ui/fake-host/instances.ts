@@ -33,7 +33,36 @@ export function makeInstances(scenario: Scenario, nowMs: number): readonly Insta
   for (const site of sitesOf(scenario)) {
     for (let at = 0; at < site.instances; at++) rows.push(copyRow(site, at, nowMs, random));
   }
-  return rows;
+  const isTroubled = ['loaded', 'error', 'sites-14'].includes(scenario);
+  return isTroubled ? withTroubles(rows, nativeCount(scenario)) : rows;
+}
+
+/** The last natives become a service with nothing up, one instance is starting, and one service runs only at a silent site. */
+function withTroubles(rows: readonly InstanceRow[], natives: number): readonly InstanceRow[] {
+  const lastKept = rows.findLastIndex(({ state }) => state === 'kept');
+  return rows.map((row, at) => {
+    if (at >= natives - 6 && at < natives) return moved(row, 'bank', 'refunds', 'DOWN');
+    if (at > lastKept - 4 && at <= lastKept) return moved(row, 'billing', 'tax', 'UP');
+    return at === 39 ? { ...row, instance: { ...row.instance, status: 'STARTING' } } : row;
+  });
+}
+
+function moved(row: InstanceRow, app: string, name: string, status: 'UP' | 'DOWN'): InstanceRow {
+  const [serviceId, version] = [`s-${name}-1.10`, '1.10'];
+  return {
+    ...row,
+    key: { ...row.key, app, name, version },
+    instance: { ...row.instance, serviceId, status, version },
+    originServiceId: serviceId,
+  };
+}
+
+/** Returns how many services have instances here of which none is UP. */
+export function servicesDown(rows: readonly InstanceRow[]): number {
+  const here = rows.filter(({ state }) => state !== 'left-out');
+  return [...Map.groupBy(here, ({ key }) => key.name).values()].filter((all) =>
+    all.every(({ instance }) => instance.status !== 'UP'),
+  ).length;
 }
 
 /** Returns the services that these instances stand under. */
@@ -133,7 +162,7 @@ function rowOf(cluster: string, at: number, random: () => number, each: number):
         `rest://10.${octet()}.${octet()}.${octet()}:${8_000 + (at % 50)}?sslEnabled=true`,
       ],
       hostName: host,
-      status: at % 40 === 39 ? 'STARTING' : 'UP',
+      status: 'UP',
       properties: { zone: cluster, build: `2026.11.${1 + (at % 24)}`, weight: '100' },
       healthCheck: { mode: 'push', port: 0, interval: 30, times: 3, url: '' },
       dataCenterInfo: { name: cluster, region: 'cn-north', availableZone: `az-${1 + (at % 3)}` },

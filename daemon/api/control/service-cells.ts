@@ -1,0 +1,157 @@
+// What each site has of a service. Copies at another site are only stated where that site has reported them.
+
+import type {
+  MatrixCell,
+  MatrixSource,
+} from '../../../proto/gen/syncer/control/v1/service_matrix.ts';
+import { serviceDigest, type ImportReport } from '../../model/import-report.ts';
+import type { OriginCounts, Presence } from '../../model/service-presence.ts';
+import { isOfferedTo } from '../../sync/rules/rules.ts';
+import type { ExportLink } from './ports.ts';
+
+type Gaps = Readonly<Record<'leftOut' | 'incomplete', readonly number[]>>;
+
+/** Hashing is too slow to be repeated for every request. */
+const digests = new WeakMap<OriginCounts, readonly number[]>();
+
+export class ServiceCells {
+  readonly #presence: Presence;
+  /** Importing site → origin → the services that lack copies. Nothing is known of an origin that is absent. */
+  readonly #gaps = new Map<string, ReadonlyMap<string, Gaps>>();
+  /** Origin → its services that some other site leaves out. */
+  readonly #leftOut = new Map<string, Set<number>>();
+  /** Many services share the patterns of one rule, and matching them is slow. */
+  readonly #unoffered = new Map<readonly string[], ReadonlySet<string>>();
+
+  constructor(
+    presence: Presence,
+    links: readonly Pick<ExportLink, 'cluster' | 'state' | 'report'>[],
+  ) {
+    this.#presence = presence;
+    for (const { cluster, state, report } of links) {
+      if (state !== 'connected' || report === undefined || !presence.current.has(cluster)) continue;
+      const gaps = gapsOf(report, presence.site);
+      this.#gaps.set(cluster, gaps);
+      for (const [origin, { leftOut }] of gaps) {
+        if (leftOut.length === 0) continue;
+        this.#leftOut.set(origin, new Set([...(this.#leftOut.get(origin) ?? []), ...leftOut]));
+      }
+    }
+  }
+
+  /** Returns the sites at which a service is registered, or was when they were last heard. */
+  homesOf(origins: readonly OriginCounts[]): readonly string[] {
+    const homes: string[] = [];
+    for (const origin of origins) {
+      if (this.#registered(origin) > 0 && !homes.includes(origin.site)) homes.push(origin.site);
+    }
+    return homes;
+  }
+
+  /** Whether a rule is known to keep instances from some site. */
+  isLeftOutSomewhere(origins: readonly OriginCounts[]): boolean {
+    return origins.some((origin) => {
+      if (origin.leftOut > 0 || this.#notOfferedTo(origin).size > 0) return true;
+      const leftOut = this.#leftOut.get(origin.site);
+      return leftOut !== undefined && digestsOf(origin).some((digest) => leftOut.has(digest));
+    });
+  }
+
+  cellOf(site: string, origins: readonly OriginCounts[]): MatrixCell {
+    const isHere = site === this.#presence.site;
+    const sources = origins
+      .filter((origin) => origin.site !== site && (isHere || this.#registered(origin) > 0))
+      .map((origin) => (isHere ? this.#sourceHere(origin) : this.#sourceAt(site, origin)));
+    const isCurrent = this.#presence.current.has(site);
+    const own = origins.filter((origin) => origin.site === site);
+    const instances = sum(own, (origin) => this.#registered(origin));
+    const up = sum(own, ({ registeredUp }) => registeredUp);
+    if (instances > 0) return { kind: isCurrent ? 'home' : 'kept', instances, up, sources };
+    const copies = {
+      instances: sum(sources, (each) => each.instances),
+      up: sum(sources, (each) => each.up),
+    };
+    return { kind: kindOf(sources, copies.instances, isCurrent), ...copies, sources };
+  }
+
+  /** After a restart, only the copies here tell what a silent site had. */
+  #registered({ site, registered, found }: OriginCounts): number {
+    return registered > 0 || this.#presence.current.has(site) ? registered : found;
+  }
+
+  #sourceHere(origin: OriginCounts): MatrixSource {
+    const { site, rule, found, foundUp, outdated, leftOut } = origin;
+    const { current, site: here } = this.#presence;
+    if (!current.has(here)) return withoutCopies(origin, 'unknown');
+    if (found === 0) return withoutCopies(origin, leftOut > 0 ? 'left-out' : 'none');
+    const isKept = !current.has(site) || (outdated > 0 && outdated === foundUp);
+    return { site, rule, kind: isKept ? 'kept' : 'copies', instances: found, up: foundUp };
+  }
+
+  #sourceAt(importer: string, origin: OriginCounts): MatrixSource {
+    const { site: here, current, limited } = this.#presence;
+    const { site, registered } = origin;
+    const isOurs = site === here;
+    const instances = isOurs ? registered - origin.leftOut : registered;
+    if (isOurs && (instances === 0 || this.#notOfferedTo(origin).has(importer))) {
+      return withoutCopies(origin, 'left-out');
+    }
+    // An import rule here says nothing about two other sites.
+    const about = { site, rule: isOurs ? origin.rule : '' };
+    const gaps = this.#gaps.get(importer)?.get(site);
+    if (gaps === undefined || !current.has(site) || limited.has(site)) {
+      return withoutCopies(about, 'unknown');
+    }
+    const gapDigests = gaps.leftOut.length + gaps.incomplete.length === 0 ? [] : digestsOf(origin);
+    if (!gapDigests.some((each) => gaps.leftOut.includes(each) || gaps.incomplete.includes(each))) {
+      return { ...about, kind: 'copies', instances, up: origin.exportedUp ?? origin.registeredUp };
+    }
+    const isLeftOut = gapDigests.every((digest) => gaps.leftOut.includes(digest));
+    return withoutCopies(about, isLeftOut ? 'left-out-there' : 'unknown');
+  }
+
+  #notOfferedTo({ offeredTo }: OriginCounts): ReadonlySet<string> {
+    if (offeredTo === undefined) return nobody;
+    let sites = this.#unoffered.get(offeredTo);
+    if (sites === undefined) {
+      sites = new Set(this.#presence.peers.filter((peer) => !isOfferedTo(peer, offeredTo)));
+      this.#unoffered.set(offeredTo, sites);
+    }
+    return sites;
+  }
+}
+
+const nobody: ReadonlySet<string> = new Set();
+
+/** An older syncer only reports totals for our own export. They are enough if nothing at all is lacking. */
+function gapsOf(report: ImportReport, here: string): ReadonlyMap<string, Gaps> {
+  const { coverage, differences, leftOut, unreachable, paused, refused = false } = report;
+  if (coverage !== undefined) return new Map(coverage.origins.map((each) => [each.cluster, each]));
+  const isWhole = differences === 0 && leftOut === 0 && unreachable === 0 && !paused && !refused;
+  return new Map(isWhole && report.copies > 0 ? [[here, { leftOut: [], incomplete: [] }]] : []);
+}
+
+function kindOf(sources: readonly MatrixSource[], copies: number, isCurrent: boolean): string {
+  const isUncertain = sources.some(({ kind }) => kind === 'unknown');
+  if (copies > 0) return isUncertain ? 'some-copies' : 'copies';
+  if (sources.length > 0 && sources.every(({ kind }) => kind.startsWith('left-out')))
+    return 'left-out';
+  return isUncertain || !isCurrent ? 'unknown' : 'none';
+}
+
+function withoutCopies(
+  { site, rule }: Pick<MatrixSource, 'site' | 'rule'>,
+  kind: string,
+): MatrixSource {
+  return { site, rule, kind, instances: 0, up: 0 };
+}
+
+function digestsOf(origin: OriginCounts): readonly number[] {
+  let found = digests.get(origin);
+  if (found === undefined) digests.set(origin, (found = origin.serviceIds.map(serviceDigest)));
+  return found;
+}
+
+function sum<Item>(items: readonly Item[], count: (item: Item) => number): number {
+  return items.reduce((total, item) => total + count(item), 0);
+}

@@ -1,0 +1,102 @@
+// Where the instances of a service are registered, which of them consumers here find, and the health that follows.
+
+import type { ServiceKey } from './service.ts';
+
+/** The instances that one site has of one version of a service. */
+export interface OriginCounts {
+  readonly site: string;
+  /** The ids of the service at that site. There are several if a rule has given services the same name. */
+  readonly serviceIds: readonly string[];
+  /** At that site, as far as it has told. */
+  readonly registered: number;
+  readonly registeredUp: number;
+  /** In the registry here. */
+  readonly found: number;
+  readonly foundUp: number;
+  /** Of `foundUp`: copies that the site no longer lists as UP. */
+  readonly outdated: number;
+  /** Of `foundUp`: copies that cannot be reached. */
+  readonly unreachable: number;
+  /** Of `registered`: left out by an export rule if the site is this one, otherwise by an import rule. */
+  readonly leftOut: number;
+  /** The rule here that decides about the service; empty if there is none. */
+  readonly rule: string;
+  /** Only for this site: how many exported instances are UP, and the sites that they are offered to. */
+  readonly exportedUp?: number;
+  readonly offeredTo?: readonly string[] | undefined;
+}
+
+/** One version of a service, under its name here. */
+export interface ServicePresence {
+  readonly key: ServiceKey;
+  /** Empty if the registry here does not have the service. */
+  readonly serviceId: string;
+  readonly origins: readonly OriginCounts[];
+}
+
+export interface Presence {
+  /** This site. */
+  readonly site: string;
+  /** All other sites. */
+  readonly peers: readonly string[];
+  /** The sites whose figures are current: their registry answers, and they are connected. May include this one. */
+  readonly current: ReadonlySet<string>;
+  /** The sites that offer some services to some sites only. */
+  readonly limited: ReadonlySet<string>;
+  readonly services: readonly ServicePresence[];
+}
+
+/** From the worst. */
+export const serviceHealths = [
+  /** Consumers find instances, and none is UP. */
+  'down',
+  /** Other sites have instances that should be here, and none is. */
+  'missing',
+  /** No instance is confirmed as UP: the sites that have some are silent, or no longer list them. */
+  'unknown',
+  /** No instance that is UP can be reached. */
+  'unreachable',
+  /** Some instances are UP, and some are not. */
+  'partial',
+  /** No site has instances. Many registries keep such services for ever. */
+  'empty',
+  'well',
+  /** A rule keeps all instances out of this site. */
+  'left-out',
+] as const;
+export type ServiceHealth = (typeof serviceHealths)[number];
+
+/** What consumers here find. */
+export interface Found {
+  readonly health: ServiceHealth;
+  readonly total: number;
+  /** UP, and confirmed by their site. */
+  readonly up: number;
+  /** Listed as UP, which their site does not confirm now. */
+  readonly kept: number;
+}
+
+export function foundHere(
+  origins: readonly OriginCounts[],
+  { site, current }: Pick<Presence, 'site' | 'current'>,
+): Found {
+  let [total, up, kept, unreachable, registered, leftOut] = [0, 0, 0, 0, 0, 0];
+  for (const origin of origins) {
+    const confirmed = current.has(origin.site) ? origin.foundUp - origin.outdated : 0;
+    total += origin.found;
+    up += confirmed;
+    kept += origin.foundUp - confirmed;
+    unreachable += Math.min(confirmed, origin.unreachable);
+    registered += origin.registered;
+    leftOut += origin.leftOut;
+  }
+  const health = (): ServiceHealth => {
+    if (!current.has(site)) return 'unknown';
+    if (total === 0)
+      return registered === 0 ? 'empty' : leftOut < registered ? 'missing' : 'left-out';
+    if (up === 0) return kept === 0 ? 'down' : 'unknown';
+    if (unreachable === up) return 'unreachable';
+    return up + kept < total ? 'partial' : 'well';
+  };
+  return { health: health(), total, up, kept };
+}

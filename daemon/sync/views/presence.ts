@@ -1,0 +1,161 @@
+// Counts the instances of each service by site and status. Only services that have changed are counted again.
+
+import { withoutVersion, type InstanceStatus, type ServiceKey } from '../../model/service.ts';
+import type { OriginCounts, Presence, ServicePresence } from '../../model/service-presence.ts';
+import type { LocalService } from '../local/local-view.ts';
+import type { DesiredInstance, LeftOut } from '../plan/desired.ts';
+import type { ServicePlan } from '../plan/plan.ts';
+import type { SyncState } from '../plan/state.ts';
+import { choiceFor, type CompiledRules } from '../rules/rules.ts';
+import { keyOf } from './plan-view.ts';
+import { payloadOf, type RowSources } from './rows.ts';
+
+type Sources = Pick<RowSources, 'state' | 'plans' | 'whyUnreachable'>;
+type Counts = { -readonly [Name in keyof OriginCounts]: OriginCounts[Name] };
+
+interface Cached {
+  readonly revision: number;
+  /** Weak, because an outdated plan holds on to all its instances. */
+  readonly plan: WeakRef<ServicePlan> | undefined;
+  readonly rules: CompiledRules;
+  readonly presence: ServicePresence;
+}
+
+const cache = new WeakMap<LocalService | ServicePlan, Cached>();
+
+export function presenceOf(sources: Sources): Presence {
+  const { state, plans } = sources;
+  const { view, rules } = state;
+  const services: ServicePresence[] = [];
+  const add = (of: LocalService | ServicePlan, key: ServiceKey, local?: LocalService): void => {
+    const isPlanned = view.byKey(of.keyText) === local;
+    const plan = isPlanned ? plans.of(of.keyText)?.plan : undefined;
+    const revision = local?.revision ?? 0;
+    let cached = cache.get(of);
+    if (cached?.revision !== revision || cached.plan?.deref() !== plan || cached.rules !== rules) {
+      const origins = countOrigins(sources, local, plan);
+      const presence = { key: keyOf(key), serviceId: local?.service.serviceId ?? '', origins };
+      cache.set(of, (cached = { revision, plan: plan && new WeakRef(plan), rules, presence }));
+    }
+    services.push(cached.presence);
+  };
+  for (const local of view.services()) add(local, local.service, local);
+  for (const { plan } of plans.all()) {
+    const first = plan.desired.instances[0] ?? plan.desired.leftOut[0];
+    if (first === undefined || view.byKey(plan.keyText) !== undefined) continue;
+    add(plan, first.contribution.service);
+  }
+  const peers = [...state.peers.all.values()].filter(
+    ({ closed, cluster }) => closed !== 'retired' || view.copiesOf(cluster) > 0,
+  );
+  const namesOf = (some: typeof peers) => some.map(({ cluster }) => cluster);
+  const current = new Set(namesOf(peers.filter((peer) => peer.provesAbsence)));
+  if (state.isAnswering) current.add(state.cluster);
+  const limited = new Set(namesOf(peers.filter(({ health }) => health.limited === true)));
+  return { site: state.cluster, peers: namesOf(peers), current, limited, services };
+}
+
+/** Returns how many services have instances here of which none is UP. A service that is well costs one look. */
+export function countServicesDown({ view, isAnswering }: SyncState): number | undefined {
+  if (!isAnswering) return undefined;
+  const down = new Set<string>();
+  for (const local of view.services()) {
+    if (local.natives.size + local.copies.size === 0 || hasInstanceUp(local)) continue;
+    if (![...view.versionsOf(local.keyText)].some(hasInstanceUp)) {
+      down.add(withoutVersion(local.keyText));
+    }
+  }
+  return down.size;
+}
+
+function hasInstanceUp({ natives, copies }: LocalService): boolean {
+  for (const { status } of natives.values()) if (status === 'UP') return true;
+  for (const { instance } of copies.values()) if (instance.status === 'UP') return true;
+  return false;
+}
+
+function countOrigins(
+  { state, whyUnreachable }: Sources,
+  local: LocalService | undefined,
+  plan: ServicePlan | undefined,
+): readonly OriginCounts[] {
+  const origins = new Map<string, Counts>();
+  const of = (site: string): Counts => {
+    let counts = origins.get(site);
+    if (counts === undefined) origins.set(site, (counts = { ...none, site }));
+    return counts;
+  };
+  if (local !== undefined && local.natives.size > 0) countNatives(of(state.cluster), local, state);
+  for (const { instance, stamp } of local?.copies.values() ?? []) {
+    const counts = of(stamp.originCluster);
+    counts.found += 1;
+    if (instance.status !== 'UP') continue;
+    counts.foundUp += 1;
+    // Until the plan confirms it below.
+    counts.outdated += 1;
+  }
+  const register = (wanted: DesiredInstance | LeftOut, status: InstanceStatus): Counts => {
+    const { peer, source, verdict } = wanted.contribution;
+    const counts = of(peer.cluster);
+    if (!counts.serviceIds.includes(source.serviceId)) {
+      counts.serviceIds = [...counts.serviceIds, source.serviceId];
+      counts.rule ||= verdict.ruleName;
+    }
+    counts.registered += 1;
+    if (status === 'UP') counts.registeredUp += 1;
+    return counts;
+  };
+  for (const wanted of plan?.desired.instances ?? []) {
+    const copy = local?.copies.get(wanted.copyId);
+    const isUpHere = copy?.instance.status === 'UP';
+    // Decoding a record is slow, and an equal copy that is UP tells the same.
+    const status = isUpHere && copy.hash === wanted.hash ? 'UP' : statusAtOrigin(wanted);
+    const counts = register(wanted, status);
+    if (!isUpHere || status !== 'UP' || wanted.source.unproven) continue;
+    counts.outdated -= 1;
+    if (wanted.isHostLocal || whyUnreachable(wanted) !== undefined) counts.unreachable += 1;
+  }
+  for (const leftOut of plan?.desired.leftOut ?? []) {
+    const counts = register(leftOut, statusAtOrigin(leftOut));
+    if (leftOut.code === 'import-rule') counts.leftOut += 1;
+  }
+  return [...origins.values()];
+}
+
+function countNatives(counts: Counts, { service, natives }: LocalService, state: SyncState): void {
+  const verdict = state.rules.exportVerdict(service);
+  let [up, exportedUp] = [0, 0];
+  counts.rule = verdict.ruleName;
+  for (const instance of natives.values()) {
+    const { included, ruleName } = choiceFor(verdict, instance, service);
+    if (!included) {
+      counts.leftOut += 1;
+      counts.rule = ruleName;
+    }
+    if (instance.status !== 'UP') continue;
+    up += 1;
+    if (included) exportedUp += 1;
+  }
+  counts.serviceIds = [service.serviceId];
+  counts.registered = counts.found = natives.size;
+  counts.registeredUp = counts.foundUp = up;
+  counts.exportedUp = exportedUp;
+  counts.offeredTo = verdict.offeredTo;
+}
+
+function statusAtOrigin({ source, contribution }: DesiredInstance | LeftOut): InstanceStatus {
+  return payloadOf(source, contribution.source.serviceId).status;
+}
+
+const none: OriginCounts = {
+  site: '',
+  serviceIds: [],
+  registered: 0,
+  registeredUp: 0,
+  found: 0,
+  foundUp: 0,
+  outdated: 0,
+  unreachable: 0,
+  leftOut: 0,
+  rule: '',
+};
