@@ -23,9 +23,13 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Services with their local and copied instances.',
     'zh-CN': '服务及其本地实例和同步实例。',
   },
+  serviceMatrix: {
+    en: 'Services by site with their health, the worst first.',
+    'zh-CN': '按站点列出服务及其健康状况，问题最严重的在前。',
+  },
   instances: {
-    en: 'Instances, filtered by text, site or state.',
-    'zh-CN': '按文本、站点或状态筛选的实例。',
+    en: 'Instances, filtered by text, service, site, state or status.',
+    'zh-CN': '按文本、服务、站点、同步状态或实例状态筛选的实例。',
   },
   instance: { en: 'One instance in detail.', 'zh-CN': '单个实例的详情。' },
   explain: {

@@ -109,9 +109,27 @@ export const requests = {
   getSiteHistory: { role: 'viewer', routes: { siteHistory: body({ site: name }) } },
 
   listServices: { role: 'viewer', routes: { services: body({ page, text: name, cluster: name }) } },
+  getServiceMatrix: {
+    role: 'viewer',
+    routes: {
+      serviceMatrix: body({
+        ...page.pick({ offset: true, limit: true }).shape,
+        ...{ text: name, app: name, site: name, view: name, id: name },
+      }),
+    },
+  },
   listInstances: {
     role: 'viewer',
-    routes: { instances: body({ page, text: name, cluster: name, state: name }) },
+    routes: {
+      instances: body({
+        page,
+        text: name,
+        cluster: name,
+        state: name,
+        status: name.optional(),
+        service: name.optional(),
+      }),
+    },
   },
   getInstance: {
     role: 'viewer',

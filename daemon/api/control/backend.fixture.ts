@@ -1,6 +1,7 @@
 // A daemon for tests of the control API and the command line. Tests set its answers, and every
 // order is recorded.
 
+import { originCounts } from '../../model/service-presence.fixture.ts';
 import { because } from '../../model/reason.ts';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
 import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
@@ -224,6 +225,23 @@ function engineOf(
         foreignInstances: { shanghai: 5, 'lab-1': 1 },
       },
     ],
+    presence: () => ({
+      site: 'beijing',
+      peers: ['lab-1', 'shanghai'],
+      current: new Set(['beijing', 'lab-1', 'shanghai']),
+      limited: new Set(),
+      services: backend()
+        .engine.services()
+        .map((row) => ({
+          key: row,
+          serviceId: row.serviceId,
+          origins: Object.entries<number>({
+            beijing: row.nativeInstances,
+            ...row.foreignInstances,
+          }).map(([site, count]) => originCounts(site, count)),
+        })),
+    }),
+    servicesDown: () => 0,
     knownServices: () =>
       ['beijing', 'shanghai'].map((cluster) => {
         const key = { ...instanceRow(1).key, name: 'payments' };

@@ -6,9 +6,12 @@ import { listInstances, findInstance } from '../../../daemon/api/control/instanc
 import {
   viewInstance,
   viewInstanceDetail,
+  viewKey,
   viewService,
 } from '../../../daemon/api/control/row-view.ts';
 import { listServices } from '../../../daemon/api/control/service-list.ts';
+import { serviceMatrix } from '../../../daemon/api/control/service-matrix.ts';
+import { serviceKeyText, withoutVersion } from '../../../daemon/model/service.ts';
 import type { InstanceFilter, InstanceRow } from '../../../daemon/sync/types.ts';
 import { impactOf } from '../../../daemon/api/control/impact.ts';
 import { suggest } from '../../../daemon/api/control/suggest.ts';
@@ -31,6 +34,7 @@ import { fakeProbes } from './probes.ts';
 import { makeInstances, makeServices } from './instances.ts';
 import type { Scenario } from './scenario.ts';
 import { fakeRetire, siteHistoryOf } from './site-history.ts';
+import { makePresence, makeReports } from './services.ts';
 import { ownCluster, sitesOf } from './sites.ts';
 import { makeState, pausesAtStart } from './state.ts';
 import { recordOf } from './record.ts';
@@ -84,6 +88,7 @@ export function createFakeDaemon({
   const engine = {
     instances: (filter: InstanceFilter): Iterable<InstanceRow> => filtered(rows, filter),
     services: () => makeServices(rows),
+    presence: () => makePresence(scenario, rows),
     status: () => ({ cluster: ownCluster }) as never,
   };
   const state = (): State => {
@@ -150,9 +155,11 @@ export function createFakeDaemon({
       const { rows: page, total } = listServices(engine, request);
       return { rows: page.map(viewService), total };
     },
+    serviceMatrix: async (request) =>
+      serviceMatrix(engine.presence(), makeReports(scenario), request),
     instances: async (request) => {
-      const { rows: page, total } = listInstances(engine, request);
-      return { rows: page.map(viewInstance), total, nowMs: now() };
+      const { rows: page, total, notUp } = listInstances(engine, request);
+      return { rows: page.map(viewInstance), total, notUp, nowMs: now() };
     },
     instance: async ({ instanceId, serviceId }) =>
       viewInstanceDetail(findInstance(engine, instanceId, serviceId)),
@@ -232,7 +239,7 @@ export function createFakeDaemon({
           node: 'shanghai-1',
           hits: [
             {
-              service: viewService(found).key,
+              service: viewKey(found),
               serviceId: found.serviceId,
               instances: rows
                 .filter(
@@ -294,6 +301,8 @@ function* filtered(rows: readonly InstanceRow[], filter: InstanceFilter): Iterab
   for (const row of rows) {
     if (filter.cluster !== undefined && row.originCluster !== filter.cluster) continue;
     if (filter.state !== undefined && row.state !== filter.state) continue;
+    if (filter.service !== undefined && withoutVersion(serviceKeyText(row.key)) !== filter.service)
+      continue;
     if (text === '' || holds(row, text)) yield row;
   }
 }

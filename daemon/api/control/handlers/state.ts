@@ -19,6 +19,7 @@ import {
 } from '../row-view.ts';
 import { type Serve } from '../serve.ts';
 import { listServices } from '../service-list.ts';
+import { serviceMatrix } from '../service-matrix.ts';
 import { viewState } from '../state-view.ts';
 import { watchState } from '../state-watch.ts';
 import { suggest } from '../suggest.ts';
@@ -42,9 +43,12 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       const { rows, total } = listServices(engine, request);
       return { rows: rows.map(viewService), total };
     }),
+    getServiceMatrix: serve.unary((request) =>
+      serviceMatrix(engine.presence(), backend.exportLinks(), request),
+    ),
     listInstances: serve.unary((request) => {
-      const { rows, total } = listInstances(engine, request);
-      return { rows: rows.map(viewInstance), total, nowMs: backend.clock.nowMs() };
+      const { rows, total, notUp } = listInstances(engine, request);
+      return { rows: rows.map(viewInstance), total, notUp, nowMs: backend.clock.nowMs() };
     }),
     getInstance: serve.unary((request) =>
       viewInstanceDetail(findInstance(engine, request.instanceId, request.serviceId)),

@@ -21,6 +21,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import { Impact, ImpactRequest } from './impact.ts';
+import { ServiceMatrix, ServiceMatrixRequest } from './service_matrix.ts';
 import { ConfigField } from './settings.ts';
 import { SiteHistory, SiteHistoryRequest } from './site_history.ts';
 
@@ -487,6 +488,10 @@ export interface ServiceRow {
   madeBy: string;
   nativeInstances: number;
   foreignInstances: { [key: string]: number };
+  /** As in `MatrixRow`, for this version alone. Absent: an earlier daemon. */
+  health?: string | undefined;
+  upInstances?: number | undefined;
+  keptInstances?: number | undefined;
 }
 
 export interface ServiceRow_ForeignInstancesEntry {
@@ -500,12 +505,18 @@ export interface ListInstancesRequest {
   cluster: string;
   /** `native`, `in-sync`, `pending`, `kept`, `held`, `quarantined`, `left-out`; empty: all. */
   state: string;
+  /** `UP`, `DOWN`, `STARTING`, `OUTOFSERVICE`, `TESTING`, or `not-up` for all but the first. */
+  status?: string | undefined;
+  /** Only the instances of the service with this `MatrixRow.id`. */
+  service?: string | undefined;
 }
 
 export interface ListInstancesResponse {
   rows: InstanceRow[];
   total: number;
   nowMs: number;
+  /** Of `total`: those whose status is not UP. Absent: an earlier daemon. */
+  notUp?: number | undefined;
 }
 
 export interface InstanceRow {
@@ -6190,7 +6201,16 @@ export const ListServicesResponse: MessageFns<ListServicesResponse> = {
 };
 
 function createBaseServiceRow(): ServiceRow {
-  return { key: undefined, serviceId: '', madeBy: '', nativeInstances: 0, foreignInstances: {} };
+  return {
+    key: undefined,
+    serviceId: '',
+    madeBy: '',
+    nativeInstances: 0,
+    foreignInstances: {},
+    health: undefined,
+    upInstances: undefined,
+    keptInstances: undefined,
+  };
 }
 
 export const ServiceRow: MessageFns<ServiceRow> = {
@@ -6215,6 +6235,15 @@ export const ServiceRow: MessageFns<ServiceRow> = {
         ).join();
       },
     );
+    if (message.health !== undefined) {
+      writer.uint32(50).string(message.health);
+    }
+    if (message.upInstances !== undefined) {
+      writer.uint32(56).uint64(message.upInstances);
+    }
+    if (message.keptInstances !== undefined) {
+      writer.uint32(64).uint64(message.keptInstances);
+    }
     return writer;
   },
 
@@ -6274,6 +6303,30 @@ export const ServiceRow: MessageFns<ServiceRow> = {
             }
             continue;
           }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.health = reader.string();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.upInstances = longToNumber(reader.uint64());
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.keptInstances = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6306,6 +6359,9 @@ export const ServiceRow: MessageFns<ServiceRow> = {
       }
       return acc;
     }, {});
+    message.health = object.health ?? undefined;
+    message.upInstances = object.upInstances ?? undefined;
+    message.keptInstances = object.keptInstances ?? undefined;
     return message;
   },
 };
@@ -6383,7 +6439,14 @@ export const ServiceRow_ForeignInstancesEntry: MessageFns<ServiceRow_ForeignInst
 };
 
 function createBaseListInstancesRequest(): ListInstancesRequest {
-  return { page: undefined, text: '', cluster: '', state: '' };
+  return {
+    page: undefined,
+    text: '',
+    cluster: '',
+    state: '',
+    status: undefined,
+    service: undefined,
+  };
 }
 
 export const ListInstancesRequest: MessageFns<ListInstancesRequest> = {
@@ -6399,6 +6462,12 @@ export const ListInstancesRequest: MessageFns<ListInstancesRequest> = {
     }
     if (message.state !== '') {
       writer.uint32(34).string(message.state);
+    }
+    if (message.status !== undefined) {
+      writer.uint32(42).string(message.status);
+    }
+    if (message.service !== undefined) {
+      writer.uint32(50).string(message.service);
     }
     return writer;
   },
@@ -6448,6 +6517,22 @@ export const ListInstancesRequest: MessageFns<ListInstancesRequest> = {
             message.state = reader.string();
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.status = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.service = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6472,12 +6557,14 @@ export const ListInstancesRequest: MessageFns<ListInstancesRequest> = {
     message.text = object.text ?? '';
     message.cluster = object.cluster ?? '';
     message.state = object.state ?? '';
+    message.status = object.status ?? undefined;
+    message.service = object.service ?? undefined;
     return message;
   },
 };
 
 function createBaseListInstancesResponse(): ListInstancesResponse {
-  return { rows: [], total: 0, nowMs: 0 };
+  return { rows: [], total: 0, nowMs: 0, notUp: undefined };
 }
 
 export const ListInstancesResponse: MessageFns<ListInstancesResponse> = {
@@ -6490,6 +6577,9 @@ export const ListInstancesResponse: MessageFns<ListInstancesResponse> = {
     }
     if (message.nowMs !== 0) {
       writer.uint32(25).double(message.nowMs);
+    }
+    if (message.notUp !== undefined) {
+      writer.uint32(32).uint64(message.notUp);
     }
     return writer;
   },
@@ -6531,6 +6621,14 @@ export const ListInstancesResponse: MessageFns<ListInstancesResponse> = {
             message.nowMs = reader.double();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.notUp = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6551,6 +6649,7 @@ export const ListInstancesResponse: MessageFns<ListInstancesResponse> = {
     message.rows = object.rows?.map((e) => InstanceRow.fromPartial(e)) || [];
     message.total = object.total ?? 0;
     message.nowMs = object.nowMs ?? 0;
+    message.notUp = object.notUp ?? undefined;
     return message;
   },
 };
@@ -15386,6 +15485,17 @@ export const ControlServiceService = {
     responseDeserialize: (value: Buffer): ListServicesResponse =>
       ListServicesResponse.decode(value),
   },
+  getServiceMatrix: {
+    path: '/syncer.control.v1.ControlService/GetServiceMatrix' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ServiceMatrixRequest): Buffer =>
+      Buffer.from(ServiceMatrixRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ServiceMatrixRequest => ServiceMatrixRequest.decode(value),
+    responseSerialize: (value: ServiceMatrix): Buffer =>
+      Buffer.from(ServiceMatrix.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ServiceMatrix => ServiceMatrix.decode(value),
+  },
   listInstances: {
     path: '/syncer.control.v1.ControlService/ListInstances' as const,
     requestStream: false as const,
@@ -15920,6 +16030,7 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   /** The states of one site for a month, and its delays and copies for a day. */
   getSiteHistory: handleUnaryCall<SiteHistoryRequest, SiteHistory>;
   listServices: handleUnaryCall<ListServicesRequest, ListServicesResponse>;
+  getServiceMatrix: handleUnaryCall<ServiceMatrixRequest, ServiceMatrix>;
   listInstances: handleUnaryCall<ListInstancesRequest, ListInstancesResponse>;
   getInstance: handleUnaryCall<InstanceRequest, InstanceDetail>;
   explain: handleUnaryCall<ExplainRequest, Explanation>;
@@ -16085,6 +16196,21 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListServicesResponse) => void,
+  ): ClientUnaryCall;
+  getServiceMatrix(
+    request: ServiceMatrixRequest,
+    callback: (error: ServiceError | null, response: ServiceMatrix) => void,
+  ): ClientUnaryCall;
+  getServiceMatrix(
+    request: ServiceMatrixRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ServiceMatrix) => void,
+  ): ClientUnaryCall;
+  getServiceMatrix(
+    request: ServiceMatrixRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ServiceMatrix) => void,
   ): ClientUnaryCall;
   listInstances(
     request: ListInstancesRequest,

@@ -136,6 +136,22 @@ export interface ImportReport {
   /** Present while the importer's registry cannot keep up: the writes that wait, and the age of the oldest. */
   backlogWrites?: number | undefined;
   backlogMs?: number | undefined;
+  /** Absent: it does not say. */
+  coverage?: Coverage | undefined;
+}
+
+/** The sites of which the importer has every copy, apart from the services that it names. */
+export interface Coverage {
+  origins: OriginCoverage[];
+}
+
+/** A service is named by the lowest 32 bits of the 52-bit hash of its id at the origin. At most 64 are named. */
+export interface OriginCoverage {
+  cluster: string;
+  /** A rule leaves out all their instances. */
+  leftOut: number[];
+  /** Their copies differ from the origin in another way. */
+  incomplete: number[];
 }
 
 /** Change in the origin's registry → readable in the importer's. Absent figures were not measured. */
@@ -1186,6 +1202,7 @@ function createBaseImportReport(): ImportReport {
     unreachable: undefined,
     backlogWrites: undefined,
     backlogMs: undefined,
+    coverage: undefined,
   };
 }
 
@@ -1220,6 +1237,9 @@ export const ImportReport: MessageFns<ImportReport> = {
     }
     if (message.backlogMs !== undefined) {
       writer.uint32(273).double(message.backlogMs);
+    }
+    if (message.coverage !== undefined) {
+      Coverage.encode(message.coverage, writer.uint32(402).fork()).join();
     }
     return writer;
   },
@@ -1317,6 +1337,14 @@ export const ImportReport: MessageFns<ImportReport> = {
             message.backlogMs = reader.double();
             continue;
           }
+          case 50: {
+            if (tag !== 402) {
+              break;
+            }
+
+            message.coverage = Coverage.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1345,6 +1373,172 @@ export const ImportReport: MessageFns<ImportReport> = {
     message.unreachable = object.unreachable ?? undefined;
     message.backlogWrites = object.backlogWrites ?? undefined;
     message.backlogMs = object.backlogMs ?? undefined;
+    message.coverage =
+      object.coverage !== undefined && object.coverage !== null
+        ? Coverage.fromPartial(object.coverage)
+        : undefined;
+    return message;
+  },
+};
+
+function createBaseCoverage(): Coverage {
+  return { origins: [] };
+}
+
+export const Coverage: MessageFns<Coverage> = {
+  encode(message: Coverage, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.origins) {
+      OriginCoverage.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Coverage {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCoverage();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.origins.push(OriginCoverage.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Coverage>): Coverage {
+    return Coverage.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Coverage>): Coverage {
+    const message = createBaseCoverage();
+    message.origins = object.origins?.map((e) => OriginCoverage.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseOriginCoverage(): OriginCoverage {
+  return { cluster: '', leftOut: [], incomplete: [] };
+}
+
+export const OriginCoverage: MessageFns<OriginCoverage> = {
+  encode(message: OriginCoverage, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.cluster !== '') {
+      writer.uint32(10).string(message.cluster);
+    }
+    if (message.leftOut.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.leftOut) {
+        writer.fixed32(v);
+      }
+      writer.join();
+    }
+    if (message.incomplete.length !== 0) {
+      writer.uint32(26).fork();
+      for (const v of message.incomplete) {
+        writer.fixed32(v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OriginCoverage {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOriginCoverage();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.cluster = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag === 21) {
+              message.leftOut.push(reader.fixed32());
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.leftOut.push(reader.fixed32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 3: {
+            if (tag === 29) {
+              message.incomplete.push(reader.fixed32());
+
+              continue;
+            }
+
+            if (tag === 26) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.incomplete.push(reader.fixed32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<OriginCoverage>): OriginCoverage {
+    return OriginCoverage.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<OriginCoverage>): OriginCoverage {
+    const message = createBaseOriginCoverage();
+    message.cluster = object.cluster ?? '';
+    message.leftOut = object.leftOut?.map((e) => e) || [];
+    message.incomplete = object.incomplete?.map((e) => e) || [];
     return message;
   },
 };
