@@ -44,6 +44,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'The services that would have no instance left here if a site failed, and their callers.',
     'zh-CN': '某个站点故障后在本站点将没有实例的服务，以及它们的调用方。',
   },
+  siteHistory: {
+    en: 'The states of a site for 30 days, and its delays and copies for 24 hours.',
+    'zh-CN': '某个站点 30 天的状态，以及 24 小时的延迟和同步实例数。',
+  },
   suggest: { en: 'Completions for the subject of `why`.', 'zh-CN': '`why` 查询对象的补全建议。' },
   plan: {
     en: 'What would be written, optionally with other rules (YAML).',
@@ -71,6 +75,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
   keys: { en: 'Lists or changes the gossip keys.', 'zh-CN': '列出或更改 gossip 密钥。' },
   invite: { en: 'Creates an invitation code.', 'zh-CN': '生成邀请码。' },
   joinPool: { en: 'Joins a pool with an invitation code.', 'zh-CN': '用邀请码加入集群池。' },
+  retire: {
+    en: 'Plans, carries out or undoes the removal of the copies of a site that is gone.',
+    'zh-CN': '预览、执行或撤销对已停用站点的同步实例的移除。',
+  },
   expel: { en: 'Permanently removes a site from the pool.', 'zh-CN': '将站点永久移出集群池。' },
   secure: { en: 'Secures an open pool.', 'zh-CN': '加固开放的集群池。' },
   activity: { en: 'The audit log, newest first.', 'zh-CN': '审计日志，最新在前。' },

@@ -18,8 +18,8 @@ function printed(sites: number, silent: number, locale: 'en' | 'zh-CN', isTermin
       link: index < sites - silent ? 'connected' : 'silent',
     }),
   );
-  const engine = { ...backend.engine, status: () => syncStatus({ peers }) };
-  const state = viewState({ ...backend, engine });
+  backend.engine.status = () => syncStatus({ peers });
+  const state = viewState(backend);
   const io = {
     out: () => undefined,
     error: () => undefined,
@@ -33,7 +33,7 @@ function printed(sites: number, silent: number, locale: 'en' | 'zh-CN', isTermin
   const session = createSession(
     io,
     { t: createTranslator(locale), locale },
-    { json: false, wide: false },
+    { json: false, wide: false, socket: undefined, dataDir: undefined },
     'test',
   );
   const [verdict] = session.linesOf(() => printSentence(session, state));

@@ -70,8 +70,7 @@
 
 <style>
   .sentence {
-    font-size: var(--size-lead);
-    font-weight: 600;
+    font: var(--type-heading);
     overflow-wrap: anywhere;
   }
   ul {

@@ -1,41 +1,38 @@
-<!--
-  “Why can't I reach …?”: on every page, by click or Ctrl-K (⌘K). Suggestions come while typing; Enter asks.
-  The list is a combobox as screen readers know it: the keyboard stays in the field.
--->
+<!-- The search, on every page by click or Ctrl-K (⌘K). It answers “Why can't I reach …?”, and leads to sites, pages and settings. -->
 <script lang="ts">
+  import Search from '@lucide/svelte/icons/search';
+  import { Command } from 'bits-ui';
   import { untrack } from 'svelte';
-  import type { Subject, WhyAction } from '../../proto/gen/syncer/control/v1/control.ts';
+  import type { WhyAction } from '../../proto/gen/syncer/control/v1/control.ts';
   import Failed from '../components/Failed.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
-  import { router } from '../lib/router.svelte.ts';
+  import { router, type Route } from '../lib/router.svelte.ts';
+  import SearchResults from './SearchResults.svelte';
   import { takeAction } from './take-action.ts';
   import WhyAnswer from './WhyAnswer.svelte';
   import { whyBox } from './why-box.svelte.ts';
 
   const { t } = language;
   const { daemon } = getHost();
-  const id = $props.id();
   /** Between two letters of somebody who types; a higher value shows suggestions later. */
   const pauseMs = 80;
 
   let dialog = $state<HTMLDialogElement>();
-  let field = $state<HTMLInputElement>();
+  let field = $state<HTMLInputElement | null>(null);
   let text = $state('');
+  /** The subject whose answer is shown. Empty while the results of the search are shown instead. */
   let asked = $state('');
-  let suggestions = $state.raw<readonly Subject[]>([]);
-  /** The suggestion that Enter takes; -1: the text as it is typed. */
-  let chosen = $state(-1);
-  let timer: ReturnType<typeof setTimeout> | undefined;
   const answer = new Resource(() => daemon.why({ subject: asked }));
+  const suggested = new Resource(() => daemon.suggest({ text }));
 
   $effect(() => {
     if (!whyBox.isOpen) return;
     dialog?.showModal();
-    // What was asked last stays to be read, and typing replaces it.
+    // The last answer stays to be read, and typing replaces it.
     field?.select();
     const { subject } = whyBox;
     if (subject !== '') untrack(() => ask(subject));
@@ -52,6 +49,15 @@
     });
   });
 
+  $effect(() => {
+    if (text.trim() === '' || asked !== '') {
+      suggested.clear();
+      return;
+    }
+    const timer = setTimeout(() => void suggested.refresh(), pauseMs);
+    return () => clearTimeout(timer);
+  });
+
   // The back button leads to another page, which is not to be behind an answer.
   $effect(() => {
     dependOn(router.route.page);
@@ -59,39 +65,16 @@
   });
 
   function ask(subject: string): void {
-    clearTimeout(timer);
-    suggestions = [];
-    chosen = -1;
     text = subject;
     asked = subject.trim();
     answer.clear();
     if (asked !== '') void answer.refresh();
   }
 
-  function typed(): void {
-    chosen = -1;
-    clearTimeout(timer);
-    timer = setTimeout(() => void suggest(), pauseMs);
-  }
-
-  async function suggest(): Promise<void> {
-    const wanted = text;
-    // Without suggestions the question can still be asked, and says what is wrong.
-    const found = await daemon.suggest({ text: wanted }).catch(() => undefined);
-    if (wanted === text && wanted !== asked) suggestions = found?.subjects ?? [];
-  }
-
-  function onkeydown(event: KeyboardEvent): void {
-    const steps: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1 };
-    const step = steps[event.key];
-    if (step !== undefined && suggestions.length > 0) {
-      event.preventDefault();
-      const places = suggestions.length + 1;
-      chosen = ((chosen + 1 + step + places) % places) - 1;
-    } else if (event.key === 'Escape' && suggestions.length > 0) {
-      event.preventDefault();
-      suggestions = [];
-    }
+  function go({ page, query }: Route): void {
+    text = '';
+    whyBox.close();
+    router.go(page, query);
   }
 
   function act(action: WhyAction): void {
@@ -101,128 +84,99 @@
 </script>
 
 <dialog
+  class="float"
   bind:this={dialog}
-  aria-labelledby={id}
+  aria-label={t('ui.search.title')}
   onclose={() => whyBox.close()}
   onclick={(event) => {
     if (event.target === dialog) whyBox.close();
   }}
 >
-  <div class="content">
-    <h2 {id}>{t('ui.why.ask')}</h2>
-    <form
-      onsubmit={(event) => {
-        event.preventDefault();
-        ask(suggestions[chosen]?.text ?? text);
-      }}
-    >
-      <input
-        bind:this={field}
-        bind:value={text}
-        role="combobox"
-        aria-label={t('ui.why.label')}
-        aria-autocomplete="list"
-        aria-expanded={suggestions.length > 0}
-        aria-controls="{id}-list"
-        aria-activedescendant={chosen === -1 ? undefined : `${id}-${chosen}`}
-        placeholder={t('ui.why.label')}
-        spellcheck="false"
-        autocomplete="off"
-        oninput={typed}
-        {onkeydown}
-      />
-    </form>
-    <ul id="{id}-list" role="listbox" aria-label={t('ui.why.suggestions')}>
-      {#each suggestions as subject, index (`${subject.kind} ${subject.text}`)}
-        <!-- The keyboard chooses in the field. -->
-        <!-- svelte-ignore a11y_click_events_have_key_events -->
-        <li
-          id="{id}-{index}"
-          role="option"
-          aria-selected={index === chosen}
-          onclick={() => ask(subject.text)}
-        >
-          <b>{subject.text}</b>
-          <span class="quiet">{subject.about}</span>
-          <span class="quiet kind"
-            >{t(`ui.why.kind.${subject.kind as 'service' | 'application' | 'address'}`)}</span
-          >
-        </li>
-      {/each}
-    </ul>
-    {#if answer.error !== undefined}
-      <Failed
-        inDialog
-        what={t('ui.why.this')}
-        error={answer.error}
-        shownSinceMs={answer.value === undefined ? 0 : answer.loadedMs}
-        onretry={() => void answer.refresh()}
-      />
+  {#if whyBox.isOpen}
+    <Command.Root shouldFilter={false} vimBindings={false} label={t('ui.search.label')} loop>
+      <div class="field row">
+        <Search size={16} />
+        <Command.Input
+          bind:ref={field}
+          bind:value={text}
+          placeholder={t('ui.search.label')}
+          oninput={() => {
+            asked = '';
+            answer.clear();
+          }}
+        />
+      </div>
+      <Command.List aria-label={t('ui.why.suggestions')} hidden={asked !== ''}>
+        <Command.Viewport>
+          {#if asked === ''}
+            <div class="results">
+              <SearchResults
+                text={text.trim()}
+                subjects={suggested.value?.subjects ?? []}
+                onask={ask}
+                ongo={go}
+              />
+            </div>
+          {/if}
+        </Command.Viewport>
+      </Command.List>
+    </Command.Root>
+    {#if asked !== ''}
+      <div class="answer">
+        {#if answer.error !== undefined}
+          <Failed
+            inDialog
+            what={t('ui.why.this')}
+            error={answer.error}
+            shownSinceMs={answer.value === undefined ? 0 : answer.loadedMs}
+            onretry={() => void answer.refresh()}
+          />
+        {/if}
+        {#if answer.value !== undefined}
+          <WhyAnswer answer={answer.value} onact={act} />
+        {:else if answer.error === undefined}
+          <p class="quiet">{t('ui.why.asking')}</p>
+        {/if}
+      </div>
     {/if}
-    {#if answer.value !== undefined}
-      <WhyAnswer answer={answer.value} onact={act} />
-    {:else if suggestions.length === 0 && answer.error === undefined}
-      <p class="quiet">{asked === '' ? t('ui.why.hint') : t('ui.why.asking')}</p>
-    {/if}
-  </div>
+  {/if}
 </dialog>
 
 <style>
   dialog {
     width: min(640px, calc(100vw - 2 * var(--space-3)));
     max-height: calc(100vh - 96px);
-    margin-top: 48px;
+    margin-top: 56px;
+  }
+  .field {
+    position: sticky;
+    top: 0;
+    padding: 0 var(--space-4);
+    border-bottom: 1px solid var(--line);
+    background: var(--surface-raised);
+    color: var(--text-quiet);
+  }
+  /* The caret shows the focus. */
+  dialog .field :global(input[role='combobox']) {
+    flex: 1;
+    min-width: 0;
+    height: 48px;
     padding: 0;
-    border: 1px solid var(--line);
-    border-radius: var(--radius-large);
-    background: var(--surface);
+    border: 0;
+    background: none;
+    box-shadow: none;
     color: var(--text);
-    box-shadow: 0 12px 48px var(--shadow);
+    font: var(--type-heading);
+    font-weight: 400;
+    outline: none;
   }
-  dialog::backdrop {
-    background: rgb(0 0 0 / 40%);
+  .results {
+    padding: var(--space-2);
   }
-  .content {
+  .answer {
     display: flex;
     flex-direction: column;
-    gap: var(--space-3);
+    gap: var(--space-4);
     padding: var(--space-4);
-  }
-  input {
-    width: 100%;
-    min-height: 36px;
-    font-size: var(--size-lead);
-  }
-  ul {
-    padding: 0;
-    list-style: none;
-  }
-  ul:empty {
-    display: none;
-  }
-  li {
-    display: flex;
-    gap: var(--space-2);
-    align-items: baseline;
-    padding: 6px var(--space-2);
-    border-radius: var(--radius-small);
-    cursor: pointer;
-    overflow-wrap: anywhere;
-  }
-  /* The name stays whole; who has it takes more lines. */
-  li b {
-    flex: none;
-    max-width: 60%;
-  }
-  li:hover {
-    background: var(--surface-hover);
-  }
-  li[aria-selected='true'] {
-    background: var(--surface-selected);
-  }
-  .kind {
-    margin-inline-start: auto;
-    font-size: var(--size-small);
-    white-space: nowrap;
   }
 </style>

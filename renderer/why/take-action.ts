@@ -16,7 +16,7 @@ const places: Readonly<
   'show-instances': (text) => ['instances', { text }],
   'show-services': (text) => ['services', { text }],
   'show-activity': (service) => ['activity', { service }],
-  'show-site': (cluster) => (cluster === '' ? ['overview', {}] : ['clusters', { cluster }]),
+  'show-site': (cluster) => (cluster === '' ? ['overview', {}] : ['site', { name: cluster }]),
   check: () => ['diagnostics', {}],
   watch: () => ['overview', {}],
 };

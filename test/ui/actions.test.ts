@@ -68,6 +68,29 @@ it('says why something cannot be reached, from the table where it is missing', a
   expect(await axeFindings(page)).toEqual([]);
 });
 
+it('finds sites, pages, settings and services', async ({ open }) => {
+  const { page, complaints } = await open('loaded', 'logs');
+  const search = async (text: string, first: string | RegExp): Promise<void> => {
+    await page.keyboard.press('Control+k');
+    await page.keyboard.type(text);
+    await page.getByRole('option', { name: first, selected: true }).waitFor();
+  };
+  await search('diagn', 'Diagnostics');
+  expect(await axeFindings(page)).toEqual([]);
+  await page.keyboard.press('Enter');
+  await eventually(() => page.url()).toContain('#/diagnostics');
+  await search('log.level', /level/i);
+  await page.keyboard.press('Enter');
+  await eventually(() => page.url()).toContain('#/settings?key=log.level');
+  await search('guangz', 'guangzhou');
+  await page.keyboard.press('Enter');
+  await eventually(() => page.url()).toContain('#/site?name=guangzhou');
+  await search('paym', /^Why can’t I reach/);
+  await page.getByRole('option', { name: 'Services that match “paym”' }).click();
+  await eventually(() => page.url()).toContain('#/services?text=paym');
+  expect(complaints).toEqual([]);
+});
+
 it('answers by keyboard on every page, with suggestions while typing', async ({ open }) => {
   const { page, complaints } = await open('loaded', 'logs');
   await page.keyboard.press('Control+k');
