@@ -114,7 +114,11 @@ export const requests = {
     routes: {
       serviceMatrix: body({
         ...page.pick({ offset: true, limit: true }).shape,
-        ...{ text: name, app: name, site: name, view: name, id: name },
+        text: name,
+        app: name,
+        site: name,
+        view: name,
+        id: name,
       }),
     },
   },

@@ -1,30 +1,40 @@
 <!-- What the search offers for a text: questions about services and addresses, and places to go. -->
 <script lang="ts">
   import { Command } from 'bits-ui';
+  import { tick } from 'svelte';
   import type { Subject } from '../../proto/gen/syncer/control/v1/control.ts';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { formatRoute, type Route } from '../lib/router.svelte.ts';
-  import { findPlaces } from './places.ts';
+  import type { Route } from '../lib/router.svelte.ts';
+  import { findPlaces, idOf, isMeant } from './places.ts';
 
   interface Props {
     text: string;
     subjects: readonly Subject[];
+    /** Called with the result that Enter should take for a new text. */
+    onfirst: (id: string) => void;
     onask: (subject: string) => void;
     ongo: (route: Route) => void;
   }
-  const { text, subjects, onask, ongo }: Props = $props();
+  const { text, subjects, onfirst, onask, ongo }: Props = $props();
   const { t } = language;
   const isDesktop = getHost().desktop !== undefined;
 
-  const groups = $derived.by(() => {
-    const { identity, peers } = daemonState.state ?? {};
-    const sites = [identity, ...(peers?.peers ?? [])].flatMap((site) => site?.cluster ?? []);
-    return findPlaces(text, { sites, isDesktop }, t);
+  // Read once: the results must not move while somebody chooses.
+  const { identity, peers } = daemonState.state ?? {};
+  const sites = [identity, ...(peers?.peers ?? [])].flatMap((site) => site?.cluster ?? []);
+  const groups = $derived(findPlaces(text, { sites, isDesktop }, t));
+  const meant = $derived(
+    groups.flatMap(({ places }) => places).find((place) => text === '' || isMeant(place, text)),
+  );
+  $effect(() => {
+    dependOn(text);
+    const id = meant === undefined ? 'ask' : idOf(meant);
+    // After the list has chosen its own first entry.
+    void tick().then(() => onfirst(id));
   });
-  /** Enter takes the first entry. That is the question, unless the text names only a place. */
-  const asksFirst = $derived(subjects.length > 0 || groups.length === 0);
 </script>
 
 {#snippet questions()}
@@ -55,31 +65,26 @@
   {/if}
 {/snippet}
 
-{#key asksFirst}
-  {#if text !== '' && asksFirst}{@render questions()}{/if}
-  {#each groups as { kind, places } (kind)}
-    <Command.Group value={kind}>
-      <Command.GroupHeading
-        ><div class="heading small medium quiet">
-          {t(`ui.search.${kind}`)}
-        </div></Command.GroupHeading
-      >
-      <Command.GroupItems>
-        {#each places as { label, hint, route } (formatRoute(route) + label)}
-          <Command.Item
-            class="option"
-            value={formatRoute(route) + label}
-            onSelect={() => ongo(route)}
-          >
-            {label}
-            <span class="end small second">{hint}</span>
-          </Command.Item>
-        {/each}
-      </Command.GroupItems>
-    </Command.Group>
-  {/each}
-  {#if text !== '' && !asksFirst}{@render questions()}{/if}
-{/key}
+{#if meant === undefined}{@render questions()}{/if}
+{#each groups as { kind, places } (kind)}
+  <Command.Group value={kind}>
+    <Command.GroupHeading
+      ><div class="heading small medium quiet">
+        {t(`ui.search.${kind}`)}
+      </div></Command.GroupHeading
+    >
+    <Command.GroupItems>
+      {#each places as place (idOf(place))}
+        {@const { label, hint, route } = place}
+        <Command.Item class="option" value={idOf(place)} onSelect={() => ongo(route)}>
+          {label}
+          <span class="end small second">{hint}</span>
+        </Command.Item>
+      {/each}
+    </Command.GroupItems>
+  </Command.Group>
+{/each}
+{#if text !== '' && meant !== undefined}{@render questions()}{/if}
 
 <style>
   .heading {

@@ -24,6 +24,7 @@
   let dialog = $state<HTMLDialogElement>();
   let field = $state<HTMLInputElement | null>(null);
   let text = $state('');
+  let selected = $state('');
   /** The subject whose answer is shown. Empty while the results of the search are shown instead. */
   let asked = $state('');
   const answer = new Resource(() => daemon.why({ subject: asked }));
@@ -93,7 +94,13 @@
   }}
 >
   {#if whyBox.isOpen}
-    <Command.Root shouldFilter={false} vimBindings={false} label={t('ui.search.label')} loop>
+    <Command.Root
+      bind:value={selected}
+      shouldFilter={false}
+      vimBindings={false}
+      label={t('ui.search.label')}
+      loop
+    >
       <div class="field row">
         <Search size={16} />
         <Command.Input
@@ -113,6 +120,7 @@
               <SearchResults
                 text={text.trim()}
                 subjects={suggested.value?.subjects ?? []}
+                onfirst={(id: string) => (selected = id)}
                 onask={ask}
                 ongo={go}
               />

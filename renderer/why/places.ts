@@ -1,7 +1,7 @@
 // The sites, pages and settings that the search leads to.
 
 import type { Translate } from '../../proto/translate.ts';
-import { pages, type Route } from '../lib/router.svelte.ts';
+import { formatRoute, pages, type Route } from '../lib/router.svelte.ts';
 import { findSettings } from '../settings/search.ts';
 
 export interface Place {
@@ -13,6 +13,22 @@ export interface Place {
 export interface PlaceGroup {
   readonly kind: 'sites' | 'pages' | 'settings';
   readonly places: readonly Place[];
+}
+
+/**
+ * Whether the text means this place rather than a service. Suggestions arrive later and play no part, so that Enter
+ * does the same however fast somebody types.
+ */
+export function isMeant({ label, hint, route }: Place, typed: string): boolean {
+  const isSetting = hint !== undefined;
+  const text = typed.toLowerCase();
+  if ([label, route.query.key].some((name) => name?.toLowerCase() === text)) return true;
+  return !isSetting && text.length >= 3 && label.toLowerCase().startsWith(text);
+}
+
+/** Returns what tells a place from the other results. */
+export function idOf({ label, route }: Place): string {
+  return `${formatRoute(route)} ${label}`;
 }
 
 /** More would push the other groups out of view. */

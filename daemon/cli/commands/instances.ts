@@ -1,5 +1,6 @@
 // `syncer instances`: every instance that is, or should be, in the registry.
 
+import { statusFilters } from '../../../proto/control/instance-status.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { printEmpty } from '../empty-list.ts';
 import { pageFrom, pageOptions, printRemainder } from '../paging.ts';
@@ -12,6 +13,7 @@ export const instancesCommand: CommandSpec = {
   examples: [
     'syncer instances payments',
     'syncer instances --cluster shanghai --state held',
+    'syncer instances --status not-up',
     'syncer instances --sort since --desc --limit 20',
   ],
   options: [
@@ -24,6 +26,7 @@ export const instancesCommand: CommandSpec = {
         'unreachable',
       ],
     },
+    { flags: '--status <status>', about: 'cli.option.instance-status', choices: statusFilters },
     ...pageOptions,
   ],
   list: true,
@@ -35,6 +38,7 @@ export const instancesCommand: CommandSpec = {
       text,
       cluster: textOption(options, 'cluster') ?? '',
       state: textOption(options, 'state') ?? '',
+      status: textOption(options, 'status'),
     });
     if (session.json) {
       session.printJson(answer);
@@ -66,6 +70,7 @@ export const instancesCommand: CommandSpec = {
       { title: t('cli.column.origin'), cell: (row) => row.originCluster },
       {
         title: t('cli.column.lease'),
+        spare: true,
         align: 'right',
         cell: (row) => words.left(row.leaseUntilMs, answer.nowMs),
       },
