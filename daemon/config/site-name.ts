@@ -131,6 +131,16 @@ export function keptIdentity(
   return identity;
 }
 
+/** Stores the names of the site that a replica joins, so that its pool takes both for the same site. Throws like `rememberName`. */
+export function adoptSite(
+  dataDir: string,
+  clusterName: string,
+  addresses: readonly string[],
+  identity: string,
+): void {
+  writeSite(dataDir, { clusterName, registry: { addresses, identity } });
+}
+
 function writeSite(dataDir: string, site: SiteFile): void {
   writeJson(dataDir, fileName, site);
 }

@@ -7,6 +7,7 @@ import type { Membership } from '../mesh/membership/membership.ts';
 import type { SyncerTags } from '../mesh/membership/tags.ts';
 import type { Replication } from '../mesh/replication/replication.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
+import type { HeldRemoval } from '../store/ports.ts';
 import type { HistoryStore } from '../store/site-history.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
 import type { EngineCoordinator } from '../sync/role.ts';
@@ -21,6 +22,11 @@ export interface Coordinator extends EngineCoordinator {
   readonly alwaysRejoins: boolean;
   /** Resolves when every other replica can read the overrides that were set here. */
   flushOverrides(): Promise<void>;
+  /**
+   * Only of a replica: takes over the overrides and held removals of the single syncer, which is about to stop. Rejects
+   * if the overrides cannot be read or shared.
+   */
+  inherit?(held: readonly HeldRemoval[]): Promise<void>;
   /** Returns where the history of the sites is kept. */
   openHistory(): Promise<HistoryStore>;
   /** Returns a driver that writes only while this syncer may. */

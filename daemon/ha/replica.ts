@@ -7,7 +7,7 @@ import { EtcdHeldList } from '../store/etcd/held.ts';
 import { EtcdOverrides } from '../store/etcd/overrides.ts';
 import { EtcdHistory } from '../store/etcd/site-history.ts';
 import { createEtcdStore } from '../store/etcd/store.ts';
-import type { Store } from '../store/ports.ts';
+import type { HeldRemoval, Store } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
 import type { EtcdAccess, EtcdClient } from '../support/etcd/client.ts';
 import type { Logger } from '../support/logger.ts';
@@ -42,7 +42,7 @@ export interface ReplicaOptions extends ReplicaIdentity {
   readonly random: Random;
   readonly logger: Logger;
   /** Runs if the replica cannot continue. The reason is logged, and the daemon must end. */
-  readonly refused: () => void;
+  readonly refused: (reason: string) => void;
 }
 
 /** How long a leader that hands over waits until its mapping and held removals are in etcd. */
@@ -60,6 +60,9 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
   let connection: { readonly etcd: EtcdClient; readonly maintenance: Maintenance } | undefined;
   let registration: Registration | undefined;
   let election: ReplicaElection | undefined;
+  let readSingleOverrides: (() => Promise<boolean>) | undefined;
+  /** The held removals of the single syncer, until the first leader has stored them. */
+  let inherited: readonly HeldRemoval[] | undefined;
 
   const failed = (error: unknown): void => {
     if (signal.aborted) return;
@@ -68,7 +71,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
         ? `${error.message} ${describeError(error, english).remedy}`
         : String(error);
     logger.error({ error: message }, message);
-    options.refused();
+    options.refused(message);
   };
   const managed =
     options.etcd === undefined
@@ -85,11 +88,19 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
   const history = await EtcdHistory.open(sqlite, options);
   const overrides = await EtcdOverrides.open(sqlite, options);
 
+  held.onChange(() => {
+    if (inherited === undefined || !held.isOpen) return;
+    for (const one of inherited) held.put(one);
+    inherited = undefined;
+    roleChanges.emit();
+  });
+
   const single = (): string | undefined => election?.standalone.node ?? peers?.standalone;
   const outcome: Election = {
     get isLeader() {
-      // A new leader exports nothing before it has read the site's rules and pauses.
-      return election?.leadership.leads === true && overrides.isReadInTerm;
+      // A new leader exports nothing before it has read the site's rules, pauses and decisions.
+      const hasRead = overrides.isReadInTerm && inherited === undefined;
+      return election?.leadership.leads === true && hasRead;
     },
     get epoch() {
       return election?.leadership.leader?.epoch ?? 0;
@@ -130,7 +141,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
   const join = async (context: CoordinatorContext, others: ReplicaPeers): Promise<void> => {
     const etcd = await connect(context);
     for (const shared of [store, held, overrides, history]) shared.attach(etcd);
-    followStandaloneOverrides(
+    readSingleOverrides = followStandaloneOverrides(
       {
         pool: context.pool,
         single,
@@ -153,6 +164,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
           Promise.all([store, held, history].map((shared) => shared.flushed(flushTimeoutMs))),
         leaderChanged(leader) {
           const guard = election?.leadership.guard;
+          if (leader !== undefined && leader.node !== node) inherited = undefined;
           store.lead(guard);
           held.lead(guard);
           history.lead(guard);
@@ -204,6 +216,11 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     // Otherwise the first replica, whose only join address is its own, would find nobody after a restart.
     alwaysRejoins: true,
     flushOverrides: () => overrides.flush(),
+    async inherit(removals) {
+      if ((await readSingleOverrides?.()) !== true) throw new Error('the pauses could not be read');
+      await overrides.flush();
+      inherited = removals.length === 0 ? undefined : removals;
+    },
     fence: (driver) =>
       fenceDriver(driver, {
         begin: async (waiting) => election?.leadership.begin(waiting),

@@ -33,6 +33,7 @@ export function serveOverrides(
 
 /**
  * Asks the syncer in single mode until `signal` aborts, and calls `adopt` with each override, and when it has ended.
+ * Returns a function that asks at once, and resolves with whether the syncer has answered.
  */
 export function followStandaloneOverrides(
   options: {
@@ -44,7 +45,7 @@ export function followStandaloneOverrides(
     readonly logger: Logger;
   },
   signal: AbortSignal,
-): void {
+): () => Promise<boolean> {
   const { pool, single, adopt, clock, logger } = options;
   let known: Overrides = new Map();
 
@@ -64,13 +65,14 @@ export function followStandaloneOverrides(
     }
   };
 
-  const poll = async (): Promise<void> => {
+  const poll = async (): Promise<boolean> => {
     const node = single();
     const now = node === undefined ? undefined : await fetchOverrides(node);
-    if (now === undefined || signal.aborted) return;
+    if (now === undefined || signal.aborted) return false;
     for (const [key, value] of now) adopt(key, value);
     for (const key of known.keys()) if (!now.has(key)) adopt(key, undefined);
     known = now;
+    return true;
   };
 
   const tick = (): void => {
@@ -85,6 +87,7 @@ export function followStandaloneOverrides(
       .finally(() => clock.after(pollIntervalMs, tick));
   };
   tick();
+  return poll;
 }
 
 /** Closed sites are left out: their copies are gone, and the replicas have never heard of them. */

@@ -20,7 +20,7 @@ import { createPool } from './trust/enrolment.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
 import { startExchange, type ExchangePeer, type Exchange } from './trust/exchange.ts';
 import { keepRing } from './trust/gossip-keys.ts';
-import { joinPool } from './trust/join.ts';
+import { joinPool, type AdoptSettings } from './trust/join.ts';
 import type { Neighbour } from './trust/pool-file.ts';
 import { shareTokens, type TokenList } from './trust/shared-tokens.ts';
 import type { Statement } from './trust/statement.ts';
@@ -34,9 +34,15 @@ import type { PoolSetup } from './security-mode.ts';
 export interface PoolAdmin {
   view(): Pool;
   /** Rejects with `invite.no-address`, or `pool.…` if there is no pool to invite to. */
-  invite(request: Pick<InviteRequest, 'forMs' | 'addresses'>): Promise<InviteResponse>;
+  invite(
+    request: Pick<InviteRequest, 'forMs' | 'addresses'>,
+    kind?: 'replica',
+  ): Promise<InviteResponse>;
   /** Joins a pool and restarts the daemon. Rejects with `invite.…` or `pool.in-another`. */
-  join(request: JoinPoolRequest): Promise<JoinPoolResponse>;
+  join(
+    request: JoinPoolRequest,
+    asReplica?: { readonly site: string; readonly adopt: AdoptSettings },
+  ): Promise<JoinPoolResponse>;
   expel(request: ExpelRequest): Promise<ExpelResponse>;
   secure(request: SecureRequest): Promise<SecureResponse>;
 }
@@ -200,7 +206,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
 
   return {
     view,
-    async invite({ forMs = defaultValidityMs, addresses }) {
+    async invite({ forMs = defaultValidityMs, addresses }, kind) {
       if (!(forMs >= 60_000 && forMs <= maxValidityMs)) {
         throw wrongArgument('for_ms', String(forMs), '1m … 365d');
       }
@@ -211,10 +217,10 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       if (known === undefined && open.length > 0) {
         throw new SyncerError('pool.others-are-open', { sites: [...new Set(open)].join(', ') });
       }
-      const invited = (known ?? found(true)).invite(reachable, forMs);
+      const invited = (known ?? found(true)).invite(reachable, forMs, kind === 'replica');
       return { ...invited, addresses: [...reachable], restarts: known === undefined };
     },
-    async join({ code }) {
+    async join({ code }, asReplica) {
       if (place.mode === 'own') {
         throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
       }
@@ -228,12 +234,16 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       if (otherSites !== undefined && otherSites.length > 0 && isMember) {
         throw new SyncerError('pool.in-another', { sites: otherSites.join(', ') });
       }
-      const isReplica = config.mode === 'cluster';
-      const { site, sites } = await joinPool(code, { ...self, isReplica }, clock.nowMs());
+      const isReplica = config.mode === 'cluster' || asReplica !== undefined;
+      const { site, sites } = await joinPool(
+        code,
+        { ...self, ...asReplica, isReplica },
+        clock.nowMs(),
+      );
       pool?.end();
       logger.info({ site }, `${site} has let this site into its pool`);
       restart();
-      return { site, sites: [...sites] };
+      return { site, sites: [...sites], ...(asReplica && { replica: true }) };
     },
     async expel({ site, removeCopies }) {
       const known = current();

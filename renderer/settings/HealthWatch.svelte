@@ -1,63 +1,67 @@
-<!-- Watches the overall state for 30 seconds after a change, and offers to undo it. -->
+<!-- Compares the problems after a change with those before it, and offers to undo the change. -->
 <script lang="ts">
   import { onMount } from 'svelte';
   import { renderText } from '../../proto/health.ts';
   import Button from '../components/Button.svelte';
   import Notice from '../components/Notice.svelte';
+  import type { Tone } from '../components/tone.ts';
   import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { stateLabel, toneOf } from '../lib/labels.ts';
-  import { overallState, type OverallState } from '../shell/overall-state.ts';
-  import { changeWatch, goBack, watchedSeconds } from './change-watch.svelte.ts';
+  import { stateLabel } from '../lib/labels.ts';
+  import { overallState } from '../shell/overall-state.ts';
+  import { judgeChange, type Health } from './change-verdict.ts';
+  import { changeWatch, goBack, healthNow, watchedSeconds } from './change-watch.svelte.ts';
 
-  const { before }: { before: OverallState } = $props();
+  const { before }: { before: Health } = $props();
   const { t } = language;
   const host = getHost();
 
-  /** How long a syncer may take after a start to find the others. Until then, no state counts as worse. */
+  /** How long a syncer may take after a start to find the others. Until then, nothing counts as worse. */
   const settledSeconds = 10;
   const left = $derived(changeWatch.left);
   const whole = $derived(overallState());
-  /** Overall states from best to worst. A change that leads to a later one is reported. */
-  const ranks = ['in-sync', 'catching-up', 'alone', 'paused', 'starting', 'holding', 'degraded'];
-  const rank = (word: string): number => {
-    const at = ranks.indexOf(word);
-    return at < 0 ? ranks.length : at;
-  };
-  /** The syncer is restarting, so its state means nothing yet. */
-  const moving = $derived(daemonState.connection.state !== 'connected' || whole === 'starting');
-  const worse = $derived(
-    !moving && left <= watchedSeconds - settledSeconds && rank(whole) > rank(before),
+  const isRestarting = $derived(
+    daemonState.connection.state !== 'connected' || whole === 'starting',
   );
-  const reason = $derived.by(() => {
-    const text = daemonState.state?.summary?.conditions[0]?.text;
-    return text === undefined ? stateLabel(whole) : renderText(text, t, clock.daemonMs);
+
+  const said = $derived.by((): { tone: Tone; text: string } => {
+    const state = stateLabel(whole);
+    const worse = (reason: string) =>
+      ({ tone: 'bad', text: t('ui.watch.worse', { reason }) }) as const;
+    if (whole === 'failed') return worse(state);
+    if (isRestarting && left > 0) return { tone: 'busy', text: t('ui.watch.restarting') };
+    const verdict = judgeChange(before, healthNow());
+    if (left <= watchedSeconds - settledSeconds) {
+      if (verdict.kind === 'sites-lost') {
+        return worse(
+          t('ui.watch.sites-lost', { sites: verdict.sites.join(t('ui.app.list-separator')) }),
+        );
+      }
+      if (verdict.kind === 'new-problem') {
+        const { text } = verdict.problem;
+        return worse(text === undefined ? state : renderText(text, t, clock.daemonMs));
+      }
+    }
+    if (left > 0) return { tone: 'busy', text: t('ui.watch.watching', { seconds: left, state }) };
+    if (verdict.kind !== 'no-worse')
+      return { tone: 'unknown', text: t('ui.watch.unknown', { state }) };
+    return verdict.remaining === 0
+      ? { tone: 'good', text: t('ui.watch.well', { state }) }
+      : { tone: 'warn', text: t('ui.watch.as-before', { count: verdict.remaining }) };
   });
 
   onMount(() => {
     const timer = setInterval(() => {
-      if (left > 0 && !moving) changeWatch.left -= 1;
+      if (left > 0 && !isRestarting) changeWatch.left -= 1;
     }, 1_000);
     return () => clearInterval(timer);
   });
 </script>
 
-<Notice
-  tone={worse ? 'bad' : left > 0 ? toneOf(whole) : 'good'}
-  word={stateLabel(whole)}
-  text={worse
-    ? t('ui.watch.worse', { reason })
-    : moving
-      ? t('ui.watch.restarting')
-      : left > 0
-        ? t('ui.watch.watching', { seconds: left, state: stateLabel(whole) })
-        : t('ui.watch.well', { state: stateLabel(whole) })}
->
+<Notice tone={said.tone} word={stateLabel(whole)} text={said.text}>
   {#snippet actions()}
     <Button does="rollBackConfig" onclick={() => void goBack(host)}>{t('ui.watch.go-back')}</Button>
-    <Button kind={worse ? 'plain' : 'main'} onclick={() => changeWatch.end()}
-      >{t('ui.watch.keep')}</Button
-    >
+    <Button onclick={() => changeWatch.end()}>{t('ui.watch.keep')}</Button>
   {/snippet}
 </Notice>

@@ -1,26 +1,32 @@
 // Follows a change of the configuration after it was applied, on every page: whether it takes effect, whether
 // the syncer stays healthy, and how to undo it.
 
+import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Host } from '../lib/host.ts';
 import { language } from '../lib/language.svelte.ts';
 import { carryOut } from '../lib/order.ts';
 import { processState } from '../lib/process-state.svelte.ts';
-import { overallState, type OverallState } from '../shell/overall-state.ts';
+import { healthOf, type Health } from './change-verdict.ts';
 
 /** How long a change is watched. */
 export const watchedSeconds = 30;
 
+/** Reads reactive state. */
+export function healthNow(): Health {
+  return healthOf(daemonState.connection.state === 'connected' ? daemonState.state : undefined);
+}
+
 class ChangeWatch {
   /** Grows with each change, so that pages read the configuration again. */
   made = $state(0);
-  /** The overall state before the watched change; undefined if none is watched. */
-  before = $state.raw<OverallState | undefined>();
+  /** The problems before the watched change; undefined if none is watched. */
+  before = $state.raw<Health | undefined>();
   /** Seconds left to watch it, on whichever page. */
   left = $state(0);
 
   /** A change has come into force, or is about to. */
   begin(): void {
-    this.before = overallState();
+    this.before = healthNow();
     this.left = watchedSeconds;
     this.made += 1;
   }

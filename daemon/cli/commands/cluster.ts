@@ -6,6 +6,13 @@ import type { CommandSpec } from '../command.ts';
 import { rulesNotes } from '../rules-notes.ts';
 import type { Session } from '../session.ts';
 import { stateCell } from '../status-view.ts';
+import {
+  cancelCommand,
+  inviteReplicasCommand,
+  printSetup,
+  setupOf,
+  switchCommand,
+} from './cluster-guide.ts';
 import { migrateCommand } from './cluster-migrate.ts';
 import { upgradeCommand } from './cluster-upgrade.ts';
 
@@ -21,9 +28,11 @@ const statusCommand: CommandSpec = {
     const code =
       state.mode === 'cluster' && state.leader === undefined ? exitCodes.failure : exitCodes.ok;
     const notices = await rulesNotes(session, client);
-    if (session.json) session.printJson({ ...state, notices });
+    const setup = state.mode === 'single' ? await setupOf(client) : undefined;
+    if (session.json) session.printJson({ ...state, notices, setup });
     else {
       print(session, state);
+      if (setup !== undefined) printSetup(session, setup);
       for (const notice of notices) session.paragraph(notice);
     }
     return code;
@@ -67,6 +76,9 @@ export const clusterCommand: CommandSpec = {
   examples: [],
   subcommands: [
     statusCommand,
+    inviteReplicasCommand,
+    switchCommand,
+    cancelCommand,
     transferCommand,
     upgradeCommand,
     replaceCommand,

@@ -16,6 +16,7 @@ import { canAsk, isConfirmed } from '../confirm.ts';
 import { printLosses } from '../losses.ts';
 import { readGiven } from '../read-file.ts';
 import type { Session } from '../session.ts';
+import { joinedAsReplica } from './cluster-guide.ts';
 
 /** How long the command waits for the new site to be connected. */
 const connectedWithinMs = 30_000;
@@ -70,7 +71,8 @@ export const joinCommand: CommandSpec = {
     const code = typed.startsWith('@') ? readGiven(typed.slice(1)) : typed;
     if (dryRun === true) return preview(session, code);
     const client = await session.connect();
-    const { site, sites } = await client.call('joinPool', { code });
+    const { site, sites, replica } = await client.call('joinPool', { code });
+    if (replica === true) return joinedAsReplica(session, client, { site, sites });
     if (!session.json) session.line(t('cli.say.joined', { site, sites: sites.join(', ') }));
     const back = await afterRestart(session, client);
     const connected = back === undefined ? [] : await connectedSites(session, back);

@@ -3,11 +3,17 @@
 import { Client, type ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
 import {
   PoolServiceService,
+  type DismissRequest,
+  type DismissResponse,
+  type HandOverRequest,
+  type HandOverResponse,
   type JoinRequest,
   type JoinResponse,
   type Knowledge,
   type PreviewRequest,
   type PreviewResponse,
+  type Readiness,
+  type ReadinessRequest,
   type SiteTokens,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 
@@ -16,6 +22,9 @@ interface Methods {
   readonly preview: readonly [PreviewRequest, PreviewResponse];
   readonly exchange: readonly [Knowledge, Knowledge];
   readonly shareTokens: readonly [SiteTokens, SiteTokens];
+  readonly reportReadiness: readonly [ReadinessRequest, Readiness];
+  readonly handOver: readonly [HandOverRequest, HandOverResponse];
+  readonly dismiss: readonly [DismissRequest, DismissResponse];
 }
 
 /** Enough for all statements of a pool with hundreds of sites. */

@@ -11,6 +11,7 @@ import type {
   JoinResponse,
   Knowledge,
   PreviewResponse,
+  SiteSettings,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../support/stored-file.ts';
@@ -35,6 +36,7 @@ import {
   type RootId,
   type SiteKey,
 } from './site-key.ts';
+import type { SiteService } from './site-service.ts';
 import {
   admission,
   consentText,
@@ -71,6 +73,8 @@ export class ClosedPool {
   readonly roster: Roster;
   /** The statements that were not yet stored when this syncer started. */
   readonly sinceStart: Statement[] = [];
+  /** Missing until the daemon has started. */
+  siteService: SiteService | undefined;
   readonly #names: Pick<PoolContent, 'node' | 'asked'>;
   readonly #key: SiteKey;
   readonly #clock: Clock;
@@ -201,10 +205,10 @@ export class ClosedPool {
   }
 
   /** Throws `invite.no-address` or `store.unwritable`. */
-  invite(addresses: readonly string[], forMs: number): Invited {
+  invite(addresses: readonly string[], forMs: number, isForReplica = false): Invited {
     if (addresses.length === 0) throw new SyncerError('invite.no-address');
     const expiresMs = this.#clock.nowMs() + forMs;
-    const { secret, kept } = this.#invitations.make(expiresMs);
+    const { secret, kept } = this.#invitations.make(expiresMs, isForReplica);
     this.#file?.write(this.#text({ invitations: [...kept] }));
     this.#invitations.kept = kept;
     this.retryWrites();
@@ -214,8 +218,8 @@ export class ClosedPool {
 
   /** Says whom the holder of a secret would join. Throws `invite.…`, and counts a wrong secret, as `admit` does. */
   preview(secret: Uint8Array, address: string): PreviewResponse {
-    const { endsMs } = this.#invitations.find(secret, '', address);
-    return { site: this.site, validMs: endsMs - this.#clock.nowMs(), replica: false };
+    const { endsMs, isForReplica = false } = this.#invitations.find(secret, '', address);
+    return { site: this.site, validMs: endsMs - this.#clock.nowMs(), replica: isForReplica };
   }
 
   /** Who has joined with an invitation of this syncer, until that invitation would have expired. */
@@ -226,6 +230,22 @@ export class ClosedPool {
       const { site, node, atMs } = admitted;
       return [{ id: shortId(secretHash), site, node, usedMs: atMs }];
     });
+  }
+
+  /** The ids of the invitations for replicas that can still be used, and the nodes that have used the others. */
+  get replicaInvitations(): { readonly open: string[]; readonly used: readonly string[] } {
+    const used = this.#invitations.kept.flatMap(({ isForReplica, usedBy }) =>
+      isForReplica === true && usedBy ? (this.roster.admissionOf(usedBy.root)?.node ?? []) : [],
+    );
+    return { open: this.#invitations.openForReplicas.map((one) => shortId(one.hash)), used };
+  }
+
+  /** Forgets invitations for replicas, so that their codes no longer work. That takes effect even if the disk refuses. */
+  withdrawReplicaInvitations(which: 'open' | 'all'): void {
+    this.#invitations.kept = this.#invitations.kept.filter(
+      (one) => one.isForReplica !== true || (which === 'open' && one.usedBy !== undefined),
+    );
+    this.#save();
   }
 
   /** Admits a syncer that presents the secret of an invitation. Throws `invite.…`. */
@@ -240,6 +260,7 @@ export class ClosedPool {
     const invitation = this.#invitations.find(request.secret, root.id, address);
     if (this.roster.expelled.has(root.id)) throw new SyncerError('invite.used', { site });
     requireSimilarClock(request.nowMs ?? nowMs, nowMs);
+    const siteSettings = invitation.isForReplica === true ? this.#settingsFor(request) : undefined;
     // Cloned machines have the same name.
     const names = this.roster.sites.flatMap(({ members }) => members.map((one) => one.node));
     const free = names.includes(node) ? freeName(`${node}-${site}`, names) : node;
@@ -272,7 +293,16 @@ export class ClosedPool {
       founder: this.roster.founder,
       site: this.site,
       neighbours: [...(this.#own === undefined ? [] : [this.#own]), ...this.#neighbours],
+      siteSettings,
     };
+  }
+
+  /** The joiner signs the name of its site, so it first has to learn that name from this error. */
+  #settingsFor({ site, takesSettings }: JoinRequest): SiteSettings {
+    if (this.siteService === undefined) throw new SyncerError('invite.unconfirmed');
+    if (takesSettings === true && site === this.site) return this.siteService.settings();
+    const etcd = this.siteService.needsEtcd ? 'own' : 'existing';
+    throw new SyncerError('invite.for-replica', { site: this.site, etcd });
   }
 
   /**

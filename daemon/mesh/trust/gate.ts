@@ -8,11 +8,13 @@ import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
 import {
   PoolServiceService,
+  type HandOverRequest,
   type JoinRequest,
   type JoinResponse,
   type Knowledge,
   type PreviewRequest,
   type PreviewResponse,
+  type ReadinessRequest,
   type SiteTokens,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Gate } from '../replication/certificates.ts';
@@ -24,6 +26,7 @@ import { listenOn } from '../../support/listen.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { ClosedPool } from './closed-pool.ts';
 import { identifyCaller, type Caller } from './caller.ts';
+import type { StandbyService } from './site-service.ts';
 import { answerTokens, type TokenList } from './shared-tokens.ts';
 
 /** The first byte of a TLS connection. */
@@ -143,6 +146,28 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
     },
   );
 
+  /** Answers only the syncers of this site. */
+  const withinSite =
+    <Request, Response>(
+      answer: (request: Request) => Response | Promise<Response>,
+    ): handleUnaryCall<Request, Response> =>
+    (call, callback) => {
+      if (callers.get(call.getPeer())?.site !== pool.site) {
+        callback(refusal(pool, { root: '', site: undefined, refused: 'not of this site' }));
+        return;
+      }
+      Promise.resolve(call.request)
+        .then(answer)
+        .then(
+          (response) => callback(null, response),
+          (error: unknown) => callback(toServiceError(error)),
+        );
+    };
+  const standby = (): StandbyService => {
+    if (pool.siteService === undefined) throw new Error('this syncer is still starting');
+    return pool.siteService.standby;
+  };
+
   return {
     siteOf: (address) => callers.get(address)?.site,
 
@@ -166,18 +191,10 @@ export function createGate(pool: ClosedPool, { clock, logger, greets, tokens }: 
           if (isSame) pool.caughtUp();
           callback(null, isSame ? { statements: [], keys: [], digest } : pool.knowledge);
         }) satisfies handleUnaryCall<Knowledge, Knowledge>,
-        shareTokens: ((call, callback) => {
-          const caller = callers.get(call.getPeer());
-          if (caller?.site !== pool.site) {
-            callback(refusal(pool, { root: '', site: undefined, refused: 'not of this site' }));
-            return;
-          }
-          try {
-            callback(null, answerTokens(tokens, call.request));
-          } catch (error) {
-            callback(toServiceError(error));
-          }
-        }) satisfies handleUnaryCall<SiteTokens, SiteTokens>,
+        shareTokens: withinSite((asked: SiteTokens) => answerTokens(tokens, asked)),
+        reportReadiness: withinSite((asked: ReadinessRequest) => standby().reportReadiness(asked)),
+        handOver: withinSite((asked: HandOverRequest) => standby().handOver(asked)),
+        dismiss: withinSite(() => standby().dismiss()),
       });
       tls.on('secureConnection', (socket: TLSSocket) => {
         const caller = identifyCaller(pool, socket, clock.nowMs());

@@ -36,14 +36,17 @@ export class Invitations {
   }
 
   /** Returns a secret, which is not stored, and the list with its invitation. It works once that list is `kept`. */
-  make(endsMs: number): {
+  make(
+    endsMs: number,
+    isForReplica: boolean,
+  ): {
     readonly secret: Uint8Array;
     readonly kept: readonly StoredInvitation[];
   } {
     const madeMs = this.#clock.nowMs();
     const secret = randomBytes(secretBytes);
     const known = this.kept.filter((one) => one.endsMs + rememberedMs > madeMs);
-    const made = { hash: hashOf(secret), madeMs, endsMs };
+    const made = { hash: hashOf(secret), madeMs, endsMs, ...(isForReplica && { isForReplica }) };
     return { secret, kept: [...known.slice(1 - maxInvitations), made] };
   }
 
@@ -71,6 +74,13 @@ export class Invitations {
     }
     if (this.#expiry.isEarly(lifetimeOf(found))) throw new SyncerError('invite.unconfirmed');
     return found;
+  }
+
+  /** The invitations for replicas that can still be used. */
+  get openForReplicas(): readonly StoredInvitation[] {
+    return this.kept.filter(
+      (one) => one.isForReplica === true && one.usedBy === undefined && !this.#isExpired(one),
+    );
   }
 
   /** Returns the list in which an invitation is used. */

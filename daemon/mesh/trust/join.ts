@@ -5,7 +5,11 @@ import { X509Certificate } from 'node:crypto';
 import { connect, createSecureContext } from 'node:tls';
 import { fromServiceError } from '../../../proto/control/error-transport.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import type { JoinResponse, PreviewResponse } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import type {
+  JoinResponse,
+  PreviewResponse,
+  SiteSettings,
+} from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import { readAddress } from '../../support/address.ts';
 import { enterPool, type EnrolmentTarget } from './enrolment.ts';
 import { callPool } from './call.ts';
@@ -22,10 +26,13 @@ const retryTimeoutMs = 15_000;
 const previewRetryMs = 3_000;
 const retryIntervalMs = 500;
 
+/** Applies the settings of the site. If that rejects, the same code can be tried again. */
+export type AdoptSettings = (settings: SiteSettings, inviterHost: string) => Promise<void>;
+
 /** Joins, and stores the membership. Returns the inviting site, and all sites. Throws `invite.…` or `store.unwritable`. */
 export async function joinPool(
   typed: string,
-  place: EnrolmentTarget & { readonly isReplica: boolean },
+  place: EnrolmentTarget & { readonly isReplica: boolean; readonly adopt?: AdoptSettings },
   nowMs: number,
 ): Promise<{ readonly site: string; readonly sites: readonly string[] }> {
   const invitation = readCode(typed);
@@ -40,6 +47,7 @@ export async function joinPool(
     replica,
     consent: key.sign(consentText(site)),
     nowMs,
+    takesSettings: place.adopt !== undefined,
   };
   const credentials = credentialsOf(root);
   let answer: JoinResponse;
@@ -47,6 +55,9 @@ export async function joinPool(
     answer = await callPool('join', request, { address, credentials, timeoutMs: retryTimeoutMs });
   } catch (error) {
     throw fromServiceError(error as ServiceError, { address, timeoutMs: retryTimeoutMs });
+  }
+  if (answer.siteSettings !== undefined) {
+    await place.adopt?.(answer.siteSettings, readAddress(address).host);
   }
   // We can reach the address that answered, whatever address the other side knows of itself.
   const reached = answer.neighbours.flatMap(({ site: name, gossip }) =>

@@ -31,6 +31,8 @@ const contentSchema = z.object({
       endsMs: z.number(),
       /** It was seen to have expired. */
       isOver: z.boolean().optional(),
+      /** It is for another syncer of this site, which gets the site's settings. */
+      isForReplica: z.boolean().optional(),
       usedBy: z.object({ site: z.string(), root: z.string() }).optional(),
     }),
   ),
@@ -113,6 +115,11 @@ export function beginPool(dataDir: string, content: PoolContent, key: SiteKey): 
     throw error;
   }
   rmSync(join(dataDir, joiningName), { force: true });
+}
+
+/** Deletes the membership and its key. */
+export function leavePool(dataDir: string): void {
+  for (const name of [contentName, keyName]) rmSync(join(dataDir, name), { force: true });
 }
 
 /**

@@ -62,7 +62,7 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
       return invitation;
     }),
     joinPool: serve.unary(async (request, _signal, by) => {
-      const joined = await backend.poolAdmin.join(request);
+      const joined = await backend.guide.join(request);
       audit(backend, by, 'joined-pool', because('joined-pool', { site: joined.site }));
       return joined;
     }),
@@ -94,6 +94,24 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
       await replicasOf(backend).remove(node, rejoin);
       audit(backend, by, 'member-removed', because('member-removed', { node }));
       return {};
+    }),
+    getReplicaSetup: serve.unary(() => backend.guide.setup()),
+    inviteReplicas: serve.unary(async (request, _signal, by) => {
+      const invitations = await backend.guide.invite(request);
+      audit(backend, by, 'invited', because('invited-replicas'));
+      return invitations;
+    }),
+    switchToCluster: serve.unary(async (_request, _signal, by) => {
+      const reason = await storage.flush();
+      if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });
+      await backend.guide.switchMode();
+      audit(backend, by, 'configured', because('switched-to-cluster'));
+      return {};
+    }),
+    cancelReplicas: serve.unary(async (_request, _signal, by) => {
+      const outcome = await backend.guide.cancel();
+      audit(backend, by, 'configured', because('replicas-cancelled'));
+      return outcome;
     }),
   } satisfies Partial<ControlServiceServer>;
 }

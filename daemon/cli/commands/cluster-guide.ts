@@ -1,0 +1,170 @@
+// `syncer cluster invite`, `switch` and `cancel`: from one syncer to three (docs/three-syncers.md).
+
+import { setTimeout } from 'node:timers/promises';
+import type { ControlClient } from '../../../proto/control/client.ts';
+import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import type { ReplicaSetup } from '../../../proto/gen/syncer/control/v1/replicas.ts';
+import { checkText, checkTitle, failureText, machineRole } from '../../../proto/replica-checks.ts';
+import { wordsOf } from '../../../proto/typed-text.ts';
+import { afterRestart } from '../after-restart.ts';
+import { textOption, type CommandSpec } from '../command.ts';
+import { durationFrom } from '../duration.ts';
+import type { Session } from '../session.ts';
+import { markOf } from '../style.ts';
+
+const pollIntervalMs = 500;
+/** Longer than the daemon takes to give up a switch and to restart. */
+const switchTimeoutMs = 180_000;
+const arrivalTimeoutMs = 30_000;
+
+export const inviteReplicasCommand: CommandSpec = {
+  name: 'invite',
+  about: 'cli.about.cluster-invite',
+  examples: ['syncer cluster invite', 'syncer cluster invite --for 2h --addr 10.0.0.11:30191'],
+  options: [
+    { flags: '--for <duration>', about: 'cli.option.invite-for' },
+    { flags: '--addr <host:port>', about: 'cli.option.invite-addr' },
+  ],
+  exits: ['failure', 'config'],
+  async run(session, _args, options) {
+    const { t, words } = session;
+    const validity = textOption(options, 'for');
+    const client = await session.connect();
+    const { restarts, ...invitations } = await client.call('inviteReplicas', {
+      forMs: validity === undefined ? undefined : durationFrom('--for', validity),
+      addresses: [...wordsOf(textOption(options, 'addr') ?? '')],
+    });
+    if (restarts) (await afterRestart(session, client))?.close();
+    if (session.json) {
+      session.printJson(invitations);
+      return;
+    }
+    session.paragraph(t('cli.say.cluster-invited', { until: words.time(invitations.expiresMs) }));
+    session.line();
+    for (const code of invitations.codes) session.line(`  syncer join ${code}`);
+    session.line();
+    session.paragraph(t('cli.say.cluster-invited-next'));
+  },
+};
+
+export const switchCommand: CommandSpec = {
+  name: 'switch',
+  about: 'cli.about.cluster-switch',
+  examples: ['syncer cluster switch', 'syncer cluster switch --wait 10m'],
+  options: [{ flags: '--wait <duration>', about: 'cli.option.cluster-wait' }],
+  exits: ['failure', 'unavailable'],
+  async run(session, _args, options) {
+    const { t } = session;
+    const wait = textOption(options, 'wait');
+    const waitMs = wait === undefined ? 0 : durationFrom('--wait', wait);
+    const client = await session.connect();
+    await pollDaemon(session, client, waitMs, async (now) =>
+      (await now.call('getReplicaSetup', {})).phase === 'preparing' ? undefined : true,
+    );
+    if (session.io.interrupt.aborted) return exitCodes.failure;
+    await client.call('switchToCluster', {});
+    if (!session.json) session.line(t('ui.replicas.switched'));
+    const outcome = await pollDaemon(session, client, switchTimeoutMs, async (now) => {
+      const { phase, failure } = await now.call('getReplicaSetup', {});
+      if (phase === 'switching') return undefined;
+      const { cluster, leader = '' } = await now.call('getCluster', {});
+      return { switched: phase === 'replica', cluster, leader, failure };
+    });
+    if (session.json) session.printJson(outcome ?? {});
+    else if (outcome?.failure !== undefined) session.paragraph(failureText(outcome.failure, t));
+    else if (outcome?.switched === true) {
+      const { cluster, leader } = outcome;
+      session.paragraph(t('cli.say.cluster-switched', { cluster, leader }));
+    } else session.paragraph(t('cli.say.cluster-switch-unknown'));
+    if (outcome === undefined) return exitCodes.unavailable;
+    return outcome.switched ? exitCodes.ok : exitCodes.failure;
+  },
+};
+
+export const cancelCommand: CommandSpec = {
+  name: 'cancel',
+  about: 'cli.about.cluster-cancel',
+  examples: ['syncer cluster cancel'],
+  exits: ['failure'],
+  async run(session) {
+    const { t } = session;
+    const client = await session.connect();
+    const { mode } = await client.call('getCluster', {});
+    const { restarts, dismissed, unreached } = await client.call('cancelReplicas', {});
+    if (restarts) (await afterRestart(session, client))?.close();
+    if (session.json) session.printJson({ dismissed, unreached });
+    else {
+      const isSingle = mode === 'single' || restarts;
+      session.paragraph(t(isSingle ? 'ui.replicas.cancelled' : 'ui.replicas.withdrawn'));
+      const nodes = unreached.join(', ');
+      if (nodes !== '') session.paragraph(t('ui.replicas.unreached', { nodes }));
+    }
+    return unreached.length === 0 ? exitCodes.ok : exitCodes.failure;
+  },
+};
+
+/** Ends `syncer join` on a new machine: waits until it sees another syncer of its site. Returns the exit code. */
+export async function joinedAsReplica(
+  session: Session,
+  client: ControlClient,
+  joined: { readonly site: string; readonly sites: readonly string[] },
+): Promise<number> {
+  const { t } = session;
+  if (!session.json) session.paragraph(t('cli.say.joined-replica', { site: joined.site }));
+  const hasArrived = await pollDaemon(session, client, arrivalTimeoutMs, async (now) => {
+    const { replicas } = await now.call('getCluster', {});
+    return replicas.some(({ self, status }) => !self && status === 'alive') ? true : undefined;
+  });
+  if (session.json) session.printJson({ ...joined, replica: true, arrived: hasArrived === true });
+  else session.paragraph(t(hasArrived ? 'cli.say.joined-replica-next' : 'cli.say.join-waits'));
+  return hasArrived ? exitCodes.ok : exitCodes.unavailable;
+}
+
+/** Returns `undefined` for an older daemon. */
+export function setupOf(client: ControlClient): Promise<ReplicaSetup | undefined> {
+  return client.call('getReplicaSetup', {}).catch((error: unknown) => {
+    if (error instanceof SyncerError && error.code === 'control.unsupported') return undefined;
+    throw error;
+  });
+}
+
+export function printSetup(session: Session, setup: ReplicaSetup): void {
+  const { t } = session;
+  const { phase, machines, checks, failure, openInvitations } = setup;
+  if (failure !== undefined) session.paragraph(failureText(failure, t));
+  if (machines.length > 0) {
+    session.table(machines, [
+      { title: t('cli.column.replica'), cell: ({ node }) => node },
+      { title: t('cli.column.address'), cell: ({ address }) => address || '–' },
+      { title: t('cli.column.state'), cell: (one) => t(`ui.replicas.role.${machineRole(one)}`) },
+      { title: t('cli.column.version'), cell: ({ version }) => version || '–' },
+    ]);
+  }
+  for (const check of checks) {
+    const text = `${checkTitle(check, t)}: ${checkText(check, t)}`;
+    const { mark, tone } = markOf(check.state === 'waiting' ? 'pending' : check.state);
+    session.paragraph(text, '  ', `${session.style.paint(mark, tone)} `);
+  }
+  session.paragraph(t('cli.say.cluster-next', { phase, open: openInvitations.length }));
+}
+
+/** Asks until there is an answer or the time is over, each time on a new connection, since the daemon may restart. */
+async function pollDaemon<Answer>(
+  { io }: Session,
+  client: ControlClient,
+  withinMs: number,
+  ask: (client: ControlClient) => Promise<Answer | undefined>,
+): Promise<Answer | undefined> {
+  const untilMs = io.clock.monotonicMs() + withinMs;
+  while (io.clock.monotonicMs() < untilMs && !io.interrupt.aborted) {
+    try {
+      const now = await client.reconnect();
+      const answer = await ask(now).finally(() => now.close());
+      if (answer !== undefined) return answer;
+    } catch {
+      // It is restarting.
+    }
+    await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
+  }
+  return undefined;
+}

@@ -1,0 +1,206 @@
+// The guided way from one syncer to three: invitations, arrivals, checks, and the switch last (docs/three-syncers.md).
+
+import { rmSync } from 'node:fs';
+import path from 'node:path';
+import { errorMessage } from '../../../proto/error-message.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import type {
+  JoinPoolRequest,
+  JoinPoolResponse,
+} from '../../../proto/gen/syncer/control/v1/control.ts';
+import type {
+  CancelReplicasResponse,
+  InviteReplicasRequest,
+  InviteReplicasResponse,
+  NewMachine,
+  ReplicaSetup,
+} from '../../../proto/gen/syncer/control/v1/replicas.ts';
+import { checkText } from '../../../proto/replica-checks.ts';
+import { createTranslator } from '../../../proto/translate.ts';
+import { readTags } from '../../mesh/membership/tags.ts';
+import { callPool } from '../../mesh/trust/call.ts';
+import { grpcReason } from '../../support/grpc-reason.ts';
+import { newMachines, switchChecks } from './checks.ts';
+import { joinSite, standbyService } from './new-machine.ts';
+import { restartSoon, type GuideParts } from './parts.ts';
+import { createProbe, machinesOf, targetOf } from './probe.ts';
+import { ruleSettingsOf, siteSettingsOf } from './site-settings.ts';
+
+export interface ReplicaGuide {
+  setup(): Promise<ReplicaSetup>;
+  /** Rejects with `replicas.complete`, or like `PoolAdmin.invite`. */
+  invite(request: InviteReplicasRequest): Promise<InviteReplicasResponse>;
+  /** Joins with any invitation: as a site, or as a replica of the inviting site. */
+  join(request: JoinPoolRequest): Promise<JoinPoolResponse>;
+  /** Restarts as a replica. Rejects with `replicas.not-ready`, `replicas.hand-over-failed` or `replicas.switched`. */
+  switchMode(): Promise<void>;
+  cancel(): Promise<CancelReplicasResponse>;
+}
+
+/** A machine writes rules and pauses to etcd before it answers. */
+const handOverTimeoutMs = 15_000;
+const english = createTranslator('en');
+
+/** Answers the other machines from now on, and completes or undoes a switch that is under way. */
+export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): void } {
+  const { config, configAccess, closedPool, poolAdmin, modeSwitch, gossip, logger } = parts;
+  const isSingle = config.mode === 'single';
+  const probe = createProbe(parts);
+  let isSwitching = false;
+
+  if (closedPool !== undefined)
+    closedPool.siteService = {
+      settings: () => ({
+        settings: siteSettingsOf(configAccess.view().values, config),
+        registryIdentity: parts.registry,
+      }),
+      needsEtcd: config.cluster.etcd.length === 0,
+      standby: standbyService(parts),
+    };
+
+  if (isSingle && modeSwitch.isUnderWay) {
+    // The start in cluster mode has failed, and the daemon runs with its previous configuration.
+    const [problem] = configAccess.status().problems;
+    const detail = problem && new SyncerError(problem.code, problem.parameters).message;
+    void modeSwitch.abandon('start', detail ?? '');
+  }
+  const watch =
+    !isSingle && modeSwitch.isUnderWay
+      ? modeSwitch.watch(
+          () => parts.cluster?.view(),
+          (hasSucceeded) => (hasSucceeded ? withdraw('all') : parts.restart()),
+        )
+      : undefined;
+
+  function withdraw(which: 'open' | 'all'): void {
+    closedPool?.withdrawReplicaInvitations(which);
+  }
+
+  const obstacle = (): string => {
+    const { standing } = poolAdmin.view();
+    if (standing === 'own') return 'own';
+    const hasOthers = gossip
+      .members()
+      .some((one) => one.name !== gossip.node && one.status !== 'left' && readTags(one));
+    return standing === 'closing' || (standing === 'open' && hasOthers) ? 'open' : '';
+  };
+
+  const setup = async (): Promise<ReplicaSetup> => {
+    const facts = {
+      machines: machinesOf(parts),
+      openInvitations: closedPool?.replicaInvitations.open ?? [],
+      checks: [],
+      failure: modeSwitch.failure,
+      obstacle: obstacle(),
+    };
+    if (isSwitching || (!isSingle && modeSwitch.isUnderWay))
+      return { ...facts, phase: 'switching' };
+    if (!isSingle) return { ...facts, failure: undefined, phase: 'replica' };
+    if (facts.machines.length + facts.openInvitations.length === 0)
+      return { ...facts, phase: 'alone' };
+    if (closedPool === undefined) return { ...facts, phase: 'preparing' };
+    const checks = switchChecks(await probe());
+    const phase = checks.every(({ state }) => state === 'ok') ? 'ready' : 'preparing';
+    return { ...facts, checks, phase };
+  };
+
+  /** The machines get what has changed since their invitation, because one of them leads before this one has joined. */
+  const handOver = async (machine: NewMachine): Promise<void> => {
+    if (closedPool === undefined) return;
+    const rules = ruleSettingsOf(configAccess.view().values);
+    const heldJson = JSON.stringify(await parts.coordinator.store.loadHeld());
+    const target = targetOf(closedPool, machine, handOverTimeoutMs);
+    await callPool('handOver', { rules, heldJson }, target).catch((cause: unknown) => {
+      const parameters = { node: machine.node, reason: grpcReason(cause) };
+      throw new SyncerError('replicas.hand-over-failed', parameters, cause);
+    });
+  };
+
+  const dismiss = async (machine: NewMachine): Promise<boolean> => {
+    try {
+      if (closedPool === undefined || machine.state !== 'arrived') throw new Error(machine.state);
+      await callPool('dismiss', {}, targetOf(closedPool, machine));
+      return true;
+    } catch (error) {
+      const { node } = machine;
+      logger.warn({ node, error: errorMessage(error) }, `${node} could not be dismissed`);
+      if (machine.state === 'away') await gossip.forceLeave(node, true).catch(() => undefined);
+      return false;
+    }
+  };
+
+  return {
+    setup,
+
+    async invite(request) {
+      const missing = newMachines - machinesOf(parts).length;
+      if (missing <= 0) throw new SyncerError('replicas.complete', { site: config.clusterName });
+      if (obstacle() === 'open' && closedPool !== undefined) {
+        throw new SyncerError('pool.others-are-open', { sites: poolAdmin.view().waiting.join() });
+      }
+      // Files that cannot be read are reported here, and not at the new machine.
+      siteSettingsOf(configAccess.view().values, config);
+      withdraw('open');
+      const first = await poolAdmin.invite(request, 'replica');
+      const { expiresMs, addresses, restarts } = first;
+      const made = [first];
+      if (missing > 1) made.push(await poolAdmin.invite({ ...request, addresses }, 'replica'));
+      const [codes, ids] = [made.map(({ code }) => code), made.map(({ id }) => id ?? '')];
+      return { codes, ids, expiresMs, addresses, restarts };
+    },
+
+    async join(request) {
+      try {
+        return await poolAdmin.join(request);
+      } catch (error) {
+        if (!(error instanceof SyncerError) || error.code !== 'invite.for-replica') throw error;
+        const { site, etcd } = error.parameters;
+        return joinSite(parts, request.code, { site: String(site), needsEtcd: etcd === 'own' });
+      }
+    },
+
+    async switchMode() {
+      const { phase, checks, machines } = await setup();
+      if (isSwitching || !isSingle) throw new SyncerError('replicas.switched');
+      if (phase !== 'ready') {
+        const open = checks.filter(({ state }) => state !== 'ok');
+        const check = open.find(({ state }) => state === 'failed') ?? open[0];
+        const finding = check === undefined ? 'none' : checkText(check, english);
+        throw new SyncerError('replicas.not-ready', { finding });
+      }
+      isSwitching = true;
+      try {
+        for (const machine of machines) await handOver(machine);
+        // It is from an earlier cluster or attempt. The two others admit a new member in its place.
+        rmSync(path.join(config.dataDir, 'etcd'), { recursive: true, force: true });
+        await modeSwitch.begin();
+      } catch (error) {
+        isSwitching = false;
+        throw error;
+      }
+      restartSoon(parts);
+    },
+
+    async cancel() {
+      const machines = machinesOf(parts);
+      if (isSwitching) throw new SyncerError('replicas.switched');
+      if (!isSingle) {
+        const isStuck = machines.length === 0 && parts.cluster?.view().etcd.state === 'forming';
+        const isOpen = (closedPool?.replicaInvitations.open.length ?? 0) > 0;
+        if (!isStuck && !isOpen) throw new SyncerError('replicas.switched');
+        withdraw('open');
+        if (isStuck) await modeSwitch.goBack();
+        if (isStuck) restartSoon(parts);
+        return { dismissed: [], unreached: [], restarts: isStuck };
+      }
+      withdraw('all');
+      modeSwitch.forget();
+      const outcomes = await Promise.all(machines.map(dismiss));
+      const named = (isDismissed: boolean): string[] =>
+        machines.filter((_, at) => outcomes[at] === isDismissed).map(({ node }) => node);
+      return { dismissed: named(true), unreached: named(false), restarts: false };
+    },
+
+    stop: () => watch?.cancel(),
+  };
+}

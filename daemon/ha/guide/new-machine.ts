@@ -1,0 +1,134 @@
+// The second or third machine of a site: it joins with an invitation, reports whether it could take over, receives the
+// last state of the single syncer, and leaves again if the switch is cancelled.
+
+import { rmSync } from 'node:fs';
+import path from 'node:path';
+import { SyncerError } from '../../../proto/errors.ts';
+import type { JoinPoolResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { isOfRules } from '../../config/rule-values.ts';
+import { adoptSite } from '../../config/site-name.ts';
+import { snapshotName } from '../../mesh/loopback-only.ts';
+import { readTags } from '../../mesh/membership/tags.ts';
+import { leavePool } from '../../mesh/trust/pool-file.ts';
+import type { StandbyService } from '../../mesh/trust/site-service.ts';
+import type { HeldRemoval } from '../../store/ports.ts';
+import { tcpProbe } from '../../support/tcp-probe.ts';
+import { findEtcd } from '../etcd-member/binary.ts';
+import { isStandalone } from '../replica-peers.ts';
+import { importedSites, restartSoon, type GuideParts } from './parts.ts';
+import { whileListening } from './probe.ts';
+import {
+  adoptSettings,
+  identityEdits,
+  ruleEdits,
+  siteFilesFolder,
+  siteKeyRemovals,
+} from './site-settings.ts';
+import { applyEdits } from './switch.ts';
+
+/** Joins `site` as a replica, with the site's settings, and restarts. After a failure, the same code can be tried again. */
+export async function joinSite(
+  parts: GuideParts,
+  code: string,
+  { site, needsEtcd }: { readonly site: string; readonly needsEtcd: boolean },
+): Promise<JoinPoolResponse> {
+  const { config, configAccess, gossip } = parts;
+  const { dataDir } = config;
+  const others = gossip
+    .members()
+    .filter((one) => one.name !== gossip.node && one.status !== 'left' && readTags(one));
+  // Otherwise a code that was pasted at the wrong machine would turn a working site into another one.
+  if (others.length > 0) {
+    const members = others.map(({ name }) => name).join(', ');
+    throw new SyncerError('replicas.not-new', { site, members });
+  }
+  const identity = identityEdits(site, configAccess.view().values);
+  const [problem] = configAccess.validate(identity).problems;
+  // What the site's settings may still put right is judged with them.
+  if (problem !== undefined && problem.code !== 'etcd.missing') {
+    throw new SyncerError(problem.code, problem.parameters);
+  }
+  if (needsEtcd) {
+    await findEtcd(config.cluster.etcdBinary);
+    await whileListening(config, () => Promise.resolve());
+  }
+
+  return parts.poolAdmin.join(
+    { code },
+    {
+      site,
+      async adopt({ settings, registryIdentity }, inviterHost) {
+        const { values } = configAccess.view();
+        // A replica can change rules only through etcd. It gets them there, or before the switch.
+        const edits = adoptSettings({ settings, inviterHost, dataDir }, values).filter(
+          ({ key }) => config.mode === 'single' || !isOfRules(key),
+        );
+        await applyEdits(configAccess, [...identity, ...edits]);
+        const addresses = edits.find(({ key }) => key === 'registry.addresses')?.value;
+        if (Array.isArray(addresses)) adoptSite(dataDir, site, addresses, registryIdentity);
+        rmSync(path.join(dataDir, 'etcd'), { recursive: true, force: true });
+      },
+    },
+  );
+}
+
+/** Answers the single syncer that this replica waits for. */
+export function standbyService(parts: GuideParts): StandbyService {
+  const { config, configAccess, engine, logger } = parts;
+  const waitingFor = () => {
+    const single = parts.syncers().find((one) => one.status === 'alive' && isStandalone(one));
+    const view = parts.cluster?.view();
+    if (single === undefined || view === undefined) {
+      throw new SyncerError('replicas.not-waiting', { node: parts.gossip.node });
+    }
+    return { single, view };
+  };
+
+  return {
+    async reportReadiness({ etcdPort }) {
+      const { single, view } = waitingFor();
+      const { condition } = engine.status();
+      const probed = etcdPort > 0 && (await tcpProbe({ host: single.address, port: etcdPort }));
+      const isDown = condition.state === 'unknown' && condition.reason !== 'starting';
+      return {
+        etcd: view.etcd.state,
+        etcdDetail: view.etcd.detail,
+        reachesEtcdPort: probed === 'open',
+        registryError: isDown ? condition.detail || condition.reason : '',
+        hasReadRegistry: engine.viewed,
+        follows: parts.replication
+          .links()
+          .some(
+            ({ direction, cluster, state }) =>
+              direction === 'import' && cluster === config.clusterName && state === 'connected',
+          ),
+        sites: importedSites(parts),
+      };
+    },
+
+    async handOver({ rules, heldJson }) {
+      waitingFor();
+      await applyEdits(configAccess, ruleEdits(rules, configAccess.view().values));
+      await parts.coordinator.inherit?.(JSON.parse(heldJson) as HeldRemoval[]);
+      return {};
+    },
+
+    async dismiss() {
+      const { single } = waitingFor();
+      logger.warn({ by: single.name }, `${single.name} has cancelled the switch: leaving the site`);
+      const removals = siteKeyRemovals(configAccess.view().values);
+      await applyEdits(configAccess, [
+        ...identityEdits(config.clusterName, configAccess.view().values),
+        ...removals.filter(({ key }) => !isOfRules(key)),
+      ]);
+      parts.closedPool?.end();
+      leavePool(config.dataDir);
+      const { file } = configAccess.view();
+      for (const name of [`${file}.previous`, siteFilesFolder, snapshotName]) {
+        rmSync(path.resolve(config.dataDir, name), { recursive: true, force: true });
+      }
+      restartSoon(parts);
+      return {};
+    },
+  };
+}

@@ -1,0 +1,50 @@
+// What the guided way needs of the running daemon.
+
+import type { ConfigAccess } from '../../config/live/types.ts';
+import type { Config } from '../../config/schema.ts';
+import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
+import type { PoolAdmin } from '../../mesh/pool-admin.ts';
+import type { Replication } from '../../mesh/replication/replication.ts';
+import type { ClosedPool } from '../../mesh/trust/closed-pool.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import type { ReplicaEngine } from '../../sync/engine.ts';
+import type { Coordinator } from '../coordinator.ts';
+import type { ClusterOperations } from '../operations.ts';
+import type { ModeSwitch } from './switch.ts';
+
+export interface GuideParts {
+  readonly config: Config;
+  readonly configAccess: ConfigAccess;
+  readonly version: string;
+  /** The identity by which the pool knows the registry of this site. */
+  readonly registry: string;
+  /** `undefined` if the pool is open. */
+  readonly closedPool: ClosedPool | undefined;
+  readonly poolAdmin: PoolAdmin;
+  readonly gossip: Pick<GossipPool, 'node' | 'members' | 'forceLeave'>;
+  /** The syncers of this site in any state, including this one. */
+  readonly syncers: () => readonly PoolMember[];
+  readonly replication: Pick<Replication, 'links'>;
+  readonly engine: Pick<ReplicaEngine, 'status' | 'viewed'>;
+  readonly coordinator: Pick<Coordinator, 'store' | 'inherit'>;
+  /** `undefined` unless this syncer takes part in an election. */
+  readonly cluster: ClusterOperations | undefined;
+  readonly modeSwitch: ModeSwitch;
+  readonly restart: () => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Restarts after the answer to the present request has been sent. */
+export function restartSoon({ clock, restart }: Pick<GuideParts, 'clock' | 'restart'>): void {
+  clock.after(200, restart);
+}
+
+/** Returns the sites whose whole export this syncer has, and keeps receiving. */
+export function importedSites({ engine }: Pick<GuideParts, 'engine'>): string[] {
+  return engine
+    .status()
+    .peers.filter(({ link, isWhole }) => link === 'connected' && isWhole !== false)
+    .map(({ cluster }) => cluster);
+}

@@ -1,0 +1,130 @@
+// Gathers the facts that the checks before the switch need, from this machine and from the two others.
+
+import { status, type ServiceError } from '@grpc/grpc-js';
+import { createServer } from 'node:net';
+import { errorMessage } from '../../../proto/error-message.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import type { NewMachine } from '../../../proto/gen/syncer/control/v1/replicas.ts';
+import type { Config } from '../../config/schema.ts';
+import { readTags } from '../../mesh/membership/tags.ts';
+import { callPool } from '../../mesh/trust/call.ts';
+import { credentialsFor } from '../../mesh/trust/certificates.ts';
+import type { ClosedPool } from '../../mesh/trust/closed-pool.ts';
+import { hostPort } from '../../support/address.ts';
+import { listenOn } from '../../support/listen.ts';
+import { tcpProbe } from '../../support/tcp-probe.ts';
+import { findEtcd } from '../etcd-member/binary.ts';
+import type { MachineFacts, SwitchFacts } from './checks.ts';
+import { importedSites, type GuideParts } from './parts.ts';
+
+const timeoutMs = 5_000;
+
+/** Returns the other machines of this site: those in the pool, and those that have used an invitation. */
+export function machinesOf({ closedPool, gossip, syncers }: GuideParts): NewMachine[] {
+  const members = syncers().filter(({ name }) => name !== gossip.node);
+  const present = members.filter((one) => one.status !== 'left').map(({ name }) => name);
+  const names = new Set([...present, ...(closedPool?.replicaInvitations.used ?? [])]);
+  return [...names].sort().map((node) => {
+    const member = members.find(({ name }) => name === node);
+    const tags = member && readTags(member);
+    if (member === undefined || tags === undefined) {
+      return { node, address: '', state: 'joining', version: '' };
+    }
+    return {
+      node,
+      address: hostPort(member.address, tags.rpcPort),
+      state: member.status === 'alive' ? 'arrived' : 'away',
+      version: tags.version ?? '',
+    };
+  });
+}
+
+/** Returns where and how to call another syncer of this site. */
+export function targetOf(pool: ClosedPool, { address }: NewMachine, withinMs = timeoutMs) {
+  return { address, credentials: credentialsFor(pool, pool.site), timeoutMs: withinMs };
+}
+
+/** Keeps the port of the etcd member open while `run` runs. Rejects with `listen.…`. */
+export async function whileListening<Result>(
+  config: Config,
+  run: () => Promise<Result>,
+): Promise<Result> {
+  const server = createServer((socket) => socket.destroy());
+  const at = { host: config.gossip.bind.host, port: config.cluster.port };
+  await listenOn(server, at, '--cluster-port');
+  try {
+    return await run();
+  } finally {
+    await new Promise((resolve) => server.close(resolve));
+  }
+}
+
+/** Returns the function that gathers the facts. Calls at the same time share one attempt, since it opens a port. */
+export function createProbe(parts: GuideParts): () => Promise<SwitchFacts> {
+  const { config } = parts;
+  let running: Promise<SwitchFacts> | undefined;
+  let etcdVersion: string | undefined;
+
+  const gather = async (): Promise<SwitchFacts> => {
+    const own = {
+      node: parts.gossip.node,
+      version: parts.version,
+      settings: settingsProblem(parts),
+      sites: importedSites(parts),
+    };
+    const ask = (etcdPort: number): Promise<MachineFacts[]> =>
+      Promise.all(machinesOf(parts).map((machine) => askMachine(parts, machine, etcdPort)));
+    if (config.cluster.etcd.length > 0) return { ...own, etcd: undefined, machines: await ask(0) };
+
+    const { port, etcdBinary } = config.cluster;
+    let programError: string | undefined;
+    let portError: string | undefined;
+    try {
+      etcdVersion ??= (await findEtcd(etcdBinary)).version;
+    } catch (error) {
+      programError = errorMessage(error);
+    }
+    const machines = await whileListening(config, () => ask(port)).catch(() => {
+      portError = hostPort(config.gossip.bind.host, port);
+      return ask(0);
+    });
+    return { ...own, etcd: { port, version: etcdVersion, programError, portError }, machines };
+  };
+  return () => (running ??= gather().finally(() => (running = undefined)));
+}
+
+async function askMachine(
+  { closedPool, syncers }: GuideParts,
+  machine: NewMachine,
+  etcdPort: number,
+): Promise<MachineFacts> {
+  const member = syncers().find(({ name }) => name === machine.node);
+  const tags = member && readTags(member);
+  const known = { ...machine, etcdVersion: tags?.etcd ?? '' };
+  if (closedPool === undefined || member?.status !== 'alive' || tags === undefined) {
+    return { ...known, readiness: undefined };
+  }
+  const at = { host: member.address, port: tags.clusterPort };
+  const [readiness, probed] = await Promise.all([
+    callPool('reportReadiness', { etcdPort }, targetOf(closedPool, machine)).catch(
+      (error: unknown) =>
+        (error as ServiceError).code === status.UNIMPLEMENTED ? ('older' as const) : undefined,
+    ),
+    tags.etcd === undefined ? 'open' : tcpProbe(at),
+  ]);
+  const closedEtcdPort = probed === 'open' ? undefined : hostPort(at.host, at.port);
+  return { ...known, readiness, closedEtcdPort };
+}
+
+function settingsProblem({ configAccess }: GuideParts): SwitchFacts['settings'] {
+  const mode = configAccess.view().values.find(({ key }) => key === 'mode');
+  if (mode?.locked === true) return { reason: 'mode-locked', detail: mode.source };
+  const { problems, restartKeys, waiting, rules } = configAccess.status();
+  const [problem] = problems;
+  if (problem !== undefined) {
+    return { reason: 'file', detail: new SyncerError(problem.code, problem.parameters).message };
+  }
+  if (waiting > 0 || rules?.doubt !== undefined) return { reason: 'rules-wait', detail: '' };
+  const keys = restartKeys.filter((key) => key !== 'mode');
+  return keys.length === 0 ? undefined : { reason: 'restart-due', detail: keys.join(', ') };
+}

@@ -1,0 +1,126 @@
+// The settings that all syncers of a site have in common, as an invitation carries them to a new machine.
+
+import path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { Setting } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import { replaceFile } from '../../../proto/replace-file.ts';
+import type { ConfigEdit, ConfigView } from '../../config/live/types.ts';
+import { isOfRules } from '../../config/rule-values.ts';
+import type { Config } from '../../config/schema.ts';
+import { isLoopback } from '../../support/address.ts';
+import { makeDirectory } from '../../support/make-directory.ts';
+import { readConfigured } from '../../support/renewed-certificates.ts';
+
+type Values = ConfigView['values'];
+
+/** All other keys are about one machine: its names, addresses, directories, page and log. */
+const siteKey =
+  /^(?:(?:registry|rules|guard|reach|peers|objectives|canary|notify)(?:\.|$)|gossip\.profile$|cluster\.etcd(?:$|Tls\.|Credentials\.))/;
+/** These name a file, whose content is sent instead. */
+const fileKey = /^(?:registry\.tls|cluster\.etcdTls)\.(?:ca|cert|key)$/;
+const addressKeys: readonly string[] = ['registry.addresses', 'cluster.etcd'];
+/** Where a flag or a variable sets one of these differently, the machine cannot be a replica of this site. */
+const essentialKeys: readonly string[] = ['mode', 'clusterName', 'registry.kind'];
+
+/** The folder in the data directory for the files that came with an invitation. */
+export const siteFilesFolder = 'site-files';
+
+export const isSiteKey = (key: string): boolean => siteKey.test(key);
+
+/** Returns the site's settings that differ from the defaults, with their secrets. Throws `tls.file-unreadable`. */
+export function siteSettingsOf(values: Values, config: Config): Setting[] {
+  return values.flatMap(({ key, value, source }) => {
+    // The default address means the inviter's machine, too.
+    const isImplied =
+      source === 'default' && key !== 'registry.addresses' && key !== 'registry.kind';
+    if (!isSiteKey(key) || isImplied || value === undefined) return [];
+    const plain = value === '(hidden)' ? valueAt(config, key) : value;
+    const sent = fileKey.test(key) ? readConfigured(key, String(valueAt(config, key))) : plain;
+    return [{ key, valueJson: JSON.stringify(sent) }];
+  });
+}
+
+/** Returns all rules, including those at their defaults. */
+export function ruleSettingsOf(values: Values): Setting[] {
+  return values
+    .filter(({ key }) => isOfRules(key))
+    .map(({ key, value }) => ({ key, valueJson: JSON.stringify(value) }));
+}
+
+/** Returns the edits that give this machine exactly these rules, in its file and at the site. */
+export function ruleEdits(rules: readonly Setting[], values: Values): readonly ConfigEdit[] {
+  return rules.flatMap(({ key, valueJson }) => {
+    const value: unknown = JSON.parse(valueJson);
+    const own = values.find((one) => one.key === key);
+    const isSame = own?.source !== 'site' && isDeepStrictEqual(own?.value, value);
+    return isOfRules(key) && !isSame ? [{ key, value }] : [];
+  });
+}
+
+/** Returns the edits that make this machine a replica of `site`, before its settings are known. */
+export function identityEdits(site: string, values: Values): readonly ConfigEdit[] {
+  // `pool.closed` keeps a machine that has lost its membership from writing.
+  const wanted = Object.entries({ mode: 'cluster', clusterName: site, 'pool.closed': true });
+  return withoutLocked(
+    wanted.map(([key, value]) => ({ key, value })),
+    values,
+  );
+}
+
+export interface Adoption {
+  readonly settings: readonly Setting[];
+  /** The host at which the inviter answered. */
+  readonly inviterHost: string;
+  readonly dataDir: string;
+}
+
+/** Stores the files among the settings, and returns the edits that replace this machine's settings of the site. */
+export function adoptSettings(adoption: Adoption, values: Values): readonly ConfigEdit[] {
+  const { inviterHost, dataDir } = adoption;
+  const edits = adoption.settings
+    .filter(({ key }) => isSiteKey(key))
+    .map(({ key, valueJson }): ConfigEdit => {
+      const value: unknown = JSON.parse(valueJson);
+      if (fileKey.test(key)) return { key, value: storeFile(dataDir, key, String(value)) };
+      if (!addressKeys.includes(key)) return { key, value };
+      return { key, value: (value as string[]).map((url) => seenFrom(url, inviterHost)) };
+    });
+  const removals = siteKeyRemovals(values).filter(({ key }) => !edits.some((e) => e.key === key));
+  return withoutLocked([...removals, ...edits], values);
+}
+
+/** Returns the edits that remove the settings of the site from this machine's file. */
+export function siteKeyRemovals(values: Values): readonly ConfigEdit[] {
+  return values
+    .filter(({ key, source, locked }) => isSiteKey(key) && source !== 'default' && !locked)
+    .map(({ key }) => ({ key, value: undefined }));
+}
+
+/** A flag or a variable is deliberate, so it stays. An essential key that differs is left for the check to refuse. */
+function withoutLocked(edits: readonly ConfigEdit[], values: Values): readonly ConfigEdit[] {
+  return edits.filter(({ key, value }) => {
+    const own = values.find((one) => one.key === key);
+    return own?.locked !== true || (essentialKeys.includes(key) && own.value !== value);
+  });
+}
+
+/** At the inviter, a loopback address means the inviter's machine. */
+function seenFrom(address: string, inviterHost: string): string {
+  const url = new URL(address);
+  if (!isLoopback(url.hostname) || isLoopback(inviterHost)) return address;
+  url.hostname = inviterHost.includes(':') ? `[${inviterHost}]` : inviterHost;
+  return url.href.replace(/\/$/, '');
+}
+
+function storeFile(dataDir: string, key: string, content: string): string {
+  const file = path.join(dataDir, siteFilesFolder, `${key}.pem`);
+  makeDirectory(path.dirname(file));
+  replaceFile(file, content);
+  return file;
+}
+
+function valueAt(config: Config, key: string): unknown {
+  return key
+    .split('.')
+    .reduce<unknown>((found, name) => (found as Record<string, unknown>)[name], config);
+}

@@ -1,0 +1,139 @@
+// The switch of a single syncer to cluster mode. A file in the data directory records that it is under way, so that the
+// syncer goes back to single mode if it does not become a working replica, even after a crash.
+
+import { readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import * as z from 'zod';
+import { errorMessage } from '../../../proto/error-message.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import type { SwitchFailure } from '../../../proto/gen/syncer/control/v1/replicas.ts';
+import type { ConfigAccess, ConfigEdit } from '../../config/live/types.ts';
+import { every, type Clock, type Timer } from '../../support/clock.ts';
+import type { Logger } from '../../support/logger.ts';
+import { writeJson } from '../../support/write-json.ts';
+import type { ClusterView } from '../operations.ts';
+
+const fileName = 'switch.json';
+const recordSchema = z.object({
+  failure: z.object({ atMs: z.number(), reason: z.string(), detail: z.string() }).optional(),
+});
+
+const pollIntervalMs = 500;
+/** Usually the two other replicas lead meanwhile, so waiting costs nothing. */
+const joinTimeoutMs = 90_000;
+/** Without both other machines, etcd has no quorum and nobody leads. A start finds them sooner than this. */
+const machinesTimeoutMs = 10_000;
+
+export interface SwitchOptions {
+  readonly dataDir: string;
+  readonly configAccess: Pick<ConfigAccess, 'view' | 'apply'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class ModeSwitch {
+  readonly #options: SwitchOptions;
+  #record: z.output<typeof recordSchema> | undefined;
+
+  constructor(options: SwitchOptions) {
+    this.#options = options;
+    try {
+      this.#record = recordSchema.parse(JSON.parse(readFileSync(this.#file, 'utf8')));
+    } catch {
+      // There was no switch.
+    }
+  }
+
+  get isUnderWay(): boolean {
+    return this.#record !== undefined && this.#record.failure === undefined;
+  }
+
+  /** Why the last switch was undone. */
+  get failure(): SwitchFailure | undefined {
+    return this.#record?.failure;
+  }
+
+  /** Sets `mode: cluster`, which takes effect with the next start. */
+  async begin(): Promise<void> {
+    this.#store({});
+    try {
+      await applyEdits(this.#options.configAccess, [{ key: 'mode', value: 'cluster' }]);
+    } catch (error) {
+      this.forget();
+      throw error;
+    }
+  }
+
+  /** Sets `mode: single`, which takes effect with the next start. */
+  async goBack(): Promise<void> {
+    await applyEdits(this.#options.configAccess, [{ key: 'mode', value: 'single' }]);
+  }
+
+  /** Undoes a switch that is under way. Returns whether it did. */
+  async abandon(reason: 'start' | 'machines' | 'etcd', detail: string): Promise<boolean> {
+    const { clock, logger } = this.#options;
+    if (!this.isUnderWay) return false;
+    logger.error({ reason, detail }, `the switch to cluster mode failed, and is undone: ${detail}`);
+    try {
+      await this.goBack();
+      this.#store({ failure: { atMs: clock.nowMs(), reason, detail } });
+      return true;
+    } catch (error) {
+      logger.error({ error: errorMessage(error) }, 'the switch could not be undone');
+      return false;
+    }
+  }
+
+  forget(): void {
+    rmSync(this.#file, { force: true });
+    this.#record = undefined;
+  }
+
+  /** Follows the first start in cluster mode, and calls `ended` once the switch has succeeded or was undone. */
+  watch(view: () => ClusterView | undefined, ended: (hasSucceeded: boolean) => void): Timer {
+    const { clock, logger } = this.#options;
+    const startedMs = clock.monotonicMs();
+    let completeMs = startedMs;
+    const timer = every(clock, pollIntervalMs, () => {
+      const nowMs = clock.monotonicMs();
+      const { leader, trouble, etcd, replicas = [] } = view() ?? {};
+      if (leader !== undefined && trouble === undefined && etcd?.state === 'answering') {
+        timer.cancel();
+        this.forget();
+        logger.info({ leader: leader.node }, 'the switch to cluster mode is complete');
+        ended(true);
+        return;
+      }
+      if (replicas.filter(({ status }) => status === 'alive').length >= 3) completeMs = nowMs;
+      const isLost = nowMs - completeMs >= machinesTimeoutMs;
+      if (!isLost && nowMs - startedMs < joinTimeoutMs) return;
+      timer.cancel();
+      const away = replicas.filter(({ status }) => status !== 'alive').map(({ node }) => node);
+      const undone = isLost
+        ? this.abandon('machines', away.join(', '))
+        : this.abandon('etcd', etcd?.detail ?? '');
+      void undone.then((isUndone) => isUndone && ended(false));
+    });
+    return timer;
+  }
+
+  get #file(): string {
+    return path.join(this.#options.dataDir, fileName);
+  }
+
+  #store(record: z.output<typeof recordSchema>): void {
+    writeJson(this.#options.dataDir, fileName, record);
+    this.#record = record;
+  }
+}
+
+/** Writes edits into the configuration file. Rejects with the first problem. */
+export async function applyEdits(
+  access: Pick<ConfigAccess, 'view' | 'apply'>,
+  edits: readonly ConfigEdit[],
+): Promise<void> {
+  // Without edits, `apply` would confirm rules that wait for a person.
+  if (edits.length === 0) return;
+  const [problem] = (await access.apply(access.view().version, edits)).problems;
+  if (problem !== undefined) throw new SyncerError(problem.code, problem.parameters);
+}

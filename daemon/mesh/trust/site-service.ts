@@ -1,0 +1,25 @@
+// What a syncer answers only to the other syncers of its own site. `ha/guide` provides it.
+
+import type {
+  DismissResponse,
+  HandOverRequest,
+  HandOverResponse,
+  Readiness,
+  ReadinessRequest,
+  SiteSettings,
+} from '../../../proto/gen/syncer/pool/v1/pool.ts';
+
+/** The answers of a replica to the single syncer that it waits for. */
+export interface StandbyService {
+  reportReadiness(request: ReadinessRequest): Promise<Readiness>;
+  handOver(request: HandOverRequest): Promise<HandOverResponse>;
+  dismiss(): Promise<DismissResponse>;
+}
+
+export interface SiteService {
+  /** For a machine that has presented an invitation for a replica. */
+  settings(): SiteSettings;
+  /** Whether each replica runs an etcd member of its own. */
+  readonly needsEtcd: boolean;
+  readonly standby: StandbyService;
+}

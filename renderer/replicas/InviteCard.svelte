@@ -1,0 +1,117 @@
+<!-- Makes the invitations for the missing machines, and shows their codes until they are used. -->
+<script lang="ts" module>
+  import type { InviteReplicasResponse } from '../../proto/gen/syncer/control/v1/replicas.ts';
+
+  /** The daemon stores no code, so the codes outlive this page. */
+  let made = $state.raw<InviteReplicasResponse | undefined>();
+</script>
+
+<script lang="ts">
+  import Copy from '@lucide/svelte/icons/copy';
+  import type { ReplicaSetup } from '../../proto/gen/syncer/control/v1/replicas.ts';
+  import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
+  import StateBadge from '../components/StateBadge.svelte';
+  import { getHost } from '../lib/context.ts';
+  import { copyText } from '../lib/copy-text.ts';
+  import { clock } from '../lib/daemon-state.svelte.ts';
+  import { formatTime } from '../lib/format.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { noteFailure } from '../lib/order.ts';
+  import { siteSize } from './view.ts';
+
+  interface Props {
+    title: string;
+    setup: ReplicaSetup;
+    onchange: () => Promise<void>;
+  }
+  const { title, setup, onchange }: Props = $props();
+  const { t } = language;
+  const { daemon } = getHost();
+
+  let isBusy = $state(false);
+  /** The answer from before the codes were made. It stays while the daemon restarts to open its ports. */
+  let madeWith = $state.raw<ReplicaSetup | undefined>();
+  const missing = $derived(siteSize - 1 - setup.machines.length);
+  const open = $derived(madeWith === setup ? (made?.ids ?? []) : setup.openInvitations);
+  const codes = $derived(
+    (made?.codes ?? []).flatMap((code, at) =>
+      open.includes(made?.ids[at] ?? '') ? [{ code, number: at + 1 }] : [],
+    ),
+  );
+
+  async function invite(): Promise<void> {
+    isBusy = true;
+    try {
+      made = await daemon.inviteReplicas({});
+      madeWith = setup;
+      await onchange();
+    } catch (error) {
+      noteFailure(error, t);
+    }
+    isBusy = false;
+  }
+</script>
+
+<Card {title} padded>
+  <div class="section">
+    {#if missing <= 0}
+      <StateBadge tone="good" calm word={t('ui.replicas.both-in')} />
+    {:else if setup.obstacle !== ''}
+      <p class="second">{t('ui.replicas.obstacle', { obstacle: setup.obstacle })}</p>
+      {#if setup.obstacle === 'open'}
+        <div class="tools"><Button href="#/clusters">{t('ui.nav.clusters')}</Button></div>
+      {/if}
+    {:else}
+      <p class="second">{t('ui.replicas.invite-about')}</p>
+      {#each codes as { code, number } (code)}
+        <div class="code note" role="group" aria-label={t('ui.replicas.code', { number })}>
+          <code>{code}</code>
+          <div class="tools">
+            <Button size="low" icon={Copy} onclick={() => void copyText(code, t)}
+              >{t('ui.do.copy')}</Button
+            >
+            <Button size="low" kind="quiet" onclick={() => void copyText(`syncer join ${code}`, t)}
+              >{t('ui.replicas.copy-command')}</Button
+            >
+          </div>
+        </div>
+      {/each}
+      {#if made !== undefined && codes.length > 0}
+        <p class="small quiet">
+          {t('ui.replicas.codes-until', {
+            until: formatTime(made.expiresMs, clock.todayMs, language.locale),
+            addresses: made.addresses.join(t('ui.app.list-separator')),
+          })}
+        </p>
+      {:else}
+        {#if open.length > 0}
+          <p class="small quiet">{t('ui.replicas.codes-hidden', { count: open.length })}</p>
+        {/if}
+        <div class="tools">
+          <Button
+            kind={setup.phase === 'alone' ? 'main' : 'plain'}
+            does="inviteReplicas"
+            disabled={isBusy}
+            onclick={() => void invite()}
+            >{open.length > 0
+              ? t('ui.replicas.invite-again')
+              : t('ui.replicas.invite', { count: missing })}</Button
+          >
+        </div>
+      {/if}
+    {/if}
+  </div>
+</Card>
+
+<style>
+  .code {
+    display: flex;
+    flex-direction: column;
+    gap: 6px;
+  }
+  code {
+    overflow-wrap: anywhere;
+    user-select: all;
+  }
+</style>

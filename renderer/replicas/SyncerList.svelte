@@ -1,0 +1,131 @@
+<!-- What `syncer cluster status` prints: each syncer, the leader, the quorum and etcd, with a hand-over. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { renderText } from '../../proto/health.ts';
+  import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
+  import Dialog from '../components/Dialog.svelte';
+  import Failed from '../components/Failed.svelte';
+  import Loading from '../components/Loading.svelte';
+  import StateBadge from '../components/StateBadge.svelte';
+  import { getHost } from '../lib/context.ts';
+  import { clock } from '../lib/daemon-state.svelte.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { carryOut } from '../lib/order.ts';
+  import type { FollowedSyncers } from './site-syncers.svelte.ts';
+  import { canHandOver, quorumOf, quorumTones, roleTones } from './view.ts';
+
+  const { syncers, actions: more }: { syncers: FollowedSyncers; actions?: Snippet } = $props();
+  const { t } = language;
+  const { daemon } = getHost();
+  const resource = $derived(syncers.resource);
+  const cluster = $derived(resource.value?.cluster);
+  const quorum = $derived(cluster && syncers.isCurrent ? quorumOf(cluster) : 'unknown');
+  const notes = $derived.by(() => {
+    if (cluster === undefined || !syncers.isCurrent) return [];
+    const { trouble, oneMayFail, oneMayFailText, etcd } = cluster;
+    const said = (text: Text | undefined): string[] =>
+      text === undefined ? [] : [renderText(text, t, clock.daemonMs)];
+    const isPlain = oneMayFail === true && cluster.replicas.every((one) => one.etcd !== 'foreign');
+    const reason = said(trouble ?? (isPlain ? undefined : oneMayFailText));
+    if (etcd === undefined) return reason;
+    const { encrypted: _, encryptedText, ...facts } = etcd;
+    return [...reason, t('cli.say.cluster-etcd', facts), ...said(encryptedText)];
+  });
+
+  let isAsking = $state(false);
+  let isBusy = $state(false);
+
+  async function handOver(): Promise<void> {
+    isBusy = true;
+    await carryOut(daemon.transferLeader({}), t, ({ to }) => t('ui.replicas.handed-over', { to }));
+    await resource.refresh();
+    isBusy = false;
+    isAsking = false;
+  }
+</script>
+
+<Card title={t('ui.replicas.title')}>
+  {#snippet actions()}
+    {#if cluster && syncers.isCurrent && canHandOver(cluster)}
+      <Button size="low" does="transferLeader" onclick={() => (isAsking = true)}
+        >{t('ui.replicas.hand-over')}</Button
+      >
+    {/if}
+    {@render more?.()}
+  {/snippet}
+  {#if cluster === undefined}
+    <div class="notes quiet">
+      {#if resource.error !== undefined}
+        <Failed
+          what={t('ui.replicas.what')}
+          error={resource.error}
+          onretry={() => void resource.refresh()}
+        />
+      {/if}
+      <Loading brief text={t('ui.replicas.loading')} error={resource.error} />
+    </div>
+  {:else}
+    <table>
+      <thead>
+        <tr>
+          <th scope="col">{t('ui.replicas.column.node')}</th>
+          <th scope="col">{t('ui.replicas.column.role')}</th>
+          <th scope="col" class="wide">{t('ui.replicas.column.address')}</th>
+          <th scope="col" class="wide">{t('ui.replicas.column.version')}</th>
+        </tr>
+      </thead>
+      <tbody>
+        {#each syncers.rows as { node, isSelf, role, address, version } (node)}
+          <tr>
+            <th scope="row">
+              {node}
+              {#if isSelf}<span class="tag">{t('ui.replicas.this')}</span>{/if}
+            </th>
+            <td>
+              <StateBadge
+                tone={roleTones[role]}
+                word={t(`ui.replicas.role.${role}`)}
+                calm={role !== 'leads'}
+              />
+            </td>
+            <td class="wide words second">{address || '–'}</td>
+            <td class="wide second">{version || '–'}</td>
+          </tr>
+        {/each}
+      </tbody>
+    </table>
+    <div class="notes">
+      <StateBadge tone={quorumTones[quorum]} word={t(`ui.replicas.quorum.${quorum}`)} />
+      {#each notes as note (note)}<p class="small quiet">{note}</p>{/each}
+    </div>
+  {/if}
+</Card>
+
+{#if isAsking}
+  {@const leader = cluster?.leader ?? ''}
+  <Dialog
+    title={t('ui.replicas.hand-over-title', { leader })}
+    verb={t('ui.replicas.hand-over-verb')}
+    busy={isBusy}
+    onconfirm={() => void handOver()}
+    oncancel={() => (isAsking = false)}
+  >
+    <p>{t('ui.replicas.hand-over-about', { leader })}</p>
+  </Dialog>
+{/if}
+
+<style>
+  .notes {
+    display: flex;
+    flex-direction: column;
+    align-items: flex-start;
+    gap: var(--space-1);
+    padding: var(--space-3) var(--space-4);
+    border-top: 1px solid var(--line);
+  }
+  .tag {
+    margin-inline-start: var(--space-1);
+  }
+</style>
