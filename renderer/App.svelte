@@ -26,6 +26,7 @@
   import SitePage from './site/SitePage.svelte';
   import LogsPage from './logs/LogsPage.svelte';
   import OverviewPage from './overview/OverviewPage.svelte';
+  import ReplicasPage from './replicas/ReplicasPage.svelte';
   import ServicesPage from './services/ServicesPage.svelte';
   import { draftsOf } from './settings/drafts.svelte.ts';
   import SettingsPage from './settings/SettingsPage.svelte';
@@ -47,6 +48,7 @@
     logs: LogsPage,
     settings: SettingsPage,
     site: SitePage,
+    replicas: ReplicasPage,
     wizard: WizardPage,
   };
   const View = $derived(views[router.route.page]);

@@ -80,6 +80,27 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     'zh-CN': '预览、执行或撤销对已停用站点的同步实例的移除。',
   },
   expel: { en: 'Permanently removes a site from the pool.', 'zh-CN': '将站点永久移出集群池。' },
+  cluster: {
+    en: 'The replicas of this site, their leader and their etcd.',
+    'zh-CN': '本站点的节点、主节点及其 etcd。',
+  },
+  transferLeader: { en: 'Makes another replica the leader.', 'zh-CN': '让另一个节点成为主节点。' },
+  replicaSetup: {
+    en: 'From one syncer to three: the machines that have arrived, and the checks.',
+    'zh-CN': '从一个同步器到三个：已到达的机器和各项检查。',
+  },
+  inviteReplicas: {
+    en: 'Makes invitations for more syncers of this site.',
+    'zh-CN': '为本站点的更多同步器生成邀请。',
+  },
+  switchToCluster: {
+    en: 'Switches from one syncer to three.',
+    'zh-CN': '从一个同步器切换到三个。',
+  },
+  cancelReplicas: {
+    en: 'Withdraws those invitations, and dismisses the waiting machines.',
+    'zh-CN': '撤回这些邀请，并让等待中的机器离开。',
+  },
   secure: { en: 'Secures an open pool.', 'zh-CN': '加固开放的集群池。' },
   activity: { en: 'The audit log, newest first.', 'zh-CN': '审计日志，最新在前。' },
   incidents: {

@@ -3,6 +3,7 @@
 import { exportLinks } from '../api/control/export-links.ts';
 import { lookupAtPeer } from '../api/control/peer-lookup.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
+import type { ReplicaGuide } from '../ha/guide/guide.ts';
 import type { ClusterOperations } from '../ha/operations.ts';
 import type { JoinState } from '../mesh/membership/join-loop.ts';
 import { checkContextOf } from '../monitor/diagnostics/context.ts';
@@ -15,6 +16,7 @@ import type { Stores } from './start-site.ts';
 
 export interface ControlParts extends MeshParts, AdminParts, Stores {
   readonly replicas: ClusterOperations | undefined;
+  readonly guide: ReplicaGuide;
 }
 
 /** A name may stand for several machines, and none of them answers. Readers expect one failure for it. */
@@ -55,6 +57,7 @@ export function controlBackend(
     config: context.configAccess,
     clock,
     replicas: parts.replicas,
+    guide: parts.guide,
     logger: context.loggerOf('control'),
     joinState: () => onePerAddress(membership.join),
     poolView: () => membership.view,

@@ -5,6 +5,8 @@ import type { GossipAddress } from '../../proto/gen/syncer/replication/v1/replic
 import { answerLookup, lookupQuery } from '../api/control/lookup.ts';
 import { lookupSource } from '../api/control/peer-lookup.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
+import { startReplicaGuide } from '../ha/guide/guide.ts';
+import type { GuideParts } from '../ha/guide/parts.ts';
 import { gossipAddressClient, ownGossipAddress } from '../mesh/gossip-address.ts';
 import { createGossipPool } from '../mesh/gossip/worker/worker-pool.ts';
 import { Claim } from '../mesh/membership/claim.ts';
@@ -218,4 +220,23 @@ export function startPoolAdmin(context: StartContext, parts: MeshParts) {
   });
   onStop('other sites', () => otherSites.stop());
   return { closeSite, poolAdmin, otherSites };
+}
+
+/** Starts the guided way from one syncer to three. */
+export function startGuide(
+  context: StartContext,
+  parts: MeshParts & Pick<GuideParts, 'poolAdmin' | 'modeSwitch' | 'cluster'>,
+) {
+  const guide = startReplicaGuide({
+    ...context,
+    ...parts,
+    registry: parts.site.registry,
+    closedPool: parts.site.security.pool,
+    gossip: parts.pool,
+    syncers: () => parts.membership.view.replicas,
+    restart: () => context.requestExit('restart'),
+    logger: context.loggerOf('cluster'),
+  });
+  context.onStop('guide', () => guide.stop());
+  return guide;
 }

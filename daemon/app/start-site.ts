@@ -9,6 +9,7 @@ import type { Config } from '../config/schema.ts';
 import { keptIdentity, rememberName } from '../config/site-name.ts';
 import { createStandalone } from '../ha/coordinator-standalone.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
+import { ModeSwitch } from '../ha/guide/switch.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
 import { registryIdentity } from '../mesh/membership/tags.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
@@ -63,7 +64,13 @@ export async function openStores(context: StartContext, site: Site) {
     { directory: config.dataDir },
     { clock, random, logger: loggerOf('store') },
   );
-  const coordinator = await createCoordinator(context, site, sqlite);
+  const modeSwitch = new ModeSwitch({
+    dataDir: config.dataDir,
+    configAccess: context.configAccess,
+    clock,
+    logger: loggerOf('cluster'),
+  });
+  const coordinator = await createCoordinator(context, site, sqlite, modeSwitch);
   onStop('store', () => coordinator.store.close());
   const { pool, markers } = site.security;
   const storage = watchStorage({
@@ -74,13 +81,14 @@ export async function openStores(context: StartContext, site: Site) {
     files: pool === undefined ? [site.auth.tokens] : [pool, site.auth.tokens],
   });
   onStop('storage', () => storage.stop());
-  return { coordinator, storage };
+  return { coordinator, storage, modeSwitch };
 }
 
 async function createCoordinator(
   { config, clock, random, loggerOf, requestExit }: StartContext,
   { cluster, node, registry, security }: Site,
   sqlite: Store,
+  modeSwitch: ModeSwitch,
 ): Promise<Coordinator> {
   if (config.mode === 'single') return createStandalone(sqlite);
   // Loaded only for a cluster: the client for etcd is large.
@@ -95,7 +103,10 @@ async function createCoordinator(
     etcdBinary: config.cluster.etcdBinary,
     listenHost: config.gossip.bind.host,
     closedPool: security.pool,
-    refused: () => requestExit('refused'),
+    refused: (reason) =>
+      void modeSwitch
+        .abandon('etcd', reason)
+        .then((isUndone) => requestExit(isUndone ? 'restart' : 'refused')),
     clock,
     random,
     logger: loggerOf('cluster'),

@@ -15,6 +15,7 @@ import type { ExitReason, StartContext, SyncerDependencies } from './start-conte
 import {
   startCoordinator,
   startGossip,
+  startGuide,
   startMembership,
   startPoolAdmin,
   startReplication,
@@ -84,11 +85,13 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     const mesh = startMembership(context, withGossip);
     const replicas = startCoordinator(context, mesh);
     const admin = startPoolAdmin(context, mesh);
+    const guide = startGuide(context, { ...stores, ...mesh, ...admin, cluster: replicas });
     const { control, metrics, web } = await startApi(context, {
       ...stores,
       ...mesh,
       ...admin,
       replicas,
+      guide,
     });
 
     return {

@@ -239,9 +239,16 @@ export const requests = {
     routes: { secure: body({ finish: z.boolean() }) },
   },
 
-  getCluster: { role: 'viewer' },
-  transferLeader: { role: 'operator', timeoutMs: slow },
+  getCluster: { role: 'viewer', routes: { cluster: empty } },
+  transferLeader: { role: 'operator', timeoutMs: slow, routes: { transferLeader: empty } },
   removeReplica: { role: 'administrator', timeoutMs: slow },
+  getReplicaSetup: { role: 'viewer', timeoutMs: slow, routes: { replicaSetup: empty } },
+  inviteReplicas: {
+    role: 'administrator',
+    routes: { inviteReplicas: mapped(empty.schema, () => ({ addresses: [] })) },
+  },
+  switchToCluster: { role: 'administrator', timeoutMs: slow, routes: { switchToCluster: empty } },
+  cancelReplicas: { role: 'administrator', timeoutMs: slow, routes: { cancelReplicas: empty } },
 
   listActivity: {
     role: 'viewer',

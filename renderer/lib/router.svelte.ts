@@ -14,7 +14,7 @@ export const pages = [
 ] as const;
 
 /** Pages that have no entry in the side bar. */
-const otherPages = ['site', 'wizard'] as const;
+const otherPages = ['site', 'replicas', 'wizard'] as const;
 
 export type MainPage = (typeof pages)[number];
 export type Page = MainPage | (typeof otherPages)[number];

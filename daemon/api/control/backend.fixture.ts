@@ -59,6 +59,22 @@ export function fixtureBackend(
       confirmOverrides: async () => undefined,
       flush: async () => undefined,
     },
+    guide: {
+      setup: async () => {
+        const phase = backend.replicas === undefined ? 'alone' : 'replica';
+        return { phase, machines: [], openInvitations: [], checks: [], obstacle: '' };
+      },
+      invite: async () => ({
+        codes: ['AB', 'CD'],
+        ids: ['1', '2'],
+        expiresMs: 1,
+        addresses: [],
+        restarts: false,
+      }),
+      join: (request) => backend.poolAdmin.join(request),
+      switchMode: async () => order('switch'),
+      cancel: async () => ({ dismissed: [], unreached: [], restarts: false }),
+    },
     poolAdmin: {
       view: () => ({ standing: 'open', sites: [], waiting: [], expelledBy: '', expelled: [] }),
       invite: async () => ({ code: 'ABCDE', expiresMs: 1, addresses: [], restarts: false }),

@@ -2,6 +2,7 @@
 // one, and tests a small one of their own.
 
 import type { GossipPool, PoolProblem } from '../../mesh/gossip/pool.ts';
+import type { ReplicaGuide } from '../../ha/guide/guide.ts';
 import type { ClusterOperations } from '../../ha/operations.ts';
 import type { ConfigAccess } from '../../config/live/types.ts';
 import type { PoolAdmin } from '../../mesh/pool-admin.ts';
@@ -105,6 +106,7 @@ export interface ControlBackend {
   readonly logger: Logger;
   /** `undefined` for a single syncer (`mode: single`). */
   readonly replicas: ClusterOperations | undefined;
+  readonly guide: ReplicaGuide;
   joinState(): JoinState | undefined;
   poolView(): PoolView | undefined;
   /** Problems of the last minutes, one per code and source. */

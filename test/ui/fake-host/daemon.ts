@@ -37,6 +37,7 @@ import { fakeRetire, siteHistoryOf } from './site-history.ts';
 import { makePresence, makeReports } from './services.ts';
 import { ownCluster, sitesOf } from './sites.ts';
 import { makeState, pausesAtStart } from './state.ts';
+import { fakeReplicas } from './replicas.ts';
 import { recordOf } from './record.ts';
 import { makeActivity } from './story.ts';
 import { whySources } from './why-sources.ts';
@@ -265,6 +266,7 @@ export function createFakeDaemon({
     leave: async () => ({ shortLeases: 0 }),
     forceLeave: async () => ({}),
     ...pool.handlers,
+    ...fakeReplicas(state),
     ...recordOf(scenario, activity, startMs, frozenMs !== undefined),
     config: async () => configuration.view(),
     validateConfig: async ({ changes }) => configuration.validate(changes),

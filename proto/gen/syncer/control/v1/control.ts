@@ -21,6 +21,16 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import { Impact, ImpactRequest } from './impact.ts';
+import {
+  CancelReplicasRequest,
+  CancelReplicasResponse,
+  InviteReplicasRequest,
+  InviteReplicasResponse,
+  ReplicaSetup,
+  ReplicaSetupRequest,
+  SwitchToClusterRequest,
+  SwitchToClusterResponse,
+} from './replicas.ts';
 import { ServiceMatrix, ServiceMatrixRequest } from './service_matrix.ts';
 import { ConfigField } from './settings.ts';
 import { SiteHistory, SiteHistoryRequest } from './site_history.ts';
@@ -56,6 +66,8 @@ export interface JoinPoolResponse {
   site: string;
   /** All sites of the pool. */
   sites: string[];
+  /** This syncer has become a replica of that site, with its settings. */
+  replica?: boolean | undefined;
 }
 
 export interface ExpelRequest {
@@ -1526,7 +1538,7 @@ export const JoinPoolRequest: MessageFns<JoinPoolRequest> = {
 };
 
 function createBaseJoinPoolResponse(): JoinPoolResponse {
-  return { site: '', sites: [] };
+  return { site: '', sites: [], replica: undefined };
 }
 
 export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
@@ -1536,6 +1548,9 @@ export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
     }
     for (const v of message.sites) {
       writer.uint32(18).string(v!);
+    }
+    if (message.replica !== undefined) {
+      writer.uint32(24).bool(message.replica);
     }
     return writer;
   },
@@ -1569,6 +1584,14 @@ export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
             message.sites.push(reader.string());
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.replica = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1588,6 +1611,7 @@ export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
     const message = createBaseJoinPoolResponse();
     message.site = object.site ?? '';
     message.sites = object.sites?.map((e) => e) || [];
+    message.replica = object.replica ?? undefined;
     return message;
   },
 };
@@ -15810,6 +15834,60 @@ export const ControlServiceService = {
     responseDeserialize: (value: Buffer): RemoveReplicaResponse =>
       RemoveReplicaResponse.decode(value),
   },
+  /** From one syncer to three: who has arrived, and whether the switch can be made. Asks the new machines. */
+  getReplicaSetup: {
+    path: '/syncer.control.v1.ControlService/GetReplicaSetup' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ReplicaSetupRequest): Buffer =>
+      Buffer.from(ReplicaSetupRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ReplicaSetupRequest => ReplicaSetupRequest.decode(value),
+    responseSerialize: (value: ReplicaSetup): Buffer =>
+      Buffer.from(ReplicaSetup.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ReplicaSetup => ReplicaSetup.decode(value),
+  },
+  /** Makes invitations that give new machines the name, the settings and the rules of this site. */
+  inviteReplicas: {
+    path: '/syncer.control.v1.ControlService/InviteReplicas' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: InviteReplicasRequest): Buffer =>
+      Buffer.from(InviteReplicasRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): InviteReplicasRequest =>
+      InviteReplicasRequest.decode(value),
+    responseSerialize: (value: InviteReplicasResponse): Buffer =>
+      Buffer.from(InviteReplicasResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): InviteReplicasResponse =>
+      InviteReplicasResponse.decode(value),
+  },
+  /** Restarts this syncer as a replica, if all checks pass. If that fails, it becomes a single syncer again. */
+  switchToCluster: {
+    path: '/syncer.control.v1.ControlService/SwitchToCluster' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SwitchToClusterRequest): Buffer =>
+      Buffer.from(SwitchToClusterRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SwitchToClusterRequest =>
+      SwitchToClusterRequest.decode(value),
+    responseSerialize: (value: SwitchToClusterResponse): Buffer =>
+      Buffer.from(SwitchToClusterResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SwitchToClusterResponse =>
+      SwitchToClusterResponse.decode(value),
+  },
+  /** Withdraws the invitations, and dismisses the machines that have arrived. */
+  cancelReplicas: {
+    path: '/syncer.control.v1.ControlService/CancelReplicas' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CancelReplicasRequest): Buffer =>
+      Buffer.from(CancelReplicasRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CancelReplicasRequest =>
+      CancelReplicasRequest.decode(value),
+    responseSerialize: (value: CancelReplicasResponse): Buffer =>
+      Buffer.from(CancelReplicasResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CancelReplicasResponse =>
+      CancelReplicasResponse.decode(value),
+  },
   /** The audit log, newest first. */
   listActivity: {
     path: '/syncer.control.v1.ControlService/ListActivity' as const,
@@ -16074,6 +16152,14 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   transferLeader: handleUnaryCall<TransferLeaderRequest, TransferLeaderResponse>;
   /** Takes a replica's etcd member out, for good or to begin anew. */
   removeReplica: handleUnaryCall<RemoveReplicaRequest, RemoveReplicaResponse>;
+  /** From one syncer to three: who has arrived, and whether the switch can be made. Asks the new machines. */
+  getReplicaSetup: handleUnaryCall<ReplicaSetupRequest, ReplicaSetup>;
+  /** Makes invitations that give new machines the name, the settings and the rules of this site. */
+  inviteReplicas: handleUnaryCall<InviteReplicasRequest, InviteReplicasResponse>;
+  /** Restarts this syncer as a replica, if all checks pass. If that fails, it becomes a single syncer again. */
+  switchToCluster: handleUnaryCall<SwitchToClusterRequest, SwitchToClusterResponse>;
+  /** Withdraws the invitations, and dismisses the machines that have arrived. */
+  cancelReplicas: handleUnaryCall<CancelReplicasRequest, CancelReplicasResponse>;
   /** The audit log, newest first. */
   listActivity: handleUnaryCall<ListActivityRequest, ListActivityResponse>;
   /** What belongs together of it as one entry, newest first; kept longer than the log. */
@@ -16632,6 +16718,70 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: RemoveReplicaResponse) => void,
+  ): ClientUnaryCall;
+  /** From one syncer to three: who has arrived, and whether the switch can be made. Asks the new machines. */
+  getReplicaSetup(
+    request: ReplicaSetupRequest,
+    callback: (error: ServiceError | null, response: ReplicaSetup) => void,
+  ): ClientUnaryCall;
+  getReplicaSetup(
+    request: ReplicaSetupRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ReplicaSetup) => void,
+  ): ClientUnaryCall;
+  getReplicaSetup(
+    request: ReplicaSetupRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ReplicaSetup) => void,
+  ): ClientUnaryCall;
+  /** Makes invitations that give new machines the name, the settings and the rules of this site. */
+  inviteReplicas(
+    request: InviteReplicasRequest,
+    callback: (error: ServiceError | null, response: InviteReplicasResponse) => void,
+  ): ClientUnaryCall;
+  inviteReplicas(
+    request: InviteReplicasRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: InviteReplicasResponse) => void,
+  ): ClientUnaryCall;
+  inviteReplicas(
+    request: InviteReplicasRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: InviteReplicasResponse) => void,
+  ): ClientUnaryCall;
+  /** Restarts this syncer as a replica, if all checks pass. If that fails, it becomes a single syncer again. */
+  switchToCluster(
+    request: SwitchToClusterRequest,
+    callback: (error: ServiceError | null, response: SwitchToClusterResponse) => void,
+  ): ClientUnaryCall;
+  switchToCluster(
+    request: SwitchToClusterRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SwitchToClusterResponse) => void,
+  ): ClientUnaryCall;
+  switchToCluster(
+    request: SwitchToClusterRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SwitchToClusterResponse) => void,
+  ): ClientUnaryCall;
+  /** Withdraws the invitations, and dismisses the machines that have arrived. */
+  cancelReplicas(
+    request: CancelReplicasRequest,
+    callback: (error: ServiceError | null, response: CancelReplicasResponse) => void,
+  ): ClientUnaryCall;
+  cancelReplicas(
+    request: CancelReplicasRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CancelReplicasResponse) => void,
+  ): ClientUnaryCall;
+  cancelReplicas(
+    request: CancelReplicasRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CancelReplicasResponse) => void,
   ): ClientUnaryCall;
   /** The audit log, newest first. */
   listActivity(

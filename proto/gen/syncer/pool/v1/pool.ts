@@ -36,6 +36,8 @@ export interface JoinRequest {
   consent: string;
   /** The clock of the new syncer, in milliseconds since 1970. */
   nowMs?: number | undefined;
+  /** It knows that the invitation is for a replica, and takes the settings of the site. */
+  takesSettings?: boolean | undefined;
 }
 
 export interface JoinResponse {
@@ -45,7 +47,54 @@ export interface JoinResponse {
   /** The site that has invited. */
   site: string;
   neighbours: Neighbour[];
+  /** Only for an invitation for a replica. */
+  siteSettings?: SiteSettings | undefined;
 }
+
+/** What the syncers of one site have in common, including secrets. */
+export interface SiteSettings {
+  settings: Setting[];
+  /** By which the pool knows the registry of the site. */
+  registryIdentity: string;
+}
+
+export interface Setting {
+  /** Of the configuration. */
+  key: string;
+  /** For a key that names a certificate or its key, the content of that file. */
+  valueJson: string;
+}
+
+export interface ReadinessRequest {
+  /** Where the single syncer listens for this question, and will run its etcd member; 0: nowhere. */
+  etcdPort: number;
+}
+
+export interface Readiness {
+  /** `forming`, `answering`, `away`; and why. */
+  etcd: string;
+  etcdDetail: string;
+  reachesEtcdPort: boolean;
+  /** Empty: the registry answers, or was not asked yet. */
+  registryError: string;
+  hasReadRegistry: boolean;
+  /** It receives the export of the single syncer. */
+  follows: boolean;
+  /** The other sites whose whole export it receives. */
+  sites: string[];
+}
+
+export interface HandOverRequest {
+  rules: Setting[];
+  /** The held removals with their decisions, as the store has them. */
+  heldJson: string;
+}
+
+export interface HandOverResponse {}
+
+export interface DismissRequest {}
+
+export interface DismissResponse {}
 
 export interface PreviewRequest {
   /** Of the invitation. */
@@ -107,6 +156,7 @@ function createBaseJoinRequest(): JoinRequest {
     replica: false,
     consent: '',
     nowMs: undefined,
+    takesSettings: undefined,
   };
 }
 
@@ -132,6 +182,9 @@ export const JoinRequest: MessageFns<JoinRequest> = {
     }
     if (message.nowMs !== undefined) {
       writer.uint32(57).double(message.nowMs);
+    }
+    if (message.takesSettings !== undefined) {
+      writer.uint32(64).bool(message.takesSettings);
     }
     return writer;
   },
@@ -205,6 +258,14 @@ export const JoinRequest: MessageFns<JoinRequest> = {
             message.nowMs = reader.double();
             continue;
           }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.takesSettings = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -229,12 +290,13 @@ export const JoinRequest: MessageFns<JoinRequest> = {
     message.replica = object.replica ?? false;
     message.consent = object.consent ?? '';
     message.nowMs = object.nowMs ?? undefined;
+    message.takesSettings = object.takesSettings ?? undefined;
     return message;
   },
 };
 
 function createBaseJoinResponse(): JoinResponse {
-  return { knowledge: undefined, founder: '', site: '', neighbours: [] };
+  return { knowledge: undefined, founder: '', site: '', neighbours: [], siteSettings: undefined };
 }
 
 export const JoinResponse: MessageFns<JoinResponse> = {
@@ -250,6 +312,9 @@ export const JoinResponse: MessageFns<JoinResponse> = {
     }
     for (const v of message.neighbours) {
       Neighbour.encode(v!, writer.uint32(34).fork()).join();
+    }
+    if (message.siteSettings !== undefined) {
+      SiteSettings.encode(message.siteSettings, writer.uint32(42).fork()).join();
     }
     return writer;
   },
@@ -299,6 +364,14 @@ export const JoinResponse: MessageFns<JoinResponse> = {
             message.neighbours.push(Neighbour.decode(reader, reader.uint32()));
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.siteSettings = SiteSettings.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -323,6 +396,530 @@ export const JoinResponse: MessageFns<JoinResponse> = {
     message.founder = object.founder ?? '';
     message.site = object.site ?? '';
     message.neighbours = object.neighbours?.map((e) => Neighbour.fromPartial(e)) || [];
+    message.siteSettings =
+      object.siteSettings !== undefined && object.siteSettings !== null
+        ? SiteSettings.fromPartial(object.siteSettings)
+        : undefined;
+    return message;
+  },
+};
+
+function createBaseSiteSettings(): SiteSettings {
+  return { settings: [], registryIdentity: '' };
+}
+
+export const SiteSettings: MessageFns<SiteSettings> = {
+  encode(message: SiteSettings, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.settings) {
+      Setting.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.registryIdentity !== '') {
+      writer.uint32(18).string(message.registryIdentity);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SiteSettings {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSiteSettings();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.settings.push(Setting.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.registryIdentity = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<SiteSettings>): SiteSettings {
+    return SiteSettings.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SiteSettings>): SiteSettings {
+    const message = createBaseSiteSettings();
+    message.settings = object.settings?.map((e) => Setting.fromPartial(e)) || [];
+    message.registryIdentity = object.registryIdentity ?? '';
+    return message;
+  },
+};
+
+function createBaseSetting(): Setting {
+  return { key: '', valueJson: '' };
+}
+
+export const Setting: MessageFns<Setting> = {
+  encode(message: Setting, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== '') {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.valueJson !== '') {
+      writer.uint32(18).string(message.valueJson);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Setting {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetting();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.valueJson = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Setting>): Setting {
+    return Setting.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Setting>): Setting {
+    const message = createBaseSetting();
+    message.key = object.key ?? '';
+    message.valueJson = object.valueJson ?? '';
+    return message;
+  },
+};
+
+function createBaseReadinessRequest(): ReadinessRequest {
+  return { etcdPort: 0 };
+}
+
+export const ReadinessRequest: MessageFns<ReadinessRequest> = {
+  encode(message: ReadinessRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.etcdPort !== 0) {
+      writer.uint32(8).uint32(message.etcdPort);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReadinessRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReadinessRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.etcdPort = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ReadinessRequest>): ReadinessRequest {
+    return ReadinessRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ReadinessRequest>): ReadinessRequest {
+    const message = createBaseReadinessRequest();
+    message.etcdPort = object.etcdPort ?? 0;
+    return message;
+  },
+};
+
+function createBaseReadiness(): Readiness {
+  return {
+    etcd: '',
+    etcdDetail: '',
+    reachesEtcdPort: false,
+    registryError: '',
+    hasReadRegistry: false,
+    follows: false,
+    sites: [],
+  };
+}
+
+export const Readiness: MessageFns<Readiness> = {
+  encode(message: Readiness, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.etcd !== '') {
+      writer.uint32(10).string(message.etcd);
+    }
+    if (message.etcdDetail !== '') {
+      writer.uint32(18).string(message.etcdDetail);
+    }
+    if (message.reachesEtcdPort !== false) {
+      writer.uint32(24).bool(message.reachesEtcdPort);
+    }
+    if (message.registryError !== '') {
+      writer.uint32(34).string(message.registryError);
+    }
+    if (message.hasReadRegistry !== false) {
+      writer.uint32(40).bool(message.hasReadRegistry);
+    }
+    if (message.follows !== false) {
+      writer.uint32(48).bool(message.follows);
+    }
+    for (const v of message.sites) {
+      writer.uint32(58).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Readiness {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReadiness();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.etcd = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.etcdDetail = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.reachesEtcdPort = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.registryError = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.hasReadRegistry = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.follows = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.sites.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Readiness>): Readiness {
+    return Readiness.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Readiness>): Readiness {
+    const message = createBaseReadiness();
+    message.etcd = object.etcd ?? '';
+    message.etcdDetail = object.etcdDetail ?? '';
+    message.reachesEtcdPort = object.reachesEtcdPort ?? false;
+    message.registryError = object.registryError ?? '';
+    message.hasReadRegistry = object.hasReadRegistry ?? false;
+    message.follows = object.follows ?? false;
+    message.sites = object.sites?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseHandOverRequest(): HandOverRequest {
+  return { rules: [], heldJson: '' };
+}
+
+export const HandOverRequest: MessageFns<HandOverRequest> = {
+  encode(message: HandOverRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.rules) {
+      Setting.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.heldJson !== '') {
+      writer.uint32(18).string(message.heldJson);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): HandOverRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseHandOverRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.rules.push(Setting.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.heldJson = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<HandOverRequest>): HandOverRequest {
+    return HandOverRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<HandOverRequest>): HandOverRequest {
+    const message = createBaseHandOverRequest();
+    message.rules = object.rules?.map((e) => Setting.fromPartial(e)) || [];
+    message.heldJson = object.heldJson ?? '';
+    return message;
+  },
+};
+
+function createBaseHandOverResponse(): HandOverResponse {
+  return {};
+}
+
+export const HandOverResponse: MessageFns<HandOverResponse> = {
+  encode(_: HandOverResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): HandOverResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseHandOverResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<HandOverResponse>): HandOverResponse {
+    return HandOverResponse.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<HandOverResponse>): HandOverResponse {
+    const message = createBaseHandOverResponse();
+    return message;
+  },
+};
+
+function createBaseDismissRequest(): DismissRequest {
+  return {};
+}
+
+export const DismissRequest: MessageFns<DismissRequest> = {
+  encode(_: DismissRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DismissRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDismissRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<DismissRequest>): DismissRequest {
+    return DismissRequest.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<DismissRequest>): DismissRequest {
+    const message = createBaseDismissRequest();
+    return message;
+  },
+};
+
+function createBaseDismissResponse(): DismissResponse {
+  return {};
+}
+
+export const DismissResponse: MessageFns<DismissResponse> = {
+  encode(_: DismissResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DismissResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDismissResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<DismissResponse>): DismissResponse {
+    return DismissResponse.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<DismissResponse>): DismissResponse {
+    const message = createBaseDismissResponse();
     return message;
   },
 };
@@ -867,6 +1464,41 @@ export const PoolServiceService = {
       Buffer.from(SiteTokens.encode(value).finish()),
     responseDeserialize: (value: Buffer): SiteTokens => SiteTokens.decode(value),
   },
+  /** From a single syncer to the replicas that wait for it: could they take over now? */
+  reportReadiness: {
+    path: '/syncer.pool.v1.PoolService/ReportReadiness' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ReadinessRequest): Buffer =>
+      Buffer.from(ReadinessRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ReadinessRequest => ReadinessRequest.decode(value),
+    responseSerialize: (value: Readiness): Buffer => Buffer.from(Readiness.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Readiness => Readiness.decode(value),
+  },
+  /** From the same, just before its switch: what the next leader needs. */
+  handOver: {
+    path: '/syncer.pool.v1.PoolService/HandOver' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: HandOverRequest): Buffer =>
+      Buffer.from(HandOverRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): HandOverRequest => HandOverRequest.decode(value),
+    responseSerialize: (value: HandOverResponse): Buffer =>
+      Buffer.from(HandOverResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): HandOverResponse => HandOverResponse.decode(value),
+  },
+  /** From the same: there will be no switch, and the replica leaves the site. */
+  dismiss: {
+    path: '/syncer.pool.v1.PoolService/Dismiss' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: DismissRequest): Buffer =>
+      Buffer.from(DismissRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): DismissRequest => DismissRequest.decode(value),
+    responseSerialize: (value: DismissResponse): Buffer =>
+      Buffer.from(DismissResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DismissResponse => DismissResponse.decode(value),
+  },
 } as const;
 
 export interface PoolServiceServer extends UntypedServiceImplementation {
@@ -878,6 +1510,12 @@ export interface PoolServiceServer extends UntypedServiceImplementation {
   exchange: handleUnaryCall<Knowledge, Knowledge>;
   /** Between the syncers of one site: both end with the same tokens. */
   shareTokens: handleUnaryCall<SiteTokens, SiteTokens>;
+  /** From a single syncer to the replicas that wait for it: could they take over now? */
+  reportReadiness: handleUnaryCall<ReadinessRequest, Readiness>;
+  /** From the same, just before its switch: what the next leader needs. */
+  handOver: handleUnaryCall<HandOverRequest, HandOverResponse>;
+  /** From the same: there will be no switch, and the replica leaves the site. */
+  dismiss: handleUnaryCall<DismissRequest, DismissResponse>;
 }
 
 export interface PoolServiceClient extends Client {
@@ -944,6 +1582,54 @@ export interface PoolServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SiteTokens) => void,
+  ): ClientUnaryCall;
+  /** From a single syncer to the replicas that wait for it: could they take over now? */
+  reportReadiness(
+    request: ReadinessRequest,
+    callback: (error: ServiceError | null, response: Readiness) => void,
+  ): ClientUnaryCall;
+  reportReadiness(
+    request: ReadinessRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: Readiness) => void,
+  ): ClientUnaryCall;
+  reportReadiness(
+    request: ReadinessRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: Readiness) => void,
+  ): ClientUnaryCall;
+  /** From the same, just before its switch: what the next leader needs. */
+  handOver(
+    request: HandOverRequest,
+    callback: (error: ServiceError | null, response: HandOverResponse) => void,
+  ): ClientUnaryCall;
+  handOver(
+    request: HandOverRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: HandOverResponse) => void,
+  ): ClientUnaryCall;
+  handOver(
+    request: HandOverRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: HandOverResponse) => void,
+  ): ClientUnaryCall;
+  /** From the same: there will be no switch, and the replica leaves the site. */
+  dismiss(
+    request: DismissRequest,
+    callback: (error: ServiceError | null, response: DismissResponse) => void,
+  ): ClientUnaryCall;
+  dismiss(
+    request: DismissRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: DismissResponse) => void,
+  ): ClientUnaryCall;
+  dismiss(
+    request: DismissRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: DismissResponse) => void,
   ): ClientUnaryCall;
 }
 
