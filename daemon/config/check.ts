@@ -38,7 +38,7 @@ export function checkValue(
           unknownKey(
             `${key}.${name}`,
             raw.sourceOf([...issue.path, name]),
-            inner(name) ?? nearest(name, known),
+            siteKey(key, name) ?? inner(name) ?? nearest(name, known),
           ),
         );
     }
@@ -63,6 +63,14 @@ export function checkValue(
       },
     ];
   });
+}
+
+/** The page says “site”, but a rule has `match.cluster` for where a service comes from, and `to` for where it goes. */
+function siteKey(parent: string, name: string): string | undefined {
+  const direction = /^rules\.(export|import)\[\d+\](?:\.match)?$/.exec(parent)?.[1];
+  if (direction === undefined || !/^(?:site|cluster)s?$/.test(name)) return undefined;
+  if (direction === 'export') return 'to';
+  return parent.endsWith('.match') ? 'cluster' : 'match.cluster';
 }
 
 function expectation(issue: z.core.$ZodIssue): Message {

@@ -9,6 +9,11 @@ import { absencePolicy } from './values.ts';
 
 const text = z.string().min(1);
 
+/** Without patterns, a single site can always be taken off the list again. */
+const siteName = text.refine((name) => !/[*?]/.test(name), {
+  params: { expects: 'config.expects.site-without-pattern' satisfies MessageKey },
+});
+
 /** What happens to unreachable copies. */
 export const unreachablePolicy = z.enum(['show', 'leave-out', 'mark']);
 
@@ -54,7 +59,10 @@ const ruleSchema = z.strictObject({
 
 /** A rule for exports. It cannot refer to a cluster, because everything exported is our own. */
 export const exportRule = ruleSchema
-  .extend({ to: z.array(text).min(1).max(1000).exactOptional() })
+  .extend({
+    to: z.array(text).min(1).max(1000).exactOptional(),
+    except: z.array(siteName).min(1).max(1000).exactOptional(),
+  })
   .superRefine(checkNames(nameFields.filter((field) => field !== 'cluster')))
   .superRefine(checkChoice);
 

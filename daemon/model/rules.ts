@@ -70,6 +70,8 @@ export interface Rule {
   readonly endpoints?: readonly EndpointRewrite[];
   /** Export rules only: the sites that it is offered to, or all if missing. */
   readonly to?: readonly Pattern[];
+  /** Export rules only: the names of sites that it is not offered to, even if `to` matches them. */
+  readonly except?: readonly string[];
   /** Import rules only. */
   readonly absence?: AbsencePolicy;
   /** Import rules only. */

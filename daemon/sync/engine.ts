@@ -18,6 +18,7 @@ import { createParts, type EngineParts, type SyncEngineOptions } from './parts.t
 import type { EngineCoordinator } from './role.ts';
 import type { SyncEngine } from './types.ts';
 import { createQueries } from './views/queries.ts';
+import { ruleInventory } from './views/rule-inventory.ts';
 
 /** The engine as membership and the other replicas need it. */
 export interface ReplicaEngine extends SyncEngine {
@@ -52,6 +53,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     onChange: changes.on,
     exportSource: log,
     followerLog: parts.followerLog,
+    ruleInventory: () => ruleInventory(state),
     withheldRules: () => withheldRules(state, log),
     peer(cluster) {
       const peer = state.peers.get(cluster);

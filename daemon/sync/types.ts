@@ -13,6 +13,7 @@ import type {
   LinkState,
   SiteLink,
 } from '../model/records.ts';
+import type { RuleInventory } from '../model/rule-inventory.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
 import type { Presence } from '../model/service-presence.ts';
@@ -306,8 +307,6 @@ export interface PlanView {
   readonly unchanged: number;
   /** Known from peers and left out, by reason. */
   readonly leftOut: readonly { readonly reason: Reason; readonly count: number }[];
-  /** Rules that apply to no service that is known now. */
-  readonly idleRules?: readonly string[];
   /** For a plan with other rules: native services that other clusters would lose, with the number of instances. */
   readonly withdrawn?: readonly { readonly service: ServiceKey; readonly count: number }[];
   readonly offers?: readonly Offer[];
@@ -413,6 +412,8 @@ export interface Commands {
 }
 
 export interface SyncEngine extends Queries, Commands {
+  /** What rules apply to now, for working out the effects of other rules (views/rule-review.ts). */
+  ruleInventory(): RuleInventory;
   readonly exportSource: ExportSource;
   /** What happened here, newest first. */
   readonly incidents: readonly Incident[];

@@ -2,17 +2,18 @@ import { expect, it } from 'vitest';
 import { systemClock } from '../../support/clock.ts';
 import type { Steps } from '../../support/steps.ts';
 import type { PlanView } from '../../sync/types.ts';
+import { inventoryOf } from '../../sync/views/rule-inventory.fixture.ts';
 import { createPlanner } from './planner.ts';
 import { RequestScheduler } from './scheduler.ts';
 
 function plannerOf(planInSteps: () => Steps<PlanView>) {
   const planner = createPlanner({
-    engine: { planInSteps },
+    engine: { planInSteps, ruleInventory: () => inventoryOf({}) },
     clock: systemClock,
   });
   const scheduler = new RequestScheduler(systemClock);
   return (rules: string | undefined, signal = new AbortController().signal) =>
-    planner(rules, signal, (work) => scheduler.run('ann', signal, work));
+    planner.plan(rules, { signal, inTurn: (work) => scheduler.run('ann', signal, work) });
 }
 
 const empty: PlanView = { items: [], unchanged: 7, leftOut: [] };

@@ -111,7 +111,8 @@ export function viewPlan(plan: PlanView): PlanResponse {
     unchanged: plan.unchanged,
     leftOut: plan.leftOut.map((left) => ({ ...left })),
     problems: [],
-    idleRules: [...(plan.idleRules ?? [])],
+    idleRules: [],
+    effects: undefined,
     offers: (plan.offers ?? []).map((offer) => ({
       ...offer,
       clusters: [...offer.clusters],

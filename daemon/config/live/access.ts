@@ -32,6 +32,7 @@ import { ConfigFile } from './file.ts';
 import type { FollowedFile } from './watcher.ts';
 import { lockedKeyError, configErrorOf, noFile } from './errors.ts';
 import { versionOf } from './edit.ts';
+import { rulesSection } from './rules-section.ts';
 import { ActiveRules, ruleSettingsOf, type RuleChange } from './active-rules.ts';
 
 export interface ConfigAccessOptions {
@@ -80,6 +81,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   let unshared: string | undefined;
   /** Viewers ask often, and loading many rules takes long. */
   let viewed: { text: string | undefined; loaded: LoadedConfig; isSealed: boolean } | undefined;
+  let section: { key: string; text: string } | undefined;
 
   const restartKeysOf = (after: LoadedConfig): readonly string[] =>
     changedKeys(atStart, after).filter((key) => !isLive(key));
@@ -256,6 +258,13 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     isUntaken: () => rules.isUnjudged,
     status,
     view,
+    rulesText() {
+      const { version, values } = view();
+      // The version does not change while an edited file is being judged, but the values do.
+      const key = `${version} ${JSON.stringify(values.map(({ source }) => source))}`;
+      if (section?.key !== key) section = { key, text: rulesSection(file.read() ?? '', values) };
+      return section.text;
+    },
     mayTake() {
       if (options.knowsLosses?.() !== false) return true;
       const after = file.load(file.read());

@@ -7,6 +7,8 @@ import { findKey } from '../keys.ts';
 import { sealed, type Sealing } from '../sealing.ts';
 import { asTyped, withPlainBlanks } from '../yaml-document.ts';
 import type { ConfigEdit } from './types.ts';
+import { replaceRules } from './rules-section.ts';
+import { expandAliases, parseYaml, patched, printYaml } from '../../../proto/rules/yaml-edit.ts';
 import { withTypedDigits } from '../../../proto/typed-yaml.ts';
 
 /**
@@ -15,23 +17,31 @@ import { withTypedDigits } from '../../../proto/typed-yaml.ts';
  */
 export function editedText(text: string, edits: readonly ConfigEdit[]): string {
   if (edits.length === 0) return text;
-  const document = withTypedDigits(parseDocument(withPlainBlanks(text)));
+  const document = parseYaml(withPlainBlanks(text));
   const contents: unknown = document.contents;
   if (document.errors.length > 0) return text;
   if (contents !== null && !isMap(contents)) return text;
   // `{}` stands for a file without settings, and should not grow into one long line.
   if (isMap(contents) && contents.items.length === 0) contents.flow = false;
-  for (const { key, value } of edits) {
+  for (const { key, value, yaml } of edits) {
     const names = pathOf(document.contents, key.split('.'));
-    if (value === undefined) {
+    if (yaml !== undefined) {
+      replaceRules(document, yaml);
+    } else if (value === undefined) {
       if (document.hasIn(names)) document.deleteIn(names);
     } else {
       if (!makeRoom(document, names)) return text;
-      document.setIn(names, value);
+      // A list of rules is patched, so that each rule keeps its comments wherever it moves.
+      const isRuleList = key.startsWith('rules.') && Array.isArray(value);
+      if (isRuleList) expandAliases(document, document.getIn(names, true));
+      document.setIn(
+        names,
+        isRuleList ? patched(document, document.getIn(names, true), value) : value,
+      );
     }
   }
   // A document without contents would be written as the word `null`.
-  return document.contents === null ? text : document.toString();
+  return document.contents === null ? text : printYaml(document);
 }
 
 /** Returns the text with the values of some keys sealed; the same text if none of them is plain. */

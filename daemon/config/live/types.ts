@@ -38,6 +38,8 @@ export interface ConfigView {
 export interface ConfigEdit {
   readonly key: string;
   readonly value: unknown;
+  /** For the key `rules`, in place of `value`: the section as it was typed, with its comments. */
+  readonly yaml?: string;
 }
 
 /** One error. Its text and remedy are in the error table. */
@@ -116,6 +118,8 @@ export interface ApplyOptions {
 export interface ConfigAccess {
   status(): ConfigStatus;
   view(): ConfigView;
+  /** The section `rules:` with the values of `view` and the comments of the file. */
+  rulesText(): string;
   validate(edits: readonly ConfigEdit[]): ConfigValidation;
   /** Rejects with `config.changed-meanwhile` if `expectedVersion` is not the present one. */
   apply(

@@ -17,6 +17,7 @@ import type {
 } from '../../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 import { compileAddress } from './address-match.ts';
+import { admits, offeredToOf } from './audience.ts';
 import { compilePattern } from './patterns.ts';
 
 /** Renames a service; `cluster` is its origin, empty for our own. */
@@ -34,14 +35,18 @@ export interface RuleVerdict {
   readonly unreachable: UnreachablePolicy;
   /** Copies exist only while fewer native instances than this are up; `undefined` if they always exist. */
   readonly reserve: number | undefined;
-  /** Patterns for the clusters that it is offered to; `undefined` if it is offered to all. */
+  /** The clusters that it is offered to (audience.ts); `undefined` if it is offered to all. */
   readonly offeredTo: readonly string[] | undefined;
+  /** The position of the rule that decided in its list; `undefined` if none matched. */
+  readonly position: number | undefined;
+  /** All rules that apply: those on single instances, then the one that decided. */
+  readonly sources: readonly Rule[];
   /** Set if rules on single instances apply. Then `included` only means that some instances may cross. */
   readonly choose: ((instance: Instance, service: Tagged) => Choice) | undefined;
 }
 
 /** The verdict on one instance. */
-export type Choice = Pick<RuleVerdict, 'included' | 'ruleName'>;
+export type Choice = Pick<RuleVerdict, 'included' | 'ruleName' | 'position'>;
 
 /** The parts of a service that rules look at. */
 export type Tagged = ServiceKey & Partial<Pick<Service, 'tags' | 'properties'>>;
@@ -79,6 +84,8 @@ export function compileRules(rules: Rules): CompiledRules {
     unreachable: rules.unreachable ?? 'show',
     reserve: undefined,
     offeredTo: undefined,
+    position: undefined,
+    sources: [],
     choose: undefined,
   };
   const exported = verdicts(exporting, otherwise);
@@ -100,14 +107,24 @@ export function compileRules(rules: Rules): CompiledRules {
   };
 }
 
+/** Returns what happens to a service of `cluster` on its way in or, if `cluster` is empty, to our own on its way out. */
+export function verdictOn(rules: CompiledRules, service: Tagged, cluster: string): RuleVerdict {
+  return cluster === '' ? rules.exportVerdict(service) : rules.importVerdict(service, cluster);
+}
+
+/** Returns the service with the names that it has at the end of that way. */
+export function nameUnder(rules: CompiledRules, service: Service, cluster: string): Service {
+  return verdictOn(rules, service, cluster).rename?.(service, cluster) ?? service;
+}
+
 /** Returns the verdict on an instance: its own if rules choose single instances, otherwise that of its service. */
 export function choiceFor(verdict: RuleVerdict, instance: Instance, service: Tagged): Choice {
   return verdict.choose?.(instance, service) ?? verdict;
 }
 
-/** Whether one of the patterns matches `cluster`. Without patterns, everything is offered to everybody. */
+/** Whether a service with this `offeredTo` goes to `cluster`. */
 export function isOfferedTo(cluster: string, patterns: readonly string[] | undefined): boolean {
-  return patterns?.some((pattern) => compilePattern(pattern)(cluster) !== undefined) ?? true;
+  return admits(patterns, cluster);
 }
 
 interface CompiledRule {
@@ -151,6 +168,7 @@ function combine(choosing: readonly CompiledRule[], otherwise: RuleVerdict): Rul
   return {
     ...otherwise,
     included: otherwise.included || choosing.some(({ verdict }) => verdict.included),
+    sources: [...choosing.flatMap(({ verdict }) => verdict.sources), ...otherwise.sources],
     choose: (instance, service) =>
       choosing.find(({ fits }) => fits?.(instance, service))?.verdict ?? otherwise,
   };
@@ -174,14 +192,16 @@ function compileRule(
       absence: rule.absence ?? rules.absence,
       unreachable: rule.unreachable ?? rules.unreachable ?? 'show',
       reserve: rule.reserve,
-      offeredTo: rule.to,
+      offeredTo: offeredToOf(rule),
+      position: index,
+      sources: [rule],
       choose: undefined,
     },
   };
 }
 
 /** The parts of a service's identity, by their names in rules. */
-const partOf = {
+export const partOf = {
   service: 'name',
   app: 'app',
   environment: 'environment',
@@ -189,8 +209,8 @@ const partOf = {
   domain: 'domain',
   project: 'project',
 } as const satisfies Partial<Record<NameField, keyof ServiceKey>>;
-type PartName = keyof typeof partOf;
-const partNames = Object.keys(partOf) as readonly PartName[];
+export type PartName = keyof typeof partOf;
+export const partNames = Object.keys(partOf) as readonly PartName[];
 
 function templatesOf({ rename = {} }: Rule) {
   return partNames.flatMap((name) => {
@@ -225,7 +245,8 @@ function compileRename(rule: Rule): ServiceNamer | undefined {
   };
 }
 
-function compileMatch(match: ServiceMatch): CompiledRule['matches'] {
+/** Returns the test for the service of a match. Its conditions on single instances are ignored. */
+export function compileMatch(match: ServiceMatch): CompiledRule['matches'] {
   const tests = partNames.flatMap((name) => {
     const pattern = match[name];
     if (pattern === undefined) return [];

@@ -9,7 +9,7 @@ import type { HeldRemovals } from '../removal/held-removals.ts';
 import { compileRules, type CompiledRules } from '../rules/rules.ts';
 import type { PlanView } from '../types.ts';
 import { planView } from './plan-view.ts';
-import { idleRules, offersUnder, withdrawn } from './rule-effects.ts';
+import { offersUnder, withdrawn } from './rule-effects.ts';
 
 interface PreviewDependencies {
   readonly state: SyncState;
@@ -41,7 +41,6 @@ export function* previewPlan(
   const losers = clusters.length === 0 ? [''] : clusters;
   return {
     ...plan,
-    idleRules: yield* idleRules(desired.rules.source, services, peers.all),
     withdrawn: other === undefined ? [] : yield* withdrawn(state.rules, other, services, losers),
     offers: yield* offersUnder(desired.rules, services, clusters),
   };

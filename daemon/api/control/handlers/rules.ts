@@ -1,0 +1,80 @@
+// Requests that read, try out and change the rules.
+
+import { SyncerError } from '../../../../proto/errors.ts';
+import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import type { RulesState } from '../../../../proto/gen/syncer/control/v1/rules.ts';
+import { fingerprint } from '../../../../proto/rules/pairing.ts';
+import { readRules } from '../../../../proto/rules/rules-text.ts';
+import { versionOf } from '../../../config/live/edit.ts';
+import { lockedKeyError } from '../../../config/live/errors.ts';
+import type { ConfigAccess, ConfigError } from '../../../config/live/types.ts';
+import { because } from '../../../model/reason.ts';
+import { viewApplyResult, viewProblem } from '../config-view.ts';
+import { createPlanner } from '../planner.ts';
+import type { ControlBackend } from '../ports.ts';
+import type { Serve } from '../serve.ts';
+import { audit } from './audit.ts';
+
+export function rulesHandlers(backend: ControlBackend, serve: Serve) {
+  const { config } = backend;
+  const planner = createPlanner(backend);
+  return {
+    plan: serve.unary(({ rules }, signal, _by, inTurn) => planner.plan(rules, { signal, inTurn })),
+    getRules: serve.unary(() => rulesState(config)),
+    previewRules: serve.unary((request, signal, _by, inTurn) =>
+      planner.preview(request, { signal, inTurn }),
+    ),
+    applyRules: serve.unary(async ({ expectedVersion, rules }, signal, by, inTurn) => {
+      const problems = await planner.check(rules, { signal, inTurn });
+      const present = rulesState(config);
+      if (present.version !== expectedVersion) {
+        throw new SyncerError('config.changed-meanwhile', {
+          expected: expectedVersion,
+          found: present.version,
+        });
+      }
+      const refused = { version: present.version, restartKeys: [] };
+      if (problems.length > 0) return { ...refused, problems };
+      const keys = changedKeys(present.rules, rules);
+      const locked = lockedAmong(config, keys);
+      if (locked.length > 0) return { ...refused, problems: locked.map(viewProblem) };
+      const outcome = await config.apply(config.view().version, [
+        { key: 'rules', value: undefined, yaml: rules },
+      ]);
+      if (outcome.problems.length === 0) {
+        audit(
+          backend,
+          by,
+          'configured',
+          because('configured', { keys: keys.join(', ') || 'rules' }),
+        );
+      }
+      return { ...viewApplyResult(outcome), version: rulesState(config).version };
+    }),
+  } satisfies Partial<ControlServiceServer>;
+}
+
+function rulesState(config: ConfigAccess): RulesState {
+  const rules = config.rulesText();
+  const { file, values } = config.view();
+  const lists = values.filter(({ key }) => key === 'rules.export' || key === 'rules.import');
+  const source = lists.every(({ locked }) => locked) ? (lists[0]?.source ?? '') : '';
+  return { version: versionOf(rules), rules, lockedBy: file === '' ? 'no-file' : source };
+}
+
+function changedKeys(before: string, after: string): readonly string[] {
+  const [one, other] = [before, after].map((text): Readonly<Record<string, unknown>> => {
+    const { defaults, ...lists } = readRules(text) ?? {};
+    return { ...lists, ...defaults };
+  });
+  return Object.keys({ ...one, ...other })
+    .filter((name) => fingerprint(one?.[name]) !== fingerprint(other?.[name]))
+    .map((name) => `rules.${name}`);
+}
+
+/** A variable overrides the file, so the change would have no effect. */
+function lockedAmong(config: ConfigAccess, keys: readonly string[]): readonly ConfigError[] {
+  const { file, values } = config.view();
+  const locked = file === '' ? [] : values.filter((each) => each.locked && keys.includes(each.key));
+  return locked.map(({ key, source }) => lockedKeyError(key, source));
+}

@@ -1,0 +1,36 @@
+// The sites that a service is offered to. Records carry them as one list of patterns (`offeredTo`). Pure.
+
+import type { Rule } from '../../model/rules.ts';
+import { compilePattern } from './patterns.ts';
+
+/** Marks a site of `except` in that list. No name of a site begins with a space. */
+const notPrefix = ' not ';
+
+/** Returns the list for a rule; `undefined` if the rule offers its services to all sites. */
+export function offeredToOf({ to, except }: Pick<Rule, 'to' | 'except'>): Rule['to'] {
+  return except === undefined ? to : [...(to ?? ['*']), ...except.map((site) => notPrefix + site)];
+}
+
+/** The reverse of `offeredToOf`. */
+export function audienceOf(offeredTo: Rule['to']): { to: Rule['to']; except: readonly string[] } {
+  const to = offeredTo?.filter((entry) => !entry.startsWith(notPrefix));
+  const except = offeredTo?.filter((entry) => entry.startsWith(notPrefix)) ?? [];
+  return {
+    to: except.length > 0 && to?.includes('*') === true ? undefined : to,
+    except: except.map((entry) => entry.slice(notPrefix.length)),
+  };
+}
+
+/** Whether the list admits `cluster`. Without a list, everything is offered to everybody. */
+export function admits(offeredTo: Rule['to'], cluster: string): boolean {
+  if (offeredTo === undefined) return true;
+  if (offeredTo.includes(notPrefix + cluster)) return false;
+  return offeredTo.some((pattern) => compilePattern(pattern)(cluster) !== undefined);
+}
+
+/** Whether the list `inner` is sure to admit no site that `outer` does not. */
+export function isWithin(inner: Rule['to'], outer: Rule['to']): boolean {
+  const [narrow, wide] = [audienceOf(inner), audienceOf(outer)];
+  const isListed = wide.to === undefined || narrow.to?.every((site) => wide.to?.includes(site));
+  return isListed === true && wide.except.every((site) => !admits(inner, site));
+}

@@ -1,0 +1,235 @@
+// Edits rules so that one service starts or stops crossing between this site and one other, and nothing else changes.
+// The first matching rule decides everything about a service, so the new rule repeats the deciding one, and stands
+// directly before it. Pure.
+
+import { isDeepStrictEqual } from 'node:util';
+import type { Sharing } from '../../../proto/gen/syncer/control/v1/rules.ts';
+import type { RuleEdit } from '../../../proto/rules/rules-text.ts';
+import { wrongArgument } from '../../../proto/errors.ts';
+import type { RuleSubject } from '../../model/rule-inventory.ts';
+import type { AbsencePolicy, Rule, Rules, ServiceMatch } from '../../model/rules.ts';
+import { admits, offeredToOf } from './audience.ts';
+import { compilePattern } from './patterns.ts';
+import { compileMatch, compileRules, nameUnder, partOf, verdictOn } from './rules.ts';
+
+/** The exact names that the new rules match. */
+type Target = Pick<ServiceMatch, 'cluster' | 'service' | 'app' | 'environment' | 'version'>;
+
+/** What holds if no rule matches. */
+const fallback: Rule = { match: {}, action: 'include' };
+
+/** Returns the edits in the order in which they are applied. Throws `request.wrong-argument`. */
+export function sharingEdits(
+  rules: Rules,
+  sharing: Sharing,
+  subjects: readonly RuleSubject[],
+): readonly RuleEdit[] {
+  const { direction, site, share } = sharing;
+  if (direction !== 'export' && direction !== 'import') {
+    throw wrongArgument('direction', direction, 'export, import');
+  }
+  const compiled = compileRules(rules);
+  const cluster = direction === 'export' ? '' : site;
+  const wanted = defined({
+    service: sharing.name,
+    app: sharing.app,
+    environment: sharing.environment,
+    version: sharing.version,
+  });
+  const isWanted = compileMatch(wanted);
+  const present = subjects.filter(
+    (subject) =>
+      subject.cluster === cluster &&
+      isWanted(
+        cluster === '' ? subject.service : nameUnder(compiled, subject.service, cluster),
+        cluster,
+      ),
+  );
+  const targets =
+    direction === 'export' ? [wanted] : present.map((each) => foreignTarget(wanted, each, rules));
+  const pattern = [site, ...Object.values(wanted), ...targets.flatMap(Object.values)].find((name) =>
+    /[*?]/.test(name as string),
+  );
+  if (pattern !== undefined) throw wrongArgument('name', pattern, 'a name without * and ?');
+  const deciding = new Set(
+    present.map(
+      ({ service }) =>
+        rules[direction][verdictOn(compiled, service, cluster).position ?? -1] ?? fallback,
+    ),
+  );
+
+  const list = [...rules[direction]];
+  const edits: RuleEdit[] = [];
+  for (const target of new Map(targets.map((each) => [JSON.stringify(each), each])).values()) {
+    // From the last rule to the first, so that positions stay valid.
+    for (const { rule, index, earlier } of candidatesFor(list, target).toReversed()) {
+      // A rule about a version that does not exist yet is a decision of its own, which sharing does not override.
+      if (share && !deciding.has(rule)) continue;
+      const following = candidatesFor(list, target).filter((each) => each.index > index);
+      const changed =
+        direction === 'export'
+          ? exportRule(rule, site, share, earlier)
+          : importRule(rule, share, following, target);
+      if (changed === undefined) continue;
+      const narrow = narrowed(changed, target);
+      const isOwn = rule !== fallback && isDeepStrictEqual(narrow.match, rule.match);
+      const [next] = following;
+      const isNeedless =
+        isOwn &&
+        rule.name === undefined &&
+        next !== undefined &&
+        next.earlier.length === earlier.length &&
+        isDeepStrictEqual(narrow, narrowed(next.rule, target));
+      const kept = isOwn && rule.name !== undefined ? { name: rule.name, ...narrow } : narrow;
+      edits.push(
+        isNeedless
+          ? { direction, index, kind: 'remove' }
+          : { direction, index, kind: isOwn ? 'replace' : 'insert', rule: asWritten(kept) },
+      );
+      list.splice(index, isOwn ? 1 : 0, ...(isNeedless ? [] : [kept]));
+    }
+  }
+  return edits;
+}
+
+/** Import rules match the names that the other site uses. */
+function foreignTarget(wanted: Target, { cluster, service }: RuleSubject, rules: Rules): Target {
+  // Parts that were left open still have to be named if renaming tells services apart by them.
+  const isRenaming = rules.import.some(
+    (rule) => rule.rename !== undefined && compileMatch(rule.match)(service, cluster),
+  );
+  const fields = (['service', 'app', 'environment', 'version'] as const).filter(
+    (field) => field in wanted || (isRenaming && field !== 'version'),
+  );
+  return { cluster, ...Object.fromEntries(fields.map((field) => [field, service[partOf[field]]])) };
+}
+
+interface Candidate {
+  readonly rule: Rule;
+  readonly index: number;
+  /** The rules on single instances before it. */
+  readonly earlier: readonly Rule[];
+}
+
+/** Returns the rules that can decide about some version of the target, up to the first that is sure to. */
+function candidatesFor(list: readonly Rule[], target: Target): readonly Candidate[] {
+  const found: Candidate[] = [];
+  const earlier: Rule[] = [];
+  for (const [index, rule] of [...list, fallback].entries()) {
+    const { match } = rule;
+    const fits = Object.entries(target).every(
+      ([field, name]) => compilePattern(match[field as keyof Target] ?? '*')(name) !== undefined,
+    );
+    if (!fits) continue;
+    if ((match.property ?? match.address) !== undefined) {
+      earlier.push(rule);
+      continue;
+    }
+    found.push({ rule, index, earlier: [...earlier] });
+    if (Object.keys(match).every((field) => field in target)) break;
+  }
+  return found;
+}
+
+/** Returns the rule with `site` added to its audience or taken out; `undefined` if that is so already. */
+function exportRule(
+  rule: Rule,
+  site: string,
+  share: boolean,
+  earlier: readonly Rule[],
+): Rule | undefined {
+  // Instances that an earlier rule includes go to the audience of this rule, even if it excludes the others.
+  const offersSome = [rule, ...earlier].some(({ action }) => action === 'include');
+  if (!offersSome) return share ? { match: rule.match, action: 'include', to: [site] } : undefined;
+  if (admits(offeredToOf(rule), site) === share) return undefined;
+  const { to, except = [], ...rest } = rule;
+  const others = (sites: readonly string[]) => sites.filter((each) => each !== site);
+  if (share) {
+    const remaining = others(except);
+    return defined({
+      ...rest,
+      to: admits(to, site) ? to : [...(to ?? []), site],
+      except: remaining.length > 0 ? remaining : undefined,
+    });
+  }
+  const fewer = to && others(to);
+  if (fewer === undefined || admits(fewer, site))
+    return defined({ ...rest, to, except: [...except, site] });
+  if (fewer.length > 0) return defined({ ...rest, to: fewer, except: rule.except });
+  const isPlain = isDeepStrictEqual(
+    Object.keys(rest)
+      .filter((key) => key !== 'name')
+      .sort(),
+    ['action', 'match'],
+  );
+  // `exclude` would lose the other effects of the rule, or offer those instances to all sites.
+  const mayExclude = isPlain && earlier.every(({ action }) => action === 'exclude');
+  return mayExclude
+    ? { match: rule.match, action: 'exclude' }
+    : { ...rule, except: [...except, site] };
+}
+
+/** Returns the rule with the other action; `undefined` if it has the wanted one. */
+function importRule(
+  rule: Rule,
+  share: boolean,
+  following: readonly Candidate[],
+  target: Target,
+): Rule | undefined {
+  if ((rule.action === 'include') === share) return undefined;
+  if (!share) return { ...rule, action: 'exclude' };
+  const { match, action: _action, name: _name, ...effects } = rule;
+  // Names and addresses are those that the service would have without the rule that excludes it.
+  const next = Object.keys(effects).length > 0 ? rule : (following.at(-1)?.rule ?? fallback);
+  return { ...narrowed(next, target), match, action: 'include' };
+}
+
+/** Returns an unnamed rule that does the same, but only for the target. */
+function narrowed({ name: _name, ...rule }: Rule, target: Target): Rule {
+  const match = { ...rule.match, ...target };
+  if (rule.rename === undefined) return { ...rule, match };
+  // `{service.1}` refers to a `*` that the exact name no longer has.
+  const filled = (template: string): string =>
+    template.replaceAll(
+      /\{(\w+)\.(\d)(?::(\w+))?\}/g,
+      (whole, field: keyof Target, star: string, fold?: string) => {
+        const name = target[field];
+        if (name === undefined) return whole;
+        const text = compilePattern(rule.match[field] ?? '')(name)?.[Number(star) - 1] ?? '';
+        return fold === undefined
+          ? text
+          : fold === 'upper'
+            ? text.toUpperCase()
+            : text.toLowerCase();
+      },
+    );
+  const names = Object.entries(rule.rename).map(
+    ([field, template]) => [field, filled(template as string)] as const,
+  );
+  return {
+    ...rule,
+    match,
+    rename: Object.fromEntries(
+      names.filter(([field, name]) => name !== '' || field === 'environment'),
+    ),
+  };
+}
+
+/** Returns a rule as the configuration has it. */
+function asWritten(rule: Rule): object {
+  return rule.absence === undefined ? rule : { ...rule, absence: policyText(rule.absence) };
+}
+
+function policyText(policy: AbsencePolicy): string {
+  return 'seconds' in policy && policy.seconds > 0
+    ? `${policy.kind} ${policy.seconds}s`
+    : policy.kind;
+}
+
+function defined<Value extends object>(
+  value: Value,
+): { [Key in keyof Value]: Exclude<Value[Key], undefined> } {
+  return Object.fromEntries(
+    Object.entries(value).filter(([, inner]) => inner !== undefined),
+  ) as never;
+}

@@ -1,0 +1,52 @@
+// An inventory of given services, at a site whose peers are all present.
+
+import type { Copy, RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
+import { defaultRules, type Rules } from '../../model/rules.ts';
+import { serviceKeyText, type ServiceKey } from '../../model/service.ts';
+import { endpointKeys } from '../rules/copy.ts';
+import { rewriteEndpoints } from '../rules/rewrites.ts';
+import { choiceFor, compileRules, nameUnder } from '../rules/rules.ts';
+
+export function inventoryOf({
+  cluster = 'beijing',
+  rules = defaultRules,
+  subjects = [],
+  sites = [],
+  unknownSites = [],
+}: Partial<RuleInventory>): RuleInventory {
+  const compareCopies = (other: Rules, changed: readonly RuleSubject[]) => {
+    if (changed.length === 0) return [];
+    type Copies = Map<string, Copy>;
+    const all = new Map<
+      string,
+      { service: ServiceKey; natives: number; before: Copies; after: Copies }
+    >();
+    const entryOf = (service: ServiceKey) => {
+      const key = serviceKeyText(service);
+      const entry = all.get(key) ?? { service, natives: 0, before: new Map(), after: new Map() };
+      all.set(key, entry);
+      return entry;
+    };
+    for (const [when, compiled] of [
+      ['before', compileRules(rules)],
+      ['after', compileRules(other)],
+    ] as const) {
+      for (const subject of subjects) {
+        const { cluster: origin, service } = subject;
+        if (origin === '') {
+          entryOf(service).natives = subject.size;
+          continue;
+        }
+        const verdict = compiled.importVerdict(service, origin);
+        for (const instance of subject.instances()) {
+          if (!choiceFor(verdict, instance, service).included) continue;
+          const endpoints = endpointKeys(rewriteEndpoints(instance, verdict.endpoints));
+          const copies = entryOf(nameUnder(compiled, service, origin))[when];
+          copies.set(`${origin} ${instance.instanceId}`, { origin, endpoints, isMarked: false });
+        }
+      }
+    }
+    return all.values();
+  };
+  return { cluster, rules, subjects, sites, unknownSites, compareCopies };
+}

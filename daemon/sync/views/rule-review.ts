@@ -1,0 +1,279 @@
+// What other rules would change: which site gains and loses which services, and which addresses change. Pure.
+
+import type {
+  RuleEffects,
+  ServiceChanges,
+  SiteEffect,
+} from '../../../proto/gen/syncer/control/v1/rules.ts';
+import type {
+  Copy,
+  CopyComparison,
+  RuleInventory,
+  RuleSubject,
+} from '../../model/rule-inventory.ts';
+import type { Rules } from '../../model/rules.ts';
+import {
+  serviceKeyText,
+  serviceTitle,
+  withoutVersion,
+  type ServiceKey,
+} from '../../model/service.ts';
+import type { Steps } from '../../support/steps.ts';
+import { endpointKeys } from '../rules/copy.ts';
+import { rewriteEndpoints } from '../rules/rewrites.ts';
+import {
+  choiceFor,
+  compileRules,
+  isOfferedTo,
+  verdictOn,
+  type RuleVerdict,
+} from '../rules/rules.ts';
+import { ruleUses, ruleWarnings } from './rule-uses.ts';
+
+/** The longest list in an effect. */
+const maxListed = 1_000;
+/** Stands for the sites that join later: only `*` matches it. */
+const laterSite = '';
+
+/** A subject with its verdicts under the present rules and under the others. */
+interface Judged {
+  readonly subject: RuleSubject;
+  readonly before: RuleVerdict;
+  readonly after: RuleVerdict;
+  /** Whether more may differ than the sites that it is offered to. */
+  readonly differs: boolean;
+}
+
+export function* reviewRules(inventory: RuleInventory, rules: Rules): Steps<RuleEffects> {
+  const [present, other] = [compileRules(inventory.rules), compileRules(rules)];
+  const contentOf = memoised(({ sources, absence, unreachable }: RuleVerdict) =>
+    JSON.stringify([
+      sources.map(({ name: _name, to: _to, except: _except, ...rest }) => rest),
+      absence,
+      unreachable,
+    ]),
+  );
+  const own: Judged[] = [];
+  const foreign: Judged[] = [];
+  for (const subject of inventory.subjects) {
+    yield;
+    const { service, cluster } = subject;
+    const [before, after] = [
+      verdictOn(present, service, cluster),
+      verdictOn(other, service, cluster),
+    ];
+    const differs = contentOf(before) !== contentOf(after);
+    (cluster === '' ? own : foreign).push({ subject, before, after, differs });
+  }
+  const changed = foreign.filter(({ differs }) => differs).map(({ subject }) => subject);
+  const here = yield* summarise(inventory.compareCopies(rules, changed), new Set());
+  const changes = [
+    ...(yield* effectsElsewhere(inventory, own, foreign)),
+    { ...here, sites: [inventory.cluster], here: true },
+  ].filter(isChange);
+  const changedSites = new Set(changes.flatMap(({ sites }) => sites));
+  const exportUses = yield* ruleUses(rules.export, own, inventory.subjects);
+  const importUses = yield* ruleUses(rules.import, foreign, inventory.subjects);
+  return {
+    changes,
+    unchangedSites: inventory.sites.filter((site) => !changedSites.has(site)),
+    exportUses,
+    importUses,
+    warnings: yield* ruleWarnings(inventory, other, { export: exportUses, import: importUses }),
+    unknownSites: [...inventory.unknownSites],
+  };
+}
+
+/** Returns one effect for each group of sites that are treated alike. */
+function* effectsElsewhere(
+  { sites, cluster }: RuleInventory,
+  own: readonly Judged[],
+  foreign: readonly Judged[],
+): Steps<readonly SiteEffect[]> {
+  const provided = new Set(
+    foreign.flatMap(({ subject }) => (subject.size > 0 ? [nameKey(subject.service)] : [])),
+  );
+  const groups = new Map<string, { sites: string[]; effect: SiteEffect }>();
+  const computed = new Map<string, SiteEffect>();
+  const candidates = own.filter(
+    ({ before, after, differs }) => differs || before.offeredTo?.join() !== after.offeredTo?.join(),
+  );
+  for (const site of [...sites, laterSite]) {
+    yield;
+    const goes = memoised(
+      (verdict: RuleVerdict) => verdict.included && isOfferedTo(site, verdict.offeredTo),
+    );
+    const affected = new Set(
+      candidates
+        .filter(
+          ({ before, after, differs }) => goes(before) !== goes(after) || (differs && goes(after)),
+        )
+        .flatMap(namesOf),
+    );
+    if (affected.size === 0) continue;
+    // With the other versions of each name, which decide whether any instance is left.
+    const related = own.filter((judged) => namesOf(judged).some((name) => affected.has(name)));
+    const pattern = own
+      .map(({ before, after }) => Number(goes(before)) * 2 + Number(goes(after)))
+      .join('');
+    const effect =
+      computed.get(pattern) ?? (yield* summarise(compareOffers(related, goes, cluster), provided));
+    computed.set(pattern, effect);
+    const key = JSON.stringify(effect);
+    const group = groups.get(key) ?? { sites: [], effect };
+    groups.set(key, group);
+    group.sites.push(site);
+  }
+  return [...groups.values()]
+    .map(({ sites: members, effect }) => ({
+      ...effect,
+      sites: members.filter((site) => site !== laterSite),
+      laterSites: members.includes(laterSite),
+    }))
+    .sort((a, b) => (b.losses?.instanceCount ?? 0) - (a.losses?.instanceCount ?? 0));
+}
+
+/** Yields what one site is offered before and after, by exported name; `undefined` where other work may run. */
+function* compareOffers(
+  services: readonly Judged[],
+  goes: (verdict: RuleVerdict) => boolean,
+  origin: string,
+): Iterable<CopyComparison | undefined> {
+  type Copies = Map<string, Copy>;
+  const byName = new Map<string, CopyComparison & { before: Copies; after: Copies }>();
+  for (const judged of services) {
+    for (const when of ['before', 'after'] as const) {
+      const verdict = judged[when];
+      if (!goes(verdict)) continue;
+      const { service: original } = judged.subject;
+      const service = verdict.rename?.(original, '') ?? original;
+      const key = serviceKeyText(service);
+      const entry = byName.get(key) ?? { service, natives: 0, before: new Map(), after: new Map() };
+      byName.set(key, entry);
+      for (const instance of judged.subject.instances()) {
+        if (!choiceFor(verdict, instance, original).included) continue;
+        const endpoints = endpointKeys(rewriteEndpoints(instance, verdict.endpoints));
+        entry[when].set(`${original.serviceId} ${instance.instanceId}`, {
+          origin,
+          endpoints,
+          isMarked: false,
+        });
+      }
+    }
+    yield;
+  }
+  yield* byName.values();
+}
+
+/** `provided` has the names that keep instances from elsewhere. */
+function* summarise(
+  comparisons: Iterable<CopyComparison | undefined>,
+  provided: ReadonlySet<string>,
+): Steps<SiteEffect> {
+  const effect: SiteEffect = {
+    sites: [],
+    here: false,
+    laterSites: false,
+    losses: undefined,
+    gains: undefined,
+    addresses: [],
+    addressCount: 0,
+    marked: 0,
+    unmarked: 0,
+  };
+  const counted: Counted[] = [];
+  const remaining = new Set<string>();
+  for (const comparison of comparisons) {
+    yield;
+    if (comparison === undefined) continue;
+    const { service, natives, before, after } = comparison;
+    let kept = 0;
+    for (const [id, { origin, endpoints, isMarked }] of after) {
+      const old = before.get(id);
+      if (old === undefined) continue;
+      kept += 1;
+      if (isMarked !== old.isMarked) effect[isMarked ? 'marked' : 'unmarked'] += 1;
+      if (old.endpoints.join() === endpoints.join() || ++effect.addressCount > maxListed) continue;
+      effect.addresses.push({
+        name: service.name,
+        origin,
+        before: [...old.endpoints],
+        after: [...endpoints],
+      });
+    }
+    if (natives + after.size > 0) remaining.add(nameKey(service));
+    counted.push({
+      service,
+      before: natives + before.size,
+      after: natives + after.size,
+      kept: natives + kept,
+    });
+  }
+  const isLeft = (key: string): boolean => remaining.has(key) || provided.has(key);
+  return {
+    ...effect,
+    losses: listOf(counted, 'before', isLeft),
+    gains: listOf(counted, 'after', isLeft),
+  };
+}
+
+/** The instances of a service before and after, and how many of them are the same. */
+interface Counted {
+  readonly service: ServiceKey;
+  readonly before: number;
+  readonly after: number;
+  readonly kept: number;
+}
+
+/** Lists the services with instances that exist only `when`: first those with none left, then the largest changes. */
+function listOf(
+  counted: readonly Counted[],
+  when: 'before' | 'after',
+  isLeft: (nameKey: string) => boolean,
+): ServiceChanges {
+  const changed = counted.filter((each) => each[when] > each.kept);
+  const services = changed
+    .map(({ service, before, after }) => ({
+      name: service.name,
+      title: serviceTitle(service),
+      before,
+      after,
+      noneLeft: !isLeft(nameKey(service)),
+    }))
+    .sort(
+      (a, b) =>
+        Number(b.noneLeft) - Number(a.noneLeft) ||
+        Math.abs(b.after - b.before) - Math.abs(a.after - a.before) ||
+        (a.title < b.title ? -1 : 1),
+    );
+  return {
+    services: services.slice(0, maxListed),
+    serviceCount: services.length,
+    instanceCount: changed.reduce((sum, each) => sum + each[when] - each.kept, 0),
+  };
+}
+
+function isChange({ losses, gains, addressCount, marked, unmarked }: SiteEffect): boolean {
+  return (
+    (losses?.serviceCount ?? 0) + (gains?.serviceCount ?? 0) + addressCount + marked + unmarked > 0
+  );
+}
+
+/** Consumers ask for a name, and mostly take any version. */
+function nameKey(service: ServiceKey): string {
+  return withoutVersion(serviceKeyText(service));
+}
+
+/** Returns the names under which a service is exported before and after. */
+const namesOf = memoised(({ subject: { service }, before, after }: Judged) =>
+  [before, after].map(({ rename }) => nameKey(rename?.(service, '') ?? service)),
+);
+
+function memoised<Key extends object, Value>(compute: (key: Key) => Value): (key: Key) => Value {
+  const known = new WeakMap<Key, Value>();
+  return (key) => {
+    const value = known.get(key) ?? compute(key);
+    known.set(key, value);
+    return value;
+  };
+}

@@ -1,0 +1,176 @@
+// The effects of rules in words, for the page and for `syncer plan`.
+
+import type {
+  RuleEffects,
+  RuleWarning,
+  ServiceChanges,
+  SiteEffect,
+} from '../gen/syncer/control/v1/rules.ts';
+import type { Translate } from '../translate.ts';
+
+export interface PlanLine {
+  readonly name: string;
+  readonly title: string;
+  readonly before: string;
+  readonly after: string;
+  readonly isBad: boolean;
+}
+
+export interface PlanPart {
+  readonly kind: 'loss' | 'gain' | 'change';
+  readonly title: string;
+  readonly aside: string;
+  /** Names the sites if the title only counts them, and says whether later sites are affected. */
+  readonly note: string;
+  readonly lines: readonly PlanLine[];
+  /** How many lines there would be without the limit of the daemon. */
+  readonly total: number;
+}
+
+/** More sites are counted instead of named. */
+const maxNamed = 3;
+
+/** Returns losses first, then gains, then other changes. */
+export function planParts(
+  { changes }: RuleEffects,
+  t: Translate,
+  list: (names: readonly string[]) => string,
+): readonly PlanPart[] {
+  const common = ({ sites, laterSites }: SiteEffect) => ({
+    who:
+      sites.length === 0
+        ? t('ui.rules.plan.later-sites')
+        : sites.length > maxNamed
+          ? t('ui.rules.plan.many-sites', { count: sites.length })
+          : list(sites),
+    note: [
+      sites.length > maxNamed ? list(sites) : '',
+      laterSites && sites.length > 0 ? t('ui.rules.plan.also-later') : '',
+    ]
+      .filter(Boolean)
+      .join(' · '),
+  });
+  const services = (
+    kind: 'loss' | 'gain',
+    effect: SiteEffect,
+    changed: ServiceChanges | undefined,
+  ): PlanPart[] => {
+    if (changed === undefined || changed.serviceCount === 0) return [];
+    const { who, note } = common(effect);
+    const isWhole = changed.services.every(
+      (each) => each[kind === 'loss' ? 'after' : 'before'] === 0,
+    );
+    const titles =
+      kind === 'loss'
+        ? (['ui.rules.plan.loses-some', 'ui.rules.plan.loses'] as const)
+        : (['ui.rules.plan.gains-some', 'ui.rules.plan.gains'] as const);
+    const sameName = Map.groupBy(changed.services, ({ name }) => name);
+    const isRenamed = (name: string): boolean =>
+      [effect.losses, effect.gains].every((each) =>
+        each?.services.some((service) => service.name === name),
+      );
+    const sites = effect.sites.length;
+    return [
+      {
+        kind,
+        title: t(titles[isWhole ? 1 : 0], { who, sites, count: changed.serviceCount }),
+        aside: t('ui.rules.plan.instances', { count: changed.instanceCount, sites }),
+        note,
+        total: changed.serviceCount,
+        lines: changed.services.map(({ name, title, before, after, noneLeft }) => ({
+          name: sameName.get(name)?.length === 1 && !isRenamed(name) ? name : title,
+          title,
+          before: String(before),
+          after: noneLeft ? t('ui.rules.plan.none-left') : String(after),
+          isBad: noneLeft,
+        })),
+      },
+    ];
+  };
+  const addresses = (effect: SiteEffect): PlanPart[] => {
+    const { here, addressCount: count } = effect;
+    if (count === 0) return [];
+    const { who, note } = common(effect);
+    const origins = [...new Set(effect.addresses.map(({ origin }) => origin))];
+    return [
+      {
+        kind: 'change',
+        title: t(here ? 'ui.rules.plan.addresses-here' : 'ui.rules.plan.addresses', { count, who }),
+        aside:
+          here && origins.length <= maxNamed
+            ? t('ui.rules.plan.from', { sites: list(origins) })
+            : '',
+        note,
+        total: count,
+        lines: effect.addresses.map(({ name, before, after }) => ({
+          name,
+          title: name,
+          before: hostsOf(before, after),
+          after: hostsOf(after, before),
+          isBad: false,
+        })),
+      },
+    ];
+  };
+  const marks = (
+    key: 'ui.rules.plan.marked' | 'ui.rules.plan.unmarked',
+    count: number,
+  ): PlanPart[] =>
+    count === 0
+      ? []
+      : [{ kind: 'change', title: t(key, { count }), aside: '', note: '', lines: [], total: 0 }];
+  return [
+    ...changes.flatMap((effect) => services('loss', effect, effect.losses)),
+    ...changes.flatMap((effect) => services('gain', effect, effect.gains)),
+    ...changes.flatMap(addresses),
+    ...changes.flatMap(({ marked, unmarked }) => [
+      ...marks('ui.rules.plan.marked', marked),
+      ...marks('ui.rules.plan.unmarked', unmarked),
+    ]),
+  ];
+}
+
+/** Returns the endpoints that `others` lacks, without their schemes, which no rule changes. */
+function hostsOf(endpoints: readonly string[], others: readonly string[]): string {
+  const differing = endpoints.filter((endpoint) => !others.includes(endpoint));
+  return (differing.length > 0 ? differing : endpoints)
+    .map((endpoint) => endpoint.replace(/^[\w+.-]+:\/\//, ''))
+    .join(', ');
+}
+
+/**
+ * Returns what has to be typed before the change is applied: the site that loses copies or, for several sites, the number
+ * of copies. `undefined` if nothing can be removed.
+ */
+export function confirmationOf(
+  { changes, unknownSites }: RuleEffects,
+  { site, changesImport }: { readonly site: string; readonly changesImport: boolean },
+  t: Translate,
+): { readonly word: string; readonly label: string } | undefined {
+  const losing = changes.flatMap(({ sites, losses }) =>
+    losses === undefined || losses.instanceCount === 0
+      ? []
+      : sites.map((name) => ({ name, count: losses.instanceCount })),
+  );
+  const count = losing.reduce((sum, each) => sum + each.count, 0);
+  const [first] = losing;
+  if (first !== undefined) {
+    const word = losing.length === 1 ? first.name : String(count);
+    return { word, label: t('ui.rules.plan.confirm', { count, word }) };
+  }
+  const isUnknown = unknownSites.some((each) => each === site || changesImport);
+  return isUnknown
+    ? { word: site, label: t('ui.rules.plan.confirm-unknown', { word: site }) }
+    : undefined;
+}
+
+export function warningText(
+  { kind, field, value, earlier = 0 }: RuleWarning,
+  t: Translate,
+): string {
+  if (kind === 'shadowed') return t('ui.rules.warning.shadowed', { earlier: earlier + 1 });
+  if (kind !== 'name') return t('ui.rules.warning.idle');
+  if (/[*?]/.test(value)) return t('ui.rules.warning.pattern', { value });
+  const isSite = ['to', 'except', 'cluster'].includes(field);
+  return t(isSite ? 'ui.rules.warning.site' : 'ui.rules.warning.name', { field, value });
+}
