@@ -8,7 +8,6 @@
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
-  import { formatRoute } from '../lib/router.svelte.ts';
   import { describeProblem } from '../settings/problem.ts';
   import { applyRules, lockedText } from './apply.ts';
   import PlanEffects from './PlanEffects.svelte';
@@ -90,7 +89,7 @@
     />
   {:else if obstacle !== ''}
     <Notice tone="warn" word={t('ui.state.warning')} text={obstacle}>
-      <a href={formatRoute({ page: 'rules', query: {} })}>{t('ui.rules.sharing.open')}</a>
+      <a href="#/rules">{t('ui.rules.sharing.open')}</a>
     </Notice>
   {:else if effects === undefined}
     <p class="quiet" role="status">{t('ui.rules.planning')}</p>

@@ -42,11 +42,12 @@ export interface RuleVerdict {
   /** All rules that apply: those on single instances, then the one that decided. */
   readonly sources: readonly Rule[];
   /** Set if rules on single instances apply. Then `included` only means that some instances may cross. */
-  readonly choose: ((instance: Instance, service: Tagged) => Choice) | undefined;
+  readonly choose: ((instance: Instance, service: Tagged) => PlacedChoice) | undefined;
 }
 
 /** The verdict on one instance. */
-export type Choice = Pick<RuleVerdict, 'included' | 'ruleName' | 'position'>;
+export type Choice = Pick<RuleVerdict, 'included' | 'ruleName'>;
+type PlacedChoice = Choice & Pick<RuleVerdict, 'position'>;
 
 /** The parts of a service that rules look at. */
 export type Tagged = ServiceKey & Partial<Pick<Service, 'tags' | 'properties'>>;
@@ -118,7 +119,7 @@ export function nameUnder(rules: CompiledRules, service: Service, cluster: strin
 }
 
 /** Returns the verdict on an instance: its own if rules choose single instances, otherwise that of its service. */
-export function choiceFor(verdict: RuleVerdict, instance: Instance, service: Tagged): Choice {
+export function choiceFor(verdict: RuleVerdict, instance: Instance, service: Tagged): PlacedChoice {
   return verdict.choose?.(instance, service) ?? verdict;
 }
 

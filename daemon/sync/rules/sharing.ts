@@ -60,33 +60,40 @@ export function sharingEdits(
 
   const list = [...rules[direction]];
   const edits: RuleEdit[] = [];
+  const put = (index: number, rule: Rule | undefined, isReplacing: boolean): void => {
+    list.splice(index, Number(isReplacing), ...(rule === undefined ? [] : [rule]));
+    if (rule === undefined) edits.push({ direction, index, kind: 'remove' });
+    else
+      edits.push({
+        direction,
+        index,
+        kind: isReplacing ? 'replace' : 'insert',
+        rule: asWritten(rule),
+      });
+  };
   for (const target of new Map(targets.map((each) => [JSON.stringify(each), each])).values()) {
+    if (direction === 'import' && !share) {
+      // An import rule can name the site, so one rule before all others is enough.
+      put(0, { match: target, action: 'exclude' }, false);
+      continue;
+    }
     // From the last rule to the first, so that positions stay valid.
     for (const { rule, index, earlier } of candidatesFor(list, target).toReversed()) {
       // A rule about a version that does not exist yet is a decision of its own, which sharing does not override.
       if (share && !deciding.has(rule)) continue;
-      const following = candidatesFor(list, target).filter((each) => each.index > index);
+      const following = candidatesFor(list, target, index + 1);
       const changed =
         direction === 'export'
           ? exportRule(rule, site, share, earlier)
-          : importRule(rule, share, following, target);
+          : includingRule(rule, following, target);
       if (changed === undefined) continue;
       const narrow = narrowed(changed, target);
       const isOwn = rule !== fallback && isDeepStrictEqual(narrow.match, rule.match);
       const [next] = following;
       const isNeedless =
-        isOwn &&
-        rule.name === undefined &&
-        next !== undefined &&
-        next.earlier.length === earlier.length &&
-        isDeepStrictEqual(narrow, narrowed(next.rule, target));
-      const kept = isOwn && rule.name !== undefined ? { name: rule.name, ...narrow } : narrow;
-      edits.push(
-        isNeedless
-          ? { direction, index, kind: 'remove' }
-          : { direction, index, kind: isOwn ? 'replace' : 'insert', rule: asWritten(kept) },
-      );
-      list.splice(index, isOwn ? 1 : 0, ...(isNeedless ? [] : [kept]));
+        next?.earlier.length === 0 && isDeepStrictEqual(narrow, narrowed(next.rule, target));
+      if (isOwn && rule.name !== undefined) put(index, { name: rule.name, ...narrow }, true);
+      else put(index, isOwn && isNeedless ? undefined : narrow, isOwn);
     }
   }
   return edits;
@@ -112,7 +119,7 @@ interface Candidate {
 }
 
 /** Returns the rules that can decide about some version of the target, up to the first that is sure to. */
-function candidatesFor(list: readonly Rule[], target: Target): readonly Candidate[] {
+function candidatesFor(list: readonly Rule[], target: Target, from = 0): readonly Candidate[] {
   const found: Candidate[] = [];
   const earlier: Rule[] = [];
   for (const [index, rule] of [...list, fallback].entries()) {
@@ -120,7 +127,7 @@ function candidatesFor(list: readonly Rule[], target: Target): readonly Candidat
     const fits = Object.entries(target).every(
       ([field, name]) => compilePattern(match[field as keyof Target] ?? '*')(name) !== undefined,
     );
-    if (!fits) continue;
+    if (index < from || !fits) continue;
     if ((match.property ?? match.address) !== undefined) {
       earlier.push(rule);
       continue;
@@ -156,32 +163,29 @@ function exportRule(
   if (fewer === undefined || admits(fewer, site))
     return defined({ ...rest, to, except: [...except, site] });
   if (fewer.length > 0) return defined({ ...rest, to: fewer, except: rule.except });
-  const isPlain = isDeepStrictEqual(
-    Object.keys(rest)
-      .filter((key) => key !== 'name')
-      .sort(),
-    ['action', 'match'],
-  );
   // `exclude` would lose the other effects of the rule, or offer those instances to all sites.
-  const mayExclude = isPlain && earlier.every(({ action }) => action === 'exclude');
+  const mayExclude = isPlain(rest) && earlier.every(({ action }) => action === 'exclude');
   return mayExclude
     ? { match: rule.match, action: 'exclude' }
     : { ...rule, except: [...except, site] };
 }
 
-/** Returns the rule with the other action; `undefined` if it has the wanted one. */
-function importRule(
+/** Returns an import rule that includes what this one excludes; `undefined` if it includes already. */
+function includingRule(
   rule: Rule,
-  share: boolean,
   following: readonly Candidate[],
   target: Target,
 ): Rule | undefined {
-  if ((rule.action === 'include') === share) return undefined;
-  if (!share) return { ...rule, action: 'exclude' };
-  const { match, action: _action, name: _name, ...effects } = rule;
-  // Names and addresses are those that the service would have without the rule that excludes it.
-  const next = Object.keys(effects).length > 0 ? rule : (following.at(-1)?.rule ?? fallback);
-  return { ...narrowed(next, target), match, action: 'include' };
+  if (rule.action === 'include') return undefined;
+  // Names and addresses are those that the service would have without this rule, unless it has its own.
+  const next =
+    isPlain(rule) && following.at(-1)?.earlier.length === 0 ? following.at(-1)?.rule : rule;
+  return { ...narrowed(next ?? rule, target), match: rule.match, action: 'include' };
+}
+
+/** Whether the rule only includes or excludes. */
+function isPlain(rule: Rule): boolean {
+  return Object.keys(rule).every((key) => ['name', 'match', 'action'].includes(key));
 }
 
 /** Returns an unnamed rule that does the same, but only for the target. */

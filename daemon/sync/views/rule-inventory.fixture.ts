@@ -2,7 +2,12 @@
 
 import type { Copy, RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
 import { defaultRules, type Rules } from '../../model/rules.ts';
-import { serviceKeyText, type ServiceKey } from '../../model/service.ts';
+import {
+  serviceKeyText,
+  type Instance,
+  type Service,
+  type ServiceKey,
+} from '../../model/service.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
 import { choiceFor, compileRules, nameUnder } from '../rules/rules.ts';
@@ -49,4 +54,30 @@ export function inventoryOf({
     return all.values();
   };
   return { cluster, rules, subjects, sites, unknownSites, compareCopies };
+}
+
+/** Returns a service such as `shop/orders 1.0` with an instance at each host; `cluster` is empty for this site. */
+export function subjectAt(
+  cluster: string,
+  title: string,
+  ...hosts: readonly string[]
+): RuleSubject {
+  const [app = '', name = '', version = '1'] = title.split(/[/ ]/);
+  const key = { domain: 'default', project: 'default', environment: '', app, name, version };
+  const instances = hosts.map((host) => {
+    const instance = {
+      instanceId: `${title} ${host}`,
+      endpoints: [`rest://${host}:8080`],
+      properties: {},
+      status: 'UP',
+    };
+    return instance as Partial<Instance> as Instance;
+  });
+  const service = {
+    ...key,
+    serviceId: title,
+    tags: {},
+    properties: {},
+  } as Partial<Service> as Service;
+  return { cluster, service, size: hosts.length, instances: () => instances };
 }

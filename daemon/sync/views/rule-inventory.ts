@@ -72,7 +72,7 @@ function* compareCopies(
     !isDeepStrictEqual({ ...rules, export: [] }, { ...present.source, export: [] })
   ) {
     for (const { keyText, copies } of locals) {
-      const isUnheard = copies.values().some(({ stamp }) => unheard.has(stamp.originCluster));
+      const isUnheard = [...copies.values()].some(({ stamp }) => unheard.has(stamp.originCluster));
       if (isUnheard) affected.add(withoutVersion(keyText));
     }
   }

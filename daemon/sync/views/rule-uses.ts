@@ -62,7 +62,7 @@ export function* ruleUses(
     upHere:
       fallbacks.size === 0
         ? undefined
-        : fallbacks.values().reduce((sum, name) => sum + (up?.get(name) ?? 0), 0),
+        : [...fallbacks].reduce((sum, name) => sum + (up?.get(name) ?? 0), 0),
   });
   return { rules: uses.map(viewOf), rest: viewOf(rest) };
 }
