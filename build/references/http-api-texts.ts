@@ -49,6 +49,15 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     'zh-CN': '某个站点 30 天的状态，以及 24 小时的延迟和同步实例数。',
   },
   suggest: { en: 'Completions for the subject of `why`.', 'zh-CN': '`why` 查询对象的补全建议。' },
+  rules: {
+    en: 'The rules in force as YAML, with their comments.',
+    'zh-CN': '当前生效的规则（YAML，含注释）。',
+  },
+  previewRules: {
+    en: 'What other rules would change, by site and service.',
+    'zh-CN': '其他规则会带来的变化，按站点和服务列出。',
+  },
+  applyRules: { en: 'Replaces the rules.', 'zh-CN': '替换规则。' },
   plan: {
     en: 'What would be written, optionally with other rules (YAML).',
     'zh-CN': '将要写入的内容，可试用其他规则（YAML）。',

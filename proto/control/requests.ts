@@ -55,6 +55,7 @@ const mapped = <Body, Request>(
 const body = <Shape extends z.ZodRawShape>(shape: Shape) => ({ schema: z.strictObject(shape) });
 
 const name = z.string().max(1024);
+const rulesText = z.string().max(1_048_576);
 const empty = body({});
 const page = z.strictObject({
   offset: z.int().min(0),
@@ -65,6 +66,15 @@ const page = z.strictObject({
 const changes = z
   .array(z.strictObject({ key: name, valueJson: z.string().max(65_536).optional() }))
   .max(1000);
+const sharing = z.strictObject({
+  direction: z.enum(['export', 'import']),
+  site: name,
+  share: z.boolean(),
+  name,
+  app: name.optional(),
+  environment: name.optional(),
+  version: name.optional(),
+});
 const selection = z.union([
   z.strictObject({ ids: z.array(name).max(100_000) }),
   z.strictObject({ cluster: name }),
@@ -150,7 +160,18 @@ export const requests = {
   plan: {
     role: 'viewer',
     timeoutMs: slow,
-    routes: { plan: body({ rules: z.string().max(1_048_576).optional() }) },
+    routes: { plan: body({ rules: rulesText.optional() }) },
+  },
+  getRules: { role: 'viewer', routes: { rules: empty } },
+  previewRules: {
+    role: 'viewer',
+    timeoutMs: slow,
+    routes: { previewRules: body({ rules: rulesText, sharing: sharing.optional() }) },
+  },
+  applyRules: {
+    role: 'administrator',
+    timeoutMs: slow,
+    routes: { applyRules: body({ expectedVersion: name, rules: rulesText }) },
   },
   listDifferences: {
     role: 'viewer',

@@ -10,6 +10,7 @@ import { systemClock } from '../../support/clock.ts';
 import { createAuth } from '../auth/auth.ts';
 import type { LogEntry } from '../../monitor/observability/log-ring.ts';
 import type { ControlBackend } from './ports.ts';
+import { inventoryOf } from '../../sync/views/rule-inventory.fixture.ts';
 import type { ConfigView } from '../../config/live/types.ts';
 import { instanceRow, lag, poolMember, startedMs, syncStatus } from './samples.fixture.ts';
 
@@ -121,6 +122,7 @@ export function fixtureBackend(
         secretsSealed: false,
         values: [{ key: 'node', value: 'bj-1', source: '--node', locked: true, live: false }],
       }),
+      rulesText: () => 'rules:\n',
       validate: () => ({ problems: [], restartKeys: [] }),
       apply: async () => ({ version: 'v2', problems: [], restartKeys: ['node'] }),
       rollBack: async () => ({ version: 'v1', problems: [], restartKeys: [] }),
@@ -313,6 +315,7 @@ function engineOf(
         },
       ],
     }),
+    ruleInventory: () => inventoryOf({}),
     *planInSteps(rules) {
       yield;
       return this.plan(rules);

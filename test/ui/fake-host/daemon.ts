@@ -32,6 +32,7 @@ import { explain } from './explanation.ts';
 import { createFakePool } from './pool.ts';
 import { fakeProbes } from './probes.ts';
 import { makeInstances, makeServices } from './instances.ts';
+import { createFakeRules } from './rules.ts';
 import type { Scenario } from './scenario.ts';
 import { fakeRetire, siteHistoryOf } from './site-history.ts';
 import { makePresence, makeReports } from './services.ts';
@@ -184,7 +185,9 @@ export function createFakeDaemon({
       idleRules: [],
       offers: [],
       problems: [],
+      effects: undefined,
     }),
+    ...createFakeRules(scenario, () => rows),
     differences: async ({ cluster }) => {
       const gone = held.filter((removal) => removal.cluster === cluster);
       const differences = gone.map((removal) => ({

@@ -5,6 +5,7 @@ import { accessHandlers } from './access.ts';
 import { daemonHandlers } from './daemon.ts';
 import { poolHandlers } from './pool.ts';
 import { siteHandlers } from './site.ts';
+import { rulesHandlers } from './rules.ts';
 import { stateHandlers } from './state.ts';
 import { syncHandlers } from './sync.ts';
 import type { ControlBackend } from '../ports.ts';
@@ -14,6 +15,7 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
   return {
     ...stateHandlers(backend, serve),
     ...siteHandlers(backend, serve),
+    ...rulesHandlers(backend, serve),
     ...syncHandlers(backend, serve),
     ...poolHandlers(backend, serve),
     ...accessHandlers(backend, serve),

@@ -7,7 +7,6 @@ import { compareSites } from '../difference-list.ts';
 import { impactOf } from '../impact.ts';
 import { findInstance, listInstances } from '../instance-list.ts';
 import { streamLogs } from '../log-stream.ts';
-import { createPlanner } from '../planner.ts';
 import type { ControlBackend } from '../ports.ts';
 import {
   viewActivity,
@@ -31,7 +30,6 @@ const maxActivityLimit = 1_000;
 
 export function stateHandlers(backend: ControlBackend, serve: Serve) {
   const { engine } = backend;
-  const plan = createPlanner(backend);
   const sharedChecks: SharedRuns = new Map();
   return {
     getState: serve.unary(() => viewState(backend)),
@@ -63,7 +61,6 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     }),
     getImpact: serve.unary((request, signal) => impactOf(backend, request, signal)),
     suggest: serve.unary(({ text }) => ({ subjects: [...suggest(engine, text)] })),
-    plan: serve.unary(({ rules }, signal, _by, inTurn) => plan(rules, signal, inTurn)),
     listDifferences: serve.unary((request) => compareSites(backend, request)),
     listActivity: serve.unary(async (request) => {
       const limit = Math.min(request.limit || defaultActivityLimit, maxActivityLimit);

@@ -31,6 +31,14 @@ import {
   SwitchToClusterRequest,
   SwitchToClusterResponse,
 } from './replicas.ts';
+import {
+  ApplyRulesRequest,
+  KnownNames,
+  PreviewRulesRequest,
+  RuleEffects,
+  RulesRequest,
+  RulesState,
+} from './rules.ts';
 import { ServiceMatrix, ServiceMatrixRequest } from './service_matrix.ts';
 import { ConfigField } from './settings.ts';
 import { SiteHistory, SiteHistoryRequest } from './site_history.ts';
@@ -676,6 +684,16 @@ export interface PlanResponse {
   idleRules: string[];
   /** Who gets what from here: each instance of an application stands in one of them. */
   offers: Offer[];
+  effects: RuleEffects | undefined;
+}
+
+export interface PreviewRulesResponse {
+  /** What is wrong with the rules; then there are no effects. */
+  problems: ConfigProblem[];
+  effects: RuleEffects | undefined;
+  names: KnownNames[];
+  /** The rules after `sharing`, if that was requested. */
+  rules?: string | undefined;
 }
 
 /** What one rule, or none, does to services on their way out. */
@@ -8243,7 +8261,15 @@ export const PlanRequest: MessageFns<PlanRequest> = {
 };
 
 function createBasePlanResponse(): PlanResponse {
-  return { items: [], unchanged: 0, leftOut: [], problems: [], idleRules: [], offers: [] };
+  return {
+    items: [],
+    unchanged: 0,
+    leftOut: [],
+    problems: [],
+    idleRules: [],
+    offers: [],
+    effects: undefined,
+  };
 }
 
 export const PlanResponse: MessageFns<PlanResponse> = {
@@ -8265,6 +8291,9 @@ export const PlanResponse: MessageFns<PlanResponse> = {
     }
     for (const v of message.offers) {
       Offer.encode(v!, writer.uint32(50).fork()).join();
+    }
+    if (message.effects !== undefined) {
+      RuleEffects.encode(message.effects, writer.uint32(58).fork()).join();
     }
     return writer;
   },
@@ -8330,6 +8359,14 @@ export const PlanResponse: MessageFns<PlanResponse> = {
             message.offers.push(Offer.decode(reader, reader.uint32()));
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.effects = RuleEffects.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8353,6 +8390,104 @@ export const PlanResponse: MessageFns<PlanResponse> = {
     message.problems = object.problems?.map((e) => ConfigProblem.fromPartial(e)) || [];
     message.idleRules = object.idleRules?.map((e) => e) || [];
     message.offers = object.offers?.map((e) => Offer.fromPartial(e)) || [];
+    message.effects =
+      object.effects !== undefined && object.effects !== null
+        ? RuleEffects.fromPartial(object.effects)
+        : undefined;
+    return message;
+  },
+};
+
+function createBasePreviewRulesResponse(): PreviewRulesResponse {
+  return { problems: [], effects: undefined, names: [], rules: undefined };
+}
+
+export const PreviewRulesResponse: MessageFns<PreviewRulesResponse> = {
+  encode(message: PreviewRulesResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.problems) {
+      ConfigProblem.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.effects !== undefined) {
+      RuleEffects.encode(message.effects, writer.uint32(18).fork()).join();
+    }
+    for (const v of message.names) {
+      KnownNames.encode(v!, writer.uint32(26).fork()).join();
+    }
+    if (message.rules !== undefined) {
+      writer.uint32(34).string(message.rules);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PreviewRulesResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error('protobuf decode recursion limit exceeded');
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePreviewRulesResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.problems.push(ConfigProblem.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.effects = RuleEffects.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.names.push(KnownNames.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.rules = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<PreviewRulesResponse>): PreviewRulesResponse {
+    return PreviewRulesResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PreviewRulesResponse>): PreviewRulesResponse {
+    const message = createBasePreviewRulesResponse();
+    message.problems = object.problems?.map((e) => ConfigProblem.fromPartial(e)) || [];
+    message.effects =
+      object.effects !== undefined && object.effects !== null
+        ? RuleEffects.fromPartial(object.effects)
+        : undefined;
+    message.names = object.names?.map((e) => KnownNames.fromPartial(e)) || [];
+    message.rules = object.rules ?? undefined;
     return message;
   },
 };
@@ -15598,6 +15733,42 @@ export const ControlServiceService = {
       Buffer.from(PlanResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): PlanResponse => PlanResponse.decode(value),
   },
+  getRules: {
+    path: '/syncer.control.v1.ControlService/GetRules' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RulesRequest): Buffer =>
+      Buffer.from(RulesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RulesRequest => RulesRequest.decode(value),
+    responseSerialize: (value: RulesState): Buffer =>
+      Buffer.from(RulesState.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RulesState => RulesState.decode(value),
+  },
+  /** Like `Plan`, but by site and service instead of by write, and fast enough to follow typing. */
+  previewRules: {
+    path: '/syncer.control.v1.ControlService/PreviewRules' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: PreviewRulesRequest): Buffer =>
+      Buffer.from(PreviewRulesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): PreviewRulesRequest => PreviewRulesRequest.decode(value),
+    responseSerialize: (value: PreviewRulesResponse): Buffer =>
+      Buffer.from(PreviewRulesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): PreviewRulesResponse =>
+      PreviewRulesResponse.decode(value),
+  },
+  /** Replaces the section `rules:`. Refused with ABORTED when `expected_version` is not that of `GetRules`. */
+  applyRules: {
+    path: '/syncer.control.v1.ControlService/ApplyRules' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ApplyRulesRequest): Buffer =>
+      Buffer.from(ApplyRulesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ApplyRulesRequest => ApplyRulesRequest.decode(value),
+    responseSerialize: (value: ApplyConfigResponse): Buffer =>
+      Buffer.from(ApplyConfigResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ApplyConfigResponse => ApplyConfigResponse.decode(value),
+  },
   /** Where consumers here find something else than those at the origin. */
   listDifferences: {
     path: '/syncer.control.v1.ControlService/ListDifferences' as const,
@@ -16119,6 +16290,11 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   /** What can be asked about, by the beginning of its name or address. */
   suggest: handleUnaryCall<SuggestRequest, SuggestResponse>;
   plan: handleUnaryCall<PlanRequest, PlanResponse>;
+  getRules: handleUnaryCall<RulesRequest, RulesState>;
+  /** Like `Plan`, but by site and service instead of by write, and fast enough to follow typing. */
+  previewRules: handleUnaryCall<PreviewRulesRequest, PreviewRulesResponse>;
+  /** Replaces the section `rules:`. Refused with ABORTED when `expected_version` is not that of `GetRules`. */
+  applyRules: handleUnaryCall<ApplyRulesRequest, ApplyConfigResponse>;
   /** Where consumers here find something else than those at the origin. */
   listDifferences: handleUnaryCall<DifferencesRequest, DifferencesResponse>;
   listHeld: handleUnaryCall<ListHeldRequest, ListHeldResponse>;
@@ -16405,6 +16581,53 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: PlanResponse) => void,
+  ): ClientUnaryCall;
+  getRules(
+    request: RulesRequest,
+    callback: (error: ServiceError | null, response: RulesState) => void,
+  ): ClientUnaryCall;
+  getRules(
+    request: RulesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RulesState) => void,
+  ): ClientUnaryCall;
+  getRules(
+    request: RulesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RulesState) => void,
+  ): ClientUnaryCall;
+  /** Like `Plan`, but by site and service instead of by write, and fast enough to follow typing. */
+  previewRules(
+    request: PreviewRulesRequest,
+    callback: (error: ServiceError | null, response: PreviewRulesResponse) => void,
+  ): ClientUnaryCall;
+  previewRules(
+    request: PreviewRulesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: PreviewRulesResponse) => void,
+  ): ClientUnaryCall;
+  previewRules(
+    request: PreviewRulesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: PreviewRulesResponse) => void,
+  ): ClientUnaryCall;
+  /** Replaces the section `rules:`. Refused with ABORTED when `expected_version` is not that of `GetRules`. */
+  applyRules(
+    request: ApplyRulesRequest,
+    callback: (error: ServiceError | null, response: ApplyConfigResponse) => void,
+  ): ClientUnaryCall;
+  applyRules(
+    request: ApplyRulesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ApplyConfigResponse) => void,
+  ): ClientUnaryCall;
+  applyRules(
+    request: ApplyRulesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ApplyConfigResponse) => void,
   ): ClientUnaryCall;
   /** Where consumers here find something else than those at the origin. */
   listDifferences(
