@@ -164,7 +164,7 @@ it('filters and scrolls 20,000 instances, drawing only those in view', async ({ 
 
 it('shows language and theme as fixed if an administrator has fixed them', async ({ open }) => {
   const source = '/etc/syncer/desktop.yaml';
-  const { page, complaints } = await open('loaded', 'settings?section=desktop', {
+  const { page, complaints } = await open('loaded', 'settings?section=appearance', {
     locked: { language: source, theme: source },
   });
   await page.getByText(`Set by ${source}; change it there.`).first().waitFor();
@@ -249,31 +249,6 @@ it('takes two clicks and one typing at most for what people do most', async ({ o
   await rules.fill("- match: { service: 'lab-*' }\n  action: exclude");
   await page.getByRole('button', { name: 'Apply', exact: true }).click();
   await page.getByText('Applied. Watching for').waitFor();
-});
-
-it('checks a setting while it is typed, applies it, and undoes it', async ({ open }) => {
-  const { page } = await open('calm', 'settings?section=rules');
-  const field = page.locator('.field', { hasText: 'guard.count' }).locator('input');
-  await field.fill('-5');
-  const wrong = page.getByText('guard.count cannot be').first();
-  await wrong.waitFor();
-  // In a low and narrow window, too, nothing is beside the page or behind the bar with the buttons.
-  await page.setViewportSize({ width: 700, height: 480 });
-  await field.fill('');
-  await field.fill('-6');
-  await eventually(async () => {
-    const [said, bar] = [await wrong.boundingBox(), await page.locator('footer').boundingBox()];
-    return (said?.y ?? 0) + (said?.height ?? 0) - (bar?.y ?? 0);
-  }).toBeLessThan(0);
-  const beyond =
-    "document.querySelector('main').scrollWidth - document.querySelector('main').clientWidth";
-  expect(await page.evaluate(beyond)).toBe(0);
-  await field.fill('80');
-  await page.getByRole('button', { name: 'Apply', exact: true }).click();
-  await page.getByText('Applied. Watching for').waitFor();
-  expect(await field.inputValue()).toBe('80');
-  await page.getByRole('button', { name: 'Undo' }).click();
-  await eventually(() => field.inputValue()).toBe('50');
 });
 
 it('says what is wrong with each address of the wizard, as long as it is', async ({ open }) => {

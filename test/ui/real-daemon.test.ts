@@ -85,8 +85,9 @@ describe.skipIf(missing !== undefined)(
       pauseALink(page, applications, 'shanghai', 'beijing'));
 
     it('tries the other site first, and downloads the support bundle', async () => {
-      await goTo(page, 'diagnostics', 'Diagnostics');
-      const titles = (): Promise<string[]> => page.locator('li h2').allTextContents();
+      await goTo(page, 'diagnostics', 'check');
+      const titles = (): Promise<string[]> =>
+        page.getByRole('region', { name: 'Other sites' }).locator('h3').allTextContents();
       await expect
         .poll(async () => (await titles()).slice(0, 2), { timeout: flowPatienceMs })
         .toEqual(['Other sites', 'Site shanghai']);
