@@ -2,7 +2,7 @@
 <script lang="ts">
   import Sign from '../components/Sign.svelte';
   import { markText } from './history-words.ts';
-  import { spaced, type Mark, type Period } from './periods.ts';
+  import { spaced, type Mark, type Period } from '../../proto/site-periods.ts';
 
   interface Props {
     marks: readonly Mark[];
@@ -49,5 +49,8 @@
     color: var(--text-second);
     font: var(--type-axis);
     white-space: nowrap;
+  }
+  .mark :global(svg) {
+    margin-block: 1px;
   }
 </style>

@@ -23,7 +23,7 @@
   import Differences from './Differences.svelte';
   import Directions from './Directions.svelte';
   import Impact from './Impact.svelte';
-  import { connectedSinceMs } from './periods.ts';
+  import { connectedSinceMs } from '../../proto/site-periods.ts';
   import SiteActions from './SiteActions.svelte';
   import SiteFacts from './SiteFacts.svelte';
   import Strip from './Strip.svelte';

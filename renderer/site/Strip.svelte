@@ -12,7 +12,14 @@
     totalText,
   } from './history-words.ts';
   import Marks from './Marks.svelte';
-  import { connectedShare, lastDays, lastQuarters, marksOf, summarize } from './periods.ts';
+  import {
+    connectedShare,
+    lastDays,
+    lastQuarters,
+    marksOf,
+    summarize,
+    wholeOf,
+  } from '../../proto/site-periods.ts';
 
   interface Props {
     history: SiteHistory;
@@ -23,7 +30,7 @@
   const { t } = language;
   const isDay = $derived(range === 'day');
   const periods = $derived((isDay ? lastQuarters : lastDays)(history.nowMs));
-  const whole = $derived({ fromMs: periods[0]?.fromMs ?? 0, toMs: periods.at(-1)?.toMs ?? 0 });
+  const whole = $derived(wholeOf(periods));
   const cells = $derived(
     periods.map(({ fromMs, toMs }) =>
       summarize(history.spans, { fromMs, toMs: Math.min(toMs, history.nowMs) }),
@@ -159,7 +166,11 @@
     );
   }
   /* What was not recorded is an empty outline. */
-  .partial {
+  .day .partial {
+    border-block: 1px solid var(--line-box);
+    border-radius: 0;
+  }
+  .month .partial {
     outline: 1px dashed var(--line-box);
     outline-offset: -1px;
   }

@@ -12,6 +12,7 @@ import type { Route } from '../lib/router.svelte.ts';
 export const mainRows = ['compared', 'copies', 'delay', 'left-out'] as const;
 export const detailRows = [
   'withheld',
+  'not-imported',
   'p99',
   'measured',
   'round-trip',
@@ -78,12 +79,20 @@ export function directionCells(
   // The delay of a link that carries nothing is that of an earlier time.
   const lag = direction.flows ? link.lag : undefined;
   put('delay', lag?.p50Ms, (ms) => `${delay(ms)} / ${delay(lag?.worstMs ?? ms)}`);
-  put('left-out', link.leftOut, (count) => ({
-    text: instances(count),
-    route: count > 0 ? here('instances', { state: 'left-out' }) : undefined,
-  }));
+  // Rules apply at both ends. Each end links to what it can show or change.
+  const withheld = peer === undefined ? link.withheld : peer.withheld;
+  const { leftOut } = link;
+  const total = (withheld ?? 0) + (leftOut ?? 0);
+  const isWhole = withheld !== undefined && leftOut !== undefined;
+  if (isWhole || total > 0) {
+    const ours = peer === undefined ? withheld : leftOut;
+    const route = here('instances', { state: 'left-out' }) ?? { page: 'rules', query: {} };
+    const text = `${isWhole ? '' : '≥ '}${instances(total)}`;
+    cells['left-out'] = { text, route: (ours ?? 0) > 0 ? route : undefined };
+  }
 
-  put('withheld', peer?.withheld, instances);
+  put('withheld', withheld, instances);
+  put('not-imported', leftOut, instances);
   put('p99', lag?.p99Ms, (ms) => formatLag(ms, lag?.p99ErrorMs, locale));
   put('measured', lag, ({ samples, windowSeconds }) =>
     t('ui.site.measured', { samples, window: formatDuration(windowSeconds * 1_000, t) }),

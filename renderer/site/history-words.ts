@@ -3,7 +3,7 @@
 import { formatDuration } from '../../proto/health.ts';
 import type { Locale } from '../../proto/translate.ts';
 import { language } from '../lib/language.svelte.ts';
-import type { Mark, Summary, Total } from './periods.ts';
+import type { Mark, Summary, Total } from '../../proto/site-periods.ts';
 
 const { t } = language;
 const formats = {

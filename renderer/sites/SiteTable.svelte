@@ -27,7 +27,7 @@
       <th scope="col" class="ample">{t('ui.column.registry')}</th>
       <th scope="col" class="roomy">{t('ui.clusters.members')}</th>
       <th scope="col" class="numeric wide">{t('ui.column.copies')}</th>
-      <th scope="col" class="numeric wide" title={t('ui.column.delay-about')}
+      <th scope="col" class="numeric roomy" title={t('ui.column.delay-about')}
         >{t('ui.sites.delay-in')}</th
       >
       <th scope="col" class="numeric roomy">{t('ui.sites.delay-out')}</th>
@@ -58,7 +58,7 @@
         >
         <td class="roomy"><SyncerDots {syncers} /></td>
         <td class="numeric wide">{shown(countedHere(peer?.copies), formatCount)}</td>
-        <td class="numeric wide">{shown(inward.delayMs, formatDelay)}</td>
+        <td class="numeric roomy">{shown(inward.delayMs, formatDelay)}</td>
         <td class="numeric roomy">{shown(outward.delayMs, formatDelay)}</td>
         <td class="numeric">
           {#if peer !== undefined}

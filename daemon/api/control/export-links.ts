@@ -2,13 +2,18 @@
 
 import type { ExportLink } from './ports.ts';
 import type { LinkStatus } from '../../mesh/replication/link-status.ts';
+import type { ExportSource } from '../../model/records.ts';
 
 /**
  * Returns a link for each cluster that has received our export. Each of its replicas has a stream of its own: the
  * replica that writes the copies represents them all, else one that is connected, else the newest. Our own replicas
  * are left out.
  */
-export function exportLinks(own: string, links: readonly LinkStatus[]): readonly ExportLink[] {
+export function exportLinks(
+  own: string,
+  links: readonly LinkStatus[],
+  source?: ExportSource,
+): readonly ExportLink[] {
   const speakers = new Map<string, LinkStatus>();
   for (const link of links) {
     if (link.direction !== 'export' || link.cluster === own) continue;
@@ -17,6 +22,7 @@ export function exportLinks(own: string, links: readonly LinkStatus[]): readonly
   }
   return [...speakers.values()].map(({ via, ...link }) => ({
     ...link,
+    withheld: (source?.offerFor?.(link.cluster) ?? source)?.health.withheld,
     transport: via === 'push' ? 'push' : 'subscribe',
   }));
 }

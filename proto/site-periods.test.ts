@@ -7,7 +7,7 @@ import {
   marksOf,
   spaced,
   summarize,
-} from './periods.ts';
+} from './site-periods.ts';
 
 const span = (state: string, fromMs: number, toMs: number, more = {}) => ({
   state,

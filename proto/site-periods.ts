@@ -1,7 +1,6 @@
 // Turns the spans of a site's history into the cells of a strip, its totals, and the marks above strips and charts.
 
-import type { StateSpan } from '../../proto/gen/syncer/control/v1/site_history.ts';
-import type { Tone } from '../components/tone.ts';
+import type { StateSpan } from './gen/syncer/control/v1/site_history.ts';
 
 /** The worst first. */
 const tones = {
@@ -13,8 +12,8 @@ const tones = {
   paused: 'paused',
   away: 'off',
   connected: 'good',
-} as const satisfies Record<string, Tone>;
-export type PastState = keyof typeof tones;
+} as const;
+type PastState = keyof typeof tones;
 const states = Object.keys(tones) as PastState[];
 
 export interface Period {
@@ -24,7 +23,7 @@ export interface Period {
 
 export interface Total {
   readonly state: PastState;
-  readonly tone: Tone;
+  readonly tone: (typeof tones)[PastState];
   readonly durationMs: number;
   readonly count: number;
 }
@@ -103,6 +102,11 @@ export function lastDays(nowMs: number): readonly Period[] {
   return periods(30, (offset) =>
     new Date(now.getFullYear(), now.getMonth(), now.getDate() + offset).getTime(),
   );
+}
+
+/** Returns the time from the first period to the last. */
+export function wholeOf(all: readonly Period[]): Period {
+  return { fromMs: all[0]?.fromMs ?? 0, toMs: all.at(-1)?.toMs ?? 0 };
 }
 
 /** Returns since when the site has been in sync without a break, if it is now. */
