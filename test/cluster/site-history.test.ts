@@ -218,12 +218,13 @@ describe('the history of replicas', () => {
     async (origin) => {
       const { clock, single, replica } = world();
       const isSingle = origin === 'a single syncer';
-      const earlier = isSingle ? await single() : await replica(new MemoryEtcd(clock));
-      if ('store' in earlier) earlier.store.lead(guard);
+      const lost = isSingle ? undefined : await replica(new MemoryEtcd(clock));
+      const earlier = lost ?? (await single());
+      lost?.store.lead(guard);
       await clock.advanceAsync(3 * minuteMs);
       earlier.stop();
       await clock.advanceAsync(minuteMs);
-      if ('store' in earlier) earlier.store.close();
+      lost?.store.close();
 
       const etcd = new MemoryEtcd(clock);
       const leader = await replica(etcd);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LinkStatus } from '../../mesh/replication/link-status.ts';
 import { newFigures } from '../../mesh/replication/stream-figures.ts';
+import type { ExportSource } from '../../model/records.ts';
 import { exportLinks } from './export-links.ts';
 
 const none = { p50Ms: undefined, p99Ms: undefined, worstMs: undefined, lastSampleMs: undefined };
@@ -23,6 +24,14 @@ function link(node: string, changes: Partial<LinkStatus> = {}): LinkStatus {
 }
 
 describe('links of our export', () => {
+  it('counts what the rules do not offer to that very site', () => {
+    const offerFor = (cluster: string) => ({
+      health: { withheld: cluster === 'shanghai' ? 7 : 2 },
+    });
+    const source = { offerFor } as unknown as ExportSource;
+    expect(exportLinks('beijing', [link('a')], source)).toMatchObject([{ withheld: 7 }]);
+  });
+
   it('are one per cluster, represented by the replica that writes there', () => {
     const links = [link('a', { sinceMs: 9 }), link('b', { report }), link('c')];
     expect(exportLinks('beijing', links)).toMatchObject([{ cluster: 'shanghai', report }]);

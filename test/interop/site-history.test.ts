@@ -1,0 +1,67 @@
+// The history of a site on real daemons and a real etcd: a restart of a single syncer, and a hand-over among three.
+// @module-tag etcd
+
+import { expect, it, onTestFinished } from 'vitest';
+import { exitCodes } from '../../proto/errors.ts';
+import type { SiteHistory } from '../../proto/gen/syncer/control/v1/site_history.ts';
+import { startSites, type Site } from '../e2e/sites.ts';
+import { nextLeader } from '../support/cluster-checks.ts';
+import { startDaemon } from '../support/daemon.ts';
+import { poll } from '../support/poll.ts';
+import { hasLeader, isWhole, prepareSites, type ReplicaSite } from '../support/replica-sites.ts';
+import { askSyncer, runSyncer } from '../support/run-syncer.ts';
+
+/** Waits until the history of shanghai ends with these states. */
+function historyEnds(dataDir: string, ...states: string[]): Promise<SiteHistory> {
+  return poll(
+    async () => {
+      const { out, code } = await runSyncer(dataDir, ['history', 'shanghai', '--json']);
+      const history = code === exitCodes.ok ? (JSON.parse(out) as SiteHistory) : undefined;
+      const found = history?.spans.slice(-states.length).map(({ state }) => state);
+      return found?.join() === states.join() ? history : undefined;
+    },
+    150_000,
+    1_000,
+  );
+}
+
+it('survives a restart, and ends when the site is retired', { timeout: 400_000 }, async () => {
+  const sites = await startSites('lab', 2);
+  onTestFinished(() => sites.close());
+  const [beijing, shanghai] = sites.all as [Site, Site];
+  await historyEnds(beijing.dataDir, 'connected');
+  await shanghai.daemon.stop('SIGKILL');
+  await historyEnds(beijing.dataDir, 'connected', 'silent');
+  await beijing.daemon.stop();
+  await beijing.startAgain();
+  const { spans } = await historyEnds(beijing.dataDir, 'connected', 'silent', 'silent');
+  expect(spans.at(-1)?.count).toBe(0);
+
+  const { out } = await askSyncer(beijing.dataDir, ['history', 'shanghai']);
+  expect(out).toMatch(/^Last 24 hours: connected for [\d.]+ % of the .*Silent \d+/s);
+  await askSyncer(beijing.dataDir, ['retire', 'shanghai', '--yes']);
+  const after = await runSyncer(beijing.dataDir, ['history', 'shanghai']);
+  expect(after.code).toBe(exitCodes.notFound);
+});
+
+it('is continued by the next leader', { timeout: 600_000 }, async () => {
+  const sites = await prepareSites(['beijing', 'shanghai']);
+  onTestFinished(() => sites.stop());
+  const [site, farSite] = sites.sites as [ReplicaSite, ReplicaSite];
+  const flags = ['--profile', 'local'];
+  const far = await startDaemon({ cluster: 'shanghai', registries: [farSite.registry.url], flags });
+  onTestFinished(async () => void (await far.stop()));
+  const nodes = [...site.machines.keys()];
+  await Promise.all(nodes.map((node) => sites.startReplica(site, node, { join: [far.gossip] })));
+  await isWhole(site);
+  const dirOf = (node: string): string => site.machines.get(node)!.dataDir;
+  const first = await hasLeader(site);
+  await historyEnds(dirOf(first), 'connected');
+  await askSyncer(dirOf(first), ['pause', 'shanghai']);
+  await historyEnds(dirOf(first), 'connected', 'paused');
+
+  await askSyncer(dirOf(first), ['cluster', 'transfer-leader']);
+  await historyEnds(dirOf(await nextLeader(site, first)), 'connected', 'paused', 'paused');
+  const { samples } = await historyEnds(dirOf(first), 'connected', 'paused', 'paused');
+  expect(samples.at(-1)).toMatchObject({ copiesIn: 5, copiesOut: 5 });
+});
