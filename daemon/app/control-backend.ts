@@ -64,7 +64,7 @@ export function controlBackend(
     troubles: () => membership.problems(),
     certificates: certificateValidities(config, clock),
 
-    exportLinks: () => exportLinks(cluster, replication.links()),
+    exportLinks: () => exportLinks(cluster, replication.links(), engine.exportSource),
     importLinks: () => replication.links().filter(({ direction }) => direction === 'import'),
     consumersOf: sameRegistry.driver.consumersOf,
     checkContext: () => ({

@@ -14,6 +14,7 @@ import { demoCommand } from './commands/demo.ts';
 import { doctorCommand } from './commands/doctor.ts';
 import { explainCommand } from './commands/explain.ts';
 import { heldCommand } from './commands/held.ts';
+import { historyCommand } from './commands/history.ts';
 import { impactCommand } from './commands/impact.ts';
 import { instancesCommand } from './commands/instances.ts';
 import { keysCommand } from './commands/keys.ts';
@@ -47,6 +48,7 @@ export const commands: readonly CommandSpec[] = [
   instancesCommand,
   whyCommand,
   impactCommand,
+  historyCommand,
   diffCommand,
   explainCommand,
   planCommand,

@@ -54,6 +54,8 @@ export interface ExportLink {
   /** When digests last proved that the peer has the same content. */
   readonly provenEqualMs: number | undefined;
   readonly roundTripMs: number | undefined;
+  /** Instances that the rules here do not offer to the peer. */
+  readonly withheld?: number | undefined;
   /** The peer's report on its copies, if any. */
   readonly report: ImportReport | undefined;
   /** Since when a person at the peer has paused the import. */

@@ -407,6 +407,8 @@ export interface Link {
   differences?: number | undefined;
   leftOut?: number | undefined;
   unreachable?: number | undefined;
+  /** Links that start here: instances that the rules here do not offer to that site. */
+  withheld?: number | undefined;
 }
 
 export interface Members {
@@ -4941,6 +4943,7 @@ function createBaseLink(): Link {
     differences: undefined,
     leftOut: undefined,
     unreachable: undefined,
+    withheld: undefined,
   };
 }
 
@@ -4987,6 +4990,9 @@ export const Link: MessageFns<Link> = {
     }
     if (message.unreachable !== undefined) {
       writer.uint32(256).uint64(message.unreachable);
+    }
+    if (message.withheld !== undefined) {
+      writer.uint32(400).uint64(message.withheld);
     }
     return writer;
   },
@@ -5116,6 +5122,14 @@ export const Link: MessageFns<Link> = {
             message.unreachable = longToNumber(reader.uint64());
             continue;
           }
+          case 50: {
+            if (tag !== 400) {
+              break;
+            }
+
+            message.withheld = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5148,6 +5162,7 @@ export const Link: MessageFns<Link> = {
     message.differences = object.differences ?? undefined;
     message.leftOut = object.leftOut ?? undefined;
     message.unreachable = object.unreachable ?? undefined;
+    message.withheld = object.withheld ?? undefined;
     return message;
   },
 };
