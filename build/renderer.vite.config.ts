@@ -20,5 +20,12 @@ export default defineConfig({
     // Inlined assets would need `data:` in more places of the content security policy.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
+    // The page is loaded from this machine or a local network, in one piece.
+    chunkSizeWarningLimit: 2_000,
+    rolldownOptions: {
+      // Compiles only the components of Bits UI that are used.
+      experimental: { lazyBarrel: true },
+      checks: { bundlerTimings: false },
+    },
   },
 });
