@@ -10,6 +10,7 @@
   import type { Snippet } from 'svelte';
   import {
     fittingColumns,
+    neededWidths,
     type Column,
     type RowPage,
     type Slot,
@@ -19,7 +20,7 @@
   import Loading from './Loading.svelte';
   import { RowPages, type Range } from './row-pages.svelte.ts';
 
-  const rowHeight = 32;
+  const rowHeight = 33;
   /** Rows kept drawn on both sides of the view, so that quick scrolling shows no gap. */
   const beyondView = 12;
   /** Rows loaded ahead during scrolling, about as many as pass until the answer arrives. */
@@ -43,7 +44,7 @@
     empty: Snippet;
     loading: string;
     /** Undefined while nothing is known of the list. */
-    ontotal?: (total: number | undefined) => void;
+    onanswer?: (answer: RowPage<Row> | undefined) => void;
   }
   const {
     label,
@@ -57,7 +58,7 @@
     initialSort = { by: '', descending: false },
     empty,
     loading,
-    ontotal,
+    onanswer,
   }: Props = $props();
 
   let sorting = $state<Sorting>(untrack(() => initialSort));
@@ -101,9 +102,16 @@
       ? focused
       : Math.min(first + beyondView, first + slotCount - 1),
   );
-  const template = $derived(
-    columns.map(({ min, grow }) => `minmax(${min}px, ${grow}fr)`).join(' '),
-  );
+  let needed: Readonly<Record<string, number>> = {};
+  const template = $derived.by(() => {
+    needed = neededWidths(all, rows.firstPage, needed);
+    return columns
+      .map(
+        ({ id, min, sizedBy }) =>
+          `minmax(${min}px, ${sizedBy === undefined ? 0 : (needed[id] ?? min)}fr)`,
+      )
+      .join(' ');
+  });
   const leastWidth = $derived(columns.reduce((sum, { min }) => sum + min, 0));
 
   // A new filter or order starts at the top.
@@ -114,7 +122,7 @@
   });
 
   $effect(() => {
-    ontotal?.(total);
+    onanswer?.(rows.answer);
   });
 
   // Newer data for the rows in view.
@@ -166,7 +174,7 @@
   function copy(event: ClipboardEvent): void {
     const selection = getSelection();
     if (selection === null || selection.isCollapsed || grid === undefined) return;
-    const chosen = [...grid.querySelectorAll<HTMLElement>('.row')]
+    const chosen = [...grid.querySelectorAll<HTMLElement>('[role=row]')]
       .filter((row) => selection.containsNode(row, true))
       .sort((a, b) => Number(a.ariaRowIndex) - Number(b.ariaRowIndex));
     if (chosen.length < 2) return;
@@ -221,6 +229,7 @@
   class="table"
   role="presentation"
   style:--columns={template}
+  style:--row={`${rowHeight}px`}
   style:--least={`${leastWidth}px`}
   bind:this={viewport}
   bind:clientHeight={height}
@@ -238,7 +247,7 @@
     aria-rowcount={total === undefined ? -1 : total + 1}
     aria-busy={total === undefined && rows.error === undefined}
   >
-    <div class="head row" role="row" aria-rowindex="1">
+    <div class="head line" role="row" aria-rowindex="1">
       {#each columns as column (column.id)}
         <div
           role="columnheader"
@@ -266,7 +275,7 @@
       <div class="body" role="rowgroup" style:height={`${total * rowHeight}px`}>
         {#each visible as { slot, index, row, isHere } (slot)}
           <div
-            class="row"
+            class="line"
             class:absent={!isHere}
             role="row"
             aria-busy={!isHere}
@@ -306,9 +315,9 @@
     {/if}
   </div>
   {#if total === undefined}
-    <p class="note quiet"><Loading text={loading} error={rows.error} /></p>
+    <p class="empty quiet"><Loading text={loading} error={rows.error} /></p>
   {:else if total === 0}
-    <div class="note">{@render empty()}</div>
+    <div class="empty">{@render empty()}</div>
   {/if}
 </div>
 
@@ -319,7 +328,7 @@
     min-height: 160px;
     overflow: auto;
     border: 1px solid var(--line);
-    border-radius: var(--radius-small);
+    border-radius: var(--radius-large);
     contain: strict;
   }
   @media print {
@@ -337,7 +346,7 @@
   .table:has(> .grid:focus-visible) {
     outline: 2px solid var(--accent);
   }
-  .row {
+  .line {
     display: grid;
     grid-template-columns: var(--columns);
     align-items: center;
@@ -348,19 +357,19 @@
     position: sticky;
     top: 0;
     z-index: 1;
-    background: var(--surface-raised);
+    background: var(--surface);
     color: var(--text-quiet);
-    font-size: var(--size-small);
-    font-weight: 600;
+    font: var(--type-small);
+    font-weight: 500;
   }
   .body {
     position: relative;
   }
-  .body .row {
+  .body .line {
     position: absolute;
     inset-inline: 0;
     top: 0;
-    cursor: default;
+    cursor: pointer;
     /* A change of text does not affect the layout of other elements. */
     contain: strict;
   }
@@ -373,23 +382,23 @@
   .absent > div {
     visibility: hidden;
   }
-  .body .row:hover {
-    background: var(--surface-hover);
+  .body .line:hover {
+    background: var(--surface-sunken);
   }
-  .body .row[aria-selected='true'] {
-    background: var(--surface-selected);
+  .body .line[aria-selected='true'] {
+    background: var(--accent-soft);
   }
-  .body .row:focus-visible {
+  .body .line:focus-visible {
     outline-offset: -2px;
   }
-  .row > div {
+  .line > div {
     overflow: hidden;
     padding: 0 var(--space-2);
     text-overflow: ellipsis;
     white-space: nowrap;
   }
-  .row > div:first-child {
-    padding-inline-start: var(--space-3);
+  .line > div:first-child {
+    padding-inline-start: var(--space-4);
   }
   .numeric {
     text-align: end;
@@ -402,8 +411,10 @@
     font-weight: inherit;
     cursor: pointer;
   }
-  .note {
-    max-width: 72ch;
-    padding: var(--space-6);
+  .empty {
+    display: grid;
+    justify-items: start;
+    gap: var(--space-3);
+    padding: var(--space-6) var(--space-4);
   }
 </style>

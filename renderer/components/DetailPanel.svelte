@@ -1,5 +1,6 @@
 <!-- Details of the selected row, beside the table. Escape closes the panel and returns the focus. -->
 <script lang="ts">
+  import X from '@lucide/svelte/icons/x';
   import type { Snippet } from 'svelte';
   import { language } from '../lib/language.svelte.ts';
   import Button from './Button.svelte';
@@ -16,7 +17,7 @@
   function close(): void {
     onclose();
     requestAnimationFrame(() => {
-      document.querySelector<HTMLElement>('[role="row"][tabindex="0"]')?.focus();
+      document.querySelector<HTMLElement>('[role="grid"] [tabindex="0"]')?.focus();
     });
   }
 </script>
@@ -25,7 +26,7 @@
   onkeydown={(event: KeyboardEvent) => {
     if (event.key !== 'Escape' || event.defaultPrevented) return;
     // An open dialog or a focused filter handles Escape first.
-    if (document.querySelector('dialog[open], [data-filter]:focus') !== null) return;
+    if (document.querySelector('dialog[open], .float, [data-filter]:focus') !== null) return;
     close();
   }}
 />
@@ -33,9 +34,7 @@
 <aside aria-labelledby={id}>
   <header>
     <h2 {id}>{title}</h2>
-    <Button kind="quiet" onclick={close} label={t('ui.do.close')}
-      ><span aria-hidden="true">✕</span></Button
-    >
+    <Button kind="quiet" onclick={close} label={t('ui.do.close')} icon={X} />
   </header>
   <div class="content">{@render children()}</div>
 </aside>
@@ -47,8 +46,8 @@
     flex-direction: column;
     min-height: 0;
     border: 1px solid var(--line);
-    border-radius: var(--radius-small);
-    background: var(--surface-raised);
+    border-radius: var(--radius-large);
+    background: var(--surface);
   }
   header {
     display: flex;
@@ -60,7 +59,7 @@
   }
   h2 {
     min-width: 0;
-    padding-top: 3px;
+    padding-top: 5px;
     overflow-wrap: anywhere;
   }
   .content {

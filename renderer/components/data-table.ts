@@ -7,8 +7,8 @@ export interface Column<Row> {
   readonly title: string;
   /** Minimum width in pixels. */
   readonly min: number;
-  /** Share of the remaining width. */
-  readonly grow: number;
+  /** The text of a cell. Columns that have it share the remaining width by the length of their texts. */
+  readonly sizedBy?: (row: Row) => string;
   readonly cell: Snippet<[Row]>;
   /** The full text of a cell that may be cut off, for hover and screen readers. */
   readonly whole?: (row: Row) => string;
@@ -35,21 +35,29 @@ export function fittingColumns<Row>(
   );
 }
 
+/** About the width of a letter, and the padding of a cell. */
+const [letterWidth, padding] = [7.3, 16];
+
+/** Returns the width that each column needs for these rows. It never shrinks, so that columns stay while one types. */
+export function neededWidths<Row>(
+  columns: readonly Column<Row>[],
+  rows: readonly Row[],
+  before: Readonly<Record<string, number>>,
+): Readonly<Record<string, number>> {
+  const lettersOf = (text = ''): number => text.replaceAll(/[\u2E80-\uFFFF]/g, '__').length;
+  return Object.fromEntries(
+    columns.map(({ id, min, sizedBy }) => {
+      const letters = Math.max(0, ...rows.map((row) => lettersOf(sizedBy?.(row))));
+      // One very long name must not take the room of all other columns.
+      const needed = Math.min(3 * min, Math.ceil(letters * letterWidth) + padding);
+      return [id, Math.max(before[id] ?? min, needed)];
+    }),
+  );
+}
+
 export interface Sorting {
   readonly by: string;
   readonly descending: boolean;
-}
-
-/** What a page with a long list asks the daemon for. */
-export interface ListRequest {
-  readonly page: {
-    readonly offset: number;
-    readonly limit: number;
-    readonly sortBy: string;
-    readonly descending: boolean;
-  };
-  readonly text: string;
-  readonly cluster: string;
 }
 
 export interface RowPage<Row> {

@@ -12,15 +12,15 @@ export interface Range {
   readonly end: number;
 }
 
-export class RowPages<Row> {
-  /** Number of rows in the whole list; undefined until the first answer. */
-  total = $state<number | undefined>();
+export class RowPages<Row, Answer extends RowPage<Row> = RowPage<Row>> {
+  /** The last answer without its rows; undefined until the first one. */
+  answer = $state.raw<Answer | undefined>();
   /** The error of the last request; undefined if it succeeded. */
   error = $state.raw<unknown>();
   /** When rows last came, by this machine's clock. */
   loadedMs = $state(0);
   #pages = $state.raw<ReadonlyMap<number, readonly Row[]>>(new Map());
-  readonly #load: (offset: number, limit: number) => Promise<RowPage<Row>>;
+  readonly #load: (offset: number, limit: number) => Promise<Answer>;
   readonly #wanted: () => Range;
   /** The number of the requested list, and of the list that `#pages` belongs to. */
   #asked = 0;
@@ -30,9 +30,19 @@ export class RowPages<Row> {
   #isReloadDue = false;
 
   /** `wanted` returns the rows that should be loaded. Both functions use the current filter and order. */
-  constructor(load: (offset: number, limit: number) => Promise<RowPage<Row>>, wanted: () => Range) {
+  constructor(load: (offset: number, limit: number) => Promise<Answer>, wanted: () => Range) {
     this.#load = load;
     this.#wanted = wanted;
+  }
+
+  /** Number of rows in the whole list; undefined until the first answer. */
+  get total(): number | undefined {
+    return this.answer?.total;
+  }
+
+  /** Empty while it is not loaded. */
+  get firstPage(): readonly Row[] {
+    return this.#pages.get(0) ?? [];
   }
 
   /** Returns a row, or undefined if it is not loaded. */
@@ -90,7 +100,7 @@ export class RowPages<Row> {
 
   #forget(): void {
     this.#pages = new Map();
-    this.total = undefined;
+    this.answer = undefined;
     this.loadedMs = 0;
   }
 
@@ -100,17 +110,17 @@ export class RowPages<Row> {
     const first = wanted[0] ?? 0;
     const count = (wanted.at(-1) ?? first) - first + 1;
     try {
-      const { rows, total } = await this.#load(first * pageSize, count * pageSize);
+      const answer = await this.#load(first * pageSize, count * pageSize);
       // An answer to an older question is dropped.
       if (list !== this.#asked) return;
       const pages = new Map(replacesAll ? [] : this.#pages);
       for (let at = 0; at < count; at += 1) {
-        const page = rows.slice(at * pageSize, (at + 1) * pageSize);
+        const page = answer.rows.slice(at * pageSize, (at + 1) * pageSize);
         pages.set(first + at, keepEqual(this.#pages.get(first + at), page));
       }
       this.#pages = pages;
       this.#shown = list;
-      this.total = total;
+      this.answer = keepEqual(this.answer, { ...answer, rows: [] });
       this.loadedMs = Date.now();
       this.error = undefined;
     } catch (error) {

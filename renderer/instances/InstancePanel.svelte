@@ -12,6 +12,7 @@
   import Time from '../components/Time.svelte';
   import Timeline from '../components/Timeline.svelte';
   import { getHost } from '../lib/context.ts';
+  import { isRegistryRead } from '../lib/counted-here.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
@@ -22,6 +23,7 @@
   import Loading from '../components/Loading.svelte';
   import { hostOf, leaveOut } from './leave-out.ts';
   import Properties from './Properties.svelte';
+  import { isSettled, statusLabel, statusTone } from './status.ts';
 
   interface Props {
     instanceId: string;
@@ -70,12 +72,22 @@
   {/if}
   {#if row !== undefined}
     <div class="section">
-      <div>
-        <StateBadge tone={toneOf(row.state)} word={stateLabel(row.state)} />
-        {#if row.unreachable !== undefined}
-          <StateBadge tone="warn" word={reasonText(row.unreachable)} />
+      <div class="tools">
+        <StateBadge
+          tone={statusTone(row, isRegistryRead())}
+          word={statusLabel(row.status, t)}
+          chip
+        />
+        {#if isSettled(row.state)}
+          <span class="tag">{stateLabel(row.state)}</span>
+        {:else}
+          <StateBadge tone={toneOf(row.state)} word={stateLabel(row.state)} chip />
         {/if}
       </div>
+      {#if row.status !== 'UP'}<p>{t('ui.instance.not-up', { status: row.status })}</p>{/if}
+      {#if row.unreachable !== undefined}
+        <p class="note" data-tone="warn">{reasonText(row.unreachable)}</p>
+      {/if}
       {#if row.stateReason !== undefined}<p class="quiet">{reasonText(row.stateReason)}</p>{/if}
       {#if row.expiresAtMs !== undefined}
         <p>{t('ui.instance.expires')}: <Time timeMs={row.expiresAtMs} as="left" /></p>
@@ -130,8 +142,6 @@
         </dd>
         <dt>{t('ui.column.host')}</dt>
         <dd>{row.hostName}</dd>
-        <dt>{t('ui.instance.status')}</dt>
-        <dd>{row.status}</dd>
         <dt>{t('ui.instance.id-here')}</dt>
         <dd><code>{row.instanceId}</code></dd>
         <dt>{t('ui.instance.service-id-here')}</dt>
@@ -139,7 +149,7 @@
         {#if row.state !== 'native'}
           <dt>{t('ui.column.origin')}</dt>
           <dd>
-            <a href={formatRoute({ page: 'clusters', query: { cluster: row.originCluster } })}
+            <a href={formatRoute({ page: 'site', query: { name: row.originCluster } })}
               >{row.originCluster}</a
             >
           </dd>

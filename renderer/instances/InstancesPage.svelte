@@ -1,19 +1,30 @@
 <!-- Every instance that is here or should be, filtered where the data is; one opens beside the table. -->
 <script lang="ts">
-  import type { InstanceRow } from '../../proto/gen/syncer/control/v1/control.ts';
+  import X from '@lucide/svelte/icons/x';
+  import { statusFilters } from '../../proto/control/instance-status.ts';
+  import type {
+    InstanceRow,
+    ListInstancesResponse,
+  } from '../../proto/gen/syncer/control/v1/control.ts';
+  import Button from '../components/Button.svelte';
   import Choice from '../components/Choice.svelte';
-  import type { Column, ListRequest } from '../components/data-table.ts';
-  import ListPage from '../components/ListPage.svelte';
-  import Name from '../components/Name.svelte';
-  import StateBadge from '../components/StateBadge.svelte';
-  import Time from '../components/Time.svelte';
+  import type { RowPage, Sorting } from '../components/data-table.ts';
+  import EmptyList from '../components/EmptyList.svelte';
+  import { loadAllRows, type Progress } from '../components/export-list.ts';
+  import ExportMenu from '../components/ExportMenu.svelte';
+  import FilterBox from '../components/FilterBox.svelte';
+  import Page from '../components/Page.svelte';
+  import SiteChoice from '../components/SiteChoice.svelte';
   import { getHost } from '../lib/context.ts';
-  import { countedHere } from '../lib/counted-here.ts';
+  import { isRegistryRead } from '../lib/counted-here.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { reasonText, stateLabel, toneOf } from '../lib/labels.ts';
+  import { exportColumns } from './export-columns.ts';
   import InstancePanel from './InstancePanel.svelte';
+  import InstanceTable from './InstanceTable.svelte';
+  import { statusLabel } from './status.ts';
 
   const { t } = language;
   const { daemon } = getHost();
@@ -28,139 +39,131 @@
     'unreachable',
   ] as const;
 
-  const state_ = $derived(router.get('state'));
-  const row = $derived(router.get('row'));
+  let answer = $state.raw<
+    (RowPage<InstanceRow> & Pick<ListInstancesResponse, 'notUp'>) | undefined
+  >();
+  const filter = $derived({
+    text: router.get('text'),
+    cluster: router.get('cluster'),
+    state: router.get('state'),
+    status: router.get('status'),
+    service: router.get('of'),
+  });
+  const isFiltered = $derived(Object.values(filter).some((value) => value !== ''));
+  const own = $derived(daemonState.state?.identity?.cluster ?? '');
+  const peers = $derived(daemonState.state?.peers?.peers ?? []);
+  const figures = $derived(daemonState.state?.figures);
+  const notUp = $derived(filter.status === '' ? (answer?.notUp ?? 0) : 0);
+  const headline = $derived.by(() => {
+    const isKnown = isRegistryRead() && daemonState.connection.state !== 'lost';
+    if (answer === undefined || !isKnown) return t('ui.page.instances');
+    const { total } = answer;
+    return notUp > 0
+      ? t('ui.instances.not-up', { count: notUp, total })
+      : t('ui.instances.count', { count: total });
+  });
 
-  function sentenceOf(count: number): string {
-    const { nativeInstances = 0, foreignInstances = 0 } = daemonState.state?.figures ?? {};
-    // Instances of other sites are known before the registry is read.
-    return countedHere(nativeInstances) === undefined
-      ? t('ui.empty.unread')
-      : t('ui.instances.all', { count, native: nativeInstances, foreign: foreignInstances });
+  function load(offset: number, limit: number, { by, descending }: Sorting) {
+    return daemon.instances({ ...filter, page: { offset, limit, sortBy: by, descending } });
   }
 
-  const columns: readonly Column<InstanceRow>[] = $derived([
-    { id: 'state', title: t('ui.column.state'), min: 100, grow: 0, cell: stateCell, rank: 2 },
-    {
-      id: 'service',
-      title: t('ui.column.service'),
-      min: 146,
-      grow: 5,
-      cell: serviceCell,
-      whole: ({ key }: InstanceRow) => `${key?.app ?? ''}/${key?.name ?? ''} ${key?.version ?? ''}`,
-    },
-    { id: 'endpoint', title: t('ui.column.endpoint'), min: 214, grow: 1, cell: endpointCell },
-    {
-      id: 'origin_cluster',
-      title: t('ui.column.origin'),
-      min: 96,
-      grow: 2,
-      cell: originCell,
-      whole: ({ originCluster }: InstanceRow) => originCluster,
-      rank: 1,
-    },
-    {
-      id: 'host_name',
-      title: t('ui.column.host'),
-      min: 126,
-      grow: 1,
-      cell: hostCell,
-      whole: ({ hostName }: InstanceRow) => hostName,
-      rank: 5,
-    },
-    { id: 'since', title: t('ui.column.since'), min: 84, grow: 0, cell: sinceCell, rank: 3 },
-    {
-      id: 'lease_until',
-      title: t('ui.column.lease-left'),
-      min: 68,
-      grow: 0,
-      cell: leaseCell,
-      rank: 4,
-    },
-  ]);
+  /** By service, whatever the order on the screen: in other orders rows move while they are read. */
+  function allRows(progress: Progress): Promise<readonly InstanceRow[]> {
+    const asked = filter;
+    return loadAllRows(
+      (offset, limit) =>
+        daemon.instances({ ...asked, page: { offset, limit, sortBy: '', descending: false } }),
+      (row) => [row.serviceId, row.instanceId, row.originCluster, row.originInstanceId].join('\n'),
+      progress,
+    );
+  }
 </script>
 
-{#snippet stateCell(instance: InstanceRow)}
-  {@const word = instance.unreachable === undefined ? instance.state : 'unreachable'}
-  <span title={reasonText(instance.unreachable)}>
-    <StateBadge tone={toneOf(word)} word={stateLabel(word)} calm />
-  </span>
-{/snippet}
-{#snippet serviceCell(instance: InstanceRow)}
-  {#if !['native', 'in-sync'].includes(instance.state)}
-    <!-- A phone has no column for it. -->
-    <span class="sign"
-      ><StateBadge tone={toneOf(instance.state)} word={stateLabel(instance.state)} compact /></span
-    >
-  {/if}
-  <Name text={instance.key?.name ?? ''} after={instance.key?.version ?? ''} />
-{/snippet}
-{#snippet endpointCell(instance: InstanceRow)}
-  <code title={instance.endpoints.join('\n')}>{instance.endpoints[0]?.split('?')[0] ?? '–'}</code>
-{/snippet}
-{#snippet originCell(instance: InstanceRow)}<Name text={instance.originCluster} />{/snippet}
-{#snippet hostCell(instance: InstanceRow)}
-  <span class="quiet"><Name text={instance.hostName} /></span>
-{/snippet}
-{#snippet sinceCell(instance: InstanceRow)}<Time
-    timeMs={instance.sinceMs}
-    as="age"
-    brief
-  />{/snippet}
-{#snippet leaseCell(instance: InstanceRow)}
-  {#if instance.expiresAtMs !== undefined}
-    <span class="ending" title={t('ui.instance.expires')}
-      ><Time timeMs={instance.expiresAtMs} as="left" brief /></span
-    >
-  {:else if instance.leaseUntilMs !== undefined}
-    <Time timeMs={instance.leaseUntilMs} as="left" brief />
-  {:else}
-    <span class="quiet">–</span>
-  {/if}
-{/snippet}
-
-<ListPage
-  list="instances"
-  {columns}
-  keyOf={(instance: InstanceRow) => instance.instanceId}
-  load={(request: ListRequest) => daemon.instances({ ...request, state: state_ })}
-  sentence={sentenceOf}
-  onselect={({ instanceId, serviceId }: InstanceRow) =>
-    router.open({ row: instanceId, service: serviceId })}
-  refined={state_}
->
-  {#snippet filters()}
-    <Choice
-      label={t('ui.column.state')}
-      value={state_}
-      options={[
-        { value: '', text: t('ui.filter.all-states') },
-        ...states.map((name) => ({ value: name, text: stateLabel(name) })),
-      ]}
-      onchange={(value: string) => router.refine({ state: value })}
-    />
+<Page title={t('ui.page.instances')} {headline} fill>
+  {#snippet sentence()}
+    {#if answer !== undefined && figures !== undefined}
+      <p>
+        {#if !isRegistryRead()}
+          {t('ui.empty.unread')}
+        {:else if isFiltered}
+          {t('ui.instances.filtered', { count: answer.total })}
+        {:else}
+          {t('ui.instances.origins', {
+            native: figures.nativeInstances,
+            foreign: figures.foreignInstances,
+          })}
+        {/if}
+      </p>
+    {/if}
   {/snippet}
-  {#snippet panel()}
-    {#if row !== ''}
+  {#snippet actions()}
+    {#if notUp > 0 && notUp !== answer?.total}
+      <Button onclick={() => router.refine({ status: 'not-up' })}
+        >{t('ui.instances.show-not-up')}</Button
+      >
+    {/if}
+    <ExportMenu name="instances" columns={exportColumns(t)} rows={allRows} />
+  {/snippet}
+
+  <div class="tools">
+    <FilterBox
+      value={filter.text}
+      label={t('ui.instances.filter')}
+      onchange={(text: string) => router.refine({ text })}
+    />
+    {#if filter.service !== ''}
+      <Button pressed iconAfter={X} onclick={() => router.refine({ of: '' })}>
+        {t('ui.instances.only-service', { service: filter.service.split('|').slice(4).join('|') })}
+      </Button>
+    {/if}
+    <Choice
+      label={t('ui.instance.status')}
+      value={filter.status}
+      options={[
+        { value: '', text: t('ui.instances.all-statuses') },
+        ...statusFilters.map((value) => ({ value, text: statusLabel(value, t) })),
+      ]}
+      onchange={(status: string) => router.refine({ status })}
+    />
+    <SiteChoice names={[own, ...peers.map((peer) => peer.cluster)]} />
+    <Choice
+      label={t('ui.instances.sync')}
+      value={filter.state}
+      options={[
+        { value: '', text: t('ui.instances.all-sync') },
+        ...states.map((value) => ({ value, text: stateLabel(value) })),
+      ]}
+      onchange={(state: string) => router.refine({ state })}
+    />
+    <!-- The headline shows the same. -->
+    <span class="spoken" role="status">
+      {answer === undefined ? '' : t('ui.table.rows', { count: answer.total })}
+    </span>
+  </div>
+
+  <div class="columns">
+    <div class="stack">
+      <InstanceTable
+        label={t('ui.page.instances')}
+        keyOf={(instance: InstanceRow) => instance.instanceId}
+        {load}
+        filterKey={JSON.stringify(filter)}
+        version={daemonState.pulse}
+        selected={router.get('row')}
+        onselect={({ instanceId, serviceId }: InstanceRow) =>
+          router.open({ row: instanceId, service: serviceId })}
+        loading={t('ui.loading.instances')}
+        onanswer={(page: RowPage<InstanceRow> | undefined) => (answer = page)}
+      >
+        {#snippet empty()}<EmptyList list="instances" {isFiltered} text={filter.text} />{/snippet}
+      </InstanceTable>
+    </div>
+    {#if router.get('row') !== ''}
       <InstancePanel
-        instanceId={row}
+        instanceId={router.get('row')}
         serviceId={router.get('service')}
         onclose={() => router.refine({ row: '', service: '' })}
       />
     {/if}
-  {/snippet}
-</ListPage>
-
-<style>
-  .sign {
-    display: none;
-  }
-  @media (width <= 520px) {
-    .sign {
-      display: inline;
-    }
-  }
-  .ending {
-    color: var(--state-warn);
-  }
-</style>
+  </div>
+</Page>

@@ -1,102 +1,140 @@
-<!-- One service: its instances per cluster, and the way that brought it here. -->
+<!-- One service: its health, what each site has of it, and the way that brought it here. -->
 <script lang="ts">
-  import { dependOn } from '../lib/depend-on.ts';
-  import type { ServiceRow } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { foundText, healthTone } from '../../proto/control/service-health.ts';
+  import type { MessageKey } from '../../proto/translate.ts';
+  import Choice from '../components/Choice.svelte';
   import DetailPanel from '../components/DetailPanel.svelte';
   import Failed from '../components/Failed.svelte';
-  import Notice from '../components/Notice.svelte';
+  import Loading from '../components/Loading.svelte';
+  import StateBadge from '../components/StateBadge.svelte';
   import Timeline from '../components/Timeline.svelte';
   import ExplainSteps from '../instances/ExplainSteps.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
-  import { formatRoute } from '../lib/router.svelte.ts';
-  import { stateLabel } from '../lib/labels.ts';
-  import { supplyOf } from './supply.ts';
+  import Cell from './Cell.svelte';
+  import { cellAt } from './cells.ts';
+  import { instancesLink, loadService } from './one-service.ts';
 
-  interface Props {
-    service: ServiceRow;
-    /** The name of the own cluster. */
-    own: string;
-    onclose: () => void;
-  }
-  const { service, own, onclose }: Props = $props();
+  /** `id` is that of a row, or of a service in the registry here. */
+  const { id, onclose }: { id: string; onclose: () => void } = $props();
   const { t } = language;
   const { daemon } = getHost();
-  const explanation = new Resource(() => daemon.explain({ subject: service.serviceId }));
-  const supply = $derived(supplyOf(service));
-  const name = $derived(service.key?.name ?? '');
+
+  let chosen = $state('');
+  const service = new Resource(() => loadService(daemon, id));
+  const row = $derived(service.value ?? undefined);
+  const version = $derived(
+    row?.versions.find((each) => each.version === chosen) ??
+      row?.versions.find(({ serviceId }) => serviceId === id) ??
+      row?.versions.at(-1),
+  );
+  const serviceId = $derived(version?.serviceId ?? '');
+  const subject = $derived(serviceId === '' ? (row?.name ?? '') : serviceId);
+  const explanation = new Resource(() => daemon.explain({ subject }));
 
   $effect(() => {
     dependOn(daemonState.pulse);
-    void explanation.refreshAbout(service.serviceId);
+    void service.refreshAbout(id);
   });
-  /** The own site may be there twice: another syncer can leave copies of its instances in its registry. */
-  const counts = $derived([
-    [own, service.nativeInstances] as const,
-    ...Object.entries(service.foreignInstances),
-  ]);
+  $effect(() => {
+    dependOn(daemonState.pulse);
+    if (subject !== '') void explanation.refreshAbout(subject);
+  });
 </script>
 
-<DetailPanel title={name} {onclose}>
-  {#if supply === 'none'}
-    <Notice tone="bad" word={stateLabel('error')} text={t('ui.supply.none-about')} />
-  {:else if supply === 'foreign'}
-    <p class="quiet">{t('ui.supply.foreign-about')}</p>
+<DetailPanel title={row?.name ?? id.split('|').at(-1) ?? id} {onclose}>
+  {#if service.error !== undefined}
+    <Failed
+      what={t('ui.column.service')}
+      error={service.error}
+      shownSinceMs={service.loadedMs}
+      onretry={() => void service.refresh()}
+    />
   {/if}
-  <section class="section">
-    <h3>{t('ui.services.per-cluster')}</h3>
-    <dl class="pairs">
-      {#each counts as [cluster, count], index (index)}
-        <dt>{cluster}</dt>
+  {#if service.value === null}
+    <p>{t('ui.services.nowhere')}</p>
+  {:else if row === undefined}
+    <p class="quiet"><Loading text={t('ui.loading.services')} error={service.error} /></p>
+  {:else}
+    <div class="section">
+      <div><StateBadge tone={healthTone(row.health)} word={foundText(row, t)} chip /></div>
+      {#if row.health !== 'well'}<p>{t(`ui.services.about.${row.health}` as MessageKey)}</p>{/if}
+    </div>
+    {#if row.homes.length > 0}
+      <section class="section">
+        <h3>{t('ui.services.per-cluster')}</h3>
+        <dl class="pairs homes">
+          {#each row.homes as cluster (cluster)}
+            <dt>
+              <a
+                href={instancesLink(row, cluster)}
+                aria-label={t('ui.services.show-of', { service: row.name, cluster })}>{cluster}</a
+              >
+            </dt>
+            <dd><Cell cell={cellAt(row, cluster)} /></dd>
+          {/each}
+        </dl>
+      </section>
+    {/if}
+    <section class="section">
+      <h3>{t('ui.instance.identity')}</h3>
+      <dl class="pairs">
+        <dt>{t('ui.column.app')}</dt>
+        <dd>{row.app}</dd>
+        <dt>{t('ui.instance.tenant')}</dt>
+        <dd>{row.domain}/{row.project} {row.environment}</dd>
+        <dt>{t('ui.column.version')}</dt>
         <dd>
-          <a
-            href={formatRoute({ page: 'instances', query: { text: name, cluster } })}
-            aria-label={t('ui.services.show-of', { service: name, cluster })}
-            >{t('ui.topology.exports', { count })}</a
-          >
+          {#if row.versions.length > 1}
+            {@const names = new Set(row.versions.map((each) => each.version))}
+            <Choice
+              label={t('ui.column.version')}
+              value={version?.version ?? ''}
+              options={[...names].map((value) => ({ value, text: value }))}
+              onchange={(value: string) => (chosen = value)}
+            />
+          {:else}
+            {version?.version}
+          {/if}
         </dd>
-      {/each}
-    </dl>
-  </section>
-  <section class="section">
-    <h3>{t('ui.instance.identity')}</h3>
-    <dl class="pairs">
-      <dt>{t('ui.column.app')}</dt>
-      <dd>{service.key?.app}</dd>
-      <dt>{t('ui.column.version')}</dt>
-      <dd>{service.key?.version}</dd>
-      <dt>{t('ui.instance.tenant')}</dt>
-      <dd>{service.key?.domain}/{service.key?.project} {service.key?.environment}</dd>
-      <dt>{t('ui.instance.service-id-here')}</dt>
-      <dd><code>{service.serviceId}</code></dd>
-      <dt>{t('ui.services.made-by')}</dt>
-      <dd>
-        {service.madeBy === 'native'
-          ? t('ui.services.made-by-application')
-          : t('ui.services.made-for', { cluster: service.madeBy })}
-      </dd>
-    </dl>
-  </section>
-  <section class="section">
-    <h3>{t('ui.explain.title')}</h3>
-    {#if explanation.error !== undefined}
-      <Failed
-        what={t('ui.explain.title')}
-        error={explanation.error}
-        shownSinceMs={explanation.loadedMs}
-        onretry={() => void explanation.refresh()}
-      />
-    {/if}
-    {#if explanation.value !== undefined}
-      <ExplainSteps steps={explanation.value.steps} />
-      <h3>{t('ui.instance.history')}</h3>
-      {#if explanation.value.history.length === 0}
-        <p class="quiet">{t('ui.empty.history')}</p>
-      {:else}
-        <Timeline entries={explanation.value.history} narrow />
+        {#if serviceId !== ''}
+          <dt>{t('ui.instance.service-id-here')}</dt>
+          <dd><code>{serviceId}</code></dd>
+        {/if}
+      </dl>
+    </section>
+    <section class="section">
+      <h3>{t('ui.explain.title')}</h3>
+      {#if explanation.error !== undefined}
+        <Failed
+          what={t('ui.explain.title')}
+          error={explanation.error}
+          shownSinceMs={explanation.loadedMs}
+          onretry={() => void explanation.refresh()}
+        />
       {/if}
-    {/if}
-  </section>
+      {#if explanation.value !== undefined}
+        <ExplainSteps steps={explanation.value.steps} />
+        <h3>{t('ui.instance.history')}</h3>
+        {#if explanation.value.history.length === 0}
+          <p class="quiet">{t('ui.empty.history')}</p>
+        {:else}
+          <Timeline entries={explanation.value.history} narrow />
+        {/if}
+      {/if}
+    </section>
+  {/if}
 </DetailPanel>
+
+<style>
+  .homes {
+    align-items: center;
+    overflow-wrap: anywhere;
+  }
+  .homes dd {
+    max-width: 140px;
+  }
+</style>

@@ -1,140 +1,205 @@
-<!-- Services with their native and foreign instances per cluster, and which of them are in danger. -->
+<!-- Every service by site, trouble first. The daemon filters, sorts and pages. -->
 <script lang="ts">
-  import type { ServiceRow } from '../../proto/gen/syncer/control/v1/control.ts';
-  import type { Column, ListRequest } from '../components/data-table.ts';
-  import ListPage from '../components/ListPage.svelte';
-  import Name from '../components/Name.svelte';
-  import StateBadge from '../components/StateBadge.svelte';
+  import { untrack } from 'svelte';
+  import type {
+    MatrixRow,
+    ServiceMatrix,
+  } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
+  import { siteStates } from '../../proto/site-state.ts';
+  import Choice from '../components/Choice.svelte';
+  import EmptyList from '../components/EmptyList.svelte';
+  import { loadAllRows, type Progress } from '../components/export-list.ts';
+  import ExportMenu from '../components/ExportMenu.svelte';
+  import Failed from '../components/Failed.svelte';
+  import FilterBox from '../components/FilterBox.svelte';
+  import Loading from '../components/Loading.svelte';
+  import Page from '../components/Page.svelte';
+  import { RowPages, type Range } from '../components/row-pages.svelte.ts';
+  import Segmented from '../components/Segmented.svelte';
+  import SiteChoice from '../components/SiteChoice.svelte';
   import { getHost } from '../lib/context.ts';
-  import { daemonState } from '../lib/daemon-state.svelte.ts';
-  import { formatCount } from '../lib/format.ts';
+  import { isRegistryRead } from '../lib/counted-here.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
+  import SharingDialog from '../rules/SharingDialog.svelte';
+  import { exportColumns, type Sharing } from './cells.ts';
+  import CellSign from './CellSign.svelte';
+  import { groupsOf } from './matrix-layout.ts';
+  import Matrix from './Matrix.svelte';
   import ServicePanel from './ServicePanel.svelte';
-  import { foreignCount, supplyOf } from './supply.ts';
+  import { verdictOf } from './verdict.ts';
 
   const { t } = language;
   const { daemon } = getHost();
+  const views = ['all', 'attention', 'single', 'left-out'] as const;
+  const legend = ['home', 'copies', 'left-out', 'kept', 'unknown'] as const;
 
-  let chosen = $state.raw<ServiceRow | undefined>();
-  const row = $derived(router.get('row'));
-  const own = $derived(daemonState.state?.identity?.cluster ?? '');
+  let inView = $state.raw<Range>({ from: 0, end: 0 });
+  let sharing = $state.raw<{ row: MatrixRow; change: Sharing }>();
 
-  const columns: readonly Column<ServiceRow>[] = $derived([
-    {
-      id: 'service',
-      title: t('ui.column.service'),
-      min: 170,
-      grow: 3,
-      cell: nameCell,
-      whole: ({ key }: ServiceRow) => key?.name ?? '',
-    },
-    { id: 'app', title: t('ui.column.app'), min: 72, grow: 1, cell: appCell, rank: 2 },
-    { id: 'version', title: t('ui.column.version'), min: 76, grow: 0, cell: versionCell, rank: 3 },
-    {
-      id: 'environment',
-      title: t('ui.column.environment'),
-      min: 112,
-      grow: 0,
-      cell: placeCell,
-      rank: 5,
-    },
-    {
-      id: 'native',
-      title: t('ui.column.native'),
-      min: 62,
-      grow: 0,
-      cell: nativeCell,
-      numeric: true,
-    },
-    {
-      id: 'foreign',
-      title: t('ui.column.foreign'),
-      min: 70,
-      grow: 0,
-      cell: foreignCell,
-      numeric: true,
-    },
-    {
-      id: 'clusters',
-      title: t('ui.column.from'),
-      min: 184,
-      grow: 3,
-      cell: fromCell,
-      whole: ({ foreignInstances }: ServiceRow) => Object.keys(foreignInstances).join('\n') || '–',
-      sortable: false,
-      rank: 4,
-    },
-  ]);
+  const view = $derived(views.find((name) => name === router.get('view')) ?? 'all');
+  const filter = $derived({
+    text: router.get('text'),
+    app: router.get('app'),
+    site: router.get('cluster'),
+    view,
+    id: '',
+  });
+  const filterKey = $derived(JSON.stringify(filter));
+  const rows = new RowPages<MatrixRow, ServiceMatrix>(
+    (offset, limit) => daemon.serviceMatrix({ ...filter, offset, limit }),
+    () => inView,
+  );
+  const matrix = $derived(rows.answer);
+  const groups = $derived(groupsOf(matrix?.groups ?? []));
+  const sites = $derived(matrix?.sites ?? []);
+  const total = $derived(matrix?.healths.reduce((sum, { count }) => sum + count, 0) ?? 0);
+  const apps = $derived([...new Set(['', ...(matrix?.apps ?? []), filter.app])]);
 
-  async function load(request: ListRequest) {
-    const answer = await daemon.services(request);
-    const id = row;
-    if (id !== '') {
-      const found = answer.rows.find(isOpen) ?? (await find(id));
-      // Somebody may have opened another one meanwhile.
-      if (id === row) chosen = found;
+  const isLost = $derived(daemonState.connection.state === 'lost');
+  const states = $derived.by(() => {
+    const all = daemonState.state === undefined ? [] : siteStates(daemonState.state, isLost);
+    return new Map(all.map((site) => [site.name, site]));
+  });
+  const verdict = $derived.by(() => {
+    if (isLost) return { headline: t('ui.services.unknown'), sentence: '' };
+    if (matrix === undefined) return { headline: t('ui.page.services'), sentence: '' };
+    if (!isRegistryRead()) {
+      return { headline: t('ui.services.unknown'), sentence: t('ui.empty.unread') };
     }
-    return answer;
+    return verdictOf(matrix.healths, silentForMs, t);
+  });
+
+  function silentForMs(site: string): number | undefined {
+    const { kind, sinceMs } = states.get(site) ?? {};
+    return kind === 'silent' && sinceMs !== undefined ? clock.daemonMs - sinceMs : undefined;
   }
 
-  const isOpen = ({ serviceId }: ServiceRow): boolean => serviceId === row;
-
-  /** The one that a link names may be far down in the list, or gone. */
-  async function find(id: string): Promise<ServiceRow | undefined> {
-    const page = { offset: 0, limit: 1, sortBy: '', descending: false };
-    return (await daemon.services({ page, text: id, cluster: '' })).rows.find(isOpen);
+  function allRows(progress: Progress): Promise<readonly MatrixRow[]> {
+    const asked = filter;
+    const load = (offset: number, limit: number) =>
+      daemon.serviceMatrix({ ...asked, offset, limit });
+    return loadAllRows(load, ({ id }) => id, progress);
   }
 
-  function select(selected: ServiceRow): void {
-    chosen = selected;
-    router.open({ row: selected.serviceId });
-  }
+  $effect(() => {
+    dependOn(filterKey);
+    untrack(() => void rows.begin());
+  });
+  $effect(() => {
+    if (daemonState.pulse > 0) untrack(() => void rows.reload());
+  });
+  $effect(() => {
+    if (rows.missing().length > 0) untrack(() => void rows.fill());
+  });
 </script>
 
-{#snippet nameCell(service: ServiceRow)}
-  {#if supplyOf(service) === 'none'}
-    <StateBadge tone="bad" word={t('ui.supply.none')} compact />
-  {/if}
-  <Name text={service.key?.name ?? ''} />
-{/snippet}
-{#snippet appCell(service: ServiceRow)}{service.key?.app}{/snippet}
-{#snippet versionCell(service: ServiceRow)}{service.key?.version}{/snippet}
-{#snippet placeCell(service: ServiceRow)}<span class="quiet">{service.key?.environment ?? ''}</span
-  >{/snippet}
-{#snippet countCell(count: number)}
-  {#if count === 0}<span class="quiet">–</span>{:else}{formatCount(count, language.locale)}{/if}
-{/snippet}
-{#snippet nativeCell(service: ServiceRow)}
-  {@render countCell(service.nativeInstances)}
-{/snippet}
-{#snippet foreignCell(service: ServiceRow)}
-  {@render countCell(foreignCount(service))}
-{/snippet}
-{#snippet fromCell(service: ServiceRow)}
-  {@const sources = Object.entries(service.foreignInstances)}
-  <span class="quiet">
-    {#if sources.length === 1}
-      <Name text={sources[0]?.[0] ?? ''} />
-    {:else}
-      {sources
-        .map(([name, count]) => `${name} (${formatCount(count, language.locale)})`)
-        .join(' · ') || '–'}
-    {/if}
-  </span>
-{/snippet}
-
-<ListPage
-  list="services"
-  {columns}
-  keyOf={(service: ServiceRow) => service.serviceId}
-  {load}
-  sentence={(count: number) => t('ui.services.all', { count })}
-  onselect={select}
->
-  {#snippet panel()}
-    {#if row !== '' && chosen !== undefined}
-      <ServicePanel service={chosen} {own} onclose={() => router.refine({ row: '' })} />
-    {/if}
+<Page title={t('ui.page.services')} headline={verdict.headline} fill>
+  {#snippet sentence()}
+    {#if verdict.sentence !== ''}<p>{verdict.sentence}</p>{/if}
   {/snippet}
-</ListPage>
+  {#snippet actions()}
+    <ExportMenu name="services" columns={exportColumns(sites, t)} rows={allRows} />
+  {/snippet}
+
+  <div class="tools">
+    <FilterBox
+      value={filter.text}
+      label={t('ui.services.filter-short')}
+      onchange={(text: string) => router.refine({ text })}
+    />
+    <Segmented
+      label={t('ui.services.show')}
+      value={view}
+      options={views.map((value) => ({
+        value,
+        text: t(`ui.services.view.${value}`),
+        count: matrix?.views[value],
+      }))}
+      onchange={(value: string) => router.refine({ view: value === 'all' ? '' : value })}
+    />
+    <span class="row end">
+      {#if filter.site !== ''}<SiteChoice names={sites} />{/if}
+      <Choice
+        label={t('ui.column.app')}
+        value={filter.app}
+        options={apps.map((value) => ({ value, text: value || t('ui.services.all-apps') }))}
+        onchange={(app: string) => router.refine({ app })}
+      />
+    </span>
+  </div>
+
+  {#if rows.error !== undefined}
+    <Failed
+      what={t('ui.page.services')}
+      error={rows.error}
+      shownSinceMs={rows.loadedMs}
+      onretry={() => void rows.reload()}
+    />
+  {/if}
+  <div class="columns">
+    <div class="stack frame">
+      {#if matrix === undefined}
+        <p class="loading quiet"><Loading text={t('ui.loading.services')} error={rows.error} /></p>
+      {:else}
+        <Matrix
+          {sites}
+          {states}
+          {groups}
+          {filterKey}
+          rowAt={(index: number) => rows.at(index)}
+          onview={(range: Range) => (inView = range)}
+          onshare={(row: MatrixRow, change: Sharing) => (sharing = { row, change })}
+        >
+          {#snippet empty()}
+            <EmptyList list="services" isFiltered={total > 0} text={filter.text} />
+          {/snippet}
+        </Matrix>
+        <footer class="small quiet">
+          {#each legend as kind (kind)}
+            <span class="row tight"><CellSign {kind} />{t(`ui.services.legend.${kind}`)}</span>
+          {/each}
+          <span class="end num" role="status">
+            {t('ui.services.count', { count: matrix.total, total })}
+          </span>
+        </footer>
+      {/if}
+    </div>
+    {#if router.get('row') !== ''}
+      <ServicePanel id={router.get('row')} onclose={() => router.refine({ row: '' })} />
+    {/if}
+  </div>
+</Page>
+
+{#if sharing !== undefined}
+  {@const { row, change } = sharing}
+  <SharingDialog
+    service={{ name: row.name, app: row.app, environment: row.environment }}
+    site={change.site}
+    share={change.share}
+    direction={change.direction}
+    onclose={() => (sharing = undefined)}
+  />
+{/if}
+
+<style>
+  .frame {
+    gap: 0;
+    overflow: clip;
+    border: 1px solid var(--line);
+    border-radius: var(--radius-large);
+  }
+  .loading {
+    padding: var(--space-6) var(--space-4);
+  }
+  footer {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: var(--space-1) var(--space-4);
+    padding: 10px var(--space-4);
+    border-top: 1px solid var(--line);
+  }
+</style>

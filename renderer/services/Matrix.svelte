@@ -1,0 +1,325 @@
+<!-- Services by site. Only the rows and columns in view are in the document, and the names stay while it scrolls sideways. -->
+<script lang="ts">
+  import { tick, untrack, type Snippet } from 'svelte';
+  import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
+  import type { SiteState } from '../../proto/site-state.ts';
+  import Name from '../components/Name.svelte';
+  import type { Range } from '../components/row-pages.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
+  import { formatCount } from '../lib/format.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { router } from '../lib/router.svelte.ts';
+  import Cell from './Cell.svelte';
+  import CellPopover from './CellPopover.svelte';
+  import { cellAt, type Sharing } from './cells.ts';
+  import FoundHere from './FoundHere.svelte';
+  import * as layout from './matrix-layout.ts';
+  import SiteHeading from './SiteHeading.svelte';
+
+  interface Props {
+    /** This site first. */
+    sites: readonly string[];
+    states: ReadonlyMap<string, SiteState>;
+    groups: readonly layout.Group[];
+    /** `undefined` while the row is loading. */
+    rowAt: (index: number) => MatrixRow | undefined;
+    /** When it changes, the matrix starts at its top. */
+    filterKey: string;
+    onview: (rows: Range) => void;
+    onshare: (row: MatrixRow, sharing: Sharing) => void;
+    empty: Snippet;
+  }
+  const { sites, states, groups, rowAt, filterKey, onview, onshare, empty }: Props = $props();
+  const { t } = language;
+  const { fixedColumns, rowHeight, groupHeight, headHeight } = layout;
+  const titles = ['ui.column.service', 'ui.services.found-here', 'ui.services.homes'] as const;
+
+  let viewport = $state<HTMLElement>();
+  let [top, left, width, height] = $state([0, 0, 0, 0]);
+  let wanted = $state.raw<layout.Position>({ row: 0, column: 0 });
+  let opened = $state.raw<{ row: MatrixRow; site: string; anchor: HTMLElement }>();
+
+  const total = $derived(groups.reduce((sum, { count }) => sum + count, 0));
+  const last = $derived({ row: total - 1, column: fixedColumns + sites.length - 1 });
+  const focus = $derived(layout.within(wanted, last));
+  const widths = $derived(layout.widthsOf(width, sites.length));
+  const range = $derived(layout.rowsInView(top, height, total));
+  const columns = $derived([
+    ...titles.keys(),
+    ...layout
+      .indexesOf(layout.sitesInView(left, width, widths, sites.length), focus.column - fixedColumns)
+      .map((site) => site + fixedColumns),
+  ]);
+  const siteAt = (column: number): string => sites[column - fixedColumns] ?? '';
+  const tabindexOf = (row: number, column: number): number =>
+    focus.row === row && focus.column === column ? 0 : -1;
+
+  $effect(() => onview(range));
+  $effect(() => {
+    dependOn(filterKey);
+    untrack(() => {
+      if (viewport !== undefined && top !== 0) viewport.scrollTop = 0;
+      wanted = { row: 0, column: 0 };
+    });
+  });
+
+  function activate(position: layout.Position, anchor: HTMLElement): void {
+    wanted = position;
+    const site = siteAt(position.column);
+    const row = position.row < 0 ? undefined : rowAt(position.row);
+    if (position.row < 0 && site !== '') router.go('site', { name: site });
+    else if (row !== undefined && site !== '') opened = { row, site, anchor };
+    else if (row !== undefined) router.open({ row: row.id });
+  }
+
+  function close(): void {
+    const { anchor } = opened ?? {};
+    opened = undefined;
+    anchor?.focus({ preventScroll: true });
+  }
+
+  async function press(event: KeyboardEvent): Promise<void> {
+    if (event.altKey || event.metaKey) return;
+    if (event.key === 'Enter' || event.key === ' ') {
+      event.preventDefault();
+      activate(focus, event.target as HTMLElement);
+      return;
+    }
+    const target = layout.moved(focus, event, last);
+    if (target === undefined) return;
+    event.preventDefault();
+    wanted = target;
+    await tick();
+    const cell = viewport?.querySelector<HTMLElement>('[tabindex="0"]');
+    cell?.focus({ preventScroll: true });
+    cell?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+  }
+
+  function click({ target }: MouseEvent): void {
+    const cell = (target as HTMLElement).closest<HTMLElement>('[aria-colindex]');
+    // Selecting a name to copy it must not open anything.
+    if (cell === null || getSelection()?.isCollapsed === false) return;
+    const row = Number(cell.parentElement?.dataset.index ?? -1);
+    activate({ row, column: Number(cell.ariaColIndex) - 1 }, cell);
+  }
+</script>
+
+{#snippet content(row: MatrixRow, column: number)}
+  {#if column === 0}
+    <span class="name truncate medium" title={row.id.split('|').filter(Boolean).join(' / ')}
+      ><Name text={row.name} /></span
+    >
+    <span class="app truncate small quiet">{row.app} {row.environment}</span>
+  {:else if column === 1}
+    <FoundHere {row} />
+  {:else if column === 2}
+    {@const count = row.homes.length}
+    <span class={['small num', count === 1 ? 'medium' : 'quiet']} title={row.homes.join(', ')}>
+      {count === 1 ? t('ui.services.only-one') : formatCount(count, language.locale)}
+    </span>
+  {:else}
+    {@const site = siteAt(column)}
+    <Cell cell={cellAt(row, site)} chosen={opened?.row.id === row.id && opened.site === site} />
+  {/if}
+{/snippet}
+
+<div
+  class="matrix"
+  class:scrolled={left > 0}
+  style:--columns={widths.template}
+  style:scroll-padding={`${headHeight + groupHeight}px 0 0 ${widths.name}px`}
+  bind:this={viewport}
+  bind:clientWidth={width}
+  bind:clientHeight={height}
+  onscroll={({ currentTarget }) => {
+    ({ scrollTop: top, scrollLeft: left } = currentTarget);
+    if (opened !== undefined) close();
+  }}
+>
+  <div
+    role="grid"
+    tabindex="-1"
+    aria-label={t('ui.page.services')}
+    aria-rowcount={1 + total + groups.length}
+    aria-colcount={last.column + 1}
+    style:width={`${widths.total}px`}
+    style:height={`${headHeight + total * rowHeight + groups.length * groupHeight}px`}
+    onkeydown={(event) => void press(event)}
+    onclick={click}
+  >
+    <div class="head small quiet" role="row" aria-rowindex="1" style:height={`${headHeight}px`}>
+      {#each columns as column (column)}
+        {@const [title, site] = [titles[column], siteAt(column)]}
+        <div
+          role="columnheader"
+          class:site={title === undefined}
+          aria-colindex={column + 1}
+          tabindex={tabindexOf(-1, column)}
+          style:grid-column={column + 1}
+        >
+          {#if title === undefined}
+            <SiteHeading name={site} isOwn={site === sites[0]} state={states.get(site)} />
+          {:else}
+            <span class="medium">{t(title)}</span>
+          {/if}
+        </div>
+      {/each}
+    </div>
+    {#each layout.indexesOf(range, focus.row) as index (index)}
+      {@const row = rowAt(index)}
+      {@const group = groups.find(({ first }) => first === index)}
+      {@const rowIndex = 2 + index + layout.headingsBefore(index, groups)}
+      {@const rowTop = headHeight + layout.rowTop(index, groups)}
+      {#if group !== undefined}
+        <div
+          class="group"
+          role="row"
+          aria-rowindex={rowIndex - 1}
+          style:top={`${rowTop - groupHeight}px`}
+          style:height={`${groupHeight}px`}
+        >
+          <div class="small" role="gridcell" aria-colspan={last.column + 1}>
+            <span class="medium">{t(`ui.services.group.${group.name}`)}</span>
+            <span class="quiet num">{formatCount(group.count, language.locale)}</span>
+          </div>
+        </div>
+      {/if}
+      <div
+        class="service"
+        role="row"
+        aria-rowindex={rowIndex}
+        aria-busy={row === undefined}
+        aria-selected={row?.id === router.get('row')}
+        data-index={index}
+        style:top={`${rowTop}px`}
+        style:height={`${rowHeight}px`}
+      >
+        {#each columns as column (column)}
+          <div
+            role={column === 0 && row !== undefined ? 'rowheader' : 'gridcell'}
+            class:site={column >= fixedColumns}
+            aria-colindex={column + 1}
+            aria-haspopup={column >= fixedColumns ? 'dialog' : undefined}
+            tabindex={tabindexOf(index, column)}
+            style:grid-column={column + 1}
+          >
+            {#if row !== undefined}{@render content(row, column)}{/if}
+          </div>
+        {/each}
+      </div>
+    {/each}
+  </div>
+  {#if total === 0}<div class="empty">{@render empty()}</div>{/if}
+</div>
+
+{#if opened !== undefined}
+  {@const { row, site, anchor } = opened}
+  {#key anchor}
+    <CellPopover
+      service={row}
+      {site}
+      own={sites[0] ?? ''}
+      state={states.get(site)}
+      {anchor}
+      onclose={close}
+      onshare={(sharing: Sharing) => {
+        onshare(row, sharing);
+        close();
+      }}
+    />
+  {/key}
+{/if}
+
+<style>
+  .matrix {
+    flex: 1;
+    min-height: 160px;
+    overflow: auto;
+    contain: strict;
+  }
+  @media print {
+    .matrix {
+      min-height: 80vh;
+    }
+  }
+  [role='grid'] {
+    position: relative;
+    outline: none;
+  }
+  [role='row'] {
+    position: absolute;
+    inset-inline: 0;
+    display: grid;
+    grid-template-columns: var(--columns);
+    border-bottom: 1px solid var(--line);
+    background: var(--surface);
+  }
+  [role='row'] > div {
+    display: flex;
+    grid-row: 1;
+    align-items: center;
+    gap: 6px;
+    min-width: 0;
+    overflow: hidden;
+    white-space: nowrap;
+    outline-offset: -2px;
+  }
+  [role='row'] > :first-child {
+    position: sticky;
+    inset-inline-start: 0;
+    z-index: 1;
+    padding-inline: var(--space-4) var(--space-2);
+    background: inherit;
+  }
+  .scrolled [aria-colindex='1'] {
+    border-inline-end: 1px solid var(--line-box);
+  }
+  .site {
+    padding: 0 5px;
+    border-inline-start: 1px solid var(--line);
+  }
+  .service,
+  .head > .site {
+    cursor: pointer;
+  }
+  .service:hover,
+  .service:focus-within {
+    background: var(--surface-sunken);
+  }
+  .service[aria-selected='true'] {
+    background: var(--accent-soft);
+  }
+  .name {
+    flex: 0 1 auto;
+  }
+  /* The app gives way first. */
+  .app {
+    flex: 1 1 0;
+  }
+  [role='row'].head {
+    position: sticky;
+    top: 0;
+    z-index: 2;
+  }
+  .head > [aria-colindex='2'] {
+    padding-inline-start: 6px;
+  }
+  [role='row'].head > .site {
+    flex-direction: column;
+    align-items: stretch;
+    justify-content: center;
+    gap: 0;
+    padding-inline: 12px 2px;
+  }
+  [role='row'].group {
+    background: var(--surface-sunken);
+  }
+  .empty {
+    position: sticky;
+    inset-inline-start: 0;
+    display: grid;
+    justify-items: start;
+    gap: var(--space-3);
+    padding: var(--space-6) var(--space-4);
+  }
+</style>
