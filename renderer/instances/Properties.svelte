@@ -63,7 +63,7 @@
   h4 {
     margin: var(--space-1) 0 0;
     color: var(--text-quiet);
-    font-size: var(--size-small);
+    font: var(--type-small);
     font-weight: 600;
   }
   .added {
