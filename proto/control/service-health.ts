@@ -30,5 +30,6 @@ export function foundText(
     instances,
     up,
     kept,
+    down: instances - up - kept,
   });
 }

@@ -68,7 +68,6 @@
   let viewport = $state<HTMLDivElement>();
   let grid = $state<HTMLDivElement>();
   let focused = $state(0);
-  const columns = $derived(fittingColumns(all, width));
   const rows = new RowPages<Row>(
     async (offset, limit) => load(offset, limit, sorting),
     (): Range => {
@@ -78,6 +77,9 @@
     },
   );
   const total = $derived(rows.total);
+  let widest: Readonly<Record<string, number>> = {};
+  const needed = $derived((widest = neededWidths(all, rows.firstPage, widest)));
+  const columns = $derived(fittingColumns(all, width, needed));
 
   /**
    * The number of row elements. They are reused: scrolling only changes their texts, and creates, moves or
@@ -102,16 +104,14 @@
       ? focused
       : Math.min(first + beyondView, first + slotCount - 1),
   );
-  let needed: Readonly<Record<string, number>> = {};
-  const template = $derived.by(() => {
-    needed = neededWidths(all, rows.firstPage, needed);
-    return columns
+  const template = $derived(
+    columns
       .map(
         ({ id, min, sizedBy }) =>
           `minmax(${min}px, ${sizedBy === undefined ? 0 : (needed[id] ?? min)}fr)`,
       )
-      .join(' ');
-  });
+      .join(' '),
+  );
   const leastWidth = $derived(columns.reduce((sum, { min }) => sum + min, 0));
 
   // A new filter or order starts at the top.

@@ -16,27 +16,34 @@ export interface Column<Row> {
   readonly sortable?: boolean;
   /** If there is too little room, the column with the highest rank is hidden first. Without a rank, it always stays. */
   readonly rank?: number;
+  /** It is already hidden if the texts of other columns would be cut off. */
+  readonly spare?: boolean;
 }
 
 /** Returns the columns that fit into `width`, so that important ones are not cut off. */
 export function fittingColumns<Row>(
   columns: readonly Column<Row>[],
   width: number,
+  wanted: Readonly<Record<string, number>>,
 ): readonly Column<Row>[] {
-  const needed = columns.reduce((sum, { min }) => sum + min, 0);
   const least = columns.reduce<Column<Row> | undefined>(
     (found, column) => ((column.rank ?? 0) > (found?.rank ?? 0) ? column : found),
     undefined,
+  );
+  const needed = columns.reduce(
+    (sum, { id, min }) => sum + (least?.spare === true ? (wanted[id] ?? min) : min),
+    0,
   );
   if (needed <= width || least === undefined) return columns;
   return fittingColumns(
     columns.filter((column) => column !== least),
     width,
+    wanted,
   );
 }
 
 /** About the width of a letter, and the padding of a cell. */
-const [letterWidth, padding] = [7.3, 16];
+const [letterWidth, padding] = [7, 16];
 
 /** Returns the width that each column needs for these rows. It never shrinks, so that columns stay while one types. */
 export function neededWidths<Row>(

@@ -37,7 +37,7 @@
     {
       id: 'endpoint',
       title: t('ui.column.endpoint'),
-      min: 190,
+      min: 214,
       cell: endpointCell,
       sizedBy: addressOf,
     },
@@ -53,15 +53,22 @@
     {
       id: 'origin_cluster',
       title: t('ui.column.origin'),
-      min: 84,
+      min: 92,
       cell: originCell,
       whole: ({ originCluster }: InstanceRow) => originCluster,
       sizedBy: ({ originCluster }: InstanceRow) => originCluster,
       rank: 2,
     },
     { id: 'state', title: t('ui.instances.sync'), min: 114, cell: stateCell, rank: 1 },
-    { id: 'since', title: t('ui.column.since'), min: 68, cell: sinceCell, rank: 4 },
-    { id: 'lease_until', title: t('ui.column.lease-left'), min: 72, cell: leaseCell, rank: 5 },
+    { id: 'since', title: t('ui.column.since'), min: 80, cell: sinceCell, rank: 4, spare: true },
+    {
+      id: 'lease_until',
+      title: t('ui.column.lease-left'),
+      min: 72,
+      cell: leaseCell,
+      rank: 5,
+      spare: true,
+    },
   ]);
 </script>
 

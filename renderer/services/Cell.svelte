@@ -29,10 +29,10 @@
     display: flex;
     flex: 1;
     align-items: center;
-    gap: 6px;
+    gap: 5px;
     min-width: 0;
     height: 24px;
-    padding: 0 2px 0 7px;
+    padding: 0 0 0 6px;
     border: 1px solid transparent;
     border-radius: var(--radius-small);
     color: var(--text-quiet);

@@ -106,10 +106,10 @@
 
 {#snippet content(row: MatrixRow, column: number)}
   {#if column === 0}
-    <span class="name truncate medium" title={row.id.split('|').filter(Boolean).join(' / ')}
-      ><Name text={row.name} /></span
-    >
-    <span class="app truncate small quiet">{row.app} {row.environment}</span>
+    <span class="name truncate" title={row.id.split('|').filter(Boolean).join(' / ')}>
+      <span class="medium"><Name text={row.name} /></span>
+      <span class="small quiet">{row.app} {row.environment}</span>
+    </span>
   {:else if column === 1}
     <FoundHere {row} />
   {:else if column === 2}
@@ -290,11 +290,8 @@
     background: var(--accent-soft);
   }
   .name {
-    flex: 0 1 auto;
-  }
-  /* The app gives way first. */
-  .app {
-    flex: 1 1 0;
+    flex: 1;
+    word-spacing: 2px;
   }
   [role='row'].head {
     position: sticky;

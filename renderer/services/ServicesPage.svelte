@@ -5,7 +5,7 @@
     MatrixRow,
     ServiceMatrix,
   } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
-  import { siteStates } from '../../proto/site-state.ts';
+  import { isInTrouble, siteStates } from '../../proto/site-state.ts';
   import Choice from '../components/Choice.svelte';
   import EmptyList from '../components/EmptyList.svelte';
   import { loadAllRows, type Progress } from '../components/export-list.ts';
@@ -54,7 +54,6 @@
   );
   const matrix = $derived(rows.answer);
   const groups = $derived(groupsOf(matrix?.groups ?? []));
-  const sites = $derived(matrix?.sites ?? []);
   const total = $derived(matrix?.healths.reduce((sum, { count }) => sum + count, 0) ?? 0);
   const apps = $derived([...new Set(['', ...(matrix?.apps ?? []), filter.app])]);
 
@@ -62,6 +61,15 @@
   const states = $derived.by(() => {
     const all = daemonState.state === undefined ? [] : siteStates(daemonState.state, isLost);
     return new Map(all.map((site) => [site.name, site]));
+  });
+  /** This site, then those in trouble, so that they are in view. */
+  const sites = $derived.by(() => {
+    const [own, ...others] = matrix?.sites ?? [];
+    const rank = (site: string): number =>
+      Number(!isInTrouble(states.get(site) ?? { tone: 'off' }));
+    return own === undefined
+      ? []
+      : [own, ...others.sort((left, right) => rank(left) - rank(right))];
   });
   const verdict = $derived.by(() => {
     if (isLost) return { headline: t('ui.services.unknown'), sentence: '' };
@@ -140,7 +148,7 @@
     />
   {/if}
   <div class="columns">
-    <div class="stack frame">
+    <div class="stack table">
       {#if matrix === undefined}
         <p class="loading quiet"><Loading text={t('ui.loading.services')} error={rows.error} /></p>
       {:else}
@@ -185,7 +193,7 @@
 {/if}
 
 <style>
-  .frame {
+  .table {
     gap: 0;
     overflow: clip;
     border: 1px solid var(--line);

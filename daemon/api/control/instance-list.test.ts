@@ -69,6 +69,24 @@ describe('the list of 150,000 instances', () => {
     ]);
   });
 
+  it('is filtered by status, and counts what is not UP', () => {
+    const rows = (['UP', 'UP', 'DOWN', 'STARTING'] as const).map((status, at) => {
+      const row = instanceRow(at);
+      return { ...row, instance: { ...row.instance, status } };
+    });
+    const counts = (status: string): readonly number[] => {
+      const { total, notUp } = listInstances({ instances: () => rows }, request({ status }));
+      return [total, notUp];
+    };
+    expect(['', 'UP', 'down', 'not-up'].map(counts)).toEqual([
+      [4, 2],
+      [2, 0],
+      [1, 1],
+      [2, 2],
+    ]);
+    expect(() => counts('ill')).toThrow(/ill.*DOWN/);
+  });
+
   it('names an unknown column, state or limit in the error', () => {
     const page = { offset: 0, limit: 0, sortBy: 'colour', descending: false };
     expect(() => listInstances(engine, request({ page }))).toThrow(/colour/);

@@ -34,6 +34,8 @@ interface Row {
 }
 
 const namesShown = 3;
+/** `site-2` before `site-10`, and version 1.9 before 1.10. */
+const collator = new Intl.Collator('en', { numeric: true });
 const attentionRanks = serviceHealths.indexOf('empty');
 /** Building the id of each service anew would take most of the time of a request. */
 const ids = new WeakMap<ServicePresence, string>();
@@ -113,7 +115,7 @@ function sitesOf({ site, peers }: Presence, rows: readonly Row[]): string[] {
   const others = new Set(peers);
   for (const { origins } of rows) for (const origin of origins) others.add(origin.site);
   others.delete(site);
-  return [site, ...[...others].sort(compareStrings)];
+  return [site, ...[...others].sort(collator.compare)];
 }
 
 function worstFirst(left: Row, right: Row): number {
@@ -152,7 +154,7 @@ function viewRow(
     ...{ id, domain, project, environment, app, name },
     versions: versions
       .map(({ key: { version }, serviceId }) => ({ version, serviceId }))
-      .sort((left, right) => left.version.localeCompare(right.version, 'en', { numeric: true })),
+      .sort((left, right) => collator.compare(left.version, right.version)),
     health: found.health,
     instances: found.total,
     up: found.up,

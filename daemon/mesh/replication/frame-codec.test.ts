@@ -111,7 +111,11 @@ const exporterFrame: fc.Arbitrary<ExporterFrame> = fc.oneof(
   fc.record({ sequence: count, type: type('goodbye'), leaving: fc.boolean(), reason: fc.string() }),
 );
 const measured = fc.option(time, { nil: undefined });
+const gaps = fc.array(fc.nat(2 ** 32 - 1), { maxLength: 3 });
 const report = fc.record({
+  coverage: fc.record({
+    origins: fc.array(fc.record({ cluster: fc.constant('a'), leftOut: gaps, incomplete: gaps })),
+  }),
   copies: count,
   paused: fc.boolean(),
   pausedSinceMs: measured,

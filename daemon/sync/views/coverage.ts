@@ -29,7 +29,9 @@ export function coverageFor(state: SyncState, plans: Plans, reader: PeerState): 
     // Nobody else may learn what a site offers to this one alone.
     if (peer !== reader && health.limited === true) return [];
     if (!isAnswering || !provesAbsence || isClosed) return [];
-    const { leftOut = [], incomplete = [] } = gapsOf(plans).get(cluster) ?? {};
+    // A site without counts has nothing that differs, which saves a pass over all plans.
+    const gaps = plans.counts.has(cluster) ? gapsOf(plans).get(cluster) : undefined;
+    const { leftOut = [], incomplete = [] } = gaps ?? {};
     return leftOut.length + incomplete.length > maxGaps ? [] : [{ cluster, leftOut, incomplete }];
   });
   return { origins };

@@ -9,6 +9,7 @@ import { launchBrowser } from '../../ui/support/browser.ts';
 import { syncer } from '../../web/ui-session.ts';
 import type { BenchContext } from '../bench.ts';
 import { distribution, type Distribution } from '../statistics.ts';
+import { measureFilters, type FilterTimes } from './filter.ts';
 
 const services = 500;
 const filterCount = 40;
@@ -19,7 +20,7 @@ const readLimitMs = 300_000;
 export interface TableFigures {
   readonly instances: number;
   /** From typing a filter to the first frame that shows its rows. */
-  readonly filterMs: Distribution & { readonly p95: number };
+  readonly filterMs: FilterTimes;
   /** Between two frames while scrolling, 400 pixels each. */
   readonly frameMs: Distribution;
   /** Frames whose middle row had no data yet. They are fast, but show nothing. */
@@ -69,44 +70,20 @@ export async function measureTable(
   await page.locator('[role=row][data-index="0"]').waitFor();
 
   say('filtering');
-  const filtered: number[] = [];
-  for (let count = 0; count < filterCount; count += 1) {
-    filtered.push(await page.evaluate<number>(filterOnce(`host-${(count * 37 + 11) % 900}`)));
-  }
-  await page.evaluate(filterOnce(''));
+  const texts = Array.from({ length: filterCount }, (_, at) => `host-${(at * 37 + 11) % 900}`);
+  const filterMs = await measureFilters(page, texts);
+  await page.locator('[data-filter]').fill('');
+  await status.getByText(all).waitFor({ state: 'attached' });
   say('scrolling');
   const { times, empty } = await page.evaluate<{ times: number[]; empty: number }>(
     scroll(scrollFrames),
   );
-  const sorted = filtered.toSorted((left, right) => left - right);
-  const p95 = sorted[Math.ceil(sorted.length * 0.95) - 1] ?? Number.NaN;
   return {
     instances,
-    filterMs: { ...distribution(filtered), p95: Math.round(p95 * 10) / 10 },
+    filterMs,
     frameMs: distribution(times),
     emptyFrames: empty,
   };
-}
-
-/** Runs in the page: types the whole text at once, and waits for its rows. */
-function filterOnce(text: string): string {
-  return `new Promise((resolve, reject) => {
-    const wanted = ${JSON.stringify(text)};
-    const input = document.querySelector('[data-filter]');
-    const before = document.querySelector('.tools [role=status]').textContent;
-    const startMs = performance.now();
-    input.value = wanted;
-    input.dispatchEvent(new Event('input', { bubbles: true }));
-    const look = () => {
-      const row = document.querySelector('[role=row][data-index="0"]');
-      const changed = document.querySelector('.tools [role=status]').textContent !== before;
-      if (row !== null && (wanted === '' ? changed : row.textContent.includes(wanted))) {
-        resolve(performance.now() - startMs);
-      } else if (performance.now() - startMs > 60_000) reject(new Error('no rows for ' + wanted));
-      else requestAnimationFrame(look);
-    };
-    requestAnimationFrame(look);
-  })`;
 }
 
 /** Runs in the page: scrolls at each frame; returns the time between two frames, and the empty ones. */
@@ -119,7 +96,7 @@ function scroll(frames: number): string {
     const step = (nowMs) => {
       times.push(nowMs - last);
       last = nowMs;
-      const middle = Math.floor((table.scrollTop + table.clientHeight / 2) / 32);
+      const middle = Math.floor((table.scrollTop + table.clientHeight / 2) / 33);
       const row = table.querySelector('[data-index="' + middle + '"]');
       if (row === null || row.getAttribute('aria-busy') === 'true') empty += 1;
       table.scrollTop += 400;

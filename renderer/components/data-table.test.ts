@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { fittingColumns, neededWidths, type Column } from './data-table.ts';
+
+type Row = readonly [service: string, host: string];
+const column = (id: string, more: Partial<Column<Row>>) =>
+  ({ id, min: 100, ...more }) as Column<Row>;
+const columns = [
+  column('service', { sizedBy: ([service]) => service }),
+  column('host', { sizedBy: ([, host]) => host, rank: 1 }),
+  column('lease', { rank: 2, spare: true }),
+];
+const needed = neededWidths(columns, [['cart', 'accounts-service-admin-11']], {});
+
+it('gives the room to the column with the long texts, and does not take it back', () => {
+  expect(needed).toEqual({ service: 100, host: 191, lease: 100 });
+  expect(neededWidths(columns, [['a', 'b']], needed)).toEqual(needed);
+});
+
+it('hides a spare column before it cuts a text, and any other only below its minimum', () => {
+  const counts = [391, 390, 200, 199].map((width) => fittingColumns(columns, width, needed).length);
+  expect(counts).toEqual([3, 2, 2, 1]);
+});

@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest';
+import { statusTone } from './status.ts';
+
+const up = { status: 'UP', state: 'in-sync', unreachable: undefined };
+
+it('gives a tick only to an instance that is known to be usable', () => {
+  expect(statusTone(up, true)).toBe('good');
+  expect(statusTone(up, false)).toBe('unknown');
+  expect(statusTone({ ...up, status: 'DOWN' }, true)).toBe('bad');
+  const others = [
+    ...['STARTING', 'TESTING', 'OUTOFSERVICE', 'NEW'].map((status) => ({ ...up, status })),
+    ...['kept', 'held', 'pending', 'left-out'].map((state) => ({ ...up, state })),
+    { ...up, unreachable: { key: 'reason', arguments: [] } },
+  ];
+  expect(others.map((row) => statusTone(row, true))).not.toContain('good');
+});

@@ -1,0 +1,208 @@
+// The matrix of services at one of three sites: every cell says what is so at its site, or that this is unknown.
+
+import { afterEach, expect, it } from 'vitest';
+import { serviceMatrix } from '../../daemon/api/control/service-matrix.ts';
+import { createStandalone } from '../../daemon/ha/coordinator-standalone.ts';
+import { maxGaps, type ImportReport } from '../../daemon/model/import-report.ts';
+import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model/rules.ts';
+import { silentLogger } from '../../daemon/support/logger.ts';
+import { seededRandom } from '../../daemon/support/random.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
+import { Application } from './application.ts';
+import { MemoryLink } from './memory-link.ts';
+import { MemoryDisk, MemoryStore } from './memory-store.ts';
+import { ModelDriver } from './model-driver.ts';
+import { ModelRegistry } from './model-registry.ts';
+import { service } from './one-engine.ts';
+
+const names = ['a', 'b', 'c'] as const;
+type Site = (typeof names)[number];
+
+const links = new Map<string, MemoryLink>();
+afterEach(() => links.forEach((link) => link.stop()));
+
+async function startSites(rules: Partial<Record<Site, Partial<Rules>>> = {}) {
+  const clock = new VirtualClock();
+  const registries = {} as Record<Site, ModelRegistry>;
+  const engines = {} as Record<Site, ReplicaEngine>;
+  for (const cluster of names) {
+    const registry = (registries[cluster] = new ModelRegistry(clock));
+    engines[cluster] = createSyncEngine({
+      cluster,
+      clock,
+      rules: { ...defaultRules, ...rules[cluster] },
+      limits: defaultGuardLimits,
+      driver: new ModelDriver({ registry, clock, writer: 1, windowMs: 500 }),
+      coordinator: createStandalone(new MemoryStore(new MemoryDisk(), clock)),
+      random: seededRandom(1),
+      logger: silentLogger,
+    });
+    await engines[cluster].start();
+  }
+  for (const from of names) {
+    for (const to of names.filter((name) => name !== from)) {
+      const { exportSource } = engines[from];
+      const link = new MemoryLink({
+        clock,
+        random: seededRandom(2),
+        clockOffsetMs: () => 0,
+        toWallMs: () => clock.nowMs(),
+        source: () => exportSource.offerFor?.(to) ?? exportSource,
+        sink: () => engines[to].peer(from),
+      });
+      links.set(from + to, link);
+    }
+  }
+  // A registry is only trusted some time after the start.
+  await clock.advanceAsync(40_000);
+  let count = 0;
+  const setDown = (application: Application): void => {
+    application.change();
+    application.change();
+  };
+  return {
+    engines,
+    registries,
+    setDown,
+    settle: () => clock.advanceAsync(10_000),
+    run(site: Site, name: string, { isUp = true, version = '1.0.0', host = '' } = {}): Application {
+      count += 1;
+      const application = new Application({
+        clock,
+        registry: registries[site],
+        site: 0,
+        service: { ...service, name, version },
+        instanceId: `i-${count}`,
+        endpoint: `rest://${host || `10.0.0.${count}`}:80`,
+      });
+      if (!isUp) setDown(application);
+      application.start();
+      return application;
+    },
+    /** Returns the rows at site `a`: name, health, and the cells of the three sites. */
+    lines(view = '', received = (report: ImportReport) => report): readonly string[] {
+      const reports = (['b', 'c'] as const).map((cluster) => ({
+        cluster,
+        state: links.get(`a${cluster}`)?.cut ? ('silent' as const) : ('connected' as const),
+        report: received(engines[cluster].peer('a').report()!),
+      }));
+      const request = { offset: 0, limit: 0, text: '', app: '', site: '', view, id: '' };
+      const { rows } = serviceMatrix(engines.a.presence(), reports, request);
+      const down = rows.filter(({ health }) => health === 'down').length;
+      if (view === '') expect(engines.a.servicesDown() ?? 0).toBe(down);
+      return rows.map(({ name, health, cells }) => {
+        const texts = names.map((site) => {
+          const { kind = '?', instances = 0, up = 0 } = cells[site] ?? {};
+          return instances === 0 ? kind : `${kind} ${up}/${instances}`;
+        });
+        return `${name} ${health}: ${texts.join(', ')}`;
+      });
+    },
+  };
+}
+
+it('puts trouble first, and counts the versions of a service together', async () => {
+  const { run, settle, lines, setDown } = await startSites();
+  const cart = run('b', 'cart');
+  run('a', 'refunds', { isUp: false });
+  run('a', 'stock', { isUp: false });
+  run('c', 'stock', { version: '2.0.0' });
+  run('c', 'local', { host: '127.0.0.1' });
+  const old = run('a', 'old');
+  await settle();
+  old.stop();
+  await settle();
+  expect(lines()).toEqual([
+    'refunds down: home 0/1, copies 0/1, copies 0/1',
+    'local unreachable: copies 1/1, copies 1/1, home 1/1',
+    'stock partial: home 0/1, copies 1/2, home 1/1',
+    'old empty: none, none, none',
+    'cart well: copies 1/1, home 1/1, copies 1/1',
+  ]);
+  expect(lines('attention')).toHaveLength(3);
+  expect(lines('single').map((line) => line.split(' ')[0])).toEqual(['refunds', 'local', 'cart']);
+
+  setDown(cart);
+  await settle();
+  expect(lines()[0]).toBe('cart down: copies 0/1, home 0/1, copies 0/1');
+});
+
+it('does not call a service well whose only site is silent', async () => {
+  const { run, settle, lines } = await startSites();
+  run('b', 'tax');
+  run('b', 'cart');
+  run('a', 'cart');
+  run('a', 'ledger');
+  await settle();
+  for (const [name, link] of links) link.cut = name.includes('b');
+  await settle();
+  expect(lines()).toEqual([
+    'tax unknown: copies 1/1, kept 1/1, ?',
+    'cart well: home 1/1, kept 1/1, some-copies 1/1',
+    'ledger well: home 1/1, ?, copies 1/1',
+  ]);
+});
+
+it('shows the rules of every site that it can know of', async () => {
+  const exclude = (name: string) => ({ match: { service: name }, action: 'exclude' }) as const;
+  const onlyTo = (name: string, to: string) =>
+    ({ match: { service: name }, action: 'include', to: [to] }) as const;
+  const { run, settle, lines } = await startSites({
+    a: { export: [exclude('private'), onlyTo('bank', 'b')], import: [exclude('games')] },
+    b: { import: [exclude('ledger')] },
+    c: { import: [exclude('cart')], export: [onlyTo('secret', 'a')] },
+  });
+  for (const name of ['private', 'bank', 'ledger']) run('a', name);
+  for (const name of ['games', 'cart']) run('b', name);
+  run('c', 'secret');
+  await settle();
+  expect(lines()).toEqual([
+    'bank well: home 1/1, copies 1/1, left-out',
+    'cart well: copies 1/1, home 1/1, left-out',
+    'ledger well: home 1/1, left-out, copies 1/1',
+    'private well: home 1/1, left-out, left-out',
+    // Nobody tells this site who else gets it.
+    'secret well: copies 1/1, ?, home 1/1',
+    'games left-out: left-out, home 1/1, copies 1/1',
+  ]);
+  expect(lines('left-out')).toHaveLength(5);
+});
+
+it('follows neither a paused import here nor one there', async () => {
+  const { run, settle, lines, engines, setDown } = await startSites();
+  const cart = run('b', 'cart');
+  await settle();
+  engines.a.pause('b');
+  engines.c.pause(undefined);
+  setDown(cart);
+  run('b', 'new');
+  await settle();
+  expect(lines()).toEqual([
+    'new missing: none, home 1/1, ?',
+    'cart unknown: copies 1/1, home 0/1, ?',
+  ]);
+});
+
+it('uses the totals of an older syncer only if they leave no doubt', async () => {
+  const rule = { match: { service: 'other' }, action: 'exclude' } as const;
+  const { run, settle, lines } = await startSites({ c: { import: [rule] } });
+  run('a', 'ledger');
+  run('a', 'other');
+  run('b', 'cart');
+  await settle();
+  expect(lines('', (report) => ({ ...report, coverage: undefined }))).toEqual([
+    'cart well: copies 1/1, home 1/1, ?',
+    'ledger well: home 1/1, copies 1/1, ?',
+    'other well: home 1/1, copies 1/1, ?',
+  ]);
+});
+
+it('knows nothing of a site that leaves out more services than it may name', async () => {
+  const { run, settle, lines } = await startSites({
+    c: { import: [{ match: {}, action: 'exclude' }] },
+  });
+  for (let at = 0; at <= maxGaps; at++) run('a', `s${at}`);
+  await settle();
+  expect(new Set(lines().map((line) => line.split(', ').at(-1)))).toEqual(new Set(['?']));
+});
