@@ -97,6 +97,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     onClose: () => request().onClose,
     hasTray: hasTrayHost,
     quit: () => void leave(),
+    isFirstStart: () => !request().wizardDone,
   });
   const tray = createTray(layout.trayIcons, (action) => act(action));
   const notifier = createNotifier({

@@ -32,7 +32,12 @@ export function restrictSession(session: Session, devTools: boolean): void {
     const allowed = isPage(details.url) || (devTools && details.url.startsWith('devtools:'));
     answer({ cancel: !allowed });
   });
-  session.on('will-download', (event) => event.preventDefault());
+  // Only lists that the page itself has exported. Electron asks where to save them.
+  session.on('will-download', (event, item) => {
+    const isExport =
+      item.getURL().startsWith(`blob:${pageOrigin}/`) && /\.(?:csv|json)$/.test(item.getFilename());
+    if (!isExport) event.preventDefault();
+  });
   // No dictionary is fetched: spell checking is off, and this address leads nowhere.
   session.setSpellCheckerDictionaryDownloadURL('app://none/');
 }

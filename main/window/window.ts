@@ -1,10 +1,24 @@
-// The window: created when first needed, and hidden or closed according to the settings.
+// The window: created when first needed, and hidden or closed according to the settings. The first start has a small
+// window of its own, which the main one replaces when the page leaves the wizard.
 
 import { BrowserWindow, nativeTheme } from 'electron';
 import { pageOrigin } from './page-scheme.ts';
 
 /** Pause before a page that has died is loaded again. With a lower value, one that dies at once costs more. */
 const retryIntervalMs = 5_000;
+
+const sizes = {
+  main: { width: 1280, height: 800, minWidth: 640, minHeight: 480 },
+  setup: {
+    width: 720,
+    height: 560,
+    useContentSize: true,
+    autoHideMenuBar: true,
+    resizable: false,
+    maximizable: false,
+    fullscreenable: false,
+  },
+} as const;
 
 export interface WindowSettings {
   readonly preload: string;
@@ -15,6 +29,8 @@ export interface WindowSettings {
   /** Whether there is a tray to bring a hidden window back from. */
   readonly hasTray: () => Promise<boolean>;
   readonly quit: () => void;
+  /** Whether the wizard has neither been finished nor skipped yet. */
+  readonly isFirstStart: () => boolean;
 }
 
 export interface WindowControl {
@@ -29,18 +45,17 @@ export interface WindowControl {
 
 export function createWindow(settings: WindowSettings): WindowControl {
   let window: BrowserWindow | undefined;
+  let isSetup = false;
   let released = false;
 
   const make = (page: string): BrowserWindow => {
+    isSetup = isWizard(page) && settings.isFirstStart();
     const made = new BrowserWindow({
-      width: 1200,
-      height: 800,
-      minWidth: 640,
-      minHeight: 480,
+      ...(isSetup ? sizes.setup : sizes.main),
       show: false,
       title: 'ServiceCenter Syncer',
       icon: settings.icon,
-      backgroundColor: nativeTheme.shouldUseDarkColors ? '#16181d' : '#ffffff',
+      backgroundColor: nativeTheme.shouldUseDarkColors ? '#0b0c0f' : '#f4f5f7',
       webPreferences: {
         preload: settings.preload,
         sandbox: true,
@@ -60,7 +75,18 @@ export function createWindow(settings: WindowSettings): WindowControl {
       if (settings.onClose() === 'hide') void putAside(made);
       else settings.quit();
     });
-    made.once('closed', () => (window = undefined));
+    made.once('closed', () => {
+      if (window === made) window = undefined;
+    });
+    made.webContents.on('did-navigate-in-page', (_, url) => {
+      const next = new URL(url).hash.replace(/^#\/?/, '');
+      // The wizard keeps its window after Start, until it is left.
+      const needsSetup = isWizard(next) && (isSetup || settings.isFirstStart());
+      if (window !== made || needsSetup === isSetup) return;
+      window = make(next);
+      // Electron still uses the page while it reports this event.
+      setImmediate(() => made.destroy());
+    });
     // Where memory is short, Linux ends this process first. The window would stay white.
     made.webContents.on('render-process-gone', () => {
       setTimeout(() => {
@@ -88,7 +114,8 @@ export function createWindow(settings: WindowSettings): WindowControl {
         window = make(page);
         return;
       }
-      if (page !== '') {
+      // Any other page would lead back to the wizard, without its answers.
+      if (page !== '' && !(isSetup && settings.isFirstStart())) {
         // The fragment alone changes: the page stays, its router follows.
         void window.loadURL(`${pageOrigin}/${fragment(page)}`);
       }
@@ -99,6 +126,10 @@ export function createWindow(settings: WindowSettings): WindowControl {
     isLookedAt: () => window?.isVisible() === true && window.isFocused(),
     release: () => void (released = true),
   };
+}
+
+function isWizard(page: string): boolean {
+  return page.split('?')[0] === 'wizard';
 }
 
 function fragment(page: string): string {

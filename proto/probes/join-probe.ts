@@ -11,8 +11,14 @@ export async function probeJoin(typed: string): Promise<ProbeResult> {
   if (target === undefined) return { ok: false, found: 'nothing', detail: { address: typed } };
   const answer = await askGossipPort(target);
   switch (answer.kind) {
-    case 'gossip':
-      return { ok: true, found: 'gossip', detail: { ...target, tookMs: answer.tookMs } };
+    case 'gossip': {
+      const redirect = answer.redirect && { gossipPort: answer.redirect.port };
+      return {
+        ok: true,
+        found: 'gossip',
+        detail: { ...target, ...redirect, tookMs: answer.tookMs },
+      };
+    }
     case 'unreachable':
       return { ok: false, found: 'nothing', detail: { ...target, reason: answer.detail } };
     default:

@@ -26,9 +26,9 @@ it.each([
     'servicecenter',
     {
       '/v4/default/registry/version': { version: '2.3.0' },
-      '/v4/default/registry/microservices': { services: [{}, {}] },
+      '/v4/default/govern/microservices': { statistics: { services: { count: 2 }, instances: {} } },
     },
-    { version: '2.3.0', services: 2 },
+    { version: '2.3.0', login: 'none', services: 2, instances: 0 },
   ],
   ['eureka', { '/eureka/apps/delta': { applications: {} } }, {}],
   ['nacos', { '/nacos/v1/console/server/state': { version: '2.4.1' } }, { version: '2.4.1' }],

@@ -84,7 +84,7 @@ export async function probeRegistry(typed: string): Promise<ProbeResult> {
     }
     const { kind, at, facts } = match;
     const other: Readonly<Record<string, string>> = at === base ? {} : { address: at };
-    const counted = kind === 'servicecenter' ? await countServices(base) : {};
+    const counted = kind === 'servicecenter' ? await countContent(base) : {};
     return { ok: true, found: kind, detail: { ...facts, ...other, ...counted, tookMs } };
   } catch (error) {
     const version = await askZooKeeper(base);
@@ -102,10 +102,14 @@ async function ask(base: string, { kind, prefix, path, facts }: Product) {
   return found === undefined ? undefined : { kind, at, facts: found };
 }
 
-async function countServices(base: string): Promise<Readonly<Record<string, number>>> {
-  const { status, json } = await get(`${base}/v4/default/registry/microservices`);
-  const list = fieldOf(json, 'services');
-  return Array.isArray(list) ? { services: list.length } : { status };
+/** Of a ServiceCenter. Its statistics leave out its own service, and every count that is zero. */
+async function countContent(base: string): Promise<Readonly<Record<string, string | number>>> {
+  const { status, json } = await get(`${base}/v4/default/govern/microservices?options=statistics`);
+  if (status === 401 || status === 403) return { login: 'needed' };
+  const statistics = fieldOf(json, 'statistics');
+  if (statistics === undefined) return {};
+  const count = (name: string): number => Number(fieldOf(fieldOf(statistics, name), 'count') ?? 0);
+  return { login: 'none', services: count('services'), instances: count('instances') };
 }
 
 async function get(url: string): Promise<Answer> {

@@ -1,12 +1,16 @@
-<!-- Invites another site with a code and its QR code, or with the address of an open pool. -->
+<!-- Invites another site with a code, or with the address of an open pool. A code is only shown while it works. -->
 <script lang="ts">
-  import { encode } from 'uqr';
+  import Copy from '@lucide/svelte/icons/copy';
   import Button from '../components/Button.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Failed from '../components/Failed.svelte';
+  import Notice from '../components/Notice.svelte';
+  import StateBadge from '../components/StateBadge.svelte';
   import { getHost } from '../lib/context.ts';
   import { copyText } from '../lib/copy-text.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { formatTime } from '../lib/format.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
 
@@ -19,69 +23,81 @@
   const { t } = language;
   const { daemon } = getHost();
 
-  const invitation = new Resource(() => daemon.invite({}));
+  const request = new Resource(() => daemon.invite({}));
+  const invitation = $derived(request.value);
+  const text = $derived(address === '' ? (invitation?.code ?? '') : address);
+  const use = $derived(
+    daemonState.state?.pool?.used?.invitations.find(({ id }) => id === invitation?.id),
+  );
+  const isExpired = $derived(invitation !== undefined && invitation.expiresMs < clock.daemonMs);
+  const timeOf = (ms: number): string => formatTime(ms, clock.todayMs, language.locale);
+
+  function invite(): void {
+    request.clear();
+    void request.refresh();
+  }
   $effect(() => {
-    if (address === '') void invitation.refresh();
-  });
-  const text = $derived(address === '' ? (invitation.value?.code ?? '') : address);
-  const picture = $derived.by(() => {
-    const { size, data } = encode(text, { border: 2 });
-    const rows = data.flatMap((row, y) =>
-      row.flatMap((isDark, x) => (isDark ? [`M${x} ${y}h1v1h-1z`] : [])),
-    );
-    return { size, path: rows.join('') };
+    if (address === '') invite();
   });
 </script>
 
+{#snippet another()}<Button does="invite" onclick={invite}>{t('ui.invite.another')}</Button
+  >{/snippet}
+
 <Dialog title={t('ui.invite.title')} oncancel={onclose}>
-  <p>{address === '' ? t('ui.invite.about') : t('ui.invite.about-open')}</p>
-  {#if invitation.error !== undefined}
-    <Failed
-      inDialog
-      what={t('ui.invite.code')}
-      error={invitation.error}
-      onretry={() => void invitation.refresh()}
+  {#if use !== undefined}
+    <Notice
+      tone="good"
+      word={stateLabel('ok')}
+      text={t('ui.invite.used', { site: use.site })}
+      remedy={t('ui.invite.used-by', { node: use.node, time: timeOf(use.usedMs) })}
+      actions={another}
     />
-  {:else if text === ''}
-    <p class="quiet">{t('ui.invite.making')}</p>
+  {:else if isExpired}
+    <Notice
+      tone="off"
+      word={stateLabel('warning')}
+      text={t('ui.invite.expired')}
+      actions={another}
+    />
   {:else}
-    <div class="code">
-      <code>{text}</code>
-      <Button kind="main" onclick={() => void copyText(text, t)}>{t('ui.do.copy')}</Button>
-    </div>
-    {#if invitation.value !== undefined}
-      <svg viewBox="0 0 {picture.size} {picture.size}" role="img" aria-label={text}>
-        <path d={picture.path} />
-      </svg>
-      <p class="quiet">
-        {t('ui.invite.until', {
-          until: formatTime(invitation.value.expiresMs, Date.now(), language.locale),
-          addresses: invitation.value.addresses.join(t('ui.app.list-separator')),
-        })}
-      </p>
+    <p class="second">{t(address === '' ? 'ui.invite.about' : 'ui.invite.about-open')}</p>
+    {#if request.error !== undefined}
+      <Failed inDialog what={t('ui.invite.code')} error={request.error} onretry={invite} />
+    {:else if text === ''}
+      <p class="quiet">{t('ui.invite.making')}</p>
+    {:else}
+      <div class="row code">
+        <code>{text}</code>
+        <Button icon={Copy} onclick={() => void copyText(text, t)}>{t('ui.do.copy')}</Button>
+      </div>
+      {#if invitation !== undefined}
+        <p class="small quiet">
+          {t('ui.invite.until', {
+            until: timeOf(invitation.expiresMs),
+            addresses: invitation.addresses.join(t('ui.app.list-separator')),
+          })}
+        </p>
+        {#if invitation.id !== undefined && daemonState.connection.state === 'connected'}
+          <p><StateBadge tone="busy" word={t('ui.invite.waiting')} /></p>
+        {/if}
+      {/if}
     {/if}
   {/if}
 </Dialog>
 
 <style>
   .code {
-    display: flex;
-    align-items: center;
     gap: var(--space-3);
-    padding: var(--space-2) var(--space-3);
-    border-radius: var(--radius-small);
+    padding: var(--space-3);
+    border: 1px solid var(--line);
+    border-radius: var(--radius-large);
     background: var(--surface-sunken);
   }
   code {
     flex: 1;
     min-width: 0;
     overflow-wrap: anywhere;
-  }
-  svg {
-    flex: none;
-    align-self: center;
-    width: 180px;
-    background: white;
-    fill: black;
+    user-select: all;
   }
 </style>

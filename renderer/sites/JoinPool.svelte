@@ -1,19 +1,25 @@
 <!-- Takes this site into the pool of another one, by the code from there. -->
 <script lang="ts">
   import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
+  import CodeField from '../wizard/CodeField.svelte';
+  import { readInviteCode } from '../wizard/invitation.ts';
 
   const { t } = language;
   const { daemon } = getHost();
   let typed = $state('');
+  let confirmedCode = $state<string>();
   let busy = $state(false);
+  /** Nobody joins before they have seen whom. */
+  const isReady = $derived(!busy && confirmedCode === readInviteCode(typed));
 
   async function join(): Promise<void> {
-    if (typed.trim() === '' || busy) return;
+    if (!isReady) return;
     busy = true;
-    const isIn = await carryOut(daemon.joinPool({ code: typed }), t, ({ site }) =>
+    const isIn = await carryOut(daemon.joinPool({ code: readInviteCode(typed) }), t, ({ site }) =>
       t('ui.invite.joined', { site }),
     );
     busy = false;
@@ -21,30 +27,27 @@
   }
 </script>
 
-<section class="section" aria-labelledby="join">
-  <h2 id="join">{t('ui.invite.join-title')}</h2>
+<Card title={t('ui.invite.join-title')} padded>
   <form
-    class="tools"
     onsubmit={(event) => {
       event.preventDefault();
       void join();
     }}
   >
-    <label>
-      <span class="spoken">{t('ui.invite.code')}</span>
-      <input bind:value={typed} placeholder={t('ui.invite.code')} spellcheck="false" />
-    </label>
-    <Button disabled={typed.trim() === '' || busy} onclick={() => void join()}
-      >{busy ? t('ui.invite.joining') : t('ui.invite.join')}</Button
-    >
+    <div>
+      <CodeField bind:value={typed} onconfirmed={(code: string) => (confirmedCode = code)} />
+    </div>
+    <Button size="high" does="joinPool" disabled={!isReady} onclick={() => void join()}>
+      {busy ? t('ui.invite.joining') : t('ui.invite.join')}
+    </Button>
   </form>
-</section>
+</Card>
 
 <style>
-  label {
-    flex: 0 1 480px;
-  }
-  input {
-    width: 100%;
+  form {
+    display: grid;
+    grid-template-columns: minmax(0, 480px) max-content;
+    align-items: start;
+    gap: var(--space-2);
   }
 </style>

@@ -1,36 +1,43 @@
-<!-- What a live check found, as a shape and a sentence. -->
+<!-- What a live check found: a shape, a sentence, and details or a remedy below it. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import type { Tone } from '../components/tone.ts';
+  import { toneLabel } from './tone-label.ts';
 
   interface Props {
     tone: Tone;
-    word: string;
     text: string;
     remedy?: string;
     children?: Snippet;
   }
-  const { tone, word, text, remedy = '', children }: Props = $props();
+  const { tone, text, remedy = '', children }: Props = $props();
 </script>
 
-<p class="checked">
-  <StateBadge {tone} {word} compact />
-  <span>
-    {text}
-    {#if remedy !== ''}<span class="quiet">{remedy}</span>{/if}
+<div class="checked">
+  <span class="sign"><StateBadge {tone} word={toneLabel(tone)} compact /></span>
+  <div class="words">
+    <p class="medium">{text}</p>
+    {#if remedy !== ''}<p class="small quiet">{remedy}</p>{/if}
     {#if children}{@render children()}{/if}
-  </span>
-</p>
+  </div>
+</div>
 
 <style>
   .checked {
     display: flex;
-    align-items: baseline;
-    gap: var(--space-2);
-    overflow-wrap: anywhere;
+    align-items: start;
+    gap: 7px;
   }
-  .checked > span:last-child {
+  .sign {
+    display: flex;
+    align-items: center;
+    height: 20px;
+  }
+  .words {
+    display: grid;
+    justify-items: start;
+    gap: 2px;
     min-width: 0;
   }
 </style>

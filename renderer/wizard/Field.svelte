@@ -1,74 +1,77 @@
-<!-- A field of the wizard: its name, what belongs in it, and what the live check says. -->
+<!-- A field of the wizard, with the flag that sets the same key. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { language } from '../lib/language.svelte.ts';
+  import { flags } from './command-line.ts';
   import { draft } from './draft.svelte.ts';
 
   interface Props {
     label: string;
-    hint: string;
     value: string;
-    onchange: (value: string) => void;
-    placeholder?: string;
-    check?: Snippet;
-    /** The key that it is about: fixed elsewhere, it is only shown. */
+    /** The key that it is about. If a flag or a variable fixes it, it is only shown. */
     key: string;
-    /** Several lines are pasted into it. */
-    long?: boolean;
+    hint?: string;
+    placeholder?: string;
+    type?: 'text' | 'password';
+    /** Hides the label, where the choice above the field says the same. */
+    bare?: boolean;
+    /** What the live check says. */
+    children?: Snippet;
   }
-  const {
+  let {
     label,
-    hint,
-    value,
-    onchange,
-    placeholder = '',
-    check,
+    value = $bindable(),
     key,
-    long = false,
+    hint = '',
+    placeholder,
+    type = 'text',
+    bare = false,
+    children,
   }: Props = $props();
   const { t } = language;
   const lock = $derived(draft.lockOf(key));
+  const note = $derived(lock === undefined ? hint : t('ui.settings.locked', { source: lock }));
   const id = $props.id();
-  const common = $derived({
-    id,
-    placeholder,
-    disabled: lock !== undefined,
-    spellcheck: false,
-    'aria-describedby': `${id}-hint ${id}-check`,
-  });
 </script>
 
 <div class="field">
-  <label for={id}>{label}</label>
-  {#if long}
-    <textarea {...common} rows="2" {value} oninput={(event) => onchange(event.currentTarget.value)}
-    ></textarea>
-  {:else}
-    <input
-      {...common}
-      autocomplete="off"
-      {value}
-      oninput={(event) => onchange(event.currentTarget.value)}
-    />
-  {/if}
-  <p class="quiet" id={`${id}-hint`}>
-    {lock === undefined ? hint : t('ui.settings.locked', { source: lock })}
-  </p>
-  <div id={`${id}-check`} aria-live="polite">
-    {#if check && lock === undefined}{@render check()}{/if}
+  <div class="row" class:spoken={bare}>
+    <label class="medium" for={id}>{label}</label>
+    <code class="quiet end">{flags[key]}</code>
   </div>
+  <input
+    {id}
+    {type}
+    {placeholder}
+    bind:value
+    disabled={lock !== undefined}
+    autocomplete="off"
+    spellcheck="false"
+    aria-describedby="{id}-hint"
+  />
+  <p class="small quiet" id="{id}-hint" hidden={note === ''}>{note}</p>
+  {#if children}<div class="check" aria-live="polite">{@render children()}</div>{/if}
 </div>
 
 <style>
   .field {
-    display: flex;
-    flex-direction: column;
-    gap: var(--space-1);
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    align-content: start;
   }
-  label {
-    font-weight: 600;
+  input {
+    height: 36px;
   }
-  .quiet {
-    font-size: var(--size-small);
+  .row:not(.spoken) {
+    margin-bottom: 6px;
+  }
+  p {
+    margin-top: 6px;
+  }
+  .check:has(:global(*)) {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--space-2);
+    margin-top: 10px;
   }
 </style>

@@ -1,166 +1,81 @@
-<!-- The first run, in five steps; each is checked live, may be skipped, and can be come back to. -->
+<!-- The first start: three questions, then a list of what works. It fills its own window, or stands alone on a page. -->
 <script lang="ts">
-  import type { Component } from 'svelte';
-  import Button from '../components/Button.svelte';
-  import Page from '../components/Page.svelte';
+  import { onMount, untrack, type Component } from 'svelte';
   import { getHost } from '../lib/context.ts';
-  import { language } from '../lib/language.svelte.ts';
-  import { formatRoute, router } from '../lib/router.svelte.ts';
-  import { stateLabel } from '../lib/labels.ts';
-  import { describeAnswer, isNoAddress } from '../settings/problem.ts';
-  import Checked from './Checked.svelte';
+  import { router } from '../lib/router.svelte.ts';
   import { draft, steps, type Step } from './draft.svelte.ts';
-  import LanguageStep from './LanguageStep.svelte';
-  import ModeStep from './ModeStep.svelte';
   import PoolStep from './PoolStep.svelte';
   import RegistryStep from './RegistryStep.svelte';
-  import SummaryStep from './SummaryStep.svelte';
+  import { start } from './start.svelte.ts';
+  import StartStep from './StartStep.svelte';
+  import StepList from './StepList.svelte';
+  import SyncersStep from './SyncersStep.svelte';
 
-  const { t } = language;
-  const { daemon, desktop } = getHost();
+  const { daemon } = getHost();
   const views: Readonly<Record<Step, Component>> = {
-    language: LanguageStep,
     registry: RegistryStep,
     pool: PoolStep,
-    mode: ModeStep,
-    summary: SummaryStep,
+    syncers: SyncersStep,
+    start: StartStep,
   };
   const step = $derived(steps.find((name) => name === router.get('step')) ?? steps[0]);
-  const at = $derived(steps.indexOf(step));
   const View = $derived(views[step]);
-  let heading = $state<HTMLElement>();
+  let wizard = $state<HTMLElement>();
 
-  // What is in force is the beginning; without a daemon it is the defaults.
-  void daemon.config({}).then(
-    ({ entries }) => draft.fill(entries),
-    () => undefined,
-  );
+  onMount(() => {
+    // Without a daemon, the defaults stay.
+    void daemon.config({}).then(
+      ({ entries }) => draft.fill(entries),
+      () => undefined,
+    );
+  });
   $effect(() => draft.check(daemon));
-  const problems = $derived(draft.problemsOf(step));
 
-  // A new step is read from its heading.
+  // A new step is read from its heading. The result of a start is not about answers that change afterwards.
   let shown: Step | undefined;
   $effect(() => {
-    if (shown !== undefined && shown !== step) heading?.focus();
+    if (shown !== undefined && shown !== step) wizard?.querySelector('h1')?.focus();
     shown = step;
+    if (step !== 'start' && !untrack(() => start.isBusy)) start.phase = 'idle';
   });
-
-  function go(to: number): void {
-    const next = steps[to];
-    if (next !== undefined) router.go('wizard', { step: next });
-  }
-
-  async function leave(): Promise<void> {
-    await desktop?.changeSettings({ changes: { wizardDone: true } }).catch(() => undefined);
-    router.go('overview');
-  }
 </script>
 
-<Page title={t('ui.wizard.title')}>
-  {#snippet sentence()}<p>{t('ui.wizard.sentence')}</p>{/snippet}
-  {#snippet actions()}
-    <Button kind="quiet" onclick={() => void leave()}>{t('ui.wizard.leave')}</Button>
-  {/snippet}
-
-  <nav aria-label={t('ui.wizard.steps')}>
-    <ol>
-      {#each steps as name, index (name)}
-        <li class:done={index < at}>
-          <a
-            href={formatRoute({ page: 'wizard', query: { step: name } })}
-            aria-current={name === step ? 'step' : undefined}
-            ><span class="number" aria-hidden="true">{index + 1}</span>{t(
-              `ui.wizard.step.${name}`,
-            )}</a
-          >
-        </li>
-      {/each}
-    </ol>
-  </nav>
-
-  <form
-    onsubmit={(event) => {
-      event.preventDefault();
-      if (problems.length === 0) go(at + 1);
-    }}
-  >
-    <h2 tabindex="-1" bind:this={heading}>
-      {step === 'summary' && draft.problems.length > 0
-        ? t('ui.settings.blocked', { count: draft.problems.length })
-        : t(`ui.wizard.ask.${step}`)}
-    </h2>
+<div class="ground">
+  <div class="wizard" bind:this={wizard}>
     <View />
-    <div aria-live="polite">
-      {#each problems.filter((problem) => !isNoAddress(problem)) as problem, index (index)}
-        {@const { text, remedy } = describeAnswer(problem, t)}
-        <Checked tone="bad" word={stateLabel('error')} {text} {remedy} />
-      {/each}
-    </div>
-    {#if step !== 'summary'}
-      <footer>
-        <Button disabled={at === 0} onclick={() => go(at - 1)}>{t('ui.wizard.back')}</Button>
-        <Button kind="main" disabled={problems.length > 0} onclick={() => go(at + 1)}
-          >{t('ui.wizard.next')}</Button
-        >
-      </footer>
-    {/if}
-  </form>
-</Page>
+    <StepList {step} />
+  </div>
+</div>
 
 <style>
-  ol {
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--space-1);
-    padding: 0;
-    list-style: none;
+  .ground {
+    display: grid;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+    height: 100%;
+    place-items: center;
   }
-  li a {
-    display: flex;
-    align-items: center;
-    gap: var(--space-2);
-    padding: var(--space-1) var(--space-3) var(--space-1) var(--space-1);
-    border-radius: 16px;
-    color: var(--text);
-    text-decoration: none;
+  /* The form comes first for the keyboard, and second for the eye. */
+  .wizard {
+    display: grid;
+    grid-template: 'steps form' minmax(0, 1fr) / 184px minmax(0, 1fr);
+    width: 100%;
+    height: 100%;
+    background: var(--surface);
   }
-  li a:hover {
-    background: var(--surface-hover);
+  @media (width >= 780px) and (height >= 620px) {
+    .wizard {
+      width: 720px;
+      height: 560px;
+      overflow: clip;
+      border-radius: var(--radius-large);
+      box-shadow:
+        0 0 0 1px var(--line-box),
+        var(--shadow-box);
+    }
   }
-  li a[aria-current] {
-    background: var(--surface-selected);
-    font-weight: 600;
-  }
-  .number {
-    width: 22px;
-    height: 22px;
-    border: 1px solid var(--line-strong);
-    border-radius: 50%;
-    font-size: var(--size-small);
-    line-height: 20px;
-    text-align: center;
-  }
-  .done .number {
-    border-color: var(--state-good);
-    color: var(--state-good);
-  }
-  [aria-current] .number {
-    border-color: var(--accent);
-    background: var(--accent);
-    color: var(--accent-text);
-  }
-  form {
-    display: flex;
-    flex-direction: column;
-    gap: var(--space-4);
-    max-width: 720px;
-  }
-  h2 {
-    outline: none;
-  }
-  footer {
-    display: flex;
-    gap: var(--space-2);
-    padding-top: var(--space-2);
+  @media (width < 600px) {
+    .wizard {
+      grid-template: 'steps' max-content 'form' minmax(0, 1fr) / minmax(0, 1fr);
+    }
   }
 </style>

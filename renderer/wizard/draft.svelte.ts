@@ -3,25 +3,20 @@
 
 import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
+import type { ProbeResult } from '../../proto/probes/result.ts';
 import type { Change } from '../settings/drafts.svelte.ts';
 import { isPreset } from '../settings/keys.ts';
-import { withPlainSigns } from '../../proto/typed-text.ts';
 import { readAddresses, readInviteCode } from './invitation.ts';
 
-export const steps = ['language', 'registry', 'pool', 'mode', 'summary'] as const;
+export const steps = ['registry', 'pool', 'syncers', 'start'] as const;
 export type Step = (typeof steps)[number];
 
 /** Where each key is asked for: what is wrong with it is said there. */
 const placeOf: readonly (readonly [string, Step])[] = [
   ['registry.', 'registry'],
+  ['clusterName', 'registry'],
   ['gossip.', 'pool'],
   ['rpc.', 'pool'],
-  ['clusterName', 'pool'],
-  ['mode', 'mode'],
-  ['node', 'mode'],
-  ['cluster.', 'mode'],
-  // Has no key, so it goes by its code.
-  ['etcd.missing', 'mode'],
 ];
 
 /** The daemon's own defaults (daemon/config/README.md): what equals them is not written. */
@@ -29,33 +24,22 @@ const fallback = {
   registry: 'http://127.0.0.1:30100',
   bind: '0.0.0.0:30190',
   rpc: '0.0.0.0:30191',
-  clusterPort: '30192',
-  etcdBinary: 'etcd',
 } as const;
 
 /** Fields with their keys, and their initial values. */
 const fields = [
   ['registryAddress', 'registry.addresses', fallback.registry],
   ['registryKind', 'registry.kind', 'servicecenter'],
+  ['account', 'registry.credentials.account', ''],
   ['bind', 'gossip.bind', fallback.bind],
   ['rpc', 'rpc.bind', fallback.rpc],
   ['advertise', 'gossip.advertise', ''],
   ['clusterName', 'clusterName', ''],
-  ['node', 'node', ''],
-  ['clusterPort', 'cluster.port', fallback.clusterPort],
-  ['etcd', 'cluster.etcd', ''],
-  ['etcdBinary', 'cluster.etcdBinary', fallback.etcdBinary],
 ] as const;
 
 /** `undefined` stands for the default. */
 function unless<T>(isDefault: boolean, value: T): T | undefined {
   return isDefault ? undefined : value;
-}
-
-/** Returns the port as a number, or what was typed instead of one, for the daemon to name it. */
-function portIn(text: string): number | string {
-  const plain = withPlainSigns(text.trim());
-  return /^\d+$/.test(plain) ? Number(plain) : plain;
 }
 
 /** Pause in typing before the daemon is asked. */
@@ -64,18 +48,21 @@ const checkAfterMs = 250;
 class Draft {
   registryAddress = $state<string>(fallback.registry);
   registryKind = $state('servicecenter');
-  pool = $state<'new' | 'join'>('new');
-  /** As typed or pasted: addresses or an invitation. */
-  join = $state('');
+  account = $state('');
+  /** Empty: the one in force stays. */
+  password = $state('');
+  clusterName = $state('');
+  pool = $state<'new' | 'code' | 'address'>('new');
+  /** As typed or pasted. */
+  typedCode = $state('');
+  typedAddresses = $state('');
+  /** What the inviter has said about a code. */
+  preview = $state.raw<{ readonly code: string; readonly result: ProbeResult } | undefined>();
   bind = $state<string>(fallback.bind);
   rpc = $state<string>(fallback.rpc);
   advertise = $state('');
-  clusterName = $state('');
-  mode = $state<'single' | 'cluster'>('single');
-  node = $state('');
-  clusterPort = $state<string>(fallback.clusterPort);
-  etcd = $state('');
-  etcdBinary = $state<string>(fallback.etcdBinary);
+  /** Three are not written as `mode`: this syncer would wait for two that do not exist yet. */
+  syncers = $state<'one' | 'three'>('one');
   /** What the daemon finds wrong with the answers so far. */
   problems = $state.raw<readonly ConfigProblem[]>([]);
   /** By key; empty until it is known what is in force. */
@@ -90,11 +77,11 @@ class Draft {
       if (this[field] === before[at]) this[field] = this.inForce(key) || this[field];
     }
     if (!isFirst) return;
-    if (this.join === '' && this.pool === 'new') {
-      this.join = this.inForce('gossip.join');
-      this.pool = this.join === '' ? 'new' : 'join';
+    if (this.typedAddresses === '' && this.pool === 'new') {
+      this.typedAddresses = this.inForce('gossip.join');
+      this.pool = this.typedAddresses === '' ? 'new' : 'address';
     }
-    if (this.inForce('mode') === 'cluster') this.mode = 'cluster';
+    if (this.inForce('mode') === 'cluster') this.syncers = 'three';
   }
 
   /** What a key holds now, as shown in a field; empty: nothing. */
@@ -112,44 +99,51 @@ class Draft {
   }
 
   get joinAddresses(): readonly string[] {
-    return this.pool === 'join' && this.code === '' ? readAddresses(this.join) : [];
+    return this.pool === 'address' ? readAddresses(this.typedAddresses) : [];
   }
 
   /** Of an invitation, which the daemon takes once it runs; empty: there is none. */
   get code(): string {
-    return this.pool === 'join' ? readInviteCode(this.join) : '';
+    return this.pool === 'code' ? readInviteCode(this.typedCode) : '';
+  }
+
+  /** Undefined until the inviter has confirmed the code. */
+  get invitation(): ProbeResult | undefined {
+    return this.preview?.code === this.code ? this.preview.result : undefined;
+  }
+
+  /** Another syncer of an existing site gets its name and its registry from that site. */
+  get isReplica(): boolean {
+    return this.invitation?.found === 'replica';
+  }
+
+  /** The steps that these answers need. */
+  get steps(): readonly Step[] {
+    return this.isReplica ? ['pool', 'start'] : steps;
+  }
+
+  /** The full stop of a Chinese keyboard ends what was typed, not the name. */
+  get site(): string {
+    return this.clusterName.trim().replace(/。$/, '');
   }
 
   /** Every answer as a key of the configuration; `undefined`: its default. */
   get #answers(): ReadonlyMap<string, unknown> {
     const trimmed = (text: string): string | undefined => unless(text.trim() === '', text.trim());
-    const { joinAddresses: join } = this;
-    const etcd = readAddresses(this.etcd);
-    const isCluster = this.mode === 'cluster';
-    return new Map<string, unknown>([
-      // The full stop of a Chinese keyboard ends what was typed, not the name.
-      ['clusterName', trimmed(this.clusterName.trim().replace(/。$/, ''))],
-      ['mode', unless(!isCluster, this.mode)],
-      ['node', trimmed(this.node)],
+    const { joinAddresses: join, password } = this;
+    const ofSite: readonly (readonly [string, unknown])[] = [
+      ['clusterName', trimmed(this.site)],
       ['registry.kind', unless(this.registryKind === 'servicecenter', this.registryKind)],
       ['registry.addresses', readAddresses(this.registryAddress)],
+      ['registry.credentials.account', trimmed(this.account)],
+      ...(password === '' ? [] : [['registry.credentials.password', password] as const]),
+    ];
+    return new Map<string, unknown>([
+      ...(this.isReplica ? [] : ofSite),
       ['gossip.bind', unless(this.bind.trim() === fallback.bind, this.bind.trim())],
       ['gossip.advertise', trimmed(this.advertise)],
       ['gossip.join', unless(join.length === 0, join)],
       ['rpc.bind', unless(this.rpc.trim() === fallback.rpc, this.rpc.trim())],
-      ...(isCluster
-        ? ([
-            [
-              'cluster.port',
-              unless(this.clusterPort === fallback.clusterPort, portIn(this.clusterPort)),
-            ],
-            ['cluster.etcd', unless(etcd.length === 0, etcd)],
-            [
-              'cluster.etcdBinary',
-              unless(this.etcdBinary.trim() === fallback.etcdBinary, trimmed(this.etcdBinary)),
-            ],
-          ] as const)
-        : []),
     ]);
   }
 
@@ -190,13 +184,18 @@ class Draft {
     };
   }
 
-  /** What is wrong with a step. What no step asks for belongs to the last one. */
+  /** What is wrong with a step. What no step asks for is said at all of them. */
   problemsOf(step: Step): readonly ConfigProblem[] {
     return this.problems.filter(
-      ({ key, code }) =>
-        (placeOf.find(([prefix]) => key.startsWith(prefix) || code === prefix)?.[1] ??
-          'summary') === step,
+      ({ key }) => (placeOf.find(([prefix]) => key.startsWith(prefix))?.[1] ?? step) === step,
     );
+  }
+
+  /** Whether a step has all that the start needs from it. */
+  isAnswered(step: Step): boolean {
+    if (this.problemsOf(step).length > 0) return false;
+    if (step !== 'pool' || this.pool === 'new') return true;
+    return this.invitation !== undefined || this.joinAddresses.length > 0;
   }
 }
 

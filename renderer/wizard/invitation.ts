@@ -45,3 +45,8 @@ export function readAddresses(text: string): readonly string[] {
 export function isLoopback(address: string): boolean {
   return /^(localhost|127\.\d+\.\d+\.\d+|\[?::1\]?)(:\d+)?$/i.test(address.trim());
 }
+
+/** Whether a text is the whole invitation to an open pool. */
+export function isAddressInvitation(text: string): boolean {
+  return text.trim().startsWith(prefix) && /:\d{4,5}\s*$/.test(text);
+}

@@ -20,8 +20,12 @@ async function start(cluster: string, more: Partial<DaemonOptions> = {}): Promis
 }
 
 it('the wizard accepts the RPC port of a syncer', async () => {
-  const { rpc } = await start('beijing');
-  expect(await probeJoin(rpc)).toMatchObject({ ok: true, found: 'gossip' });
+  const { rpc, gossip } = await start('beijing');
+  expect(await probeJoin(rpc)).toMatchObject({
+    ok: true,
+    found: 'gossip',
+    detail: { gossipPort: Number(gossip.split(':')[1]) },
+  });
 });
 
 it('a syncer joins through an RPC port with mutual TLS', async () => {

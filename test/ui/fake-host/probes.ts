@@ -17,7 +17,7 @@ export const fakeProbes: Pick<
       ? {
           ok: true,
           found: 'servicecenter',
-          detail: { version: '2.3.0', services: 214, instances: 1_412, tookMs: 12 },
+          detail: { version: '2.3.0', login: 'none', services: 214, instances: 1_412, tookMs: 12 },
         }
       : { ok: false, found: 'nothing', detail: { reason: 'connect ECONNREFUSED' } };
   },

@@ -1,0 +1,114 @@
+import { expect, it } from 'vitest';
+import { State, type DeepPartial } from '../../proto/gen/syncer/control/v1/control.ts';
+import { textOf } from '../../proto/health.ts';
+import { createTranslator } from '../../proto/translate.ts';
+import { checklist, verdictOf, type Facts } from './checklist.ts';
+
+const t = createTranslator('en');
+const self = { self: true, cluster: 'beijing', port: 30_190, tags: { 'syncer-rpc-port': '30191' } };
+const shanghai = { cluster: 'shanghai', link: 'connected', instances: 3, provenEqualMs: 1 };
+const inSync: DeepPartial<State> = {
+  identity: { cluster: 'beijing' },
+  summary: { overall: 'in-sync' },
+  registry: { state: 'answering' },
+  figures: { foreignInstances: 3 },
+  peers: { peers: [shanghai] },
+  links: { links: [{ from: 'beijing', to: 'shanghai', transport: 'subscribe' }] },
+  members: { members: [self] },
+  pool: { standing: 'closed' },
+};
+const alone = { figures: {}, peers: {}, links: {} };
+
+function listOf(changes: DeepPartial<State>, more: Partial<Facts> = {}) {
+  const facts: Facts = {
+    state: State.fromPartial({ ...inSync, ...changes }),
+    role: 'joiner',
+    isBusy: false,
+    portFailure: undefined,
+    joinFailure: undefined,
+    registryName: 'ServiceCenter 2.1',
+    sample: { service: 'cart', site: 'shanghai' },
+    ...more,
+  };
+  const ticks = checklist(facts, t);
+  return {
+    tones: ticks.map(({ tone }) => tone).join(' '),
+    texts: ticks.map(({ text, remedy }) => `${text} ${remedy}`.trim()),
+    verdict: verdictOf(ticks, facts),
+  };
+}
+
+const withCondition = (code: string, severity: string): DeepPartial<State> => {
+  const [text, remedy] = [textOf('ui.wizard.line.pool'), textOf('ui.wizard.change')];
+  return { summary: { overall: 'degraded', conditions: [{ code, severity, text, remedy }] } };
+};
+
+it('ticks off what the daemon reports', () => {
+  expect(listOf({})).toEqual({
+    tones: 'good good good good',
+    texts: [
+      'ServiceCenter 2.1 can be read and written',
+      'Listening on 30190 and 30191; shanghai reaches this machine',
+      'Joined, with mutual TLS',
+      'cart from shanghai can be found here, and 2 more copies',
+    ],
+    verdict: 'in-sync',
+  });
+});
+
+it('ticks off nothing while no daemon has these answers', () => {
+  expect(listOf({}, { state: undefined })).toMatchObject({
+    tones: 'unknown unknown unknown unknown',
+    verdict: 'starting',
+  });
+});
+
+it('claims no write, no caller and no encryption without proof', () => {
+  const pushed = { links: [{ from: 'beijing', to: 'shanghai', transport: 'push' }] };
+  const { texts, verdict } = listOf({ figures: {}, links: pushed, pool: { standing: 'open' } });
+  expect(texts).toEqual([
+    'ServiceCenter 2.1 can be read',
+    'Listening on 30190 and 30191',
+    'Joined; the pool is open to anybody who reaches its ports',
+    'Waiting for the first copy …',
+  ]);
+  expect(verdict).toBe('starting');
+});
+
+it('does not wait for a copy that cannot come', () => {
+  expect(listOf(alone, { role: 'founder' })).toMatchObject({
+    tones: 'good good good unknown',
+    verdict: 'alone',
+  });
+  expect(listOf(alone)).toMatchObject({ tones: 'good good busy unknown', verdict: 'starting' });
+  const empty = { figures: {}, peers: { peers: [{ ...shanghai, instances: 0 }] } };
+  expect(listOf(empty)).toMatchObject({ tones: 'good good good off', verdict: 'in-sync' });
+});
+
+it.each([
+  ['registry-unreachable', 'error', 'bad good busy unknown'],
+  ['join-key', 'error', 'good good bad unknown'],
+  ['peer-connecting', 'warning', 'good good warn unknown'],
+  ['store-trouble', 'error', 'good good busy bad'],
+])('shows %s at its own line, with its remedy', (code, severity, tones) => {
+  const list = listOf({ ...alone, ...withCondition(code, severity) });
+  expect(list).toMatchObject({ tones, verdict: 'trouble' });
+  expect(list.texts).toContain('Pool Change');
+});
+
+it('keeps its ticks while a third site is silent, but does not say "in sync"', () => {
+  expect(listOf(withCondition('peer-silent', 'warning'))).toMatchObject({
+    tones: 'good good good good',
+    verdict: 'joined',
+  });
+});
+
+it('ticks off a replica once it sees another syncer of its site', () => {
+  const replica = { role: 'replica' } as const;
+  expect(listOf({}, replica)).toMatchObject({ tones: 'good busy unknown', verdict: 'starting' });
+  const members = { members: [self, { cluster: 'beijing', status: 'alive' }] };
+  expect(listOf({ ...alone, members }, replica)).toMatchObject({
+    tones: 'good good good',
+    verdict: 'replica',
+  });
+});

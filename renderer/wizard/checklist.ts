@@ -1,0 +1,150 @@
+// The list at the end of the wizard. A line is only ticked off by what the running daemon reports.
+
+import type { Condition, State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { renderText } from '../../proto/health.ts';
+import type { Translate } from '../../proto/translate.ts';
+import type { Tone } from '../components/tone.ts';
+import type { Failure } from '../lib/failure.ts';
+
+export type TickId = 'registry' | 'ports' | 'pool' | 'copy' | 'replica';
+
+export interface Tick {
+  readonly id: TickId;
+  readonly tone: Tone;
+  readonly text: string;
+  readonly remedy: string;
+}
+
+export interface Facts {
+  /** Of the daemon that has these answers; undefined while none answers. */
+  readonly state: State | undefined;
+  readonly role: 'founder' | 'joiner' | 'replica';
+  /** Whether the syncer is still starting or joining. */
+  readonly isBusy: boolean;
+  /** Why the process has ended, if a port is the reason. */
+  readonly portFailure: Failure | undefined;
+  readonly joinFailure: Failure | undefined;
+  /** Kind and version. */
+  readonly registryName: string;
+  /** One of the copies, once it has been looked up. */
+  readonly sample: { readonly service: string; readonly site: string } | undefined;
+}
+
+type Finding = Omit<Tick, 'id'>;
+type Judge = (state: State, facts: Facts, t: Translate) => Finding;
+
+const found = (tone: Tone, text: string): Finding => ({ tone, text, remedy: '' });
+
+/** The conditions that explain why a line is not ticked off. Any other one is said at the last line. */
+const causes: Readonly<Record<TickId, RegExp>> = {
+  registry: /^(registry-|same-registry)/,
+  ports: /^$/,
+  pool: /^(join-|pool-|name-|peer-(connecting|silent|name-refused))/,
+  copy: /^(?!registry-|same-registry|join-|pool-|name-|peer-(connecting|silent|name-refused))/,
+  replica: /^etcd-/,
+};
+
+const judges: Readonly<Record<TickId, Judge>> = {
+  registry({ registry, figures }, { registryName: name }, t) {
+    if (registry?.state !== 'answering') return found('busy', t('ui.wizard.tick.reading'));
+    const isWritten = (figures?.foreignInstances ?? 0) > 0;
+    return found('good', t(isWritten ? 'ui.wizard.tick.written' : 'ui.wizard.tick.read', { name }));
+  },
+
+  ports({ members, links, identity, pool }, _, t) {
+    const own = members?.members.find(({ self }) => self);
+    if (own === undefined) return found('busy', t('ui.wizard.tick.opening'));
+    const ports = { gossip: String(own.port), rpc: own.tags['syncer-rpc-port'] ?? '?' };
+    if (pool?.standing === 'local') return found('good', t('ui.wizard.tick.local', ports));
+    // With `push` this syncer has made the connection, which says nothing about its own ports.
+    const caller = links?.links.find(
+      ({ from, transport }) => from === identity?.cluster && transport === 'subscribe',
+    );
+    return caller === undefined
+      ? found('good', t('ui.wizard.tick.listening', ports))
+      : found('good', t('ui.wizard.tick.reached', { ...ports, site: caller.to }));
+  },
+
+  pool(state, { role, isBusy }, t) {
+    const isIn = role === 'replica' ? hasOtherSyncer(state) : connectedSites(state).length > 0;
+    if (isBusy || (!isIn && role !== 'founder')) return found('busy', t('ui.wizard.tick.joining'));
+    if (!isIn) return found('good', t('ui.wizard.tick.founded'));
+    const isClosed = ['closed', 'own'].includes(state.pool?.standing ?? '');
+    return found('good', t(isClosed ? 'ui.wizard.tick.joined-tls' : 'ui.wizard.tick.joined-open'));
+  },
+
+  copy(state, { role, sample, isBusy }, t) {
+    const count = state.figures?.foreignInstances ?? 0;
+    if (count > 0) {
+      return sample === undefined
+        ? found('good', t('ui.wizard.tick.copies', { count }))
+        : found('good', t('ui.wizard.tick.copy', { ...sample, more: count - 1 }));
+    }
+    const peers = connectedSites(state);
+    if (isBusy || peers.length === 0) {
+      return found(
+        'unknown',
+        t(role === 'founder' ? 'ui.wizard.tick.alone' : 'ui.wizard.tick.later'),
+      );
+    }
+    const isEmpty = peers.every(
+      ({ instances, provenEqualMs }) => instances === 0 && provenEqualMs !== undefined,
+    );
+    return isEmpty
+      ? found('off', t('ui.wizard.tick.nothing-shared'))
+      : found('busy', t('ui.wizard.tick.copying'));
+  },
+
+  replica(state, { isBusy }, t) {
+    return !isBusy && hasOtherSyncer(state)
+      ? found('good', t('ui.wizard.tick.standing-by', { site: state.identity?.cluster ?? '' }))
+      : found('unknown', t('ui.wizard.tick.later'));
+  },
+};
+
+export function checklist(facts: Facts, t: Translate): readonly Tick[] {
+  const ids: readonly TickId[] =
+    facts.role === 'replica' ? ['ports', 'pool', 'replica'] : ['registry', 'ports', 'pool', 'copy'];
+  return ids.map((id) => ({ id, ...findingOf(id, facts, t) }));
+}
+
+function findingOf(id: TickId, facts: Facts, t: Translate): Finding {
+  const { state, portFailure, joinFailure } = facts;
+  const failure = id === 'ports' ? portFailure : id === 'pool' ? joinFailure : undefined;
+  if (failure !== undefined) return { tone: 'bad', ...failure };
+  if (state === undefined) return found('unknown', t('ui.wizard.tick.later'));
+  const finding = judges[id](state, facts, t);
+  const cause = state.summary?.conditions.find(
+    ({ code, severity }) =>
+      causes[id].test(code) &&
+      // A warning about a third site does not take a tick away.
+      (severity === 'error' || (severity === 'warning' && finding.tone !== 'good')),
+  );
+  return cause === undefined ? finding : explained(cause, state.nowMs, t);
+}
+
+function explained({ severity, text, remedy }: Condition, nowMs: number, t: Translate): Finding {
+  const [said = '', advice = ''] = [text, remedy].map((one) => one && renderText(one, t, nowMs));
+  return { tone: severity === 'error' ? 'bad' : 'warn', text: said, remedy: advice };
+}
+
+export function connectedSites({ peers }: State) {
+  return (peers?.peers ?? []).filter(({ link }) => link === 'connected');
+}
+
+function hasOtherSyncer({ members, identity }: State): boolean {
+  return (members?.members ?? []).some(
+    ({ self, cluster, status }) => !self && cluster === identity?.cluster && status === 'alive',
+  );
+}
+
+export type Verdict = 'starting' | 'trouble' | 'alone' | 'joined' | 'in-sync' | 'replica';
+
+/** Sums the list up. Only the daemon's own summary may say "in sync". */
+export function verdictOf(ticks: readonly Tick[], { state, role }: Facts): Verdict {
+  if (ticks.some(({ tone }) => tone === 'bad' || tone === 'warn')) return 'trouble';
+  if (state === undefined || ticks.some(({ tone }) => tone === 'busy')) return 'starting';
+  if (role === 'replica') return 'replica';
+  if (connectedSites(state).length === 0) return 'alone';
+  return state.summary?.overall === 'in-sync' ? 'in-sync' : 'joined';
+}

@@ -1,0 +1,40 @@
+// The answers of the wizard as the commands that do the same.
+
+import type { Translate } from '../../proto/translate.ts';
+import { shellWord } from '../../proto/typed-text.ts';
+
+/** Flags of the keys that the wizard asks for (daemon/config/schema.ts). */
+export const flags: Readonly<Record<string, string>> = {
+  clusterName: '--cluster-name',
+  'registry.kind': '--sc-plugin',
+  'registry.addresses': '--sc-addr',
+  'gossip.bind': '--bind-addr',
+  'gossip.advertise': '--advertise-addr',
+  'gossip.join': '--join-addr',
+  'rpc.bind': '--rpc-addr',
+};
+
+export interface Answers {
+  /** By key of the configuration. */
+  readonly values: ReadonlyMap<string, unknown>;
+  /** Of an invitation; empty if there is none. */
+  readonly code: string;
+  readonly isCodeUsed: boolean;
+}
+
+/** Returns `syncer daemon …` with one flag a line, and the join. The password is never part of it. */
+export function toCommands({ values, code, isCodeUsed }: Answers, t: Translate): string {
+  const parts = [...values].flatMap(([key, value]) => {
+    const flag = flags[key];
+    const text = Array.isArray(value) ? value.join(',') : String(value);
+    return flag === undefined ? [] : [`${flag} ${shellWord(text)}`];
+  });
+  const login = values.has('registry.credentials.account')
+    ? [`# ${t('ui.wizard.command.login')}`]
+    : [];
+  const join = isCodeUsed
+    ? [`# ${t('ui.wizard.command.join-used')}`, 'syncer join CODE']
+    : [`# ${t('ui.wizard.command.join')}`, `syncer join ${code.trim().replaceAll(/\W+/g, '-')}`];
+  const daemon = ['syncer daemon', ...parts].join(' \\\n  ');
+  return [...login, daemon, ...(code === '' ? [] : join)].join('\n');
+}
