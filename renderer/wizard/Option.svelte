@@ -75,7 +75,9 @@
   }
   input {
     grid-area: radio;
-    margin-top: 2px;
+    position: relative;
+    top: 2.5px;
+    z-index: 1;
   }
   label {
     grid-area: title;

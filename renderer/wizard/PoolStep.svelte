@@ -33,10 +33,8 @@
   });
 
   function next(): void {
-    if (draft.isReplica) {
-      void start.run(host);
-      router.go('wizard', { step: 'start' });
-    } else router.go('wizard', { step: isRegistrySkipped ? 'registry' : 'syncers' });
+    if (draft.isReplica) start.begin(host);
+    else router.go('wizard', { step: isRegistrySkipped ? 'registry' : 'syncers' });
   }
 
   const option = (pool: typeof draft.pool) => ({

@@ -4,7 +4,7 @@
   import { getHost } from '../lib/context.ts';
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { router } from '../lib/router.svelte.ts';
+  import { formatRoute, router } from '../lib/router.svelte.ts';
   import Checked from './Checked.svelte';
   import { draft } from './draft.svelte.ts';
   import Field from './Field.svelte';
@@ -34,10 +34,10 @@
 
   const next = (): void => router.go('wizard', { step: 'pool' });
 
-  function joinAsReplica(): void {
-    draft.pool = 'code';
-    router.go('wizard', { step: 'pool', skipped: 'registry' });
-  }
+  const replicaRoute = formatRoute({
+    page: 'wizard',
+    query: { step: 'pool', skipped: 'registry' },
+  });
 </script>
 
 <StepForm
@@ -95,11 +95,9 @@
       bind:value={draft.clusterName}
     />
   </div>
-  <div class="replica">
-    <Button kind="quiet" size="low" onclick={joinAsReplica}
-      >{t('ui.wizard.registry.replica')}</Button
-    >
-  </div>
+  <a class="small" href={replicaRoute} onclick={() => (draft.pool = 'code')}
+    >{t('ui.wizard.registry.replica')}</a
+  >
   {#snippet footer()}
     <span class="small quiet">{t('ui.wizard.registry.kinds')}</span>
     <span class="end">
@@ -114,7 +112,8 @@
   .name {
     margin-top: var(--space-3);
   }
-  .replica {
-    margin-inline-start: calc(-1 * var(--space-2));
+  a {
+    justify-self: start;
+    margin-top: var(--space-1);
   }
 </style>

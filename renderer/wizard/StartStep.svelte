@@ -12,7 +12,6 @@
   import { language } from '../lib/language.svelte.ts';
   import { processState } from '../lib/process-state.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
-  import { router } from '../lib/router.svelte.ts';
   import InviteDialog from '../sites/InviteDialog.svelte';
   import Checked from './Checked.svelte';
   import { checklist, connectedSites, verdictOf, type Facts } from './checklist.ts';
@@ -98,7 +97,9 @@
 
   $effect(() => {
     for (const { id, tone } of ticks) {
-      if (tone === 'good') start.tookMs[id] ??= Date.now() - start.beganMs;
+      // The first copy of a new pool waits for people, not for the start.
+      if (tone !== 'good' || (id === 'copy' && facts.role === 'founder')) continue;
+      start.tookMs[id] ??= Date.now() - start.beganMs;
     }
   });
 
@@ -140,12 +141,7 @@
     <CopyCommands />
     <span class="end">
       {#if needsStart}
-        {@const open = draft.steps.find((step) => !draft.isAnswered(step))}
-        <Button
-          kind="main"
-          onclick={() =>
-            open === undefined ? void start.run(host) : router.go('wizard', { step: open })}
-        >
+        <Button kind="main" onclick={() => start.begin(host)}>
           {t(isIdle ? 'ui.wizard.start' : 'ui.do.retry')}
         </Button>
       {:else}

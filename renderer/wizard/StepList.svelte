@@ -21,7 +21,7 @@
   function answerTo(question: Step): string {
     if (question === 'registry') return registryLabel(draft.registryKind);
     if (question === 'syncers') return t(`ui.wizard.answer.${draft.syncers}`);
-    const site = draft.invitation?.detail.site ?? draft.joinAddresses[0];
+    const site = draft.invitation?.detail.site ?? draft.joinAddresses[0]?.replace(/:\d+$/, '');
     if (site !== undefined) return t('ui.wizard.answer.join', { site });
     return t(`ui.wizard.answer.${draft.pool === 'new' ? 'new' : 'code'}`);
   }

@@ -19,12 +19,7 @@
     { syncers: 'three', flag: '--mode cluster', places: [58, 106, 154] },
   ] as const;
   const isCluster = $derived(draft.inForce('mode') === 'cluster');
-
-  function begin(): void {
-    const open = draft.steps.find((step) => !draft.isAnswered(step));
-    if (open === undefined) void start.run(host);
-    router.go('wizard', { step: open ?? 'start' });
-  }
+  const begin = (): void => start.begin(host);
 </script>
 
 <StepForm

@@ -4,6 +4,7 @@
 import { RemoteError } from '../../proto/ipc/verbs.ts';
 import type { Host } from '../lib/host.ts';
 import { processState } from '../lib/process-state.svelte.ts';
+import { router } from '../lib/router.svelte.ts';
 import type { TickId } from './checklist.ts';
 import { draft } from './draft.svelte.ts';
 
@@ -32,8 +33,14 @@ class Start {
     return process?.state === 'failed' && process.sinceMs >= this.beganMs;
   }
 
-  async run(host: Host): Promise<void> {
-    if (this.isBusy) return;
+  /** Starts and shows the list, or shows the first step that lacks an answer. */
+  begin(host: Host): void {
+    const unanswered = draft.steps.find((step) => !draft.isAnswered(step));
+    if (unanswered === undefined && !this.isBusy) void this.#run(host);
+    router.go('wizard', { step: unanswered ?? 'start' });
+  }
+
+  async #run(host: Host): Promise<void> {
     this.phase = 'starting';
     this.error = undefined;
     this.beganMs = Date.now();

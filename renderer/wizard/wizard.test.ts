@@ -1,7 +1,6 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parse } from 'yaml';
-import { toCommand, toYaml } from './equivalents.ts';
+import { createTranslator } from '../../proto/translate.ts';
+import { toCommands } from './command-line.ts';
 import {
   isLoopback,
   lengthsOf,
@@ -11,6 +10,8 @@ import {
 } from './invitation.ts';
 
 describe('what the wizard’s answers equal', () => {
+  const toCommand = (values: ReadonlyMap<string, unknown>, code = '', isCodeUsed = false): string =>
+    toCommands({ values, code, isCodeUsed }, createTranslator('en'));
   const values = new Map<string, unknown>([
     ['clusterName', 'lab one'],
     ['registry.addresses', ['http://10.0.0.1:30100']],
@@ -28,20 +29,19 @@ describe('what the wizard’s answers equal', () => {
         '--join-addr 10.0.0.2:30190,10.0.0.3:30190',
       ].join(' \\\n  '),
     );
-    expect(toCommand(new Map([['node', "it's"]]))).toContain(`--node 'it'\\''s'`);
+    expect(toCommand(new Map([['clusterName', "it's"]]))).toContain(`--cluster-name 'it'\\''s'`);
   });
 
-  it('is YAML that reads back to the same values', () => {
-    expect(parse(toYaml(values))).toEqual({
-      clusterName: 'lab one',
-      registry: { addresses: ['http://10.0.0.1:30100'] },
-      gossip: { bind: '10.0.0.1:30190', join: ['10.0.0.2:30190', '10.0.0.3:30190'] },
-    });
-    fc.assert(
-      fc.property(fc.string(), (name) => {
-        expect(parse(toYaml(new Map([['clusterName', name]])))).toEqual({ clusterName: name });
-      }),
+  it('includes the join, but no code that is used up and no password', () => {
+    expect(toCommand(values, ' 44DG8 ZR000\n0TFYD')).toMatch(
+      /\n# .*\nsyncer join 44DG8-ZR000-0TFYD$/,
     );
+    expect(toCommand(values, '44DG8-ZR000', true)).toMatch(/a new code.*\nsyncer join CODE$/);
+    const login = new Map([
+      ['registry.credentials.account', 'root'],
+      ['registry.credentials.password', 'secret'],
+    ]);
+    expect(toCommand(login)).toMatch(/^# .*SYNCER_REGISTRY_CREDENTIALS_PASSWORD\.\nsyncer daemon$/);
   });
 });
 

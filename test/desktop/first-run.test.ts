@@ -18,7 +18,7 @@ import {
   pauseALink,
   reloadInPlace,
 } from '../ui/flows/flows.ts';
-import { isAlive, startShell, waitForProcess, type Shell } from './shell.ts';
+import { isAlive, nextWindow, startShell, waitForProcess, type Shell } from './shell.ts';
 import { describeShell, setStage, type Stage } from './stage.ts';
 
 describeShell('the first run', () => {
@@ -67,16 +67,21 @@ describeShell('the first run', () => {
     shanghai = await startDaemon({ cluster: 'shanghai', registries: [elsewhere.url], gossipPort });
   };
   const next = async (heading: string): Promise<void> => {
-    await page.getByRole('button', { name: 'Next' }).click();
-    await page.getByRole('heading', { level: 2, name: heading }).waitFor();
+    await page.getByRole('button', { name: 'Continue' }).click();
+    await page.getByRole('heading', { level: 1, name: heading }).waitFor();
   };
   const field = (label: string) => page.getByLabel(label, { exact: true });
 
-  it('opens the wizard, and starts nothing unasked', async () => {
-    await page.getByRole('heading', { level: 1, name: 'First steps' }).waitFor();
+  const windowSizes = () =>
+    shell.app.evaluate(({ BrowserWindow }) =>
+      BrowserWindow.getAllWindows().map((one) => one.getContentSize()),
+    );
+
+  it('opens the wizard in a window of its own, and starts nothing unasked', async () => {
+    await page.getByRole('heading', { level: 1, name: 'Where is your registry?' }).waitFor();
+    expect(await windowSizes()).toEqual([[720, 560]]);
     const process = await shell.process();
     expect(process).toMatchObject({ state: 'stopped', pid: undefined });
-    await next('Where is your registry?');
   });
 
   it('says what is wrong with the address of a registry, and what answers at the right one', async () => {
@@ -89,45 +94,64 @@ describeShell('the first run', () => {
     await page.getByText(`http://${shanghai.rpc}`).first().waitFor();
     await page.locator('.checked').getByText('Check').first().waitFor();
     await address.fill(stage.registry.url);
-    await page.getByText(`${stage.registry.url} answers: ServiceCenter`).waitFor();
-    await next('A new pool, or an existing one?');
+    await page.getByRole('heading', { name: /^ServiceCenter \d/ }).waitFor();
+    await field('Name of this site').fill('beijing');
+    await next('Which sites should it sync with?');
+  });
+
+  it('checks a code without a daemon', async () => {
+    await page.getByLabel('Join with a code').check();
+    await field('Invitation code').fill(
+      '44DG8-ZR000-0TFYD-BMJPZ-338RN-72EWD-Z1GXA-R1T5S-A3EDE-00000',
+    );
+    await page.getByText('The invitation contains a typo').waitFor();
   });
 
   it('finds a pool at the RPC port of a syncer, and at its gossip port', async () => {
-    await page.getByLabel('Join a pool').check();
-    const addresses = field('Address or invitation');
-    await addresses.fill(shanghai.rpc);
-    await page.getByText(`A member of a pool answers at ${shanghai.rpc}`).waitFor();
-    await addresses.fill(`syncer-join:${shanghai.gossip}`);
+    await field('Invitation code').fill(`syncer-join:${shanghai.gossip}`);
     await page.getByText(`A member of a pool answers at ${shanghai.gossip}`).waitFor();
-    await field('Name of this site').fill('beijing');
-    await field('Address for replication').fill('127.0.0.1:0');
+    await field('Address of a syncer in the pool').fill(shanghai.rpc);
+    await page
+      .getByText(`through its gossip port, ${shanghai.gossip.split(':')[1] ?? ''}.`)
+      .waitFor();
+    await field('Address of a syncer in the pool').fill(shanghai.gossip);
   });
 
   it('shows the last lines when a port is in use, and lets it be changed', async () => {
-    await field('Where this syncer listens for others').fill(busyAddress);
-    await next('One machine or three?');
-    await next('Ready to start');
-    await page.getByText(`--bind-addr ${busyAddress}`).waitFor();
+    // The ports unfold by themselves if something else on this machine uses the default ones.
+    if (await field('RPC address').isHidden()) await page.getByText('Ports of this syncer').click();
+    await field('RPC address').fill('127.0.0.1:0');
+    await field('Gossip address').fill(busyAddress);
+    await next('How many syncers at this site?');
     await page.getByRole('button', { name: 'Start', exact: true }).click();
     await waitForProcess(shell, ({ state }) => state === 'failed');
-    await page.getByText(`${busyAddress} is in use by another program`).first().waitFor();
+    const ports = page.locator('[data-tick=ports]');
+    await ports.getByText(`${busyAddress} is in use by another program`).waitFor();
+    await page.locator('details summary').click();
     await page.locator('details pre').filter({ hasText: busyAddress }).waitFor();
 
-    await page.getByRole('button', { name: 'Change it' }).click();
-    await page.getByRole('link', { name: 'Pool' }).click();
-    await field('Where this syncer listens for others').fill('127.0.0.1:0');
-    await next('One machine or three?');
-    await next('Ready to start');
+    await ports.getByRole('link', { name: 'Change' }).click();
+    await field('Gossip address').fill('127.0.0.1:0');
+    await next('How many syncers at this site?');
   });
 
-  it('waits until the first foreign instance is readable, and says how long that took', async () => {
+  it('ticks off its list, and then opens the main window, with nothing to undo', async () => {
     await page.getByRole('button', { name: 'Start', exact: true }).click();
-    await page.getByText('You are in sync').waitFor();
+    await page.getByRole('heading', { name: 'beijing is in sync with shanghai' }).waitFor();
+    await page.getByText('orders from shanghai can be found here, and 2 more copies').waitFor();
+    expect(await page.locator('[data-tick][data-tone=good]').count()).toBe(4);
     expect(await copiesIn(stage.registry.url)).toBeGreaterThan(0);
-    await page.getByRole('button', { name: 'Open the overview' }).click();
-    await page.getByRole('heading', { level: 1, name: 'Overview' }).waitFor();
-    await page.getByText(/In sync with 1 site/).waitFor();
+    page = await nextWindow(shell, () =>
+      page.getByRole('button', { name: 'Open the overview' }).click(),
+    );
+    await page
+      .getByText(/In sync with 1 site/)
+      .first()
+      .waitFor();
+    const [[width = 0] = [], ...others] = await windowSizes();
+    expect(width).toBeGreaterThan(720);
+    expect(others).toEqual([]);
+    expect(await page.getByRole('button', { name: 'Undo' }).count()).toBe(0);
   });
 
   it('shows an instance of the other site appear, change and disappear', () =>

@@ -74,7 +74,8 @@ export async function startShell(screen: Screen, options: ShellOptions = {}): Pr
     colorScheme: null,
     timeout: timeoutMs,
   });
-  const firstWindow = () => app.firstWindow({ timeout: timeoutMs });
+  // The window of the first start is closed when the main one opens.
+  const firstWindow = () => poll(() => app.windows().find((page) => !page.isClosed()), timeoutMs);
   const shell = drive(app.process(), folder, firstWindow);
   return {
     ...shell,
@@ -197,6 +198,18 @@ export function drive(
 
 /** Left by the preload script on the page's `window`. */
 declare const syncerHost: HostBridge;
+
+/** Does what leaves the window of the first start, and returns the window that replaces it. */
+export async function nextWindow(shell: DrivenShell, leave: () => Promise<void>): Promise<Page> {
+  const first = await shell.window();
+  const closed = first.waitForEvent('close');
+  await leave().catch((error: unknown) => {
+    // The window may be gone before it has confirmed the click.
+    if (!first.isClosed()) throw error;
+  });
+  await closed;
+  return shell.window();
+}
 
 /** Waits until what the shell says of its daemon's process is so. */
 export function waitForProcess(

@@ -1,58 +1,142 @@
 // Setting up sites in the browser, with the mistakes that people make, against the fake host.
 
+import type { Page } from 'playwright';
 import { expect } from 'vitest';
+import { axeFindings } from './flows/accessibility.ts';
+import { keyboardOf } from './flows/keyboard.ts';
 import { eventually, itWithPage } from './support/open-page.ts';
 
 const it = itWithPage();
 const code = '44DG8-ZR000-0TFYD-BMJPZ-338RN-72EWD-Z1GXA-R1T5S-A3EDE-71VFG';
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
-it('joins with the syncer that has the new answers, not with the one before', async ({ open }) => {
-  const { page, visit } = await open('empty', 'wizard?step=pool');
+/** Records the calls that start and join. The daemon from before answers `oldAnswers` times. */
+async function recordStart(page: Page, oldAnswers: number) {
   const asked: string[] = [];
-  await page.route(/api\/(version|joinPool)$/, async (route) => {
-    asked.push(route.request().url().replace(/.*\//, ''));
-    // The one before answers twice more after the order to restart.
-    if (asked.at(-1) === 'version') {
-      await route.fulfill({ json: { startedMs: asked.length > 3 ? 2 : 1 } });
-    } else await route.fallback();
+  const changes: { key: string }[] = [];
+  await page.route(/api\/(version|joinPool|applyConfig)$/, async (route) => {
+    const name = route.request().url().replace(/.*\//, '');
+    if (name === 'applyConfig') {
+      changes.push(...(route.request().postDataJSON() as { changes: typeof changes }).changes);
+    } else asked.push(name);
+    if (name !== 'version') await route.fallback();
+    else await route.fulfill({ json: { startedMs: asked.length > oldAnswers ? 2 : 1 } });
   });
-  await page.getByRole('radio', { name: 'Join a pool' }).check();
-  const field = page.getByLabel('Address or invitation');
+  return { asked, keys: () => changes.map(({ key }) => key) };
+}
+
+it('says whom a code joins, and joins with the syncer that has the new answers', async ({
+  open,
+}) => {
+  const { page, visit } = await open('calm', 'wizard');
+  const { asked, keys } = await recordStart(page, 3);
+  await page.getByLabel('Name of this site').fill('上海。');
+  await button(page, 'Continue').click();
+  await page.getByRole('radio', { name: 'Join with a code' }).check();
+  const field = page.getByLabel('Invitation code');
   await field.fill(code.slice(0, -9));
   await page.getByText('The invitation is incomplete: it has 42 of 50').waitFor();
+  expect(await button(page, 'Continue').isDisabled()).toBe(true);
   await field.fill(code);
-  await page.getByText('An invitation. The syncer joins with it').waitFor();
-  await page.getByLabel('Name of this site').fill('上海。');
-  await visit('wizard?step=summary');
-  await page.getByText('--cluster-name 上海').waitFor();
-  await page.getByRole('button', { name: 'Start', exact: true }).click();
+  await page.getByText('You will join the pool of shanghai').waitFor();
+  await page.getByText('10.0.0.11:30191 answers · mutual TLS · valid for 23 h').waitFor();
+  await button(page, 'Continue').click();
+  await page.getByRole('radio', { name: 'Three' }).check();
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await button(page, 'Copy as a command line').click();
+  await eventually(() => page.evaluate('navigator.clipboard.readText()')).toMatch(
+    new RegExp(`--cluster-name 上海 .*\nsyncer join ${code}$`, 's'),
+  );
+  await button(page, 'Start').click();
   await eventually(() => asked.join()).toBe('version,version,version,version,joinPool');
-  // Whoever joins need not invite.
-  expect(await page.getByText('You can invite one').count()).toBe(0);
+  await eventually(() => page.locator('[data-tick][data-tone=good]').count()).toBe(4);
+  expect(await axeFindings(page)).toEqual([]);
+  // With `mode: cluster` it would wait for two machines that do not exist yet.
+  expect(keys()).toEqual(['clusterName', 'gossip.join']);
+  await button(page, 'Add two machines').click();
+  await eventually(() => page.url()).toContain('#/replicas');
+  await visit('overview');
+  expect(await button(page, 'Undo').count()).toBe(0);
 });
 
-it('leads back to the answers after a join that was refused', async ({ open }) => {
-  const { page, visit } = await open('empty', 'wizard?step=pool');
-  let startedMs = 0;
-  await page.route('**/api/version', (route) =>
-    route.fulfill({ json: { startedMs: ++startedMs } }),
+it('asks another syncer of a site for its code alone, and leads back after a refusal', async ({
+  open,
+}) => {
+  const { page } = await open('calm', 'wizard');
+  const { keys } = await recordStart(page, 1);
+  await page.route(/probeInvitation$/, (route) =>
+    route.fulfill({
+      json: { ok: true, found: 'replica', detail: { site: 'xian', address: 'a:1' } },
+    }),
   );
   await page.route('**/api/joinPool', (route) =>
     route.fulfill({
       status: 500,
-      json: { code: 'invite.own-name', parameters: { site: 'beijing' }, message: '' },
+      json: { code: 'invite.used', parameters: { site: 'xian' }, message: '' },
     }),
   );
-  await page.getByRole('radio', { name: 'Join a pool' }).check();
-  await page.getByLabel('Address or invitation').fill(code);
-  await visit('wizard?step=summary');
-  const start = page.getByRole('button', { name: 'Start', exact: true });
-  await start.click();
-  const said = page.locator('.checked', { hasText: 'This site has the same name' });
+  await page.getByLabel('Name of this site').fill('not-written');
+  await page.getByRole('link', { name: 'Second or third syncer' }).click();
+  await page.getByLabel('Invitation code').fill(code);
+  await page.getByText('This machine will become another syncer of xian').waitFor();
+  await button(page, 'Start').click();
+  const said = page.locator('[data-tick=pool]', { hasText: 'This invitation was already used' });
   await said.waitFor();
-  expect(await start.isEnabled()).toBe(true);
-  await said.getByRole('link', { name: 'Pool' }).click();
-  await page.getByLabel('Name of this site').waitFor();
+  expect(keys()).toEqual(['gossip.join']);
+  expect(await button(page, 'Try again').isEnabled()).toBe(true);
+  await said.getByRole('link', { name: 'Change' }).click();
+  expect(await page.getByLabel('Invitation code').inputValue()).toBe(code);
+});
+
+it('can be set up by keyboard alone, and says what is wrong with each address', async ({
+  open,
+}) => {
+  const { page, url, complaints } = await open('calm', undefined, { wizardDone: false });
+  await page.goto(url);
+  await eventually(() => page.url()).toContain('#/wizard');
+  const { reach, type, press, next } = keyboardOf(page);
+  await page.getByRole('heading', { name: 'ServiceCenter 2.3.0' }).waitFor();
+  await type('Address of the registry', 'ftp://127.0.0.1, ftp://127.0.0.2');
+  // Each once, although both the live check and the daemon refuse it.
+  for (const address of ['ftp://127.0.0.1', 'ftp://127.0.0.2']) {
+    await page.getByText(`“${address}” is not a web address. Write it like`).waitFor();
+    await eventually(() => page.locator('.checked', { hasText: address }).count()).toBe(1);
+  }
+  await eventually(() => button(page, 'Continue').isDisabled()).toBe(true);
+  await page.getByLabel('Address of the registry').fill('');
+  await page.getByText('This cannot be empty.').waitFor();
+  // As a Chinese keyboard gives it.
+  await type('Address of the registry', 'http：//127。0。0。1：30100');
+  await page.getByText('Recognised').waitFor();
+  await next('Which sites should it sync with?');
+  // The daemon has an address to join already: the arrow keys go between the choices.
+  await reach('Join by address');
+  await page.keyboard.press('ArrowUp');
+  await reach('Join with a code');
+  await page.keyboard.press('ArrowDown');
+  await type('Address of a syncer', '10.0.0.2:30191');
+  await page.getByText('is the RPC port of a syncer').waitFor();
+  await press('Use 10.0.0.2:30190');
+  await page.getByText('A member of a pool answers at 10.0.0.2:30190').waitFor();
+  await next('How many syncers at this site?');
+  await recordStart(page, 1);
+  await press('Start');
+  await page.getByRole('heading', { name: /^beijing is in sync with/ }).waitFor();
+  await press('中文');
+  await page.getByRole('heading', { name: /^beijing 已与/ }).waitFor();
+  expect(complaints).toEqual([]);
+});
+
+it('stops showing a code once it was used, and says by whom', async ({ open }) => {
+  const { page } = await open('calm', 'clusters');
+  await button(page, 'Invite a site').first().click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByText(code).waitFor();
+  await page.evaluate(`syncerHost.call('daemon', 'joinPool', { code: '${code}' })`);
+  await dialog.getByText(/Its syncer xian-1 used the code at \d\d:\d\d/).waitFor();
+  expect(await dialog.getByText(code).count()).toBe(0);
+  await button(page, 'New invitation').click();
+  await dialog.getByText('Waiting for the other site').waitFor();
 });
 
 it('names what is no number, and goes on watching a change on other pages', async ({ open }) => {
@@ -71,14 +155,14 @@ it('names what is no number, and goes on watching a change on other pages', asyn
 it('begins again with what is in force, not with what was when it was first opened', async ({
   open,
 }) => {
-  const { page, visit } = await open('calm', 'wizard?step=pool');
-  const listens = page.getByLabel('Where this syncer listens for others');
+  const { page, visit } = await open('calm', 'wizard?step=pool&open=ports');
+  const listens = page.getByLabel('Gossip address');
   await eventually(() => listens.inputValue()).toMatch(/:\d+$/);
   await visit('settings?section=pool');
   await page.locator('.field', { hasText: 'gossip.bind' }).locator('input').fill('0.0.0.0:7946');
   await page.getByRole('button', { name: 'Review and apply' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Apply' }).click();
   await page.getByText('waiting for a restart: gossip.bind').waitFor();
-  await visit('wizard?step=pool');
+  await visit('wizard?step=pool&open=ports');
   await eventually(() => listens.inputValue()).toBe('0.0.0.0:7946');
 });

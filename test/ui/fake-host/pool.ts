@@ -14,14 +14,21 @@ interface FakePool {
 
 export function createFakePool(scenario: Scenario, standing: 'open' | 'closed'): FakePool {
   let pool: Pool = { standing, sites: [], waiting: [], expelledBy: '', expelled: [] };
+  let made = 0;
   const handlers: FakePool['handlers'] = {
     invite: async () => ({
       code,
+      id: String(++made),
       expiresMs: Date.now() + 86_400_000,
       addresses: ['10.0.0.10:30191'],
       restarts: false,
     }),
-    joinPool: async () => ({ site: 'shanghai', sites: ['shanghai', 'beijing'] }),
+    // There is no second daemon, so this one also plays the site that uses its last invitation.
+    async joinPool() {
+      const use = { id: String(made), site: 'xian', node: 'xian-1', usedMs: Date.now() };
+      pool = { ...pool, used: { invitations: [use] } };
+      return { site: 'shanghai', sites: ['shanghai', 'beijing'] };
+    },
     async expel({ site }) {
       pool = { ...pool, expelled: [...pool.expelled, site] };
       return { invited: [], told: 1, present: 2 };
