@@ -88,7 +88,9 @@
   input {
     width: 100%;
     height: 36px;
-    letter-spacing: -0.3px;
+    /* A code with one address then fits as a whole. */
+    letter-spacing: -0.6px;
+    text-rendering: geometricPrecision;
   }
   .check:has(:global(*)) {
     margin-top: 10px;

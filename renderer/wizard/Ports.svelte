@@ -41,7 +41,10 @@
   });
 </script>
 
-<details bind:open>
+<details
+  bind:open
+  ontoggle={({ currentTarget }) => currentTarget.scrollIntoView({ block: 'nearest' })}
+>
   <summary class="small quiet">
     {t('ui.wizard.ports.title', { gossip: portOf(draft.bind), rpc: portOf(draft.rpc) })}
   </summary>

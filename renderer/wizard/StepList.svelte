@@ -11,6 +11,7 @@
   import { formatRoute } from '../lib/router.svelte.ts';
   import { draft, steps, type Step } from './draft.svelte.ts';
   import { leave } from './leave.ts';
+  import { start } from './start.svelte.ts';
 
   const { step }: { step: Step } = $props();
   const { t } = language;
@@ -67,9 +68,11 @@
         <span lang={otherLocale}>{t(`ui.language.${otherLocale}`)}</span>
       </Button>
     {/if}
-    <Button kind="quiet" size="low" onclick={() => void leave(host, 'overview')}>
-      {t('ui.wizard.skip')}
-    </Button>
+    {#if start.phase !== 'done' || start.hasProcessFailed}
+      <Button kind="quiet" size="low" onclick={() => void leave(host, 'overview')}>
+        {t('ui.wizard.skip')}
+      </Button>
+    {/if}
   </div>
 </div>
 
