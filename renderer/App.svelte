@@ -52,6 +52,8 @@
     wizard: WizardPage,
   };
   const View = $derived(views[router.route.page]);
+  /** The wizard has a frame of its own. */
+  const isAlone = $derived(router.route.page === 'wizard');
   let main = $state<HTMLElement>();
 
   onMount(() => {
@@ -120,11 +122,10 @@
     main?.focus();
   }}>{t('ui.app.skip')}</a
 >
-<div class="app">
-  <Sidebar />
+<div class="app" class:alone={isAlone}>
+  {#if !isAlone}<Sidebar />{/if}
   <div class="frame">
-    <TopBar />
-    <WhyBox />
+    {#if !isAlone}<TopBar /><WhyBox />{/if}
     <main id="main" tabindex="-1" bind:this={main}>
       <!-- An error on one page must not take the others away. -->
       {#key router.route.page}
@@ -164,6 +165,14 @@
     border-radius: var(--radius-large);
     background: var(--surface);
     box-shadow: var(--shadow-box);
+  }
+  .alone,
+  .alone .frame {
+    grid-template-columns: minmax(0, 1fr);
+    padding: 0;
+    border: none;
+    border-radius: 0;
+    background: none;
   }
   main {
     /* Texts for screen readers are positioned within it, and so give the window no second scroll bar. */

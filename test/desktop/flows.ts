@@ -3,7 +3,7 @@
 import { expect } from 'vitest';
 import { copiesIn } from '../support/copies-in.ts';
 import { keyboardOf } from '../ui/flows/keyboard.ts';
-import { isAlive, waitForProcess, waitUntilGone, type DrivenShell } from './shell.ts';
+import { isAlive, nextWindow, waitForProcess, waitUntilGone, type DrivenShell } from './shell.ts';
 import type { Site, Stage } from './stage.ts';
 
 /** From the first start to the first instance of another site, without a mouse. */
@@ -14,25 +14,29 @@ export async function setUpByKeyboard(
 ): Promise<void> {
   const page = await shell.window();
   const { type, reach, press, next } = keyboardOf(page);
-  await page.getByRole('heading', { level: 1, name: 'First steps' }).waitFor();
-  await next('Where is your registry?');
+  await page.getByRole('heading', { level: 1, name: 'Where is your registry?' }).waitFor();
   await type('Address of the registry', registry.url);
-  await page.getByText(`${registry.url} answers: ServiceCenter`).waitFor();
-  await next('A new pool, or an existing one?');
-  await reach('Start a new pool');
-  await page.keyboard.press('ArrowDown');
-  await type('Address or invitation', elsewhere.gossip);
-  await page.getByText(`A member of a pool answers at ${elsewhere.gossip}`).waitFor();
-  await type('Where this syncer listens for others', '127.0.0.1:0');
-  await type('Address for replication', '127.0.0.1:0');
+  await page.getByText('Recognised').waitFor();
   await type('Name of this site', 'beijing');
-  await next('One machine or three?');
-  await next('Ready to start');
+  await next('Which sites should it sync with?');
+  await reach('Start a pool');
+  await page.keyboard.press('ArrowUp');
+  await type('Address of a syncer', elsewhere.gossip);
+  await page.getByText(`A member of a pool answers at ${elsewhere.gossip}`).waitFor();
+  // The ports unfold by themselves if something else on this machine uses the default ones.
+  if (await page.getByLabel('Gossip address').isHidden()) await press('Ports of this syncer');
+  await type('Gossip address', '127.0.0.1:0');
+  await type('RPC address', '127.0.0.1:0');
+  await next('How many syncers at this site?');
   await press('Start');
-  await page.getByText('You are in sync').waitFor();
+  await page.getByRole('heading', { name: 'beijing is in sync with shanghai' }).waitFor();
   expect(await copiesIn(registry.url)).toBeGreaterThan(0);
-  await press('Open the overview');
-  await page.getByText(/In sync with 1 site/).waitFor();
+  await reach('Open the overview');
+  const main = await nextWindow(shell, () => page.keyboard.press('Enter'));
+  await main
+    .getByText(/In sync with 1 site/)
+    .first()
+    .waitFor();
 }
 
 /** Stops the syncer from the tray and starts it again; `sentence`: what the tray says while it runs. */

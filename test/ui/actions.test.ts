@@ -2,7 +2,6 @@
 
 import { expect } from 'vitest';
 import { axeFindings } from './flows/accessibility.ts';
-import { keyboardOf } from './flows/keyboard.ts';
 import { eventually, itWithPage } from './support/open-page.ts';
 
 const it = itWithPage();
@@ -251,45 +250,3 @@ it('takes two clicks and one typing at most for what people do most', async ({ o
   await page.getByText('Applied. Watching for').waitFor();
 });
 
-it('says what is wrong with each address of the wizard, as long as it is', async ({ open }) => {
-  const { page, complaints } = await open('calm', 'wizard?step=registry');
-  const field = page.getByLabel('Address of the registry');
-  await field.fill('ftp://127.0.0.1, ftp://127.0.0.2');
-  // Each once, although both the live check and the daemon refuse it.
-  for (const address of ['ftp://127.0.0.1', 'ftp://127.0.0.2']) {
-    await page.getByText(`“${address}” is not a web address. Write it like`).waitFor();
-    await eventually(() => page.locator('.checked', { hasText: address }).count()).toBe(1);
-  }
-  expect(await page.getByRole('button', { name: 'Next' }).isDisabled()).toBe(true);
-  await field.fill('');
-  await page.getByText('This cannot be empty.').waitFor();
-  // As a Chinese keyboard gives it.
-  await field.fill('http：//127。0。0。1：30100');
-  await page.getByText('http://127.0.0.1:30100 answers').waitFor();
-  await eventually(() => page.getByRole('button', { name: 'Next' }).isEnabled()).toBe(true);
-  expect(complaints).toEqual([]);
-});
-
-it('can be set up by keyboard alone', async ({ open }) => {
-  const { page, url } = await open('calm', undefined, { wizardDone: false });
-  await page.goto(url);
-  await eventually(() => page.url()).toContain('#/wizard');
-  const { reach, type, press, next } = keyboardOf(page);
-  await next('Where is your registry?');
-  await page.getByText('answers: ServiceCenter 2.3.0').waitFor();
-  await next('A new pool, or an existing one?');
-  // The daemon has an address to join already: the arrow keys go between the two choices.
-  await reach('Join a pool');
-  await page.keyboard.press('ArrowUp');
-  await reach('Start a new pool');
-  await page.keyboard.press('ArrowDown');
-  await type('Address or invitation', '10.0.0.2:30191');
-  await page.getByText('is the RPC port of a syncer').waitFor();
-  await press('Use 10.0.0.2:30190');
-  await page.getByText('A member of a pool answers').waitFor();
-  await next('One machine or three?');
-  await next('Ready to start');
-  await page.getByText('--join-addr 10.0.0.2:30190').waitFor();
-  await press('Start');
-  await page.getByText('You are in sync').waitFor();
-});

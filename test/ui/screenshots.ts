@@ -50,11 +50,10 @@ const views: readonly (readonly [string, string])[] = [
   ['logs', '#/logs'],
   ['settings', '#/settings'],
   ['site', '#/site?name=shanghai'],
-  ['wizard-language', '#/wizard?step=language'],
   ['wizard-registry', '#/wizard?step=registry'],
   ['wizard-pool', '#/wizard?step=pool'],
-  ['wizard-mode', '#/wizard?step=mode'],
-  ['wizard-summary', '#/wizard?step=summary'],
+  ['wizard-syncers', '#/wizard?step=syncers'],
+  ['wizard-start', '#/wizard?step=start'],
 ];
 
 await mkdir(folder, { recursive: true });

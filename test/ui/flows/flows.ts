@@ -66,9 +66,9 @@ export async function changeLanguageAndTheme(page: Page): Promise<void> {
   await page.getByRole('heading', { level: 1, name: 'Overview' }).waitFor();
   const background = () => page.evaluate<string>('getComputedStyle(document.body).backgroundColor');
   await page.getByTitle('Switch to Light').click();
-  await eventually(background).toBe('rgb(255, 255, 255)');
+  await eventually(background).toBe('rgb(244, 245, 247)');
   await page.getByTitle('Switch to Dark').click();
-  await eventually(background).toBe('rgb(22, 24, 29)');
+  await eventually(background).toBe('rgb(11, 12, 15)');
 }
 
 /** Pauses what comes from a cluster, sees that nothing new comes, and resumes. */

@@ -40,8 +40,10 @@ export function keyboardOf(page: Page): Keyboard {
       await page.keyboard.type(text);
     },
     async next(heading) {
-      await press('Next');
-      await page.getByRole('heading', { level: 2, name: heading }).waitFor();
+      // The button is disabled until the answers are checked.
+      await page.getByRole('button', { name: 'Continue', disabled: false }).waitFor();
+      await press('Continue');
+      await page.getByRole('heading', { level: 1, name: heading }).waitFor();
     },
   };
 }

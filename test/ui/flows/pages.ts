@@ -17,11 +17,10 @@ export const addresses = [
   'settings?section=sync',
   'settings?section=security',
   'site?name=shanghai',
-  'wizard?step=language',
   'wizard?step=registry',
   'wizard?step=pool',
-  'wizard?step=mode',
-  'wizard?step=summary',
+  'wizard?step=syncers',
+  'wizard?step=start',
 ] as const;
 
 /** What an English page shows while its content is on the way. */
