@@ -18,7 +18,6 @@
   import SyncerList from './SyncerList.svelte';
   import {
     awaitedSingle,
-    isStranded,
     missingMachines,
     siteSize,
     verdictOf,
@@ -91,7 +90,7 @@
       <Button does="cancelReplicas" onclick={() => (isCancelling = true)}
         >{t('ui.replicas.cancel')}</Button
       >
-    {:else if phase === 'replica' && cluster && isStranded(cluster)}
+    {:else if setup?.stranded === true}
       <Button kind="main" does="cancelReplicas" disabled={isBusy} onclick={() => void cancel()}
         >{t('ui.replicas.back-to-one')}</Button
       >

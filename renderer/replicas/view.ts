@@ -134,8 +134,3 @@ export function verdictOf({ cluster, setup }: SiteSyncers): keyof typeof verdict
 export function missingMachines({ machines }: ReplicaSetup): number {
   return Math.max(0, siteSize - 1 - machines.filter(({ state }) => state === 'arrived').length);
 }
-
-/** Whether this is a replica that has never found a second one, so that nothing is synchronised. */
-export function isStranded({ mode, replicas, etcd }: ClusterState): boolean {
-  return mode === 'cluster' && replicas.length === 1 && etcd?.state === 'forming';
-}

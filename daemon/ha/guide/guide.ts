@@ -37,8 +37,8 @@ export interface ReplicaGuide {
   cancel(): Promise<CancelReplicasResponse>;
 }
 
-/** A machine writes rules and pauses to etcd before it answers. */
-const handOverTimeoutMs = 15_000;
+/** A machine writes its configuration, and perhaps etcd, before it answers. */
+const changeTimeoutMs = 20_000;
 const english = createTranslator('en');
 
 /** Answers the other machines from now on, and completes or undoes a switch that is under way. */
@@ -85,6 +85,13 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): v
     return standing === 'closing' || (standing === 'open' && hasOthers) ? 'open' : '';
   };
 
+  // A replica that is only cut off must not write by itself.
+  const isStranded = (): boolean =>
+    parts.cluster?.view().etcd.state === 'forming' &&
+    parts.coordinator.preferredHost === undefined &&
+    machinesOf(parts).length === 0 &&
+    closedPool?.neighbours.some(({ site }) => site === config.clusterName) !== true;
+
   const setup = async (): Promise<ReplicaSetup> => {
     const facts = {
       machines: machinesOf(parts),
@@ -95,7 +102,8 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): v
     };
     if (isSwitching || (!isSingle && modeSwitch.isUnderWay))
       return { ...facts, phase: 'switching' };
-    if (!isSingle) return { ...facts, failure: undefined, phase: 'replica' };
+    if (!isSingle)
+      return { ...facts, failure: undefined, phase: 'replica', stranded: isStranded() };
     if (facts.machines.length + facts.openInvitations.length === 0)
       return { ...facts, phase: 'alone' };
     if (closedPool === undefined) return { ...facts, phase: 'preparing' };
@@ -109,7 +117,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): v
     if (closedPool === undefined) return;
     const rules = ruleSettingsOf(configAccess.view().values);
     const heldJson = JSON.stringify(await parts.coordinator.store.loadHeld());
-    const target = targetOf(closedPool, machine, handOverTimeoutMs);
+    const target = targetOf(closedPool, machine, changeTimeoutMs);
     await callPool('handOver', { rules, heldJson }, target).catch((cause: unknown) => {
       const parameters = { node: machine.node, reason: grpcReason(cause) };
       throw new SyncerError('replicas.hand-over-failed', parameters, cause);
@@ -119,7 +127,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): v
   const dismiss = async (machine: NewMachine): Promise<boolean> => {
     try {
       if (closedPool === undefined || machine.state !== 'arrived') throw new Error(machine.state);
-      await callPool('dismiss', {}, targetOf(closedPool, machine));
+      await callPool('dismiss', {}, targetOf(closedPool, machine, changeTimeoutMs));
       return true;
     } catch (error) {
       const { node } = machine;
@@ -185,7 +193,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): v
       const machines = machinesOf(parts);
       if (isSwitching) throw new SyncerError('replicas.switched');
       if (!isSingle) {
-        const isStuck = machines.length === 0 && parts.cluster?.view().etcd.state === 'forming';
+        const isStuck = isStranded();
         const isOpen = (closedPool?.replicaInvitations.open.length ?? 0) > 0;
         if (!isStuck && !isOpen) throw new SyncerError('replicas.switched');
         withdraw('open');

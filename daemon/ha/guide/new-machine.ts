@@ -116,10 +116,13 @@ export function standbyService(parts: GuideParts): StandbyService {
     async dismiss() {
       const { single } = waitingFor();
       logger.warn({ by: single.name }, `${single.name} has cancelled the switch: leaving the site`);
-      const removals = siteKeyRemovals(configAccess.view().values);
+      // It keeps the kind and address of the registry: with the defaults, it would read another one.
+      const removals = siteKeyRemovals(configAccess.view().values).filter(
+        ({ key }) => !isOfRules(key) && key !== 'registry.kind' && key !== 'registry.addresses',
+      );
       await applyEdits(configAccess, [
         ...identityEdits(config.clusterName, configAccess.view().values),
-        ...removals.filter(({ key }) => !isOfRules(key)),
+        ...removals,
       ]);
       parts.closedPool?.end();
       leavePool(config.dataDir);

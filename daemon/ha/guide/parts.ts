@@ -27,7 +27,7 @@ export interface GuideParts {
   readonly syncers: () => readonly PoolMember[];
   readonly replication: Pick<Replication, 'links'>;
   readonly engine: Pick<ReplicaEngine, 'status' | 'viewed'>;
-  readonly coordinator: Pick<Coordinator, 'store' | 'inherit'>;
+  readonly coordinator: Pick<Coordinator, 'store' | 'inherit' | 'preferredHost'>;
   /** `undefined` unless this syncer takes part in an election. */
   readonly cluster: ClusterOperations | undefined;
   readonly modeSwitch: ModeSwitch;

@@ -20,10 +20,12 @@ import { importedSites, type GuideParts } from './parts.ts';
 const timeoutMs = 5_000;
 
 /** Returns the other machines of this site: those in the pool, and those that have used an invitation. */
-export function machinesOf({ closedPool, gossip, syncers }: GuideParts): NewMachine[] {
+export function machinesOf({ config, closedPool, gossip, syncers }: GuideParts): NewMachine[] {
   const members = syncers().filter(({ name }) => name !== gossip.node);
   const present = members.filter((one) => one.status !== 'left').map(({ name }) => name);
-  const names = new Set([...present, ...(closedPool?.replicaInvitations.used ?? [])]);
+  // After the switch, `syncer cluster forget` decides who is gone.
+  const invited = config.mode === 'single' ? (closedPool?.replicaInvitations.used ?? []) : [];
+  const names = new Set([...present, ...invited]);
   return [...names].sort().map((node) => {
     const member = members.find(({ name }) => name === node);
     const tags = member && readTags(member);

@@ -18,11 +18,7 @@ type Handlers = Pick<
 >;
 
 /** What happens on the other machines. A test changes it. */
-export interface FakeMachines {
-  arrived: number;
-  hasFirewall: boolean;
-  failsToSwitch: boolean;
-}
+export const others = { arrived: 0, hasFirewall: false, failsToSwitch: false };
 
 const nodes = [1, 2, 3].map((number) => `${ownCluster}-${number}`);
 const [own = ''] = nodes;
@@ -33,10 +29,7 @@ const codes = [
 const ids = ['first', 'second'];
 const addressOf = (node: string): string => `10.0.0.1${nodes.indexOf(node) + 1}:30191`;
 
-export function fakeReplicas(
-  state: () => Pick<State, 'identity'>,
-  others: FakeMachines = { arrived: 0, hasFirewall: false, failsToSwitch: false },
-): Handlers {
+export function fakeReplicas(state: () => Pick<State, 'identity'>): Handlers {
   let isInvited = false;
   let chosen: string | undefined;
   let failure: ReplicaSetup['failure'];

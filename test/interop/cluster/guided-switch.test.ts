@@ -1,0 +1,291 @@
+// The guided way from one syncer to three, with the commands of the manual, while applications at both sites come and
+// go. The second site observes that nothing is removed or doubled, and how long changes take.
+
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { ReplicaSetup } from '../../../proto/gen/syncer/control/v1/replicas.ts';
+import { readRegistry } from '../../support/checker/read-registry.ts';
+import { blameless, judgeHistory, readHistory } from '../../support/checker/history.ts';
+import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
+import { ask, dataDirOf, settled, stateOf } from '../../support/encrypted-site.ts';
+import { freePort } from '../../support/free-port.ts';
+import { mappingsAgree } from '../../support/mapping-check.ts';
+import { poll } from '../../support/poll.ts';
+import { prepareSites, type ReplicaSite, type ReplicaSites } from '../../support/replica-sites.ts';
+import { askSyncer } from '../../support/run-syncer.ts';
+
+const [first, second, third] = ['syncer011', 'syncer012', 'syncer013'] as const;
+const limitMs = 180_000;
+const privateAt = 'rest://10.8.0.1:8080';
+const hookSecret = 'only-for-this-site';
+
+let sites: ReplicaSites;
+let site: ReplicaSite;
+let farSite: ReplicaSite;
+let far: TestDaemon;
+
+const fileOf = (node: string): string => `${dataDirOf(site, node)}.yaml`;
+const etcdScript = (): string => `${dataDirOf(site, first)}-etcd.sh`;
+const run = (node: string, ...words: string[]) => askSyncer(dataDirOf(site, node), words);
+const askAt = <Answer>(node: string, ...words: string[]): Promise<Answer> =>
+  ask<Answer>(dataDirOf(site, node), ...words);
+const setupNow = async (): Promise<ReplicaSetup> =>
+  (await askAt<{ setup: ReplicaSetup }>(first, 'cluster', 'status')).setup;
+
+/** Starts a machine whose site and registry come from its file alone. */
+async function start(node: string, settings?: object): Promise<void> {
+  const { dataDir, gossip, rpc, etcd } = site.machines.get(node)!;
+  if (settings !== undefined) writeFileSync(fileOf(node), JSON.stringify(settings));
+  const isLeftOut = (word = ''): boolean => word === '--cluster-name' || word === '--sc-addr';
+  const daemon = await startDaemon({
+    ...{ cluster: site.cluster, registries: [], node, dataDir, gossipPort: gossip, rpcPort: rpc },
+    flags: ['--config', fileOf(node), '--cluster-port', String(etcd)],
+    wrap: (words) => words.filter((word, at) => !isLeftOut(word) && !isLeftOut(words[at - 1])),
+  });
+  site.replicas.set(node, daemon);
+}
+
+async function inviteBoth(): Promise<void> {
+  const { codes } = await askAt<{ codes: string[] }>(first, 'cluster', 'invite');
+  expect(codes).toHaveLength(2);
+  for (const [at, node] of [second, third].entries()) {
+    const joined = await run(node, 'join', codes[at]!);
+    expect(joined.error).toBe('');
+    expect(joined.out).toContain('This machine is now a syncer of beijing');
+  }
+}
+
+async function isReady(): Promise<void> {
+  await poll(
+    async () => {
+      const { phase, checks } = await setupNow();
+      expect(checks.filter(({ state }) => state !== 'ok')).toEqual([]);
+      return phase === 'ready' ? true : undefined;
+    },
+    limitMs,
+    1_000,
+  );
+}
+
+async function endpointsAt({ registry }: ReplicaSite): Promise<readonly string[]> {
+  return (await readRegistry(registry.url)).instances.flatMap(({ endpoints }) => endpoints);
+}
+
+async function copiesOf(name: string): Promise<number> {
+  const { services, instances } = await readRegistry(site.registry.url);
+  const service = services.find(({ key }) => key.includes(`|${name}|`));
+  return instances.filter(({ serviceId }) => serviceId === service?.serviceId).length;
+}
+
+async function decisionsAt(node: string): Promise<readonly string[]> {
+  const { held } = await askAt<{ held: { decision: string }[] }>(node, 'held', 'list');
+  return held.map(({ decision }) => decision);
+}
+
+/** Replaces the etcd program of the first machine. */
+function installEtcd(command: string): void {
+  writeFileSync(etcdScript(), `#!/bin/sh\n${command}\n`, { mode: 0o755 });
+}
+
+let churned = 0;
+/** The endpoints that their applications have removed. */
+const removed = new Set<string>();
+
+/**
+ * Registers an instance at each site five times a second, and removes some once it has crossed. The returned
+ * function ends that, and returns the longest time that one took to be found at the other site.
+ */
+async function churn(): Promise<() => Promise<number>> {
+  const waiting = new Map<string, { sinceMs: number; arrived: () => Promise<void> }>();
+  const state = { isOver: false, longestMs: 0 };
+  const register = async ({ applications, cluster }: ReplicaSite): Promise<void> => {
+    const service = await applications.service({ serviceName: `churn-${cluster}-${churned++}` });
+    while (!state.isOver) {
+      const number = churned++;
+      const endpoint = `rest://10.9.${number >> 8}.${number & 255}:8080`;
+      const id = await applications.instance(service, { endpoints: [endpoint] });
+      const arrived = async (): Promise<void> => {
+        if (number % 20 > 1) return;
+        removed.add(endpoint);
+        await applications.remove(service, id);
+      };
+      waiting.set(endpoint, { sinceMs: performance.now(), arrived });
+      await wait(200);
+    }
+  };
+  const observe = async (): Promise<void> => {
+    const endMs = performance.now() + 2 * limitMs;
+    while (!state.isOver || (waiting.size > 0 && performance.now() < endMs)) {
+      const [here = [], there = []] = await Promise.all([site, farSite].map(endpointsAt));
+      for (const [endpoint, { sinceMs, arrived }] of [...waiting]) {
+        if (!here.includes(endpoint) || !there.includes(endpoint)) continue;
+        state.longestMs = Math.max(state.longestMs, performance.now() - sinceMs);
+        waiting.delete(endpoint);
+        await arrived();
+      }
+      await wait(100);
+    }
+  };
+  const running = Promise.all([register(site), register(farSite), observe()]);
+  await wait(1_000);
+  return async () => {
+    state.isOver = true;
+    await running;
+    expect([...waiting.keys()]).toEqual([]);
+    return Math.round(state.longestMs);
+  };
+}
+
+/** Runs `change` under churn, checks that no copy went missing or was doubled, and returns the longest delay. */
+async function unnoticed(change: () => Promise<void>): Promise<number> {
+  await sites.inSync(limitMs);
+  const proof = await sites.watchNothingGoes();
+  const stopChurn = await churn();
+  let longestMs: number;
+  try {
+    await change();
+  } finally {
+    longestMs = await stopChurn();
+  }
+  expect(await proof()).toEqual([]);
+  for (const one of [site, farSite]) {
+    const endpoints = (await endpointsAt(one)).filter((endpoint) => endpoint.includes('10.9.'));
+    expect(endpoints).toHaveLength(new Set(endpoints).size);
+    if (one.registry.kind !== 'lab') continue;
+    const history = await readHistory(one.registry.url);
+    const verdict = judgeHistory(history);
+    expect({ ...verdict, removed: [] }).toEqual(blameless);
+    const kept = history.filter(({ instance }) => !removed.has(instance?.endpoints?.[0] ?? ''));
+    expect(judgeHistory(kept).removed).toEqual([]);
+  }
+  return longestMs;
+}
+
+describe('from one syncer to three', { timeout: 600_000 }, () => {
+  beforeAll(async () => {
+    sites = await prepareSites(['beijing', 'shanghai']);
+    [site, farSite] = sites.sites as [ReplicaSite, ReplicaSite];
+    installEtcd('exec etcd "$@"');
+    // No registry listens there.
+    const blank = { registry: { addresses: [`http://127.0.0.1:${await freePort()}`] } };
+    [far] = await Promise.all([
+      startDaemon({ cluster: farSite.cluster, registries: [farSite.registry.url] }),
+      start(first, {
+        clusterName: site.cluster,
+        registry: { addresses: [site.registry.url] },
+        notify: { secret: hookSecret },
+        cluster: { etcdBinary: etcdScript() },
+      }),
+      start(second, blank),
+      start(third, blank),
+    ]);
+    const { code } = await askAt<{ code: string }>(first, 'invite');
+    await ask(far.dataDir, 'join', code);
+    await sites.inSync(limitMs);
+  }, 400_000);
+  afterEach(({ task }) => {
+    if (task.result?.state !== 'fail') return;
+    for (const [node, { log }] of site.replicas) {
+      const lines = log.filter(({ level }) => level !== 'debug').slice(-40);
+      console.error([node, ...lines.map((line) => JSON.stringify(line))].join('\n'));
+    }
+  });
+  afterAll(async () => {
+    await far.stop();
+    await sites.stop();
+  }, 120_000);
+
+  it('refuses the switch before the machines are there, and a code at a site that works', async () => {
+    const early = await run(first, 'cluster', 'switch');
+    expect(early.code).toBe(1);
+    expect(early.error).toContain('no machine has been invited');
+
+    const { codes } = await askAt<{ codes: string[] }>(first, 'cluster', 'invite');
+    expect((await askSyncer(far.dataDir, ['join', codes[0]!])).code).not.toBe(0);
+    expect(await askAt(first, 'cluster', 'cancel')).toEqual({ dismissed: [], unreached: [] });
+    expect((await run(second, 'join', codes[0]!)).code).toBe(77);
+  });
+
+  it('can be cancelled after both have arrived, which leaves them nothing of the site', async () => {
+    await unnoticed(async () => {
+      await inviteBoth();
+      expect(readFileSync(fileOf(second), 'utf8')).toContain(hookSecret);
+      const cancelled = await askAt(first, 'cluster', 'cancel');
+      expect(cancelled).toEqual({ dismissed: [second, third], unreached: [] });
+      await poll(async () => ((await setupNow()).phase === 'alone' ? true : undefined), limitMs);
+    });
+    expect(readFileSync(fileOf(second), 'utf8')).not.toContain(hookSecret);
+    expect(existsSync(path.join(dataDirOf(site, second), 'pool.key'))).toBe(false);
+  });
+
+  it('goes back to one working syncer if the first machine cannot start as a replica', async () => {
+    await inviteBoth();
+    await isReady();
+    installEtcd('exit 1');
+    const longestMs = await unnoticed(async () => {
+      const outcome = await run(first, 'cluster', 'switch');
+      expect(outcome.out).toContain('The last switch was undone');
+      expect(outcome.code).toBe(1);
+    });
+    console.info(`longest delay while a switch failed: ${longestMs} ms`);
+    expect(await stateOf(site, first)).toMatchObject({ mode: 'single', role: 'leader' });
+    expect(readFileSync(fileOf(first), 'utf8')).not.toMatch(/mode"?: "?cluster/);
+    installEtcd('exec etcd "$@"');
+  });
+
+  it('switches under churn, with the rules and tokens of the last moment', async () => {
+    await isReady();
+    const rule = '[{"match":{"service":"private"},"action":"exclude"}]';
+    expect((await run(first, 'config', 'set', `rules.import=${rule}`)).error).toBe('');
+    await askAt(first, 'token', 'create', '--role', 'viewer', '--name', 'dashboard');
+    const hidden = await farSite.applications.service({ serviceName: 'private' });
+    const longestMs = await unnoticed(async () => {
+      const instance = await farSite.applications.instance(hidden, { endpoints: [privateAt] });
+      const outcome = await run(first, 'cluster', 'switch', '--wait', '2m');
+      expect(outcome.out).toContain('beijing has three syncers now');
+      await settled(site, true);
+      await farSite.applications.remove(hidden, instance);
+    });
+    console.info(`longest delay during the switch: ${longestMs} ms`);
+    if (site.registry.kind === 'lab') {
+      expect(JSON.stringify(await readHistory(site.registry.url))).not.toContain(privateAt);
+    }
+    expect((await run(third, 'token', 'list')).out).toContain('dashboard');
+    expect(await askAt(third, 'cluster', 'status')).toMatchObject({ notices: [] });
+    await mappingsAgree(site);
+  });
+
+  it('switches again after going back to one, with a pause and a removal that was refused', async () => {
+    await run(first, 'config', 'set', 'mode=single', 'guard.count=2', 'guard.share=0');
+    await site.replicas.get(first)!.stop();
+    await start(first);
+    const { applications } = farSite;
+    const service = await applications.service({ serviceName: 'kept' });
+    const ids: string[] = [];
+    for (let count = 0; count < 8; count += 1) ids.push(await applications.instance(service));
+    await isReady();
+    await poll(async () => ((await copiesOf('kept')) === 8 ? true : undefined), limitMs);
+    await Promise.all(ids.map((id) => applications.remove(service, id)));
+    await poll(async () => {
+      const count = await copiesOf('kept');
+      return count > 0 && (await decisionsAt(first)).length === count ? true : undefined;
+    }, limitMs);
+    await run(first, 'held', 'keep', '--all');
+    const kept = await decisionsAt(first);
+    expect(new Set(kept)).toEqual(new Set(['keep']));
+    // Without the decisions, nothing would hold these removals now.
+    await run(first, 'config', 'set', 'guard.count=1000', 'guard.share=1');
+    await run(first, 'pause', 'shanghai');
+
+    expect((await run(first, 'cluster', 'switch', '--wait', '2m')).code).toBe(0);
+    const { leader = '' } = await settled(site, true);
+    expect((await run(leader, 'status')).out).toMatch(/paused/i);
+    await run(leader, 'resume', 'shanghai');
+    await applications.instance(await applications.service({ serviceName: 'later' }));
+    await poll(async () => ((await copiesOf('later')) === 1 ? true : undefined), limitMs);
+    expect(await decisionsAt(leader)).toEqual(kept);
+    expect(await copiesOf('kept')).toBe(kept.length);
+  });
+});
