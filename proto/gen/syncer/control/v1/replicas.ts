@@ -29,6 +29,8 @@ export interface ReplicaSetup {
   failure?: SwitchFailure | undefined;
   /** Why no invitation can be made: `open` pool with other members, or `own` certificates. Empty: nothing. */
   obstacle: string;
+  /** This replica has never met another syncer of its site, so nobody leads. Cancelling makes it a single syncer. */
+  stranded?: boolean | undefined;
 }
 
 export interface NewMachine {
@@ -144,6 +146,7 @@ function createBaseReplicaSetup(): ReplicaSetup {
     checks: [],
     failure: undefined,
     obstacle: '',
+    stranded: undefined,
   };
 }
 
@@ -166,6 +169,9 @@ export const ReplicaSetup: MessageFns<ReplicaSetup> = {
     }
     if (message.obstacle !== '') {
       writer.uint32(50).string(message.obstacle);
+    }
+    if (message.stranded !== undefined) {
+      writer.uint32(56).bool(message.stranded);
     }
     return writer;
   },
@@ -231,6 +237,14 @@ export const ReplicaSetup: MessageFns<ReplicaSetup> = {
             message.obstacle = reader.string();
             continue;
           }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.stranded = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -257,6 +271,7 @@ export const ReplicaSetup: MessageFns<ReplicaSetup> = {
         ? SwitchFailure.fromPartial(object.failure)
         : undefined;
     message.obstacle = object.obstacle ?? '';
+    message.stranded = object.stranded ?? undefined;
     return message;
   },
 };
