@@ -1,122 +1,150 @@
-<!-- What is not as it should be, the worst first, each with what to do. -->
+<!-- What is not as it should be now, one row each, with its action. A click on the text shows what else can be done. -->
 <script lang="ts">
-  import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderSentence, renderText } from '../../proto/health.ts';
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import type { Condition, Text } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { renderSentence, renderText, timeOfDay } from '../../proto/health.ts';
+  import { actionOf } from '../../proto/verdict.ts';
   import Button from '../components/Button.svelte';
+  import Name from '../components/Name.svelte';
   import StateBadge from '../components/StateBadge.svelte';
-  import { getHost } from '../lib/context.ts';
-  import { clock } from '../lib/daemon-state.svelte.ts';
+  import { access } from '../lib/access.svelte.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { distinctKeys } from '../lib/distinct-keys.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { carryOut } from '../lib/order.ts';
-  import { router } from '../lib/router.svelte.ts';
-  import { stateLabel, toneOf } from '../lib/labels.ts';
+  import PauseEnd from '../shell/PauseEnd.svelte';
+  import RestartDue from '../shell/RestartDue.svelte';
+  import RulesDue from '../shell/RulesDue.svelte';
+  import ActionButton from './ActionButton.svelte';
+  import { openIncidents } from './open-incidents.ts';
 
-  const { conditions }: { conditions: readonly Condition[] } = $props();
+  interface Props {
+    conditions: readonly Condition[];
+    /** What the held removals would do here, once that is known. */
+    heldFacts?: readonly Text[];
+  }
+  const { conditions, heldFacts = [] }: Props = $props();
   const { t } = language;
-  const { daemon } = getHost();
-  /** More than these are folded away, so that the picture stays in view. */
-  const atOnce = 3;
-  const said = $derived(conditions.filter(({ text }) => text !== undefined));
+  /** An outage of forty sites must not push everything else out of reach. */
+  const atFirst = 5;
+  const incidents = $derived(openIncidents(conditions, daemonState.state?.peers?.peers ?? []));
+  let showsAll = $state(false);
+  const shown = $derived(showsAll ? incidents : incidents.slice(0, atFirst));
+  // A host to join may have several addresses, each with a condition.
+  const keys = $derived(distinctKeys(shown, ({ condition: one }) => `${one.code} ${one.subject}`));
 
-  function stopWaiting(): void {
-    void carryOut(daemon.stopWaiting({}), t, ({ ended }) =>
-      t(ended ? 'ui.overview.wait-ended' : 'cli.say.no-wait'),
-    );
+  function textOf({ code, text }: Condition): string {
+    const texts = code === 'held-removals' && heldFacts.length > 0 ? heldFacts : [text];
+    return texts.map((one) => one && renderText(one, t, clock.daemonMs)).join(' ');
+  }
+  function pauseEndOf(site: string): number | undefined {
+    const { figures, peers } = daemonState.state ?? {};
+    if (site === '') return figures?.pausedUntilMs;
+    return peers?.peers.find(({ cluster }) => cluster === site)?.pausedUntilMs;
   }
 </script>
 
-{#snippet words({ severity, text, incident }: Condition)}
-  <StateBadge tone={toneOf(severity)} word={stateLabel(severity)} compact />
-  <span class="words">
-    {text === undefined ? '' : renderText(text, t, clock.daemonMs)}
-    <!-- Its beginning alone is in the text already. -->
-    {#if incident.length > 1}<br />{renderSentence(incident, t, clock.todayMs)}{/if}
-  </span>
-{/snippet}
-{#snippet list(some: readonly Condition[])}
-  <!-- A host to join may have several addresses, each with a condition. -->
-  {@const keys = distinctKeys(some, ({ code, subject }) => `${code} ${subject}`)}
-  {#each some as condition, index (keys[index])}
-    {@const { code, subject, severity, remedy } = condition}
-    {#if code === 'held-removals'}
-      <div class="condition line {toneOf(severity)}">
-        {@render words(condition)}
-        <Button onclick={() => router.go('held', { cluster: subject })}
-          >{t('why.do.decide')}<span class="spoken">{subject}</span></Button
-        >
-      </div>
-    {:else if code === 'registry-waiting-for-owners' || code === 'registry-suspicious-loss'}
-      <div class="condition {toneOf(severity)}">
-        <div class="line">
-          {@render words(condition)}
-          <Button does="stopWaiting" onclick={stopWaiting}>{t('ui.overview.stop-waiting')}</Button>
-        </div>
-        {#if remedy !== undefined}<p>{renderText(remedy, t, clock.daemonMs)}</p>{/if}
-      </div>
-    {:else}
-      <details class="condition {toneOf(severity)}">
-        <summary class="line">{@render words(condition)}</summary>
-        {#if remedy !== undefined}<p>{renderText(remedy, t, clock.daemonMs)}</p>{/if}
-      </details>
-    {/if}
-  {/each}
-{/snippet}
-
-{#if said.length > 0}
-  <div class="conditions">
-    {@render list(said.slice(0, atOnce))}
-    {#if said.length > atOnce}
-      <details>
-        <summary>{t('ui.overview.more-conditions', { count: said.length - atOnce })}</summary>
-        <div class="conditions">{@render list(said.slice(atOnce))}</div>
-      </details>
-    {/if}
+{#if shown.length > 0}<ul>
+    {#each shown as { condition, tone, word, site }, index (keys[index])}
+      {@const { code, subject, sinceMs, remedy, incident } = condition}
+      {@const action = actionOf(condition)}
+      <li>
+        <span class="first"><StateBadge chip {tone} word={renderText(word, t, 0)} /></span>
+        <b class="first site" title={site}><Name text={site} /></b>
+        <details>
+          <summary>{textOf(condition)} <ChevronDown size={12} /></summary>
+          <!-- The first part of the story is in the text already. -->
+          {#if incident.length > 1}
+            <p class="second">{renderSentence(incident, t, clock.todayMs)}</p>
+          {/if}
+          {#if remedy !== undefined}<p class="second">
+              {renderText(remedy, t, clock.todayMs)}
+            </p>{/if}
+        </details>
+        <span class="first since quiet num">
+          {#if sinceMs !== undefined}
+            {t('ui.overview.since', { time: timeOfDay(sinceMs, t, clock.todayMs) })}
+          {/if}
+        </span>
+        <span class="first actions">
+          {#if action?.do === 'resume' && access.may('pause')}
+            <PauseEnd cluster={subject} untilMs={pauseEndOf(subject)} />
+          {/if}
+          {#if code === 'config-restart'}
+            <RestartDue />
+          {:else if code === 'config-waits'}
+            <RulesDue />
+          {:else if action !== undefined}<ActionButton {action} subject={site} />{/if}
+        </span>
+      </li>
+    {/each}
+  </ul>{/if}
+{#if shown.length < incidents.length}
+  <div>
+    <Button kind="quiet" size="low" iconAfter={ChevronDown} onclick={() => (showsAll = true)}>
+      {t('ui.overview.more-conditions', { count: incidents.length - shown.length })}
+    </Button>
   </div>
 {/if}
 
 <style>
-  .conditions {
-    display: flex;
-    flex-direction: column;
-    gap: var(--space-1);
-  }
-  details .conditions {
-    margin-top: var(--space-1);
-  }
-  .condition {
-    padding: 5px var(--space-3);
-    border-inline-start: 3px solid var(--state-unknown);
-    border-radius: var(--radius-small);
-    background: var(--surface-raised);
-  }
-  .condition.warn {
-    border-color: var(--state-warn);
-    background: var(--state-warn-soft);
-  }
-  .condition.bad {
-    border-color: var(--state-bad);
-    background: var(--state-bad-soft);
-  }
-  .line {
-    display: flex;
-    align-items: baseline;
-    gap: var(--space-2);
+  ul {
+    display: grid;
+    grid-template-columns: auto fit-content(180px) minmax(0, 1fr) auto auto;
+    column-gap: var(--space-4);
+    padding: 0;
     list-style: none;
   }
-  .words {
-    flex: 1;
-    min-width: 0;
+  li {
+    display: grid;
+    grid-column: 1 / -1;
+    grid-template-columns: subgrid;
+    align-items: start;
+    border-top: 1px solid var(--line);
+  }
+  .first {
+    --control: 26px;
+    display: flex;
+    align-items: center;
+    gap: var(--space-2);
+    min-height: 35px;
+    white-space: nowrap;
+  }
+  .site {
+    display: block;
+    overflow: hidden;
+    line-height: 35px;
+  }
+  .since,
+  .actions {
+    justify-content: end;
+  }
+  .actions > :global(.button) {
+    min-width: 88px;
+  }
+  details {
+    padding-block: 7px;
     overflow-wrap: anywhere;
   }
-  .condition summary::after {
+  summary {
+    list-style: none;
+  }
+  summary :global(svg) {
     color: var(--text-quiet);
-    content: '▾';
+    vertical-align: middle;
   }
-  .condition[open] summary::after {
-    content: '▴';
+  details[open] summary :global(svg) {
+    rotate: 180deg;
   }
-  .condition p {
-    padding: 2px 0 2px 20px;
+  p {
+    margin-top: var(--space-1);
+  }
+  @media (width < 900px) {
+    ul {
+      grid-template-columns: auto minmax(0, 1fr) auto auto;
+    }
+    details {
+      grid-area: 2 / 1 / 3 / -1;
+      padding-top: 0;
+    }
   }
 </style>

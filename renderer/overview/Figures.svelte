@@ -1,107 +1,133 @@
-<!-- How much is shared and copied, in one line; what is as it should be is not counted there. -->
+<!-- The four figures above the topology. Each opens the page with its details. -->
 <script lang="ts">
-  import Figure from '../components/Figure.svelte';
-  import Sparkline from '../components/Sparkline.svelte';
+  import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+  import type { SiteState } from '../../proto/site-state.ts';
   import { countedHere } from '../lib/counted-here.ts';
-  import { daemonState } from '../lib/daemon-state.svelte.ts';
-  import { keeping } from '../lib/keep-equal.ts';
-  import { formatCount, formatShare, formatTime } from '../lib/format.ts';
+  import { formatCount, formatDelay } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { formatRoute } from '../lib/router.svelte.ts';
-  import { samples } from '../lib/samples.svelte.ts';
-  import { stateLabel } from '../lib/labels.ts';
+  import { formatRoute, type Route } from '../lib/router.svelte.ts';
+  import { countsByTone, delayOf, keptCopies } from './figures.ts';
 
-  const { t } = language;
-  const figures = $derived(daemonState.state?.figures);
-  const own = $derived(daemonState.state?.identity?.cluster ?? '');
-  const age = $derived(
-    daemonState.heardMs === 0
-      ? ''
-      : t('ui.figure.as-of', {
-          time: formatTime(daemonState.heardMs, Date.now(), language.locale),
-        }),
-  );
-  /** Apart from the figures, which come more often: a course is drawn when a sample is added. */
-  const times = $derived(samples.list.map(({ timeMs }) => timeMs / 1_000));
-  const courses = $derived({
-    exported: samples.list.map(({ exported }) => exported ?? null),
-    imported: samples.list.map(({ imported }) => imported ?? null),
-    leases: samples.list.map(({ leasesInTime }) =>
-      leasesInTime === undefined ? null : leasesInTime * 100,
-    ),
-  });
-  /** A level line says nothing that the number does not. */
-  const isMoving = (values: readonly (number | null)[]): boolean =>
-    new Set(values.filter((value) => value !== null)).size > 1;
-  function count(value: number | undefined): string | undefined {
-    const counted = countedHere(value);
-    return counted === undefined ? undefined : formatCount(counted, language.locale);
+  interface Props {
+    state: State;
+    sites: readonly SiteState[];
+    isOutdated: boolean;
   }
+  const { state, sites, isOutdated }: Props = $props();
+  const { t } = language;
+  const figures = $derived(state.figures);
+  const delay = $derived(delayOf(sites));
+  const down = $derived(figures?.servicesDown);
+  const count = (value: number | undefined): string | undefined =>
+    value === undefined ? undefined : formatCount(value, language.locale);
+  const list = (parts: readonly string[]): string => parts.join(t('ui.overview.comma'));
 
-  const shown = $derived.by(
-    keeping(() => [
-      {
-        id: 'exported' as const,
-        name: t('ui.figure.exported'),
-        value: count(figures?.exportedInstances),
-        explanation: t('ui.figure.exported-about'),
-        href: formatRoute({ page: 'instances', query: { cluster: own } }),
-      },
-      {
-        id: 'imported' as const,
-        name: t('ui.figure.imported'),
-        value: count(figures?.foreignInstances),
-        explanation: t('ui.figure.imported-about', { services: figures?.foreignServices ?? 0 }),
-        href: formatRoute({ page: 'instances', query: {} }),
-      },
-      ...(figures?.leasesInTimeShare === undefined || figures.leasesInTimeShare === 1
-        ? []
-        : [
-            {
-              id: 'leases' as const,
-              name: t('ui.figure.leases'),
-              value: formatShare(figures.leasesInTimeShare, language.locale),
-              explanation: t('ui.figure.leases-about', { kept: figures.leasesKept }),
-              href: undefined,
-            },
-          ]),
-    ]),
-  );
+  const sitesNote = $derived.by(() => {
+    const others = list(countsByTone(sites).map((one) => t('ui.overview.tone-count', one)));
+    const relayed = sites.filter(({ relay }) => relay !== undefined).length;
+    const total = sites.length;
+    return others === ''
+      ? t('ui.overview.of-sites', { total, relayed })
+      : t('ui.overview.of-sites-with', { total, others });
+  });
+  const copiesNote = $derived.by(() => {
+    const [held, kept] = [figures?.held ?? 0, keptCopies(sites)];
+    const parts = [
+      ...(held === 0 ? [] : [t('ui.overview.tone-count', { tone: 'held', count: held })]),
+      ...(kept === 0 ? [] : [t('ui.overview.kept', { count: kept })]),
+    ];
+    if (parts.length > 0) return list(parts);
+    const origins = sites.filter(({ peer }) => peer !== undefined && peer.copies > 0).length;
+    return origins === 0 ? '' : t('ui.overview.from-sites', { count: origins });
+  });
+  const delayText = (ms: number): string =>
+    `${delay?.isLowerBound === true ? '≥ ' : ''}${formatDelay(ms, language.locale)}`;
 </script>
 
-<section class="figures" aria-label={t('ui.overview.figures')}>
-  {#each shown as { id, name, value, explanation, href } (id)}
-    <Figure
-      {name}
-      {value}
-      stale={daemonState.connection.state !== 'connected'}
-      unknown={stateLabel('unknown')}
-      explanation={`${explanation} ${age}`}
-      {...href === undefined ? {} : { href }}
-    >
-      {#snippet extra()}
-        {#if isMoving(courses[id])}
-          <div class="course">
-            <Sparkline
-              {times}
-              values={courses[id]}
-              label={t('ui.figure.course', { name })}
-              height={20}
-            />
-          </div>
-        {/if}
-      {/snippet}
-    </Figure>
-  {/each}
-</section>
+{#snippet figure(name: string, route: Route, value?: string, note = '', isBad = false)}
+  {@const isKnown = value !== undefined && !isOutdated}
+  <a href={formatRoute(route)} data-tone={isBad && isKnown ? 'bad' : undefined}>
+    <span class="small medium quiet">{name}</span>
+    <span class="value">
+      <b class="num">{isKnown ? value : '–'}</b>
+      <span class="small quiet"
+        >{isKnown || (note !== '' && !isOutdated) ? note : t('ui.overview.unknown')}</span
+      >
+    </span>
+  </a>
+{/snippet}
+
+<div class="figures" role="group" aria-label={t('ui.overview.figures')}>
+  {@render figure(
+    t('ui.overview.sites'),
+    { page: 'clusters', query: {} },
+    count(sites.filter(({ kind }) => kind === 'in-sync').length),
+    sitesNote,
+  )}
+  {@render figure(
+    t('ui.overview.nothing-up'),
+    { page: 'services', query: down === 0 ? {} : { view: 'attention' } },
+    count(down),
+    down === undefined || figures?.services === undefined
+      ? ''
+      : t('ui.overview.of-services', { total: figures.services }),
+    down !== 0,
+  )}
+  {@render figure(
+    t('ui.overview.copies'),
+    { page: 'instances', query: {} },
+    count(countedHere(figures?.foreignInstances)),
+    copiesNote,
+  )}
+  {@render figure(
+    t('ui.overview.delay'),
+    { page: 'clusters', query: {} },
+    delay && delayText(delay.medianMs),
+    delay === undefined
+      ? t('ui.overview.not-measured')
+      : t('ui.overview.delay-note', { worst: delayText(delay.worstMs), count: sites.length }),
+  )}
+</div>
 
 <style>
   .figures {
+    display: grid;
+    grid-template-columns: repeat(4, minmax(0, 1fr));
+    gap: 1px;
+    border-bottom: 1px solid var(--line);
+    background: var(--line);
+  }
+  a {
+    display: flex;
+    flex-direction: column;
+    gap: 3px;
+    padding: 13px var(--space-4) var(--space-3);
+    outline-offset: -3px;
+    background: var(--surface);
+    color: var(--text);
+    text-decoration: none;
+  }
+  a:hover {
+    background: var(--surface-hover);
+  }
+  a[data-tone] {
+    background: var(--tone-soft);
+    color: var(--tone);
+  }
+  .value {
     display: flex;
     flex-wrap: wrap;
-    gap: var(--space-1) var(--space-8);
+    align-items: baseline;
+    gap: 0 6px;
   }
-  .course {
-    width: 96px;
+  b {
+    font: var(--type-title);
+    font-variant-numeric: tabular-nums;
+    letter-spacing: -0.02em;
+  }
+  @media (width < 900px) {
+    .figures {
+      grid-template-columns: repeat(2, minmax(0, 1fr));
+    }
   }
 </style>

@@ -1,125 +1,157 @@
-<!-- The overview: the sentence, what is wrong, the picture, what happened last. -->
+<!-- The overview: one verdict with its action, four figures, the topology, and incidents. -->
 <script lang="ts">
-  import { plainReason } from '../../proto/system-reason.ts';
-  import { topologyOf } from '../../proto/topology.ts';
+  import Pause from '@lucide/svelte/icons/pause';
+  import Plus from '@lucide/svelte/icons/plus';
+  import { answerText, causeText, lossText } from '../../proto/control/held-facts.ts';
+  import { renderText } from '../../proto/health.ts';
+  import { siteStates } from '../../proto/site-state.ts';
+  import { verdictOf } from '../../proto/verdict.ts';
+  import PastIncidents from '../activity/PastIncidents.svelte';
   import Button from '../components/Button.svelte';
+  import Loading from '../components/Loading.svelte';
   import Page from '../components/Page.svelte';
-  import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { getHost } from '../lib/context.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
   import { keeping } from '../lib/keep-equal.ts';
+  import { toneOf } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { formatRoute, router } from '../lib/router.svelte.ts';
-  import { passingOf } from '../shell/standing.ts';
-  import Incidents from '../activity/Incidents.svelte';
-  import LatestChanges from '../activity/LatestChanges.svelte';
-  import { maxRoomyCount } from '../topology/layout.ts';
-  import SiteGrid from '../topology/SiteGrid.svelte';
-  import Topology from '../topology/Topology.svelte';
-  import TopologyTable from '../topology/TopologyTable.svelte';
+  import { pause } from '../lib/pause.ts';
+  import { Resource } from '../lib/resource.svelte.ts';
+  import { formatRoute } from '../lib/router.svelte.ts';
+  import { overallState } from '../shell/overall-state.ts';
+  import InviteDialog from '../sites/InviteDialog.svelte';
+  import { openInvitation } from '../sites/open-invitation.ts';
+  import ActionButton from './ActionButton.svelte';
   import Conditions from './Conditions.svelte';
-  import Figures from './Figures.svelte';
-  import PauseAll from './PauseAll.svelte';
-  import OverallSentence from './OverallSentence.svelte';
+  import PoolCard from './PoolCard.svelte';
+  import VerdictSign from './VerdictSign.svelte';
 
   const { t } = language;
-  /** Out of what is pushed: nothing has to be asked for. */
-  const topology = $derived.by(
-    keeping(() => (daemonState.state === undefined ? undefined : topologyOf(daemonState.state))),
+  const { daemon } = getHost();
+  const pool = $derived(daemonState.state);
+  const isOutdated = $derived(daemonState.connection.state !== 'connected');
+  const sites = $derived.by(
+    keeping(() => (pool === undefined ? [] : siteStates(pool, isOutdated))),
   );
-  const registry = $derived(daemonState.state?.registry);
-  const conditions = $derived(passingOf(daemonState.state?.summary?.conditions ?? []));
-  const stale = $derived(daemonState.connection.state !== 'connected');
-  /** In less, the names in the picture could not be read. */
-  const pictureWidth = 640;
-  let width = $state(innerWidth);
-  const isTable = $derived(router.get('view') === 'table');
+  const verdict = $derived.by(
+    keeping(() => (pool === undefined || isOutdated ? undefined : verdictOf(pool, sites))),
+  );
+  /** The empty place in the topology says these two already. */
+  const conditions = $derived(
+    (pool?.summary?.conditions ?? []).filter(
+      ({ code }) => code !== 'no-peers' && code !== 'pool-local',
+    ),
+  );
+  let isInviting = $state(false);
+  let pastCount = $state<number | undefined>();
+
+  // Cause and consequence cost a pass over the held copies, so they are not in the state.
+  const held = new Resource(() =>
+    daemon.reviewHeld({ cluster: '', text: '', offset: 0, limit: 1 }),
+  );
+  const isHolding = $derived(!isOutdated && (pool?.figures?.held ?? 0) > 0);
+  $effect(() => {
+    dependOn(daemonState.pulse);
+    if (isHolding) void held.refresh();
+    else held.clear();
+  });
+  /** With several sites, the facts of one would pass for those of all. */
+  const heldSite = $derived.by(() => {
+    const holding = sites.filter(({ peer }) => peer !== undefined && peer.held > 0);
+    if (holding.length !== 1) return undefined;
+    return held.value?.sites.find(({ cluster }) => cluster === holding[0]?.name);
+  });
+  const detail = $derived(
+    verdict?.tone === 'held' && heldSite !== undefined
+      ? [causeText(heldSite)]
+      : (verdict?.detail ?? []),
+  );
 </script>
 
-<svelte:window bind:innerWidth={width} />
-
-<Page title={t('ui.page.overview')}>
-  {#snippet sentence()}<OverallSentence />{/snippet}
+<Page
+  title={t('ui.page.overview')}
+  headline={verdict === undefined
+    ? t('ui.overview.no-verdict', { state: overallState() })
+    : renderText(verdict.headline, t, clock.todayMs)}
+  verdict
+  withoutStanding
+>
+  {#snippet sign()}<VerdictSign tone={verdict?.tone ?? toneOf(overallState())} />{/snippet}
+  {#snippet sentence()}
+    {#if verdict !== undefined}
+      <p>{detail.map((text) => renderText(text, t, clock.daemonMs)).join(' ')}</p>
+    {:else if daemonState.connection.state === 'connecting'}
+      <Loading text={t('ui.overview.not-yet')} brief />
+    {/if}
+  {/snippet}
   {#snippet actions()}
-    <Button
-      kind="quiet"
-      pressed={isTable}
-      onclick={() => router.refine({ view: isTable ? '' : 'table' })}
-      >{t('ui.topology.as-table')}</Button
-    >
-    <PauseAll />
+    {#if verdict !== undefined}
+      {#if pool?.figures?.pausedAll !== true}
+        <Button
+          does="pause"
+          icon={Pause}
+          size={verdict.action === undefined ? 'normal' : 'high'}
+          onclick={() => pause(daemon, '')}>{t('ui.pause.pause')}</Button
+        >
+      {/if}
+      {#if sites.length === 0 && pool?.registry?.reason === 'unreachable'}
+        <!-- Without any other site, the address is probably wrong. -->
+        <Button
+          does="applyConfig"
+          kind="main"
+          size="high"
+          href={formatRoute({ page: 'wizard', query: { step: 'registry' } })}
+        >
+          {t('ui.overview.set-registry')}
+        </Button>
+      {:else if verdict.action !== undefined}
+        <ActionButton action={verdict.action} isMain />
+      {:else if sites.length > 0}
+        <Button does="invite" icon={Plus} onclick={() => (isInviting = true)}>
+          {t('ui.overview.invite')}
+        </Button>
+      {/if}
+    {/if}
   {/snippet}
 
-  {#if !stale}<Conditions {conditions} />{/if}
-
-  {#if topology === undefined}
-    <p class="quiet">{stale ? t('ui.topology.not-known') : t('ui.loading.topology')}</p>
-  {:else if isTable}
-    <TopologyTable {topology} {stale} />
-  {:else if topology.clusters.length < 2 && registry?.reason === 'unreachable'}
-    <!-- Before it is read, there is nothing to share. -->
-    <div class="frame">
-      <h2>{t('ui.wizard.ask.registry')}</h2>
-      <p class="quiet">
-        {t('ui.wizard.registry.nothing', {
-          address: registry.address,
-          reason: plainReason(registry.detail, t, registry.address),
-        })}
-      </p>
-      <Button
-        does="applyConfig"
-        kind="main"
-        onclick={() => router.go('wizard', { step: 'registry' })}>{t('ui.wizard.title')}</Button
-      >
-    </div>
-  {:else if topology.clusters.length < 2}
-    <div class="frame">
-      <h2>{t('ui.overview.alone')}</h2>
-      <p class="quiet">
-        {t('ui.overview.alone-about', {
-          count: daemonState.state?.figures?.exportedInstances ?? 0,
-        })}
-      </p>
-      <div class="tools">
-        <Button does="invite" kind="main" onclick={() => router.go('clusters')}
-          >{t('ui.invite.title')}</Button
-        >
-        <Button does="applyConfig" onclick={() => router.go('wizard', { step: 'pool' })}
-          >{t('ui.overview.join')}</Button
-        >
+  {#if pool !== undefined}
+    <PoolCard
+      {pool}
+      {sites}
+      {isOutdated}
+      hasMainAction={verdict?.action !== undefined}
+      oninvite={() => (isInviting = true)}
+    />
+    <section aria-labelledby="incidents">
+      <div class="title row">
+        <h2 id="incidents">{t('ui.overview.incidents')}</h2>
+        <span class="quiet">
+          {isOutdated
+            ? t('ui.overview.unknown')
+            : t('ui.overview.incident-counts', { open: conditions.length, past: pastCount ?? 0 })}
+        </span>
+        <a class="small end" href={formatRoute({ page: 'activity', query: {} })}>
+          {t('ui.overview.all-events')}
+        </a>
       </div>
-    </div>
-  {:else if topology.clusters.length > maxRoomyCount || width < pictureWidth}
-    <SiteGrid {topology} {stale} />
-  {:else}
-    <Topology {topology} {stale} />
+      {#if !isOutdated}
+        <Conditions
+          {conditions}
+          heldFacts={heldSite === undefined ? [] : [lossText(heldSite), answerText(heldSite)]}
+        />
+      {/if}
+      <PastIncidents limit={Math.max(0, 3 - conditions.length)} bind:count={pastCount} />
+    </section>
   {/if}
-
-  {#if topology !== undefined && topology.clusters.length > 1}<Figures />{/if}
-
-  <section class="section" aria-labelledby="events">
-    <h2 id="events">{t('ui.overview.events')}</h2>
-    <Incidents step={3} />
-    <LatestChanges />
-    <p>
-      <a href={formatRoute({ page: 'activity', query: {} })}>{t('ui.overview.all-events')}</a>
-    </p>
-  </section>
 </Page>
 
+{#if isInviting}
+  <InviteDialog address={openInvitation(pool)} onclose={() => (isInviting = false)} />
+{/if}
+
 <style>
-  .frame {
-    display: grid;
-    place-content: center;
-    justify-items: center;
-    gap: var(--space-2);
-    padding: var(--space-4);
-    text-align: center;
-    height: clamp(220px, 44vh, 520px);
-    border: 1px solid var(--line);
-    border-radius: var(--radius-small);
-    background: var(--surface-raised);
-  }
-  .frame .tools {
-    justify-content: center;
-    margin-top: var(--space-2);
+  .title {
+    margin-bottom: var(--space-2);
   }
 </style>

@@ -1,123 +1,105 @@
-<!-- The topology as tables: for screen readers, and for copying. -->
+<!-- The facts of the picture as a table: this site, and then the others, trouble first. -->
 <script lang="ts">
-  import type { Topology } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { plainReason } from '../../proto/system-reason.ts';
+  import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { ownSyncers, worstFirst, type SiteState, type Syncer } from '../../proto/site-state.ts';
   import StateBadge from '../components/StateBadge.svelte';
-  import Time from '../components/Time.svelte';
-  import { formatCount, formatLag } from '../lib/format.ts';
+  import SyncerDots from '../components/SyncerDots.svelte';
+  import { countedHere } from '../lib/counted-here.ts';
+  import { formatCount } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { registryLabel, stateLabel } from '../lib/labels.ts';
-  import { inOrder, linkStyleOf, toneOfStyle } from './view.ts';
+  import { ownStanding } from './own-standing.ts';
+  import { delayText, registryText, siteLink, stateText } from './site-words.ts';
 
   interface Props {
-    topology: Topology;
-    stale: boolean;
+    state: State;
+    sites: readonly SiteState[];
+    isOutdated: boolean;
   }
-  const { topology, stale }: Props = $props();
+  const { state, sites, isOutdated }: Props = $props();
   const { t } = language;
-
-  /** Those of this site lead to pages of their own. */
-  const rows = $derived([
-    ...topology.links.map((link) => ({ link, isOurs: true })),
-    ...(topology.between?.links ?? []).map((link) => ({ link, isOurs: false })),
-  ]);
-
+  const standing = $derived(ownStanding(state, isOutdated));
   const count = (value: number | undefined): string =>
-    value === undefined ? stateLabel('unknown') : formatCount(value, language.locale);
+    value === undefined ? '–' : formatCount(value, language.locale);
+
+  function aboutOf({ peer, relay, relayFor }: SiteState): string {
+    return [
+      registryText(peer?.registryKind),
+      ...(relay === undefined ? [] : [t('ui.topology.through', { relay })]),
+      ...(relayFor === 0 ? [] : [t('ui.topology.relay-for', { count: relayFor })]),
+      ...(peer?.dialsOut === true ? [t('ui.topology.dials-out')] : []),
+    ].join(' · ');
+  }
 </script>
 
+{#snippet dots(syncers: readonly Syncer[])}
+  <td
+    >{#if syncers.length === 0}–{:else}<SyncerDots {syncers} />{/if}</td
+  >
+{/snippet}
+
 <div class="scroll-x">
-  <table>
-    <caption class="spoken">{t('ui.topology.clusters')}</caption>
+  <table aria-label={t('ui.topology.label')}>
     <thead>
       <tr>
-        <th scope="col">{t('ui.column.cluster')}</th>
-        <th scope="col" class="wide">{t('ui.column.registry')}</th>
-        <th scope="col">{t('ui.column.replicas')}</th>
-        <th scope="col" class="numeric wide">{t('ui.column.services')}</th>
-        <th scope="col" class="numeric">{t('ui.column.instances')}</th>
+        <th scope="col">{t('ui.topology.column.site')}</th>
+        <th scope="col">{t('ui.topology.column.state')}</th>
+        <th scope="col">{t('ui.topology.column.syncers')}</th>
+        <th scope="col" class="numeric">{t('ui.overview.copies')}</th>
+        <th scope="col" class="numeric">{t('ui.topology.column.in')}</th>
+        <th scope="col" class="numeric">{t('ui.topology.column.out')}</th>
       </tr>
     </thead>
     <tbody>
-      {#each inOrder(topology.clusters) as cluster (cluster.name)}
+      <tr>
+        <th scope="row">
+          <a href={formatRoute({ page: 'replicas', query: {} })}>{state.identity?.cluster}</a>
+          <span class="about small quiet">
+            {t('ui.topology.here')} · {registryText(state.registry?.kind)}
+            {state.registry?.version}
+          </span>
+        </th>
+        <td>
+          {#if standing.tone === 'off'}
+            <span class="quiet">{t('ui.topology.own', { kind: standing.kind })}</span>
+          {:else}
+            <StateBadge
+              calm
+              tone={standing.tone}
+              word={t('ui.topology.own', { kind: standing.kind })}
+            />
+          {/if}
+        </td>
+        {@render dots(ownSyncers(state))}
+        <td colspan="3" class="numeric quiet">
+          {t('ui.topology.own-counts', {
+            instances: count(countedHere(state.figures?.nativeInstances)),
+            shared: count(countedHere(state.figures?.exportedInstances)),
+          })}
+        </td>
+      </tr>
+      {#each worstFirst(sites) as site (site.name)}
         <tr>
           <th scope="row">
-            <a href={formatRoute({ page: 'clusters', query: { cluster: cluster.name } })}
-              >{cluster.name}</a
-            >
+            <a href={siteLink(site.name)}>{site.name}</a>
+            <span class="about small quiet">{aboutOf(site)}</span>
           </th>
-          <td class="wide"
-            >{cluster.registryKind === undefined
-              ? stateLabel('unknown')
-              : registryLabel(cluster.registryKind)}</td
-          >
-          <td class="words">
-            {cluster.replicas
-              .map(({ node, status, leader }) =>
-                t('ui.topology.replica', {
-                  node,
-                  status: stateLabel(stale ? 'unknown' : status),
-                  leader: leader === true ? 'yes' : 'no',
-                }),
-              )
-              .join(t('ui.app.list-separator'))}
-          </td>
-          <td class="numeric wide">{count(cluster.services)}</td>
-          <td class="numeric">{count(cluster.instances)}</td>
+          <td><StateBadge calm tone={site.tone} word={stateText(site)} /></td>
+          {@render dots(site.syncers)}
+          <td class="numeric">{count(site.peer?.copies)}</td>
+          <td class="numeric">{delayText(site.inward)}</td>
+          <td class="numeric">{delayText(site.outward)}</td>
         </tr>
       {/each}
     </tbody>
   </table>
 </div>
-{#if rows.length > 0}
-  <div class="scroll-x">
-    <table>
-      <caption class="spoken">{t('ui.topology.links')}</caption>
-      <thead>
-        <tr>
-          <th scope="col">{t('ui.column.link')}</th>
-          <th scope="col">{t('ui.column.state')}</th>
-          <th scope="col" class="numeric">{t('ui.column.p50')}</th>
-          <th scope="col" class="numeric ample">{t('ui.column.p99')}</th>
-          <th scope="col" class="numeric ample">{t('ui.column.worst')}</th>
-          <th scope="col" class="numeric wide">{t('ui.column.instances')}</th>
-          <th scope="col" class="wide">{t('ui.column.since')}</th>
-          <th scope="col">{t('ui.column.reason')}</th>
-        </tr>
-      </thead>
-      <tbody>
-        {#each rows as { link, isOurs } (`${link.from}>${link.to}`)}
-          {@const look = stale ? 'unknown' : linkStyleOf(link)}
-          {@const delay = (ms: number | undefined, errorMs: number | undefined) =>
-            ms === undefined || look !== 'measured' ? '–' : formatLag(ms, errorMs, language.locale)}
-          <tr>
-            <th scope="row">
-              {#if isOurs}
-                <a href={formatRoute({ page: 'link', query: { from: link.from, to: link.to } })}
-                  >{link.from} → {link.to}</a
-                >
-              {:else}
-                {link.from} → {link.to}
-              {/if}
-            </th>
-            <td>
-              <StateBadge
-                tone={toneOfStyle(look)}
-                word={stateLabel(stale ? 'unknown' : link.state)}
-              />
-            </td>
-            <td class="numeric">{delay(link.lag?.p50Ms, link.lag?.p50ErrorMs)}</td>
-            <td class="numeric ample">{delay(link.lag?.p99Ms, link.lag?.p99ErrorMs)}</td>
-            <td class="numeric ample">{delay(link.lag?.worstMs, link.lag?.worstErrorMs)}</td>
-            <td class="numeric wide"
-              >{link.instances === undefined ? '–' : count(link.instances)}</td
-            >
-            <td class="wide"><Time timeMs={link.sinceMs} as="age" brief /></td>
-            <td class="words">{plainReason(link.reason, t)}</td>
-          </tr>
-        {/each}
-      </tbody>
-    </table>
-  </div>
-{/if}
+
+<style>
+  a {
+    margin-inline-end: var(--space-1);
+  }
+  .about {
+    display: inline-block;
+  }
+</style>

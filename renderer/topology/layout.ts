@@ -1,129 +1,164 @@
-// Computes the positions of the clusters with a force simulation. The same names always give the same
-// positions, so that a reload does not move anything.
+// The places of the topology: a pure function of names, relays and the width. README.md has the rules.
 
-import { forceCollide, forceLink, forceManyBody, forceSimulation, forceX, forceY } from 'd3-force';
+import { fanOut, middleOf, spread, type Rect } from './geometry.ts';
+import { groupsLayout } from './group-layout.ts';
+import {
+  familiesOf,
+  lowBox,
+  margin,
+  ownBox,
+  usualHeight,
+  withLines,
+  type Family,
+  type Layout,
+  type LayoutInput,
+  type PlacedSite,
+} from './placement.ts';
 
-export interface Point {
-  readonly x: number;
-  readonly y: number;
+/** With more sites, most of them are squares. */
+const maxBoxes = 20;
+/** In a wider window, the picture is centred. */
+const maxWidth = 1_012;
+const largeBox = { width: 222, height: 88, step: 116 } as const;
+const perColumn = 3;
+/** The level end of a line that carries delays, and the least room for such a line. */
+const delaysLength = 78;
+const minGap = 118;
+const maxGap = 240;
+/** Of a site behind a relay, in a list. */
+const indent = 30;
+
+export function layoutOf(given: LayoutInput): Layout {
+  if (given.sites.length > maxBoxes) return groupsLayout(given);
+  const input = { ...given, width: Math.min(given.width, maxWidth) };
+  if (input.sites.length < 2) return pairLayout(input);
+  const families = familiesOf(input.sites);
+  return columnsLayout(input, families) ?? listsLayout(input, families);
 }
 
-/** Space that one cluster's box takes, pixels. */
-export const clusterBox = { width: 176, height: 68 };
-/** More clusters than this are shown as a grid (SiteGrid.svelte): their arrows would hide each other. */
-export const maxRoomyCount = 10;
+function pairLayout({ sites: [site], width }: LayoutInput): Layout {
+  const [size, gap, height] = [{ width: 208, height: 88 }, 134, 232];
+  const y = (height - size.height) / 2;
+  const own = { ...size, x: Math.round((width - gap) / 2) - size.width, y };
+  const box = { ...size, x: own.x + size.width + gap, y };
+  const start = { x: own.x + size.width, y: height / 2 };
+  // The curve is straight. Its middle, where a sign may stand, is left of the delays.
+  const line = { start, end: { ...start, x: box.x }, curve: [start.x + 10, start.x + 38] } as const;
+  const frame = { kind: 'pair', width, height, own, groups: [] } as const;
+  if (site === undefined) return { ...frame, sites: [], vacancy: { box, line } };
+  const delays = { x: start.x + gap / 2, y: start.y };
+  return { ...frame, sites: [{ name: site.name, box, line, delays }] };
+}
 
-const rounds = 300;
+/** Returns the layout with large boxes, or `undefined` if the sites do not fit into it. */
+function columnsLayout(input: LayoutInput, families: readonly Family[]): Layout | undefined {
+  const { width } = input;
+  const relayed = input.sites.length - families.length;
+  const isCentred = families.length > perColumn;
+  const fits = isCentred ? relayed === 0 && families.length <= 2 * perColumn : relayed <= perColumn;
+  const columns = isCentred || relayed > 0 ? 2 : 1;
+  const ownWidth = 204;
+  const boxesWidth = ownWidth + columns * largeBox.width;
+  const gap = Math.min(maxGap, Math.floor((width - 56 - boxesWidth) / columns));
+  if (!fits || gap < minGap) return undefined;
 
-/** Returns a position for every cluster, around the origin. `own` is kept at the middle. */
-export function layOut(names: readonly string[], own: string): ReadonlyMap<string, Point> {
-  const sorted = [...names].sort();
-  if (sorted.length <= 2) return pair(sorted, own);
-  // Boxes are wide and collisions are round: the forces work in a space in which a box with its
-  // margin is a square, so that boxes pack as tightly below each other as beside each other.
-  const square = clusterBox.width + 84;
-  const flatness = square / (clusterBox.height + 56);
-  const radius = (square * Math.sqrt(sorted.length)) / 2;
-  const others = sorted.filter((name) => name !== own);
-  const nodes = sorted.map((name) => {
-    // Places the others in a circle around our cluster.
-    const angle = Math.PI + (2 * Math.PI * others.indexOf(name)) / others.length;
-    return name === own
-      ? { name, x: 0, y: 0, fx: 0, fy: 0 }
-      : { name, x: radius * Math.cos(angle), y: radius * Math.sin(angle) };
-  });
-  const links = nodes
-    .filter(({ name }) => name !== own)
-    .map(({ name }) => ({ source: own, target: name }));
-  const simulation = forceSimulation(nodes)
-    .force('charge', forceManyBody().strength(-300))
-    .force('collide', forceCollide(square * 0.6).iterations(4))
-    .force('x', forceX(0).strength(0.05))
-    .force('y', forceY(0).strength(0.09))
-    .stop();
-  if (nodes.some(({ name }) => name === own)) {
-    simulation.force(
-      'link',
-      forceLink<(typeof nodes)[number], { source: string; target: string }>(links)
-        .id(({ name }) => name)
-        .distance(square * 1.35)
-        .strength(0.2),
-    );
+  const left = Math.round((width - boxesWidth - columns * gap) / 2);
+  const step = largeBox.width + gap;
+  const own = ownBox(input, isCentred ? left + step : left, ownWidth, usualHeight);
+  const right = own.x + ownWidth + gap;
+  const frame = { kind: 'columns', width, height: usualHeight, own, groups: [] } as const;
+  if (isCentred) {
+    const names = families.map(({ name }) => name);
+    const half = Math.ceil(names.length / 2);
+    const sides = [column(names.slice(0, half), left), column(names.slice(half), right)];
+    return { ...frame, sites: sides.flatMap((side) => connect(own, side)) };
   }
-  simulation.tick(rounds);
-  return new Map(nodes.map(({ name, x, y }) => [name, { x, y: y / flatness }]));
-}
-
-/** One or two clusters read best side by side, ours at the left. */
-function pair(names: readonly string[], own: string): ReadonlyMap<string, Point> {
-  if (names.length === 1) return new Map(names.map((name) => [name, { x: 0, y: 0 }]));
-  const ordered = [...names].sort((a, b) => Number(b === own) - Number(a === own));
-  return new Map(ordered.map((name, index) => [name, { x: index === 0 ? -180 : 180, y: 0 }]));
-}
-
-/** Smallest visible area, so that a few boxes are not enlarged to fill the window. */
-const leastFrame = { width: 420, height: 210 };
-
-/** Returns the rectangle that holds all boxes, with a margin. */
-export function frame(places: readonly Point[]): {
-  readonly x: number;
-  readonly y: number;
-  readonly width: number;
-  readonly height: number;
-} {
-  const [x, width] = span(
-    places.map((place) => place.x),
-    clusterBox.width,
-    leastFrame.width,
+  const ordered = relaysInMiddle(families);
+  const direct = column(
+    ordered.map(({ name }) => name),
+    right,
   );
-  const [y, height] = span(
-    places.map((place) => place.y),
-    clusterBox.height,
-    leastFrame.height,
+  const far = column(
+    ordered.flatMap(({ behind }) => behind),
+    right + step,
   );
-  return { x, y, width, height };
+  const sites = connect(own, direct).flatMap((site, index) => {
+    const behind = far.filter(({ name }) => ordered[index]?.behind.includes(name));
+    return [site, ...connect(site.box, behind, 33)];
+  });
+  return { ...frame, sites };
 }
 
-/** Where it begins and how long it is: all boxes with a margin, around their middle. */
-function span(middles: readonly number[], size: number, least: number): readonly [number, number] {
-  const margin = 20;
-  const first = middles.length === 0 ? 0 : Math.min(...middles);
-  const last = middles.length === 0 ? 0 : Math.max(...middles);
-  const length = Math.max(least, last - first + size + 2 * margin);
-  return [(first + last - length) / 2, length];
+function relaysInMiddle(families: readonly Family[]): Family[] {
+  const others = families.filter(({ behind }) => behind.length === 0);
+  const relays = families.filter(({ behind }) => behind.length > 0);
+  return others.toSpliced(Math.ceil(others.length / 2), 0, ...relays);
 }
 
-/** One arrow: from the border of one box to the border of the other, beside the line of its twin. */
-export interface Arrow {
-  readonly from: Point;
-  readonly to: Point;
-  readonly middle: Point;
+type Unconnected = Pick<PlacedSite, 'name' | 'box'>;
+
+function column(names: readonly string[], x: number): Unconnected[] {
+  const { width, height, step } = largeBox;
+  const top = (usualHeight - height - (names.length - 1) * step) / 2;
+  return names.map((name, index) => ({ name, box: { x, y: top + index * step, width, height } }));
 }
 
-/** Half the distance between the two directions of a pair, pixels. */
-const aside = 9;
-
-export function arrow(from: Point, to: Point): Arrow {
-  const dx = to.x - from.x;
-  const dy = to.y - from.y;
-  const length = Math.hypot(dx, dy) || 1;
-  const side = { x: (-dy / length) * aside, y: (dx / length) * aside };
-  const start = edgePoint(from, to);
-  const end = edgePoint(to, from);
-  const moved = ({ x, y }: Point): Point => ({ x: x + side.x, y: y + side.y });
-  const a = moved(start);
-  const b = moved(end);
-  return { from: a, to: b, middle: { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 } };
+function connect(from: Rect, sites: readonly Unconnected[], portStep = 58): PlacedSite[] {
+  const boxes = sites.map(({ box }) => box);
+  const lines = fanOut(from, boxes, spread(sites.length, portStep), delaysLength);
+  return withLines(sites, lines).map((site) => {
+    const { start, end } = site.line;
+    const x = end.x - Math.sign(end.x - start.x) * (delaysLength / 2 + 7);
+    return { ...site, delays: { x, y: end.y } };
+  });
 }
 
-/** Where the line from the middle of a box towards `other` leaves the box. */
-function edgePoint(from: Point, other: Point): Point {
-  const dx = other.x - from.x;
-  const dy = other.y - from.y;
-  const scale = Math.min(
-    dx === 0 ? Number.POSITIVE_INFINITY : (clusterBox.width / 2 + 4) / Math.abs(dx),
-    dy === 0 ? Number.POSITIVE_INFINITY : (clusterBox.height / 2 + 4) / Math.abs(dy),
-    0.5,
-  );
-  return { x: from.x + dx * scale, y: from.y + dy * scale };
+/** This site in the centre, and the others down its left and then down its right. */
+function listsLayout(input: LayoutInput, families: readonly Family[]): Layout {
+  const { width } = input;
+  const sides = halves(families);
+  const rows = Math.max(...sides.map(rowsOf));
+  const height = Math.max(usualHeight, 2 * margin + lowBox.height + (rows - 1) * lowBox.step);
+  const ownWidth = 196;
+  const own = ownBox(input, Math.round((width - ownWidth) / 2), ownWidth, height);
+  const edge = width < 900 ? margin : 24;
+  const boxWidth = Math.min(lowBox.width, own.x - edge - 48);
+
+  const sites = sides.flatMap((side, index) => {
+    const isLeft = index === 0;
+    const x = isLeft ? edge : width - edge - boxWidth;
+    let y = Math.round((height - lowBox.height - (rowsOf(side) - 1) * lowBox.step) / 2);
+    const heads = side.map(({ name, behind }) => {
+      const box = { x, y, width: boxWidth, height: lowBox.height };
+      y += (1 + behind.length) * lowBox.step;
+      return { name, box };
+    });
+    const boxes = heads.map(({ box }) => box);
+    const offsets = boxes.map((box) => ((middleOf(box) - middleOf(own)) * 22) / lowBox.step);
+    return withLines(heads, fanOut(own, boxes, offsets)).flatMap((head, at) => [
+      head,
+      ...(side[at]?.behind ?? []).map((name, row) => below(head.box, name, row, isLeft)),
+    ]);
+  });
+  return { kind: 'lists', width, height, own, sites, groups: [] };
+}
+
+/** Places a site below its relay, indented on the side that faces this site. */
+function below(relay: Rect, name: string, row: number, isLeft: boolean): PlacedSite {
+  const y = relay.y + (row + 1) * lowBox.step;
+  const box = { ...relay, x: isLeft ? relay.x : relay.x + indent, y, width: relay.width - indent };
+  const end = { x: isLeft ? box.x + box.width : box.x, y: middleOf(box) };
+  const start = { x: end.x + (isLeft ? 17 : -17), y: relay.y + relay.height };
+  return { name, box, line: { start, end } };
+}
+
+function rowsOf(families: readonly Family[]): number {
+  return families.reduce((sum, { behind }) => sum + 1 + behind.length, 0);
+}
+
+/** Cuts the list where the longer part is shortest. A relay keeps its sites. */
+function halves(families: readonly Family[]): readonly (readonly Family[])[] {
+  const cuts = families.map((_, at) => [families.slice(0, at + 1), families.slice(at + 1)]);
+  const longer = (sides: readonly Family[][]): number => Math.max(...sides.map(rowsOf));
+  return cuts.reduce((best, cut) => (longer(cut) <= longer(best) ? cut : best));
 }

@@ -1,0 +1,206 @@
+// The state of this site in one headline, with its cause or consequence and the one thing to do about it. The page, the
+// tray and the command line all show these words.
+
+import type { Condition, State, Text } from './gen/syncer/control/v1/control.ts';
+import { textOf } from './health.ts';
+import {
+  isInTrouble,
+  siteStates,
+  worstFirst,
+  type SiteState,
+  type SiteTone,
+} from './site-state.ts';
+
+/** What a person can do about a condition or a verdict. */
+export interface Action {
+  readonly do: 'review' | 'resume' | 'stop-waiting' | 'diagnose' | 'site' | 'syncers' | 'settings';
+  /** Empty: all sites, or none. */
+  readonly site: string;
+}
+
+export interface Verdict {
+  readonly tone: SiteTone;
+  readonly headline: Text;
+  /** Whole sentences. */
+  readonly detail: readonly Text[];
+  readonly action?: Action | undefined;
+}
+
+/** Returns the verdict: first what stops this site, then what waits for a person, then what mends itself. */
+export function verdictOf(state: State, sites = siteStates(state)): Verdict {
+  const conditions = state.summary?.conditions ?? [];
+  const find = (code: string) => conditions.find((one) => one.code === code);
+  if (state.summary === undefined || state.summary.overall === 'starting') {
+    const detail = [textOf('health.verdict.starting-detail')];
+    return { tone: 'busy', headline: textOf('health.verdict.starting'), detail };
+  }
+  const fault =
+    conditions.find(({ code }) => code.startsWith('registry-')) ??
+    conditions.find(({ code, severity }) => severity === 'error' && !code.startsWith('peer-'));
+  if (fault !== undefined) {
+    const headline = textOf('health.verdict.fault', { topic: topicOf(fault.code) });
+    return about(fault, fault.severity === 'error' ? 'bad' : 'warn', headline);
+  }
+  const holding = sites.filter(({ peer }) => peer !== undefined && peer.held > 0);
+  if (holding.length > 0) return heldVerdict(holding);
+  const halt = find('withdrawn') ?? find('paused-all');
+  if (halt !== undefined) {
+    const word = halt.code === 'withdrawn' ? 'withdrawn' : 'paused';
+    return about(halt, 'paused', textOf(`health.verdict.${word}`));
+  }
+  return sitesVerdict(sites, conditions);
+}
+
+/** Returns what resolves or explains a condition, if the page or the tray has anything for it. */
+export function actionOf({ code, subject, severity }: Condition): Action | undefined {
+  switch (code) {
+    case 'held-removals':
+      return { do: 'review', site: '' };
+    case 'paused-all':
+    case 'peer-paused':
+      return { do: 'resume', site: subject };
+    case 'registry-waiting-for-owners':
+    case 'registry-suspicious-loss':
+      return { do: 'stop-waiting', site: '' };
+    case 'no-leader':
+    case 'etcd-away':
+    case 'replica-failed':
+      return { do: 'syncers', site: '' };
+    case 'peer-origin-unknown':
+    case 'peer-too-large':
+    case 'refused-there':
+    case 'backlog-there':
+    case 'link-between':
+      return { do: 'site', site: subject };
+    default:
+      if (severity === 'info') return undefined;
+      return { do: code.startsWith('config-') ? 'settings' : 'diagnose', site: '' };
+  }
+}
+
+/** Sites that were stopped on purpose are not counted as missing. */
+export function expectedSites(sites: readonly SiteState[]): readonly SiteState[] {
+  return sites.filter(({ tone }) => tone !== 'off');
+}
+
+function about(condition: Condition, tone: SiteTone, headline: Text): Verdict {
+  const detail = condition.text === undefined ? [] : [condition.text];
+  return { tone, headline, detail, action: actionOf(condition) };
+}
+
+/** Branches of `health.verdict.fault`. Only one says that the registry does not answer. */
+const topics: readonly (readonly [RegExp, string])[] = [
+  [/^registry-unreachable$/, 'registry_down'],
+  [/^registry-refused-rights$/, 'registry_refuses'],
+  [/^registry-(waiting-for-owners|suspicious-loss|differing-nodes)$/, 'registry_incomplete'],
+  [/^registry-replaced$/, 'registry_replaced'],
+  [/^registry-/, 'registry'],
+  [/^no-leader$/, 'no_leader'],
+  [/^etcd-away$/, 'etcd'],
+  [/^join-/, 'join'],
+  [/^pool-expelled$/, 'expelled'],
+  [/^pool-waiting$/, 'invitation'],
+  [/^name-|^pool-name-conflict$/, 'name'],
+  [/^leases-late$/, 'leases'],
+  [/^store-trouble$/, 'store'],
+  [/^certificate-/, 'certificate'],
+];
+
+function topicOf(code: string): string {
+  return topics.find(([pattern]) => pattern.test(code))?.[1] ?? 'other';
+}
+
+function heldVerdict(holding: readonly SiteState[]): Verdict {
+  const count = holding.reduce((sum, { peer }) => sum + (peer?.held ?? 0), 0);
+  const values = { count, sites: holding.length, site: holding[0]?.name ?? '' };
+  return {
+    tone: 'held',
+    headline: textOf('health.verdict.held', values),
+    detail: [textOf('health.verdict.held-detail', values)],
+    action: { do: 'review', site: '' },
+  };
+}
+
+function sitesVerdict(sites: readonly SiteState[], conditions: readonly Condition[]): Verdict {
+  const expected = expectedSites(sites);
+  const good = expected.filter(({ kind }) => kind === 'in-sync');
+  const counts = { good: good.length, total: expected.length };
+  const troubled = worstFirst(expected.filter(isInTrouble));
+  const [worst] = troubled;
+  if (worst !== undefined) return troubleVerdict(worst, troubled, counts, conditions);
+  const warning = conditions.find(({ severity }) => severity !== 'info');
+  if (good.length < expected.length) {
+    const detail = [warning?.text ?? textOf('health.verdict.partly-detail', counts)];
+    const headline = textOf('health.verdict.catching-up');
+    return { tone: 'busy', headline, detail };
+  }
+  if (warning !== undefined) {
+    return about(warning, 'warn', textOf('health.verdict.warning', counts));
+  }
+  const stopped = sites.length - expected.length;
+  const absent = stopped === 0 ? [] : [textOf('health.verdict.stopped-detail', { count: stopped })];
+  if (expected.length === 0) {
+    const headline = textOf(`health.verdict.${stopped === 0 ? 'alone' : 'all-stopped'}`);
+    return { tone: 'off', headline, detail: absent };
+  }
+  const headline = textOf('health.verdict.in-sync', {
+    count: good.length,
+    all: String(stopped === 0),
+  });
+  return { tone: 'good', headline, detail: stopped === 0 ? inSyncDetail(good) : absent };
+}
+
+function troubleVerdict(
+  worst: SiteState,
+  troubled: readonly SiteState[],
+  counts: Readonly<Record<'good' | 'total', number>>,
+  conditions: readonly Condition[],
+): Verdict {
+  const { name: site, tone, kind } = worst;
+  const cause = conditions.find(({ subject, code }) => subject === site && code !== 'link-between');
+  const action: Action = (cause && actionOf(cause)) ?? { do: 'site', site };
+  const detail = [cause?.text ?? textOf('health.verdict.site-detail', { site, state: worst.text })];
+  const silent = troubled.filter((one) => one.tone === 'silent').length;
+  if (tone === 'silent' && silent > 1) {
+    const values = { count: silent, total: counts.total };
+    const headline = textOf('health.verdict.silent', values);
+    return { tone, headline, detail: [textOf('health.verdict.silent-detail', values)], action };
+  }
+  const headline =
+    troubled.length === 1
+      ? textOf('health.verdict.site', { site, kind: kind.replaceAll('-', '_') })
+      : textOf('health.sentence.partly', counts);
+  return { tone, headline, detail, action };
+}
+
+function inSyncDetail(sites: readonly SiteState[]): readonly Text[] {
+  const missing = sites.reduce(
+    (sum, { peer }) => sum + (peer?.differences ?? 0) + (peer?.leftOut ?? 0),
+    0,
+  );
+  const proven = sites.flatMap(({ peer }) => peer?.provenEqualMs ?? []);
+  const since = { elapsedSinceMs: Math.min(...proven) };
+  return [
+    textOf('health.verdict.in-sync-detail', { missing }),
+    ...(proven.length < sites.length ? [] : [textOf('health.verdict.compared', { since })]),
+  ];
+}
+
+/** Returns the page for an action, as it stands after `#/`. The overview has the buttons of those that send a request. */
+export function routeOfAction(action: Action): string {
+  switch (action.do) {
+    case 'review':
+      return 'held';
+    case 'diagnose':
+      return 'diagnostics';
+    case 'site':
+      return `site?${new URLSearchParams({ name: action.site }).toString()}`;
+    case 'syncers':
+      return 'replicas';
+    case 'settings':
+      return 'settings';
+    case 'resume':
+    case 'stop-waiting':
+      return 'overview';
+  }
+}

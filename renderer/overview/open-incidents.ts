@@ -1,0 +1,54 @@
+// Turns conditions into the rows of open incidents.
+
+import type { Condition, Peer, Text } from '../../proto/gen/syncer/control/v1/control.ts';
+import { textOf } from '../../proto/health.ts';
+import type { SiteState } from '../../proto/site-state.ts';
+import type { Tone } from '../components/tone.ts';
+
+interface OpenIncident {
+  readonly condition: Condition;
+  readonly tone: Tone;
+  readonly word: Text;
+  /** Empty if it is about this site, or about several. */
+  readonly site: string;
+}
+
+/** Conditions that are shown like the state of a site. Others are shown by their severity. */
+const states: Readonly<Record<string, readonly [Tone, SiteState['kind']]>> = {
+  'held-removals': ['held', 'held'],
+  'peer-silent': ['silent', 'silent'],
+  'peer-overdue': ['silent', 'silent'],
+  'peer-connecting': ['silent', 'unreachable'],
+  'peer-stale': ['unknown', 'unknown'],
+  'peer-paused': ['paused', 'paused'],
+  'paused-all': ['paused', 'paused'],
+  'paused-there': ['paused', 'paused-there'],
+  'peer-away': ['off', 'away'],
+  'peer-left': ['off', 'left'],
+};
+
+/** Returns errors first, then what waits for a decision, then the rest in the daemon's order. */
+export function openIncidents(
+  conditions: readonly Condition[],
+  peers: readonly Pick<Peer, 'cluster'>[],
+): readonly OpenIncident[] {
+  const names = new Set(peers.map(({ cluster }) => cluster));
+  const rank = ({ code, severity }: Condition): number =>
+    severity === 'error' ? 0 : code === 'held-removals' ? 1 : 2;
+  return conditions
+    .filter(({ text }) => text !== undefined)
+    .sort((a, b) => rank(a) - rank(b))
+    .map((condition) => {
+      const site = names.has(condition.subject) ? condition.subject : '';
+      return { condition, site, ...lookOf(condition) };
+    });
+}
+
+function lookOf({ code, severity }: Condition): Pick<OpenIncident, 'tone' | 'word'> {
+  const state = states[code];
+  if (state !== undefined) return { tone: state[0], word: textOf(`health.site.word.${state[1]}`) };
+  if (code === 'link-between') return { tone: 'warn', word: textOf('ui.overview.link-broken') };
+  if (severity === 'error') return { tone: 'bad', word: textOf('ui.state.error') };
+  if (severity === 'warning') return { tone: 'warn', word: textOf('ui.state.warning') };
+  return { tone: 'off', word: textOf('ui.state.info') };
+}

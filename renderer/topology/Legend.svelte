@@ -1,0 +1,65 @@
+<!-- Explains the marks that the picture has at the moment. -->
+<script lang="ts">
+  import type { SiteState, Syncer } from '../../proto/site-state.ts';
+  import SyncerDots from '../components/SyncerDots.svelte';
+  import { language } from '../lib/language.svelte.ts';
+  import { lookOf, type LineLook } from './line-look.ts';
+  import LinkLine from './LinkLine.svelte';
+  import type { Layout } from './placement.ts';
+
+  interface Props {
+    own: string;
+    ownSyncers: readonly Syncer[];
+    sites: readonly SiteState[];
+    kind: Layout['kind'];
+  }
+  const { own, ownSyncers, sites, kind }: Props = $props();
+  const { t } = language;
+  const sample = { start: { x: 0, y: 4 }, end: { x: 30, y: 4 }, curve: [10, 20] } as const;
+  const heads = $derived(
+    new Set(
+      sites
+        .map((site) => lookOf([site]))
+        .map(({ arrivesHere, arrivesThere }) => Number(arrivesHere) + Number(arrivesThere)),
+    ),
+  );
+  const syncers = $derived([...ownSyncers, ...sites.flatMap((site) => site.syncers)]);
+</script>
+
+{#snippet line(look: Omit<LineLook, 'tone'>, text: string)}
+  <span class="row tight">
+    <svg width="30" height="8" aria-hidden="true">
+      <LinkLine line={sample} look={{ ...look, tone: undefined }} />
+    </svg>
+    {text}
+  </span>
+{/snippet}
+{#snippet dot(leads: boolean, answers: boolean, text: string)}
+  <span class="row tight">
+    <SyncerDots syncers={[{ name: '', leads, answers }]} decorative />{text}
+  </span>
+{/snippet}
+
+{#if heads.has(2)}
+  {@render line({ arrivesHere: true, arrivesThere: true }, t('ui.topology.legend.both'))}
+{:else if heads.has(1)}
+  {@render line({ arrivesHere: false, arrivesThere: true }, t('ui.topology.legend.one'))}
+{/if}
+{#if heads.has(0)}
+  {@render line({ arrivesHere: false, arrivesThere: false }, t('ui.topology.legend.none'))}
+{/if}
+{#if syncers.some(({ leads }) => leads)}
+  {@render dot(true, true, t('ui.topology.legend.leader'))}
+{/if}
+{@render dot(false, true, t('ui.topology.legend.syncer'))}
+{#if syncers.some(({ answers }) => !answers)}
+  {@render dot(false, false, t('ui.topology.legend.silent'))}
+{/if}
+{#if kind === 'lists'}
+  <span><span class="second">{t('ui.topology.in')}</span> {t('ui.topology.to', { own })}</span>
+  <span><span class="second">{t('ui.topology.out')}</span> {t('ui.topology.from', { own })}</span>
+{:else if kind === 'groups'}
+  <span>{t('ui.topology.legend.square')}</span>
+{:else if sites.length > 0}
+  <span>{t('ui.topology.legend.delays', { own })}</span>
+{/if}

@@ -1,0 +1,123 @@
+<!-- The box of this site: its registry, what it shares, and its syncers. -->
+<script lang="ts">
+  import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { ownSyncers, type Syncer } from '../../proto/site-state.ts';
+  import Name from '../components/Name.svelte';
+  import StateBadge from '../components/StateBadge.svelte';
+  import SyncerDots from '../components/SyncerDots.svelte';
+  import { countedHere } from '../lib/counted-here.ts';
+  import { formatCount } from '../lib/format.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { formatRoute } from '../lib/router.svelte.ts';
+  import Box from './Box.svelte';
+  import BoxHead from './BoxHead.svelte';
+  import type { Rect } from './geometry.ts';
+  import { ownStanding } from './own-standing.ts';
+  import { registryText } from './site-words.ts';
+
+  interface Props {
+    state: State;
+    at: Rect;
+    isOutdated: boolean;
+    /** As high as the box of another site. */
+    isSmall: boolean;
+  }
+  const { state, at, isOutdated, isSmall }: Props = $props();
+  const { t } = language;
+  const maxRows = 3;
+  const syncers = $derived(ownSyncers(state));
+  const standing = $derived(ownStanding(state, isOutdated));
+  const isTroubled = $derived(standing.tone !== 'good' && standing.tone !== 'off');
+  const instances = $derived(countedHere(state.figures?.nativeInstances));
+  const rows = $derived(state.identity?.oneMayFail === undefined ? 1 : maxRows);
+  const listed = $derived(syncers.length > rows ? syncers.slice(0, rows - 1) : syncers);
+
+  const count = (value: number | undefined): string =>
+    value === undefined ? '–' : formatCount(value, language.locale);
+  function roleOf({ leads, answers }: Syncer): string {
+    if (isOutdated) return '–';
+    const role = !answers ? 'silent' : leads ? 'leads' : syncers.length > 1 ? 'ready' : 'runs';
+    return t('ui.topology.role', { role });
+  }
+</script>
+
+{#snippet badge()}
+  <StateBadge tone={standing.tone} word={t('ui.topology.own', { kind: standing.kind })} />
+{/snippet}
+
+<Box {at} kind="own" href={formatRoute({ page: 'replicas', query: {} })}>
+  <BoxHead
+    own
+    name={state.identity?.cluster ?? ''}
+    kind={state.registry?.kind ?? ''}
+    about={`${registryText(state.registry?.kind)} ${state.registry?.version ?? ''}`}
+  />
+  {#if !isSmall}
+    <div class="counts">
+      <b class="num">{count(instances)}</b>
+      <span class="small quiet">{t('ui.topology.instances', { count: instances ?? 0 })}</span>
+      <b class="num">{count(countedHere(state.figures?.exportedInstances))}</b>
+      <span class="small quiet">{t('ui.topology.shared')}</span>
+    </div>
+    <div class="syncers small second" style:--rows={rows}>
+      {#each listed as syncer (syncer.name)}
+        <div class="row tight">
+          <SyncerDots syncers={[syncer]} decorative />
+          <span class="name" title={syncer.name}><Name text={syncer.name} /></span>
+          <span class="quiet">{roleOf(syncer)}</span>
+        </div>
+      {/each}
+      {#if listed.length < syncers.length}
+        <div class="row tight">
+          <SyncerDots syncers={syncers.slice(listed.length)} />
+          {t('ui.topology.syncers', { count: syncers.length - listed.length })}
+        </div>
+      {/if}
+    </div>
+  {/if}
+  <div class="foot row tight small">
+    {#if isSmall && !isTroubled}
+      <span class="quiet truncate">
+        {count(instances)}
+        {t('ui.topology.instances', { count: instances ?? 0 })}
+      </span>
+      <span class="quiet end">{t('ui.topology.syncers', { count: syncers.length })}</span>
+      <SyncerDots {syncers} />
+    {:else if standing.tone === 'off'}
+      <span class="quiet">{t('ui.topology.own', { kind: standing.kind })}</span>
+    {:else}{@render badge()}{/if}
+  </div>
+</Box>
+
+<style>
+  .counts,
+  .syncers,
+  .foot {
+    flex: none;
+    padding-inline: var(--space-3);
+    border-top: 1px solid var(--line);
+  }
+  .counts {
+    display: grid;
+    grid-auto-flow: column;
+    grid-template: auto auto / 1fr 1fr;
+    padding-block: 9px 10px;
+  }
+  b {
+    font: var(--type-heading);
+    font-variant-numeric: tabular-nums;
+  }
+  .syncers {
+    display: grid;
+    grid-template: repeat(var(--rows), 21px) / minmax(0, 1fr);
+    padding-block: 7px;
+  }
+  .name {
+    flex: 1;
+    min-width: 0;
+    overflow: hidden;
+  }
+  .foot {
+    height: 30px;
+  }
+</style>

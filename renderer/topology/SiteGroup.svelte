@@ -1,0 +1,122 @@
+<!-- Many sites as squares. A square in trouble becomes its sign, and a row below names the site. -->
+<script lang="ts">
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import type { SiteState } from '../../proto/site-state.ts';
+  import Name from '../components/Name.svelte';
+  import Sign from '../components/Sign.svelte';
+  import { formatDelay } from '../lib/format.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { formatRoute } from '../lib/router.svelte.ts';
+  import Box from './Box.svelte';
+  import { groupSizes } from './group-layout.ts';
+  import type { PlacedGroup } from './placement.ts';
+  import { siteLink, stateText } from './site-words.ts';
+
+  const { group, sites }: { group: PlacedGroup; sites: readonly SiteState[] } = $props();
+  const { t } = language;
+  const { head, inset, cell, cellRow, foot, row } = groupSizes;
+  const table = formatRoute({ page: 'overview', query: { view: 'table' } });
+  const title = $derived(
+    group.relay === undefined
+      ? t('ui.topology.direct-sites')
+      : t('ui.topology.through', { relay: group.relay }),
+  );
+  const summary = $derived.by(() => {
+    const good = sites.filter(({ kind }) => kind === 'in-sync').length;
+    const counts = t('ui.topology.group', {
+      good,
+      total: sites.length,
+      all: good === sites.length,
+    });
+    const delays = sites.flatMap(({ inward }) => inward.delayMs ?? []);
+    if (delays.length === 0 || group.box.width < 380) return counts;
+    const delay = formatDelay(Math.max(...delays), language.locale);
+    return `${counts} · ${t('ui.topology.slowest', { delay })}`;
+  });
+  const named = $derived(group.named.flatMap((one) => sites.filter(({ name }) => name === one)));
+</script>
+
+<Box at={group.box}>
+  <a class="head row" href={table} style:height="{head}px">
+    <b class="truncate" {title}>{title}</b>
+    <span class="small quiet end">{summary}</span>
+  </a>
+  <!-- The keyboard and screen readers reach these sites through the table. -->
+  <div
+    class="squares"
+    aria-hidden="true"
+    style:grid-template-columns="repeat({group.columns}, {cell}px)"
+    style:grid-auto-rows="{cellRow}px"
+    style:padding="0 {inset}px {foot}px"
+  >
+    {#each sites as site (site.name)}
+      <a href={siteLink(site.name)} tabindex="-1" title="{site.name}: {stateText(site)}">
+        {#if site.kind === 'in-sync'}<span></span>{:else}<Sign tone={site.tone} size={14} />{/if}
+      </a>
+    {/each}
+  </div>
+  {#each named as site (site.name)}
+    <a
+      class="named row small"
+      href={siteLink(site.name)}
+      data-tone={site.tone}
+      style:height="{row}px"
+    >
+      <Sign tone={site.tone} size={14} />
+      <b title={site.name}><Name text={site.name} /></b>
+      <span class="state toned medium truncate">{stateText(site)}</span>
+      <ChevronRight size={12} />
+    </a>
+  {/each}
+  {#if group.more > 0}
+    <a class="more row small medium" href={table} style:height="{row}px">
+      {t('ui.topology.more', { count: group.more })}
+    </a>
+  {/if}
+</Box>
+
+<style>
+  .row {
+    flex: none;
+    padding: 0 var(--space-3);
+    outline-offset: -2px;
+  }
+  .head,
+  .named {
+    color: var(--text);
+    text-decoration: none;
+  }
+  .row:hover b {
+    text-decoration: underline;
+  }
+  .squares {
+    display: grid;
+  }
+  .squares a {
+    display: grid;
+    place-items: center;
+  }
+  .squares span {
+    width: 12px;
+    height: 12px;
+    border: 6px solid var(--state-good-line);
+    border-radius: 3px;
+  }
+  .squares a:hover span {
+    border-color: var(--state-good);
+  }
+  .named,
+  .more {
+    border-top: 1px solid var(--line);
+  }
+  .named {
+    background: var(--tone-soft);
+  }
+  .named b {
+    max-width: 50%;
+    overflow: hidden;
+  }
+  .state {
+    flex: 1;
+  }
+</style>

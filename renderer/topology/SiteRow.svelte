@@ -1,0 +1,78 @@
+<!-- Another site in a low box. Trouble replaces its second line. -->
+<script lang="ts">
+  import { isInTrouble, type SiteState } from '../../proto/site-state.ts';
+  import Name from '../components/Name.svelte';
+  import Sign from '../components/Sign.svelte';
+  import SyncerDots from '../components/SyncerDots.svelte';
+  import { language } from '../lib/language.svelte.ts';
+  import Box from './Box.svelte';
+  import type { Rect } from './geometry.ts';
+  import { delayText, registryText, siteLink, stateText, summaryText } from './site-words.ts';
+
+  const { site, at, hasDelays }: { site: SiteState; at: Rect; hasDelays: boolean } = $props();
+  const { t } = language;
+  const text = $derived(stateText(site));
+  const about = $derived.by(() => {
+    if (!hasDelays) return summaryText(site);
+    const registry = registryText(site.peer?.registryKind);
+    if (site.relayFor === 0) return registry;
+    return `${registry} · ${t('ui.topology.relay-for', { count: site.relayFor })}`;
+  });
+  /** Two dashes would only take room from the reason for them. */
+  const isIdle = $derived(
+    isInTrouble(site) && [site.inward, site.outward].every((way) => delayText(way) === '–'),
+  );
+</script>
+
+<Box {at} kind="low" tone={site.tone} href={siteLink(site.name)}>
+  <Sign tone={site.tone} size={14} />
+  <div class="words">
+    <div class="title row tight">
+      <span class="name" class:trouble={isInTrouble(site)} title={site.name}>
+        <Name text={site.name} />
+      </span>
+      <SyncerDots syncers={site.syncers} />
+    </div>
+    {#if site.kind === 'in-sync'}
+      <div class="small quiet truncate"><span class="spoken">{text}</span> {about}</div>
+    {:else}
+      <div class="small medium toned truncate" title={text}>{text}</div>
+    {/if}
+  </div>
+  {#if !hasDelays}
+    {#if site.relayFor > 0}<span class="tag">{t('ui.topology.relay')}</span>{/if}
+  {:else if !isIdle}
+    <div class="delays small num">
+      <span class="quiet">{t('ui.topology.in')}</span>
+      <span class="second">{delayText(site.inward)}</span>
+      <span class="quiet">{t('ui.topology.out')}</span>
+      <span class="second">{delayText(site.outward)}</span>
+    </div>
+  {/if}
+</Box>
+
+<style>
+  .words {
+    flex: 1;
+    min-width: 0;
+  }
+  .title {
+    line-height: 18px;
+  }
+  .name {
+    min-width: 0;
+    overflow: hidden;
+    color: var(--text-second);
+    font-weight: 500;
+  }
+  .trouble {
+    color: var(--text);
+    font-weight: 600;
+  }
+  .delays {
+    display: grid;
+    grid-template-columns: auto minmax(44px, auto);
+    gap: 1px 6px;
+    text-align: end;
+  }
+</style>

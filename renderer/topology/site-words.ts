@@ -1,0 +1,35 @@
+// What the picture and its table say about a site.
+
+import { renderText } from '../../proto/health.ts';
+import type { Direction, SiteState } from '../../proto/site-state.ts';
+import { clock } from '../lib/daemon-state.svelte.ts';
+import { formatDelay } from '../lib/format.ts';
+import { registryLabel } from '../lib/labels.ts';
+import { language } from '../lib/language.svelte.ts';
+import { formatRoute } from '../lib/router.svelte.ts';
+
+export function siteLink(name: string): string {
+  return formatRoute({ page: 'site', query: { name } });
+}
+
+/** Reads the clock only for a text with a time in it, so that other sites are not drawn every second. */
+export function stateText({ text }: SiteState): string {
+  const hasTime = text.arguments.some(({ value }) => value?.$case === 'elapsedSinceMs');
+  return renderText(text, language.t, hasTime ? clock.daemonMs : clock.todayMs);
+}
+
+export function registryText(kind = ''): string {
+  return kind === '' ? language.t('ui.topology.kind-unknown') : registryLabel(kind);
+}
+
+/** `Nacos · 638 copies` */
+export function summaryText({ peer }: SiteState): string {
+  const registry = registryText(peer?.registryKind);
+  if (peer === undefined) return registry;
+  return `${registry} · ${language.t('ui.topology.copies', { count: peer.copies })}`;
+}
+
+export function delayText({ isPaused, delayMs }: Direction): string {
+  if (isPaused) return language.t('ui.topology.paused');
+  return delayMs === undefined ? '–' : formatDelay(delayMs, language.locale);
+}
