@@ -1,7 +1,7 @@
 // The state of this site in one headline, with its cause or consequence and the one thing to do about it. The page, the
 // tray and the command line all show these words.
 
-import type { Condition, State, Text } from './gen/syncer/control/v1/control.ts';
+import type { Condition, Peer, State, Text } from './gen/syncer/control/v1/control.ts';
 import { textOf } from './health.ts';
 import {
   isInTrouble,
@@ -38,11 +38,10 @@ export function verdictOf(state: State, sites = siteStates(state)): Verdict {
     conditions.find(({ code }) => code.startsWith('registry-')) ??
     conditions.find(({ code, severity }) => severity === 'error' && !code.startsWith('peer-'));
   if (fault !== undefined) {
-    const headline = textOf('health.verdict.fault', { topic: topicOf(fault.code) });
-    return about(fault, fault.severity === 'error' ? 'bad' : 'warn', headline);
+    return about(fault, fault.severity === 'error' ? 'bad' : 'warn', faultHeadline(fault));
   }
-  const holding = sites.filter(({ peer }) => peer !== undefined && peer.held > 0);
-  if (holding.length > 0) return heldVerdict(holding);
+  const peers = state.peers?.peers ?? [];
+  if (peers.some(({ held }) => held > 0)) return heldVerdict(peers);
   const halt = find('withdrawn') ?? find('paused-all');
   if (halt !== undefined) {
     const word = halt.code === 'withdrawn' ? 'withdrawn' : 'paused';
@@ -79,7 +78,7 @@ export function actionOf({ code, subject, severity }: Condition): Action | undef
 }
 
 /** Sites that were stopped on purpose are not counted as missing. */
-export function expectedSites(sites: readonly SiteState[]): readonly SiteState[] {
+function expectedSites(sites: readonly SiteState[]): readonly SiteState[] {
   return sites.filter(({ tone }) => tone !== 'off');
 }
 
@@ -106,13 +105,15 @@ const topics: readonly (readonly [RegExp, string])[] = [
   [/^certificate-/, 'certificate'],
 ];
 
-function topicOf(code: string): string {
-  return topics.find(([pattern]) => pattern.test(code))?.[1] ?? 'other';
+export function faultHeadline({ code }: Condition): Text {
+  const topic = topics.find(([pattern]) => pattern.test(code))?.[1] ?? 'other';
+  return textOf('health.verdict.fault', { topic });
 }
 
-function heldVerdict(holding: readonly SiteState[]): Verdict {
-  const count = holding.reduce((sum, { peer }) => sum + (peer?.held ?? 0), 0);
-  const values = { count, sites: holding.length, site: holding[0]?.name ?? '' };
+export function heldVerdict(peers: readonly Peer[]): Verdict {
+  const holding = peers.filter(({ held }) => held > 0);
+  const count = holding.reduce((sum, { held }) => sum + held, 0);
+  const values = { count, sites: holding.length, site: holding[0]?.cluster ?? '' };
   return {
     tone: 'held',
     headline: textOf('health.verdict.held', values),
@@ -141,7 +142,11 @@ function sitesVerdict(sites: readonly SiteState[], conditions: readonly Conditio
   const absent = stopped === 0 ? [] : [textOf('health.verdict.stopped-detail', { count: stopped })];
   if (expected.length === 0) {
     const headline = textOf(`health.verdict.${stopped === 0 ? 'alone' : 'all-stopped'}`);
-    return { tone: 'off', headline, detail: absent };
+    return {
+      tone: 'off',
+      headline,
+      detail: stopped === 0 ? [textOf('health.verdict.alone-detail')] : absent,
+    };
   }
   const headline = textOf('health.verdict.in-sync', {
     count: good.length,
@@ -160,9 +165,14 @@ function troubleVerdict(
   const cause = conditions.find(({ subject, code }) => subject === site && code !== 'link-between');
   const action: Action = (cause && actionOf(cause)) ?? { do: 'site', site };
   const detail = [cause?.text ?? textOf('health.verdict.site-detail', { site, state: worst.text })];
-  const silent = troubled.filter((one) => one.tone === 'silent').length;
-  if (tone === 'silent' && silent > 1) {
-    const values = { count: silent, total: counts.total };
+  const silent = troubled.filter((one) => one.tone === 'silent');
+  if (tone === 'silent' && silent.length > 1) {
+    const values = {
+      count: silent.length,
+      total: counts.total,
+      all: String(silent.length === counts.total),
+      copies: silent.reduce((sum, { peer }) => sum + (peer?.copies ?? 0), 0),
+    };
     const headline = textOf('health.verdict.silent', values);
     return { tone, headline, detail: [textOf('health.verdict.silent-detail', values)], action };
   }

@@ -115,6 +115,8 @@ export interface SyncStatus {
   readonly withdrawn?: boolean;
   /** Sites that a person has closed and that have not connected since. */
   readonly retired?: readonly string[];
+  /** All services of the registry. Their versions count as one. */
+  readonly serviceNames?: number;
   readonly nativeServices: number;
   readonly nativeInstances: number;
   readonly foreignServices: number;

@@ -11,12 +11,20 @@ export interface Cause {
   /** One notification a key. */
   readonly key: string;
   readonly category: Category;
-  /** Absent: the daemon's process. */
-  readonly condition?: Condition;
+  /** All of one kind, whichever sites they are about. Empty for the daemon's process. */
+  readonly conditions: readonly Condition[];
 }
 
 /** How long a problem must last. A lower value also reports short hiccups. */
 const lastsMs = 10_000;
+/** Sites of one outage fall silent one after the other. The notification waits for them, but no longer than this. */
+const gathersMs = 45_000;
+/** A notification is replaced when other sites are affected, once they have been the same for this long. */
+const replacesMs = 60_000;
+
+/** The key of all sites that cannot be heard. */
+export const outageKey = 'outage';
+const outageCodes = ['peer-silent', 'peer-connecting', 'peer-stale', 'peer-overdue'];
 
 /** Returns the category of a condition of proto/health.ts; `undefined`: not for a notification. */
 function categoryOf({ code, severity }: Condition): Category | undefined {
@@ -40,11 +48,13 @@ export function causesOf(
   conditions: readonly Condition[],
 ): readonly Cause[] {
   const isDown = process.state === 'failed' || unordered.has(process.reason);
-  const causes: Cause[] = isDown ? [{ key: 'process', category: 'daemon' }] : [];
-  for (const condition of conditions) {
-    const category = categoryOf(condition);
-    if (category === undefined) continue;
-    causes.push({ key: `${condition.code}/${condition.subject}`, category, condition });
+  const causes: Cause[] = isDown ? [{ key: 'process', category: 'daemon', conditions: [] }] : [];
+  const byKey = Map.groupBy(conditions, ({ code }) =>
+    outageCodes.includes(code) ? outageKey : code,
+  );
+  for (const [key, same] of byKey) {
+    const category = same[0] && categoryOf(same[0]);
+    if (category !== undefined) causes.push({ key, category, conditions: same });
   }
   return causes;
 }
@@ -67,31 +77,51 @@ export interface NoticePolicy {
   ): Notices;
 }
 
+/** A cause while it lasts. */
+interface Followed {
+  readonly startMs: number;
+  /** What it is about now, and since when. */
+  subjects: string;
+  changedMs: number;
+  /** What it was about when the person was notified. */
+  notified?: string;
+}
+
 export function createNoticePolicy(): NoticePolicy {
-  const since = new Map<string, number>();
-  const notified = new Set<string>();
+  const followed = new Map<string, Followed>();
   return {
     update(causes, wanted, quiet, nowMs) {
-      const keys = new Set(causes.map(({ key }) => key));
-      for (const key of since.keys()) if (!keys.has(key)) since.delete(key);
-      const close = [...notified].filter((key) => !keys.has(key));
-      for (const key of close) notified.delete(key);
+      const close: string[] = [];
+      for (const [key, { notified }] of followed) {
+        if (causes.some((cause) => cause.key === key)) continue;
+        followed.delete(key);
+        if (notified !== undefined) close.push(key);
+      }
       const show: Cause[] = [];
       let retryIntervalMs: number | undefined;
       for (const cause of causes) {
-        const { key, category } = cause;
-        const startMs = since.get(key) ?? nowMs;
-        since.set(key, startMs);
-        if (notified.has(key) || !wanted[category]) continue;
-        const leftMs = startMs + lastsMs - nowMs;
-        if (leftMs > 0) retryIntervalMs = Math.min(retryIntervalMs ?? leftMs, leftMs);
-        else {
-          notified.add(key);
-          // The person has already seen it in the window.
-          if (!quiet) show.push(cause);
+        const { key, category, conditions } = cause;
+        const subjects = JSON.stringify(conditions.map(({ subject }) => subject).sort());
+        const known = followed.get(key) ?? { startMs: nowMs, subjects, changedMs: nowMs };
+        followed.set(key, known);
+        if (known.subjects !== subjects) Object.assign(known, { subjects, changedMs: nowMs });
+        if (known.notified === subjects || !wanted[category]) continue;
+        const leftMs = dueMsOf(known) - nowMs;
+        if (leftMs > 0) {
+          retryIntervalMs = Math.min(retryIntervalMs ?? leftMs, leftMs);
+          continue;
         }
+        if (known.notified !== undefined) close.push(key);
+        known.notified = subjects;
+        // The person has already seen it in the window.
+        if (!quiet) show.push(cause);
       }
       return { show, close, retryIntervalMs };
     },
   };
+}
+
+function dueMsOf({ startMs, changedMs, notified }: Followed): number {
+  if (notified !== undefined) return changedMs + replacesMs;
+  return Math.min(changedMs + lastsMs, startMs + gathersMs);
 }

@@ -1,40 +1,90 @@
-// What a notification says, in one sentence, and the page that it opens.
+// What a notification says, and the page that it opens. It has no countdown, because it is not updated.
 
-import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { Condition, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderText, timeOfDay } from '../../proto/health.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Translate } from '../../proto/translate.ts';
+import { faultHeadline, heldVerdict, routeOfAction } from '../../proto/verdict.ts';
 import { wholeSentence } from '../tray/tray-view.ts';
-import type { Cause } from './notice-policy.ts';
+import { outageKey, type Cause } from './notice-policy.ts';
 
 interface Known {
-  readonly process: () => DaemonProcess;
-  readonly state: () => State | undefined;
+  readonly process: DaemonProcess;
+  readonly state: State | undefined;
 }
 
-/** Returns the sentence without a countdown, because a notification is not updated. */
-export function titleOf({ condition }: Cause, known: Known, t: Translate, nowMs: number): string {
-  if (condition?.text === undefined) {
-    return wholeSentence({ process: known.process(), state: known.state() }, t, nowMs);
+interface Words {
+  readonly title: string;
+  readonly body: string;
+}
+
+/** Desktops cut the body after two or three lines. */
+const maxNamed = 4;
+
+export function wordsOf(
+  { key, conditions }: Cause,
+  known: Known,
+  t: Translate,
+  nowMs: number,
+): Words {
+  const [first] = conditions;
+  if (first?.text === undefined) {
+    return { title: wholeSentence(known, t, nowMs), body: t('desktop.notice.process-body') };
   }
-  const { code, subject, sinceMs = nowMs, text } = condition;
+  const peers = known.state?.peers?.peers ?? [];
+  const sinceMs = Math.min(...conditions.map((one) => one.sinceMs ?? nowMs));
   const time = timeOfDay(sinceMs, t, nowMs);
-  if (code === 'peer-silent' || code === 'peer-connecting') {
-    return t('desktop.notice.silent', { subject, time });
+  if (key === outageKey) {
+    const silent = peers.filter(({ cluster }) =>
+      conditions.some(({ subject }) => subject === cluster),
+    );
+    const endMs = Math.min(...silent.map(({ expiresAtMs }) => expiresAtMs ?? Infinity));
+    const kept = t('desktop.notice.kept', {
+      copies: silent.reduce((sum, { copies }) => sum + copies, 0),
+      ends: endMs !== Infinity,
+      end: endMs === Infinity ? '' : timeOfDay(endMs, t, nowMs),
+    });
+    if (conditions.length === 1) {
+      return { title: t('desktop.notice.silent', { subject: first.subject, time }), body: kept };
+    }
+    const title = t('desktop.notice.outage', { count: conditions.length, time });
+    return { title, body: `${subjectsOf(conditions, t)} ${kept}` };
   }
-  if (code.startsWith('registry-')) return t('desktop.notice.registry', { time });
-  const [first = ''] = renderText(text, t, nowMs).split(/(?<=[.。])\s*(?=\p{Lu}|\p{Lo})/u);
-  return first;
+  if (key === 'held-removals') {
+    const { headline, detail } = heldVerdict(peers);
+    const body = detail.map((text) => renderText(text, t, nowMs)).join(' ');
+    return { title: renderText(headline, t, nowMs), body };
+  }
+  if (key.startsWith('registry-')) {
+    const title = renderText(faultHeadline(first), t, nowMs);
+    return { title, body: t('desktop.notice.registry-body', { time }) };
+  }
+  const [title = ''] = renderText(first.text, t, nowMs).split(/(?<=[.。])\s*(?=\p{Lu}|\p{Lo})/u);
+  const others = conditions.slice(1).filter(({ subject }) => subject !== first.subject);
+  const body = [
+    ...(others.length === 0 ? [] : [t('desktop.notice.also', { subjects: subjectsOf(others, t) })]),
+    ...(first.remedy === undefined ? [] : [renderText(first.remedy, t, nowMs)]),
+  ];
+  return { title, body: body.join(' ') };
+}
+
+function subjectsOf(conditions: readonly Condition[], t: Translate): string {
+  const names = conditions.map(({ subject }) => subject).sort();
+  return t('desktop.notice.subjects', {
+    named: names.slice(0, maxNamed).join(t('ui.app.list-separator')),
+    more: Math.max(0, names.length - maxNamed),
+  });
 }
 
 /** Returns the page that explains the problem and offers a solution. */
-export function routeOf({ category, condition }: Cause): string {
+export function routeOf({ category, conditions: [first, ...others] }: Cause): string {
   switch (category) {
     case 'held':
       return 'held';
     case 'peers':
-      return condition?.code.startsWith('peer-') === true
-        ? `clusters?cluster=${encodeURIComponent(condition.subject)}`
+      if (others.length > 0) return 'overview';
+      return first?.code.startsWith('peer-') === true
+        ? routeOfAction({ do: 'site', site: first.subject })
         : 'clusters';
     case 'registry':
       return 'diagnostics';

@@ -1,39 +1,18 @@
 // Derives the tray's icon, tooltip and menu from the state, as plain data.
 
-import type { Peer, State } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderSentence } from '../../proto/health.ts';
+import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { renderSentence, timeOfDay } from '../../proto/health.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
-import {
-  nextUpdateStep,
-  updateSentence,
-  type UpdateState,
-  type UpdateStep,
-} from '../../proto/ipc/update.ts';
+import { nextUpdateStep, updateSentence, type UpdateState } from '../../proto/ipc/update.ts';
+import { nextMorningMs } from '../../proto/next-morning.ts';
+import { siteStates } from '../../proto/site-state.ts';
 import type { MessageKey, Translate } from '../../proto/translate.ts';
+import { routeOfAction, verdictOf, type Action } from '../../proto/verdict.ts';
+import { midSentence, siteEntries } from './site-entries.ts';
+import { item, line, separator, submenu, type TrayEntry, type TrayIcon } from './tray-entry.ts';
 
-/** One shape each (build/icons/tray). */
-export type TrayIcon =
-  | 'starting'
-  | 'in-sync'
-  | 'catching-up'
-  | 'degraded'
-  | 'holding'
-  | 'paused'
-  | 'unknown'
-  | 'stopped'
-  | 'cannot-start';
-
-export type TrayAction =
-  | { readonly do: 'open'; readonly page: string }
-  | { readonly do: 'update'; readonly step: UpdateStep }
-  | { readonly do: 'pause' | 'resume' | 'start' | 'stop' | 'restart' }
-  | { readonly do: 'copy' | 'help' | 'about' | 'quit' };
-
-export type TrayEntry =
-  | { readonly kind: 'line'; readonly label: string }
-  | { readonly kind: 'separator' }
-  | { readonly kind: 'item'; readonly label: string; readonly action: TrayAction };
+export type { TrayAction, TrayEntry } from './tray-entry.ts';
 
 export interface TrayView {
   readonly icon: TrayIcon;
@@ -46,6 +25,8 @@ export interface Known {
   readonly process: DaemonProcess;
   /** `undefined`: the daemon does not answer. */
   readonly state: State | undefined;
+  /** The last state that the daemon has sent, also after it has stopped. */
+  readonly lastState?: State | undefined;
   /** The syncer runs on when this program is quit. */
   readonly goesOn?: boolean;
   readonly update?: UpdateState;
@@ -55,18 +36,14 @@ export interface Known {
 /** The page with the desktop program's own settings, its update and the policy. */
 export const desktopPage = 'settings?section=desktop';
 
-/** Sites in the menu. If there are more, those that need attention come first, and the rest are counted. */
-const largestPeerCount = 20;
-
 export function trayView(known: Known, t: Translate, nowMs: number): TrayView {
-  const sentence = wholeSentence(known, t, nowMs);
-  return { icon: iconOf(known), tooltip: sentence, menu: menuOf(known, sentence, t) };
+  return { icon: iconOf(known), ...menuOf(known, t, nowMs) };
 }
 
 /** Returns the daemon's own sentence if it answers, otherwise the state of its process. */
 export function wholeSentence({ process, state }: Known, t: Translate, nowMs: number): string {
   const clauses = state?.summary?.sentence ?? [];
-  if (isUp(process) && process.state !== 'degraded' && clauses.length > 0) {
+  if (answers(process) && clauses.length > 0) {
     return renderSentence(clauses, t, nowMs);
   }
   const isService = process.service !== undefined && process.state === 'attached';
@@ -96,78 +73,146 @@ function iconOf({ process, state }: Known): TrayIcon {
       return 'unknown';
     case 'running':
     case 'attached':
-      return overallIcon(state?.summary?.overall);
+      return verdictIcon(state);
   }
 }
 
-/** By the words of `Summary.overall` (control.proto); a word of a newer daemon is unknown. */
-function overallIcon(overall: string | undefined): TrayIcon {
-  switch (overall) {
-    case 'starting':
-    case 'in-sync':
-    case 'catching-up':
-    case 'degraded':
-    case 'holding':
-    case 'paused':
-      return overall;
-    default:
-      return 'unknown';
-  }
+const iconsByTone = {
+  good: 'in-sync',
+  busy: 'catching-up',
+  held: 'holding',
+  paused: 'paused',
+  warn: 'degraded',
+  silent: 'degraded',
+  bad: 'degraded',
+  unknown: 'unknown',
+  off: 'unknown',
+} as const;
+
+/** The icon agrees with the verdict beside it. */
+function verdictIcon(state: State | undefined): TrayIcon {
+  const overall = state?.summary?.overall ?? 'unknown';
+  if (overall === 'starting' || overall === 'unknown') return overall;
+  return state === undefined ? 'unknown' : iconsByTone[verdictOf(state).tone];
 }
 
-function menuOf(known: Known, sentence: string, t: Translate): readonly TrayEntry[] {
-  const { process, state } = known;
-  const item = (label: string, action: TrayAction): TrayEntry => ({ kind: 'item', label, action });
-  const line = (label: string): TrayEntry => ({ kind: 'line', label });
-  const separator: TrayEntry = { kind: 'separator' };
-  const held = state?.figures?.held ?? 0;
-  const all = state?.peers?.peers ?? [];
-  const isGood = ({ link, paused: stopped }: Peer): number =>
-    Number(link === 'connected' && !stopped);
-  const peers =
-    all.length <= largestPeerCount
-      ? all
-      : all.toSorted((a, b) => isGood(a) - isGood(b)).slice(0, largestPeerCount);
-  const paused = state?.figures?.pausedAll === true;
+function menuOf(known: Known, t: Translate, nowMs: number) {
+  const { process } = known;
+  const state = answers(process) ? known.state : undefined;
+  const sites = state === undefined ? [] : siteStates(state);
+  const verdict = state?.summary === undefined ? undefined : verdictOf(state, sites);
+  const title =
+    state === undefined || verdict === undefined
+      ? processLine(known, t, nowMs)
+      : t('desktop.tray.verdict', {
+          site: state.identity?.cluster ?? '',
+          verdict: midSentence(verdict.headline, t, nowMs),
+        });
+  const action = verdict?.action;
+  const groups: readonly (readonly TrayEntry[])[] = [
+    [
+      { ...item(title, { do: 'open', page: '' }), icon: iconOf(known) },
+      ...(action === undefined ? [] : [actionEntry(action, t)]),
+      ...(isUp(process) ? [] : [item(t('desktop.tray.start'), { do: 'start' })]),
+      item(t('desktop.tray.overview'), { do: 'open', page: 'overview' }),
+    ],
+    state === undefined ? lastKnownEntries(known, t) : siteEntries(sites, t, nowMs),
+    [
+      ...(state === undefined ? [] : pauseEntries(state, action, t)),
+      ...(isUp(process) ? [stopMenu(known.lastState, t)] : []),
+    ],
+    programEntries(known, t),
+  ];
+  const menu = groups
+    .filter((group) => group.length > 0)
+    .flatMap((group, index) => (index === 0 ? group : [separator, ...group]));
+  return { tooltip: title, menu };
+}
+
+function processLine(known: Known, t: Translate, nowMs: number): string {
+  const { state, reason, sinceMs } = known.process;
+  const site = known.lastState?.identity?.cluster;
+  if (state !== 'stopped' || reason !== '' || site === undefined) {
+    return wholeSentence(known, t, nowMs);
+  }
+  const verdict = t('desktop.tray.stopped-by-you', { time: timeOfDay(sinceMs, t, nowMs) });
+  return t('desktop.tray.verdict', { site, verdict });
+}
+
+function actionEntry(action: Action, t: Translate): TrayEntry {
+  const { site } = action;
+  if (action.do === 'resume') {
+    const label = site === '' ? t('desktop.tray.resume') : t('desktop.tray.resume-site', { site });
+    return item(label, { do: 'resume', site });
+  }
+  const label = t(`health.action.${action.do}`, { short: false });
+  return item(`${label} …`, { do: 'open', page: routeOfAction(action) });
+}
+
+function pauseEntries(state: State, first: Action | undefined, t: Translate): readonly TrayEntry[] {
+  if (state.figures?.pausedAll === true) {
+    return first?.do === 'resume' ? [] : [actionEntry({ do: 'resume', site: '' }, t)];
+  }
+  const choices = [
+    item(t('desktop.tray.pause-hour'), { do: 'pause', untilMs: inAnHour }),
+    item(t('desktop.tray.pause-morning'), { do: 'pause', untilMs: nextMorning }),
+    item(t('desktop.tray.pause-open'), { do: 'pause' }),
+  ];
+  return [submenu(t('desktop.tray.pause-menu'), choices)];
+}
+
+// The same functions in each menu, so that equal menus compare as equal.
+const inAnHour = (): number => Date.now() + 3_600_000;
+const nextMorning = (): number => nextMorningMs(Date.now());
+
+/** The submenu states the consequence before the click that causes it. */
+function stopMenu(state: State | undefined, t: Translate): TrayEntry {
+  return submenu(t('desktop.tray.stop'), [
+    ...consequencesOfStop(state, t),
+    separator,
+    item(t('desktop.stop.stop'), { do: 'stop' }),
+    item(t('desktop.tray.restart'), { do: 'restart' }),
+  ]);
+}
+
+function consequencesOfStop(state: State | undefined, t: Translate): readonly TrayEntry[] {
+  if (state?.identity?.oneMayFail === true) return [line(t('desktop.tray.replicas-go-on'))];
+  const count = state?.figures?.foreignInstances ?? 0;
   return [
-    line(sentence),
-    ...peers.map(({ cluster, link, paused: stopped }) =>
-      line(t('desktop.tray.peer', { cluster, state: linkWord(stopped ? 'paused' : link, t) })),
-    ),
-    ...(all.length > peers.length
-      ? [line(t('desktop.tray.more', { count: all.length - peers.length }))]
-      : []),
-    separator,
-    item(t('desktop.tray.open'), { do: 'open', page: '' }),
-    ...(held > 0
-      ? [item(t('desktop.tray.held', { count: held }), { do: 'open', page: 'held' })]
-      : []),
-    ...(state === undefined
-      ? []
-      : [
-          paused
-            ? item(t('desktop.tray.resume'), { do: 'resume' })
-            : item(t('desktop.tray.pause'), { do: 'pause' }),
-        ]),
-    separator,
-    ...(isUp(process)
-      ? [
-          item(t('desktop.tray.stop'), { do: 'stop' }),
-          item(t('desktop.tray.restart'), { do: 'restart' }),
-        ]
-      : [item(t('desktop.tray.start'), { do: 'start' })]),
-    separator,
-    ...(known.hasPolicyProblem === true
+    line(t('desktop.tray.no-changes')),
+    ...(count === 0 ? [] : [line(t('desktop.tray.copies-stay', { count }))]),
+  ];
+}
+
+/** What remains of the last state while no daemon answers. */
+function lastKnownEntries({ process, lastState }: Known, t: Translate): readonly TrayEntry[] {
+  const count = lastState?.peers?.peers.length ?? 0;
+  if (count === 0) return [];
+  return [
+    ...(isUp(process) ? [] : consequencesOfStop(lastState, t)),
+    { ...line(t('desktop.tray.unknown-sites', { count })), icon: 'sign-unknown' },
+  ];
+}
+
+function programEntries(
+  { update, hasPolicyProblem, goesOn }: Known,
+  t: Translate,
+): readonly TrayEntry[] {
+  const updates = update === undefined ? [] : updateEntries(update, t);
+  const isNews = updates[0]?.kind === 'line';
+  return [
+    ...(hasPolicyProblem === true
       ? [item(t('desktop.tray.policy'), { do: 'open', page: desktopPage })]
       : []),
-    ...(known.update === undefined ? [] : updateEntries(known.update, t)),
-    item(t('desktop.tray.copy'), { do: 'copy' }),
+    ...(isNews ? updates : []),
     item(t('desktop.tray.settings'), { do: 'open', page: 'settings' }),
-    item(t('desktop.menu.help'), { do: 'help' }),
-    item(t('desktop.menu.about'), { do: 'about' }),
-    item(t(known.goesOn === true ? 'desktop.tray.quit-only' : 'desktop.tray.quit'), {
-      do: 'quit',
-    }),
+    submenu(t('desktop.tray.more-menu'), [
+      item(t('desktop.menu.help'), { do: 'help' }),
+      item(t('desktop.tray.copy'), { do: 'copy' }),
+      ...(isNews ? [] : updates),
+      item(t('desktop.menu.about'), { do: 'about' }),
+    ]),
+    item(t(goesOn === true ? 'desktop.tray.quit-only' : 'desktop.tray.quit'), { do: 'quit' }),
   ];
 }
 
@@ -190,15 +235,6 @@ function isUp({ state }: DaemonProcess): boolean {
   );
 }
 
-function linkWord(link: string, t: Translate): string {
-  switch (link) {
-    case 'connected':
-    case 'connecting':
-    case 'silent':
-    case 'left':
-    case 'paused':
-      return t(`desktop.link.${link}`);
-    default:
-      return link;
-  }
+function answers(process: DaemonProcess): boolean {
+  return isUp(process) && process.state !== 'degraded';
 }

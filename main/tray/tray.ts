@@ -3,7 +3,14 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Menu, nativeImage, nativeTheme, Tray, type NativeImage } from 'electron';
-import type { TrayAction, TrayEntry, TrayIcon, TrayView } from './tray-view.ts';
+import {
+  withoutMeasurements,
+  type MenuIcon,
+  type TrayAction,
+  type TrayEntry,
+  type TrayIcon,
+} from './tray-entry.ts';
+import type { TrayView } from './tray-view.ts';
 
 export interface TrayControl {
   show(view: TrayView): void;
@@ -14,11 +21,28 @@ export interface TrayControl {
 
 /** The tooltip of Windows holds 127 characters. */
 const longestTooltip = 127;
+/** How long the delays in the menu may be out of date. */
+const measurementsMs = 30_000;
 
 export function createTray(iconFolder: string, act: (action: TrayAction) => void): TrayControl {
   let tray: Tray | undefined;
   let shown: TrayView | undefined;
   let drawn = '';
+  let built: { readonly menu: readonly TrayEntry[]; readonly atMs: number } | undefined;
+
+  const build = (menu: readonly TrayEntry[]): void => {
+    const imageOf = (icon: MenuIcon): NativeImage =>
+      nativeImage.createFromPath(path.join(iconFolder, `${icon}-${menuVariant()}.png`));
+    tray?.setContextMenu(
+      Menu.buildFromTemplate(menu.map((entry) => menuItem(entry, act, imageOf))),
+    );
+    built = { menu, atMs: performance.now() };
+  };
+  const isBuilt = (menu: readonly TrayEntry[]): boolean => {
+    if (built === undefined) return false;
+    if (performance.now() - built.atMs > measurementsMs) return isDeepStrictEqual(menu, built.menu);
+    return isDeepStrictEqual(withoutMeasurements(menu), withoutMeasurements(built.menu));
+  };
 
   const draw = (icon: TrayIcon): void => {
     const file = path.join(iconFolder, `${icon}-${variant()}.png`);
@@ -36,20 +60,19 @@ export function createTray(iconFolder: string, act: (action: TrayAction) => void
     show(view) {
       draw(view.icon);
       if (view.tooltip !== shown?.tooltip) tray?.setToolTip(view.tooltip.slice(0, longestTooltip));
-      if (!isDeepStrictEqual(view.menu, shown?.menu)) {
-        tray?.setContextMenu(
-          Menu.buildFromTemplate(view.menu.map((entry) => menuItem(entry, act))),
-        );
-      }
+      if (!isBuilt(view.menu)) build(view.menu);
       shown = view;
     },
     redraw() {
-      if (shown !== undefined) draw(shown.icon);
+      if (shown === undefined) return;
+      draw(shown.icon);
+      build(shown.menu);
     },
     destroy() {
       tray?.destroy();
       tray = undefined;
       shown = undefined;
+      built = undefined;
       drawn = '';
     },
   };
@@ -62,6 +85,12 @@ export function createTray(iconFolder: string, act: (action: TrayAction) => void
 function variant(): 'template' | 'on-dark' | 'on-light' {
   if (process.platform === 'darwin') return 'template';
   return panelIsDark() ? 'on-dark' : 'on-light';
+}
+
+/** On Linux the panel draws the menu. Elsewhere it has the theme of the window. */
+function menuVariant(): 'on-dark' | 'on-light' {
+  const isDark = process.platform === 'linux' ? panelIsDark() : nativeTheme.shouldUseDarkColors;
+  return isDark ? 'on-dark' : 'on-light';
 }
 
 /** The last known system theme. Linux does not report it while the window has its own theme. */
@@ -83,14 +112,18 @@ function loadIcon(file: string): NativeImage {
 export function menuItem(
   entry: TrayEntry,
   act: (action: TrayAction) => void,
+  imageOf?: (icon: MenuIcon) => NativeImage,
 ): Electron.MenuItemConstructorOptions {
+  if (entry.kind === 'separator') return { type: 'separator' };
+  const icon = entry.icon && imageOf?.(entry.icon);
+  const look = { label: escaped(entry.label), ...(icon === undefined ? {} : { icon }) };
   switch (entry.kind) {
-    case 'separator':
-      return { type: 'separator' };
     case 'line':
-      return { label: escaped(entry.label), enabled: false };
+      return { ...look, enabled: false };
     case 'item':
-      return { label: escaped(entry.label), click: () => act(entry.action) };
+      return { ...look, click: () => act(entry.action) };
+    case 'submenu':
+      return { ...look, submenu: entry.entries.map((inner) => menuItem(inner, act, imageOf)) };
   }
 }
 

@@ -37,6 +37,9 @@
       ...(kept === 0 ? [] : [t('ui.overview.kept', { count: kept })]),
     ];
     if (parts.length > 0) return list(parts);
+    if (figures?.copiesDayAgo !== undefined) {
+      return t('ui.overview.in-a-day', { change: figures.foreignInstances - figures.copiesDayAgo });
+    }
     const origins = sites.filter(({ peer }) => peer !== undefined && peer.copies > 0).length;
     return origins === 0 ? '' : t('ui.overview.from-sites', { count: origins });
   });

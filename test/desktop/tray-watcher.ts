@@ -9,6 +9,9 @@ export interface MenuLine {
   readonly id: number;
   readonly label: string;
   readonly enabled: boolean;
+  readonly hasIcon: boolean;
+  /** The lines of its submenu. */
+  readonly lines: readonly MenuLine[];
 }
 
 export interface TrayWatcher {
@@ -19,7 +22,7 @@ export interface TrayWatcher {
   /** The lines of the menu, separators left out. */
   menu(): Promise<readonly MenuLine[]>;
   labels(): Promise<readonly string[]>;
-  /** Waits until the menu has a line of this text. */
+  /** Waits until the menu or a submenu has a line of this text. */
   waitFor(label: string | RegExp): Promise<MenuLine>;
   /** Waits for the line and clicks it. */
   click(label: string): Promise<void>;
@@ -84,20 +87,11 @@ export async function startTrayWatcher(busAddress: string): Promise<TrayWatcher>
     const path = String(await property('Menu'));
     const asked = [0, -1, []];
     const [, layout] = await call(path, 'com.canonical.dbusmenu', 'GetLayout', 'iias', asked);
-    const [, , children] = layout as [number, unknown, Variant<MenuNode>[]];
-    return children
-      .map(({ value: [id, facts] }) => ({
-        id,
-        // An underscore marks a shortcut; a real one is doubled.
-        label: textOf(facts.label).replaceAll(/_(.)/g, '$1'),
-        enabled: facts.enabled?.value !== false,
-        type: facts.type?.value,
-      }))
-      .filter(({ type }) => type !== 'separator');
+    return linesOf(layout as MenuNode);
   };
   const waitFor = (label: string | RegExp): Promise<MenuLine> =>
     poll(async () => {
-      const lines = await menu();
+      const lines = (await menu()).flatMap((line) => [line, ...line.lines]);
       const found = lines.find((line) =>
         typeof label === 'string' ? line.label === label : label.test(line.label),
       );
@@ -130,11 +124,29 @@ export async function startTrayWatcher(busAddress: string): Promise<TrayWatcher>
   };
 }
 
+function linesOf([, , children]: MenuNode): readonly MenuLine[] {
+  return children
+    .map(({ value }) => value)
+    .filter(([, facts]) => facts.type?.value !== 'separator')
+    .map((node) => ({
+      id: node[0],
+      // An underscore marks a shortcut; a real one is doubled.
+      label: textOf(node[1].label).replaceAll(/_(.)/g, '$1'),
+      enabled: node[1].enabled?.value !== false,
+      hasIcon: node[1]['icon-data'] !== undefined,
+      lines: linesOf(node),
+    }));
+}
+
 function textOf(variant: Variant | undefined): string {
   return typeof variant?.value === 'string' ? variant.value : '';
 }
 
-type MenuNode = [id: number, facts: Record<string, Variant | undefined>, children: Variant[]];
+type MenuNode = [
+  id: number,
+  facts: Record<string, Variant | undefined>,
+  children: Variant<MenuNode>[],
+];
 
 function watcherProperties(item: { readonly owner: string; readonly path: string } | undefined) {
   const items = item === undefined ? [] : [`${item.owner}${item.path}`];

@@ -111,6 +111,10 @@ export class LocalView {
   versionsOf(keyText: string): Iterable<LocalService> {
     return this.#versions.get(withoutVersion(keyText)) ?? [];
   }
+  /** How many services there are, if their versions count as one. */
+  get serviceNames(): number {
+    return this.#versions.size;
+  }
   copy({
     serviceId,
     instanceId,

@@ -61,6 +61,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     pausedUntilMs: peers.pauses.all?.untilMs,
     withdrawn: peers.withdrawn,
     retired: peers.retired,
+    serviceNames: view.serviceNames,
     nativeServices,
     nativeInstances: view.nativeInstances,
     foreignServices,

@@ -1,0 +1,64 @@
+// The sites in the tray's menu: a few with one line each, or else trouble by name and the rest folded.
+
+import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
+import { formatDuration, renderText, textArgument } from '../../proto/health.ts';
+import { worstFirst, type SiteState } from '../../proto/site-state.ts';
+import type { Translate } from '../../proto/translate.ts';
+import { routeOfAction } from '../../proto/verdict.ts';
+import { item, submenu, type TrayEntry } from './tray-entry.ts';
+
+const maxLines = 6;
+/** A longer submenu would not fit on a small screen. */
+const maxFolded = 20;
+const minuteMs = 60_000;
+
+export function siteEntries(
+  sites: readonly SiteState[],
+  t: Translate,
+  nowMs: number,
+): readonly TrayEntry[] {
+  const entryOf = (site: SiteState): TrayEntry => ({
+    ...item(t('desktop.tray.site', { site: site.name, state: stateOf(site, t, nowMs) }), {
+      do: 'open',
+      page: routeOfAction({ do: 'site', site: site.name }),
+    }),
+    icon: `sign-${site.tone}`,
+    isMeasured: site.kind === 'in-sync',
+  });
+  const listed = (some: readonly SiteState[], limit: number): readonly TrayEntry[] => {
+    const count = some.length - limit;
+    const more = item(t('desktop.tray.more', { count }), { do: 'open', page: 'clusters' });
+    return [...some.slice(0, limit).map(entryOf), ...(count > 0 ? [more] : [])];
+  };
+  const ordered = worstFirst(sites);
+  if (sites.length <= maxLines) return ordered.map(entryOf);
+  const good = ordered.filter(({ kind }) => kind === 'in-sync');
+  const folded = submenu(
+    t('desktop.tray.in-sync', { count: good.length }),
+    listed(good, maxFolded),
+  );
+  return [
+    ...listed(ordered.slice(0, sites.length - good.length), maxLines),
+    ...(good.length === 0 ? [] : [{ ...folded, icon: 'sign-good' as const }]),
+  ];
+}
+
+/** Returns a text as it stands after a name. A site's name at its beginning keeps its spelling. */
+export function midSentence(text: Text, t: Translate, nowMs: number): string {
+  const said = renderText(text, t, nowMs);
+  const site = textArgument(text, 'site');
+  if (site !== undefined && said.startsWith(site)) return said;
+  return said.charAt(0).toLowerCase() + said.slice(1);
+}
+
+/** Times are in whole minutes, because an open menu flickers whenever it changes. */
+function stateOf(
+  { kind, tone, word, text, sinceMs, inward }: SiteState,
+  t: Translate,
+  nowMs: number,
+): string {
+  if (kind === 'in-sync' && inward.delayMs !== undefined) return formatDuration(inward.delayMs, t);
+  if (tone !== 'silent' || sinceMs === undefined) return midSentence(text, t, nowMs);
+  const minutes = Math.floor((nowMs - sinceMs) / minuteMs);
+  return midSentence(minutes < 1 ? word : text, t, sinceMs + minutes * minuteMs);
+}
