@@ -155,6 +155,21 @@ function sitesVerdict(sites: readonly SiteState[], conditions: readonly Conditio
   return { tone: 'good', headline, detail: stopped === 0 ? inSyncDetail(good) : absent };
 }
 
+/** The conditions that explain the state of a site. Others about the same site, such as its clock, do not. */
+const causes: Partial<Record<SiteState['kind'], readonly string[]>> = {
+  refused: ['peer-too-large'],
+  silent: ['peer-silent', 'peer-overdue'],
+  unreachable: ['peer-connecting', 'unknown-copies'],
+  'registry-down': ['peer-origin-unknown'],
+  'registry-incomplete': ['peer-origin-unknown'],
+  'registry-unknown': ['peer-origin-unknown'],
+  'refused-there': ['refused-there'],
+  foreign: ['peer-foreign-version'],
+  paused: ['peer-paused'],
+  'paused-there': ['paused-there'],
+  unknown: ['peer-stale'],
+};
+
 function troubleVerdict(
   worst: SiteState,
   troubled: readonly SiteState[],
@@ -162,8 +177,13 @@ function troubleVerdict(
   conditions: readonly Condition[],
 ): Verdict {
   const { name: site, tone, kind } = worst;
-  const cause = conditions.find(({ subject, code }) => subject === site && code !== 'link-between');
-  const action: Action = (cause && actionOf(cause)) ?? { do: 'site', site };
+  const cause = conditions.find(
+    ({ subject, code }) => subject === site && causes[kind]?.includes(code),
+  );
+  const action: Action =
+    tone === 'silent'
+      ? { do: 'diagnose', site: '' }
+      : { do: kind === 'paused' ? 'resume' : 'site', site };
   const detail = [cause?.text ?? textOf('health.verdict.site-detail', { site, state: worst.text })];
   const silent = troubled.filter((one) => one.tone === 'silent');
   if (tone === 'silent' && silent.length > 1) {

@@ -2,13 +2,19 @@ import { describe, expect, it } from 'vitest';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { settingsSchema } from '../../proto/ipc/settings.ts';
 import { textOf } from '../../proto/health.ts';
+import { conditionOf, nowMs, peerOf, stateOf } from '../../proto/state.fixture.ts';
 import { createTranslator } from '../../proto/translate.ts';
-import { routeOf, titleOf } from './notice-text.ts';
+import { routeOf, wordsOf } from './notice-text.ts';
 import { causesOf, createNoticePolicy, type Cause } from './notice-policy.ts';
 
 const wanted = settingsSchema.parse({}).notifications;
-const peer: Cause = { key: 'peer-silent/shanghai', category: 'peers' };
-const daemon: Cause = { key: 'process', category: 'daemon' };
+const outage = (count: number): Cause => ({
+  key: 'outage',
+  category: 'peers',
+  conditions: Array.from({ length: count }, (_, at) => conditionOf('peer-silent', `site-${at}`)),
+});
+const peer = outage(1);
+const daemon: Cause = { key: 'process', category: 'daemon', conditions: [] };
 
 describe('notifications', () => {
   it('report lasting problems once', () => {
@@ -53,6 +59,18 @@ describe('notifications', () => {
     expect(policy.update([peer], wanted, false, 20_000).show).toEqual([]);
   });
 
+  it('are one for six sites that fall silent within 45 s, and are replaced when most are back', () => {
+    const policy = createNoticePolicy();
+    const events: string[] = [];
+    for (let second = 0; second < 300; second++) {
+      const count = second < 120 ? Math.min(6, 1 + Math.floor(second / 8)) : 2;
+      const { close, show } = policy.update([outage(count)], wanted, false, second * 1_000);
+      events.push(...close.map(() => `${second}: close`));
+      events.push(...show.map(({ conditions }) => `${second}: show ${conditions.length}`));
+    }
+    expect(events).toEqual(['45: show 6', '180: close', '180: show 2']);
+  });
+
   it('can be switched off by category', () => {
     const policy = createNoticePolicy();
     const some = { ...wanted, peers: false };
@@ -86,53 +104,60 @@ describe('causes', () => {
     const conditions = [
       condition('held-removals', 'warning'),
       condition('peer-silent', 'error'),
+      condition('peer-connecting', 'warning'),
       condition('registry-unreachable', 'error'),
       condition('no-peers', 'info'),
     ];
     expect(causesOf(process, conditions).map(({ key, category }) => [key, category])).toEqual([
-      ['held-removals/x', 'held'],
-      ['peer-silent/x', 'peers'],
-      ['registry-unreachable/x', 'registry'],
+      ['held-removals', 'held'],
+      ['outage', 'peers'],
+      ['registry-unreachable', 'registry'],
     ]);
   });
 
-  it('consist of one sentence that stays true, and open the matching page', () => {
-    const nowMs = new Date(2026, 0, 5, 4, 58).getTime();
-    const texts = {
-      'held-removals': textOf('health.text.held-removals', { count: 3, clusters: 'beijing' }),
-      'peer-silent': textOf('health.text.peer-silent'),
-    };
-    const causes = causesOf(
-      {
-        ...process,
-        state: 'failed',
-        reason: 'exit-system',
-        lastLines: ['a log', 'Port 1 is taken.', 'Take 2.'],
-      },
-      Object.entries(texts).map(([code, text]) => ({
-        ...condition(code, 'warning'),
-        subject: 'beijing',
-        sinceMs: nowMs - 180_000,
-        text,
-      })),
-    );
-    const known = {
-      process: () => ({
-        ...process,
-        state: 'failed' as const,
-        reason: 'exit-system',
-        lastLines: ['a log', 'Port 1 is taken.', 'Take 2.'],
-      }),
-      state: () => undefined,
-    };
-    const t = createTranslator('en');
-    const notified = causes.map((cause) => [routeOf(cause), titleOf(cause, known, t, nowMs)]);
-    expect(notified[0]).toEqual(['settings', 'The syncer cannot start: Port 1 is taken.']);
-    expect(notified[1]?.[0]).toBe('held');
-    expect(notified[1]?.[1]).not.toMatch(/[.] ./);
-    expect(notified[2]).toEqual([
-      'clusters?cluster=beijing',
-      'beijing has been silent since 04:55',
+  it('have a title and a body that stay true, and open the matching page', () => {
+    const lastLines = ['a log', 'Port 1 is taken.', 'Take 2.'];
+    const failed = { ...process, state: 'failed' as const, reason: 'exit-system', lastLines };
+    const peers = [
+      ...outage(6).conditions.map(({ subject }) =>
+        peerOf(subject, { expiresAtMs: nowMs + 600_000 }),
+      ),
+      peerOf('lab', { held: 3 }),
+    ];
+    const skew = ['a', 'b'].map((subject) => ({
+      ...conditionOf('clock-skew', subject),
+      text: textOf('reason.verbatim', { text: `The clock of ${subject} is ahead. Logs differ.` }),
+      remedy: textOf('reason.verbatim', { text: 'Set it.' }),
+    }));
+    const others = [conditionOf('held-removals'), conditionOf('registry-suspicious-loss'), ...skew];
+    const known = { process: failed, state: stateOf({ peers }) };
+    const notified = [...causesOf(failed, others), outage(1), outage(6)].map((cause) => {
+      const { title, body } = wordsOf(cause, known, createTranslator('en'), nowMs);
+      return [routeOf(cause), title, body];
+    });
+    expect(notified).toEqual([
+      [
+        'settings',
+        'The syncer cannot start: Port 1 is taken.',
+        'Changes do not cross. Copies stay in the registry until their leases end.',
+      ],
+      ['held', '3 removals from lab wait for you', expect.stringContaining('keep or remove')],
+      [
+        'diagnostics',
+        'Instances may be missing from the registry',
+        expect.stringContaining('Since 16:47.'),
+      ],
+      ['overview', 'The clock of a is ahead.', 'The same holds for b. Set it.'],
+      [
+        'site?name=site-0',
+        'site-0 has been silent since 16:47',
+        'Changes do not cross. 10 copies are kept until 17:02 at least.',
+      ],
+      [
+        'overview',
+        '6 sites have been silent since 16:47',
+        'site-0, site-1, site-2, site-3 and 2 more. Changes do not cross. 60 copies are kept until 17:02 at least.',
+      ],
     ]);
   });
 

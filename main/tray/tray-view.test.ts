@@ -1,25 +1,93 @@
 import { expect, it } from 'vitest';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { conditionOf, nowMs, peerOf, stateOf } from '../../proto/state.fixture.ts';
 import { createTranslator } from '../../proto/translate.ts';
+import { withoutMeasurements, type TrayEntry } from './tray-entry.ts';
 import { trayView, wholeSentence } from './tray-view.ts';
 
-const process = { pid: 7, sinceMs: 0, restarts: 0, reason: '', lastLines: [] };
+const process = { pid: 7, sinceMs: nowMs, restarts: 0, reason: '', lastLines: [] };
+const t = createTranslator('en');
 
-it('lists a silent site among two hundred, and counts those that it leaves out', () => {
-  const peers = Array.from({ length: 200 }, (_, at) => ({
-    cluster: `site-${at}`,
-    link: at === 150 ? 'silent' : 'connected',
-    paused: false,
-  }));
-  const known = {
-    process: { ...process, state: 'running' as const },
-    state: { peers: { peers } } as unknown as State,
+const viewOf = (state: State, atMs = nowMs) =>
+  trayView({ process: { ...process, state: 'running' }, state, goesOn: true }, t, atMs);
+const labelsOf = (menu: readonly TrayEntry[]): string[] =>
+  menu.map((entry) => (entry.kind === 'separator' ? '-' : entry.label));
+
+it('shows the verdict, and up to six sites with one line each', () => {
+  const { icon, tooltip, menu } = viewOf(
+    stateOf({ peers: [peerOf('shanghai'), peerOf('frankfurt')] }),
+  );
+  expect([icon, tooltip]).toEqual(['in-sync', 'beijing: in sync with all 2 sites']);
+  expect(labelsOf(menu)).toEqual([
+    ...['beijing: in sync with all 2 sites', 'Open the overview', '-'],
+    ...['frankfurt, 84 ms', 'shanghai, 84 ms', '-'],
+    ...['Pause', 'Stop this syncer', '-'],
+    ...['Settings', 'More', 'Quit, and keep syncing'],
+  ]);
+});
+
+it('names trouble among two hundred sites, puts the action first, and folds the rest', () => {
+  const peers = [
+    ...Array.from({ length: 197 }, (_, at) => peerOf(`site-${at}`)),
+    peerOf('lab-1', { paused: true, pausedUntilMs: nowMs + 68 * 60_000 }),
+    peerOf('singapore', { link: 'silent' }),
+    peerOf('guangzhou', { held: 180 }),
+  ];
+  const { icon, menu } = viewOf(
+    stateOf({ peers, conditions: [conditionOf('peer-silent', 'singapore')] }),
+  );
+  expect(icon).toBe('holding');
+  expect(labelsOf(menu).slice(0, 9)).toEqual([
+    ...[
+      'beijing: 180 removals from guangzhou wait for you',
+      'Review removals …',
+      'Open the overview',
+      '-',
+    ],
+    ...['guangzhou, 180 removals held', 'singapore, silent for 4 min', 'lab-1, paused until 18:00'],
+    ...['197 sites in sync', '-'],
+  ]);
+  expect(menu[5]).toMatchObject({ icon: 'sign-silent', action: { page: 'site?name=singapore' } });
+  const folded = menu[7]?.kind === 'submenu' ? labelsOf(menu[7].entries) : [];
+  expect([folded.length, folded.at(-1)]).toEqual([21, '177 more sites']);
+});
+
+it('keeps the spelling of a name at the beginning of the verdict', () => {
+  const peers = [peerOf('Shanghai', { link: 'silent' })];
+  expect(viewOf(stateOf({ peers })).tooltip).toBe('beijing: Shanghai is silent');
+});
+
+it('needs no new menu for a new delay, or for a second more of silence', () => {
+  const menuOf = (p50Ms: number, atMs: number) => {
+    const peers = [
+      peerOf('a', { lag: { windowSeconds: 300, samples: 1, p50Ms } }),
+      peerOf('b', { link: 'silent' }),
+    ];
+    return viewOf(stateOf({ peers, conditions: [conditionOf('peer-silent', 'b')] }), atMs).menu;
   };
-  const { menu } = trayView(known, createTranslator('en'), 0);
-  const labels = menu.flatMap((entry) => (entry.kind === 'line' ? [entry.label] : []));
-  expect(labels[1]).toBe('site-150: silent');
-  expect(labels.at(-1)).toBe('180 more sites');
-  expect(labels.length).toBeLessThan(30);
+  expect(menuOf(90, nowMs)).not.toEqual(menuOf(80, nowMs));
+  expect(withoutMeasurements(menuOf(90, nowMs + 1_000))).toEqual(
+    withoutMeasurements(menuOf(80, nowMs)),
+  );
+});
+
+it('says what a stop means, and offers the start', () => {
+  const lastState = stateOf({ peers: [peerOf('a'), peerOf('b')] });
+  const { menu } = trayView(
+    { process: { ...process, state: 'stopped' }, state: undefined, lastState },
+    t,
+    nowMs,
+  );
+  expect(labelsOf(menu)).toEqual([
+    ...['beijing: stopped by you at 16:52', 'Start this syncer', 'Open the overview', '-'],
+    ...[
+      'Changes do not cross',
+      '20 copies stay until their leases end',
+      '2 sites, state unknown',
+      '-',
+    ],
+    ...['Settings', 'More', 'Quit'],
+  ]);
 });
 
 it.each([

@@ -24,13 +24,13 @@ describeShell('a daemon that dies', () => {
   });
 
   it('is shown in the tray, and the daemon is restarted', () =>
-    killOnce(shell, stage, 'No other site is in the pool.'));
+    killOnce(shell, stage, /: no other site is in the pool$/));
 
   it('ends the restarts after the fourth time; the daemon can be started by hand', async () => {
     // A start by hand begins to count anew.
-    await stage.tray.click('Stop Syncer');
-    await stage.tray.waitFor('The syncer is stopped.');
-    await stage.tray.click('Start Syncer');
+    await stage.tray.click('Stop now');
+    await stage.tray.waitFor(/: stopped by you at \d\d:\d\d$/);
+    await stage.tray.click('Start this syncer');
     let last = 0;
     for (let count = 0; count < 4; count += 1) {
       const before = last;
@@ -50,6 +50,6 @@ describeShell('a daemon that dies', () => {
 
     await page.getByRole('button', { name: 'Start the syncer' }).click();
     expect(await shell.daemonPid()).not.toBe(last);
-    await stage.tray.waitFor('Stop Syncer');
+    await stage.tray.waitFor('Stop this syncer');
   });
 });

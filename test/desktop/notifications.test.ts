@@ -1,4 +1,4 @@
-// What the desktop is told while nobody looks at the window: one sentence, which opens the page it speaks of,
+// What the desktop is told while nobody looks at the window: a title and a body. It opens the page it speaks of,
 // and goes when it is no longer true.
 
 import { createServer, type AddressInfo } from 'node:net';
@@ -41,16 +41,17 @@ describeShell('notifications', () => {
       settings,
     });
     try {
-      await stage.tray.waitFor(/^In sync with 1 site/);
+      await stage.tray.waitFor(/: in sync with 1 site$/);
       const silent = /^shanghai has been silent since \d\d:\d\d$/;
       shanghai.signal('SIGSTOP');
-      expect(await desktop.waitFor(silent)).toMatchObject({ body: '' });
+      expect((await desktop.waitFor(silent)).body).toMatch(/^Changes do not cross/);
+      expect(await stage.tray.waitFor(/^shanghai, silent/)).toMatchObject({ hasIcon: true });
       shanghai.signal('SIGCONT');
       await desktop.waitUntilGone(silent);
       shanghai.signal('SIGSTOP');
       desktop.click(await desktop.waitFor(silent));
       const page = await shell.window();
-      expect(page.url()).toBe('app://syncer/#/clusters?cluster=shanghai');
+      expect(page.url()).toBe('app://syncer/#/site?name=shanghai');
     } finally {
       shanghai.signal('SIGCONT');
       await shell.close();
@@ -64,7 +65,7 @@ describeShell('notifications', () => {
     });
     let daemon: DataDirHolder | undefined;
     try {
-      await stage.tray.waitFor('No other site is in the pool.');
+      await stage.tray.waitFor(/: no other site is in the pool$/);
       [daemon] = findHolders(dirname(shell.dataDirectory));
       const hangs = /^The syncer is running, but does not answer/;
       process.kill(daemon!.pid, 'SIGSTOP');

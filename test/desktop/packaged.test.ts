@@ -99,8 +99,8 @@ describe.skipIf(missing)(`the packaged application${skipNote(missing)}`, { timeo
         await setUpByKeyboard(shell, stage, elsewhere);
         const config = await shell.call('daemon', 'config');
         expect(config).toMatchObject({ value: { secretsSealed: true } });
-        await stopAndStart(shell, stage, /^In sync with 1 site/);
-        await killOnce(shell, stage, /^In sync with 1 site/);
+        await stopAndStart(shell, stage, /: in sync with 1 site$/);
+        await killOnce(shell, stage, /: in sync with 1 site$/);
         const daemon = await shell.daemonPid();
         await shell.close();
         // Electron reports the exit of a utility process while it is still running, so the shell can be gone first.

@@ -53,7 +53,7 @@ const app = closing(
   }),
 );
 const beijing = path.join(home, '.local/state/syncer/desktop');
-await tray.waitFor('No other site is in the pool.');
+await tray.waitFor(/: no other site is in the pool$/);
 for (const [cluster, network, services] of [
   ['shanghai', 2, ['inventory', 'shipping']],
   ['edge-lab', 3, ['sensors']],
@@ -69,15 +69,15 @@ for (const [cluster, network, services] of [
   });
   const { code } = JSON.parse(await syncer(beijing, 'invite')) as { readonly code: string };
   await syncer(daemon.dataDir, 'join', code);
-  await tray.waitFor(`${cluster}: connected`);
+  await tray.waitFor(new RegExp(`^${cluster}, `));
 }
 
 const page = await app.firstWindow({ timeout });
 await page.setViewportSize({ width: 1_060, height: 700 });
-await tray.waitFor(/In sync with 2 sites/);
+await tray.waitFor(/in sync with all 2 sites/);
 // The topology settles, and the first delays are measured.
 await page.waitForTimeout(15_000);
-await tray.waitFor(/In sync with 2 sites/);
+await tray.waitFor(/in sync with all 2 sites/);
 await compose(await page.screenshot({ timeout }), await tray.menu());
 
 async function registryWith(network: number, services: readonly string[]): Promise<string> {

@@ -34,15 +34,15 @@ describeShell('the shell and its system', () => {
       settings: 'wizardDone: true\n',
     });
     const daemon = await shell.daemonPid();
-    await stage.tray.click('Quit (Keep Syncing)');
+    await stage.tray.click('Quit, and keep syncing');
     const isVisible = () =>
       shell.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.isVisible());
     await expect.poll(isVisible, { timeout: timeoutMs }).toBe(false);
 
     await shell.app.evaluate(({ app }) => app.emit('activate'));
-    await stage.tray.click('Stop Syncer');
+    await stage.tray.click('Stop now');
     // In the background, it would have quit with its daemon.
-    await stage.tray.waitFor('The syncer is stopped.');
+    await stage.tray.waitFor(/: stopped by you at \d\d:\d\d$/);
     expect(isAlive(daemon)).toBe(false);
     expect(await isVisible()).toBe(true);
   });
@@ -56,7 +56,7 @@ describeShell('the shell and its system', () => {
         settings: usedSettings,
         flags: ['--hidden'],
       });
-      await stage.tray.waitFor('shanghai: connected');
+      await stage.tray.waitFor(/^shanghai, (in sync|[\d.]+ m?s)$/);
       const client = await connectControl(controlAddress(shell.dataDirectory), { version: 'test' });
       client.close();
       const killed = shell.app.evaluate(({ BaseWindow }, daemon) => {
@@ -78,7 +78,7 @@ describeShell('the shell and its system', () => {
     try {
       const environment = { SYNCER_SOCKET: path.join(daemon.dataDir, 'control', 'control.sock') };
       shell = await startShell(stage.screen, { settings: usedSettings, environment });
-      await stage.tray.waitFor('Pause Synchronisation');
+      await stage.tray.waitFor('Pause');
       await shell.app.evaluate(({ powerMonitor }) => powerMonitor.emit('suspend'));
     } finally {
       await daemon.stop();

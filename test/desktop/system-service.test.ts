@@ -123,11 +123,11 @@ describeShell('the shell beside a system service', () => {
 
     // A unit that was only started by hand is still the one to start again.
     unit.isEnabled = false;
-    await stage.tray.click('Stop Syncer');
-    await stage.tray.waitFor('The syncer is stopped.');
-    await stage.tray.click('Start Syncer');
-    await stage.tray.waitFor('No other site is in the pool.');
-    await stage.tray.click('Quit (Keep Syncing)');
+    await stage.tray.click('Stop now');
+    await stage.tray.waitFor(/: stopped by you at \d\d:\d\d$/);
+    await stage.tray.click('Start this syncer');
+    await stage.tray.waitFor(/: no other site is in the pool$/);
+    await stage.tray.click('Quit, and keep syncing');
     await running.ended();
     expect(unit.commands).toEqual(['stop', 'start']);
     expect(isAlive(daemon?.pid ?? -1)).toBe(true);
@@ -161,7 +161,7 @@ describeShell('the shell beside a system service', () => {
     ).toBeUndefined();
 
     unit.isEnabled = true;
-    await stage.tray.click('Restart Syncer');
+    await stage.tray.click('Restart');
     await stage.tray.waitFor('The syncer is stopped: the system service is not running.');
   });
 });

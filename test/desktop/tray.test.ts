@@ -31,44 +31,45 @@ describeShell('the tray', () => {
 
   it('sums everything up in one sentence, in the tooltip and above the menu', async () => {
     const { tray } = stage;
-    const sentence = await tray.waitFor('No other site is in the pool.');
-    expect(sentence.enabled).toBe(false);
+    const sentence = await tray.waitFor(/: no other site is in the pool$/);
+    expect(sentence.hasIcon).toBe(true);
     await poll(
       async () => ((await tray.tooltip()) === sentence.label ? true : undefined),
       timeoutMs,
     );
     expect(await tray.labels()).toEqual([
-      'No other site is in the pool.',
-      'Open ServiceCenter Syncer',
-      'Pause Synchronisation',
-      'Stop Syncer',
-      'Restart Syncer',
-      'Copy Diagnostics',
-      'Settings…',
-      'Help',
-      'About ServiceCenter Syncer',
+      sentence.label,
+      'Open the overview',
+      'Pause',
+      'Stop this syncer',
+      'Settings',
+      'More',
       'Quit',
     ]);
   });
 
   it('stops the syncer, and starts it again', () =>
-    stopAndStart(shell, stage, 'No other site is in the pool.'));
+    stopAndStart(shell, stage, /: no other site is in the pool$/));
 
   it('restarts it', async () => {
     const before = await shell.daemonPid();
-    await stage.tray.click('Restart Syncer');
+    await stage.tray.click('Restart');
     await waitUntilGone(before);
     expect(await shell.daemonPid()).not.toBe(before);
   });
 
   it('pauses and resumes', async () => {
     const { tray } = stage;
-    await tray.click('Pause Synchronisation');
-    await tray.waitFor('Resume Synchronisation');
+    await tray.click('For 1 hour');
+    await tray.waitFor(/: synchronisation is paused$/);
     const page = await shell.window();
     await page.getByRole('navigation').getByText('Paused').waitFor();
-    await tray.click('Resume Synchronisation');
-    await tray.waitFor('Pause Synchronisation');
+    await page
+      .getByText(/resumes at/)
+      .first()
+      .waitFor();
+    await tray.click('Resume');
+    await tray.waitFor('Pause');
   });
 
   it('says its own version in About, and that of the syncer', async () => {
@@ -90,7 +91,7 @@ describeShell('the tray', () => {
 
   it('opens the settings in the window', async () => {
     const page = await shell.window();
-    await stage.tray.click('Settings…');
+    await stage.tray.click('Settings');
     await page.getByRole('heading', { level: 1, name: 'Settings' }).waitFor();
     expect(page.url()).toBe('app://syncer/#/settings');
   });
@@ -99,12 +100,12 @@ describeShell('the tray', () => {
     const { tray } = stage;
     const page = await shell.window();
     await page.getByRole('button', { name: '中文' }).click();
-    await tray.waitFor('停止同步器');
+    await tray.waitFor('停止此同步器');
     expect(await tray.labels()).toContain('退出');
     await page.getByRole('heading', { level: 1, name: '设置' }).waitFor();
     expect(await menuBar(shell)).toContain('文件');
     await page.getByRole('button', { name: 'English' }).click();
-    await tray.waitFor('Stop Syncer');
+    await tray.waitFor('Stop this syncer');
     expect(await menuBar(shell)).toContain('File');
   });
 

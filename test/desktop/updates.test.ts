@@ -122,7 +122,8 @@ describeShell('updates', () => {
     await (await openUpdates(shell)).getByText(text).waitFor();
     await shell.call('desktop', 'update', { step: 'check' });
     await stage.tray.waitFor('Help');
-    expect(await stage.tray.labels()).not.toContain('Check for Updates…');
+    const { lines } = await stage.tray.waitFor('More');
+    expect(lines.map(({ label }) => label)).not.toContain('Check for Updates…');
     expect(feed.requests).toEqual([]);
   });
 
@@ -196,7 +197,7 @@ describeShell('updates', () => {
     const newPid = async () =>
       Number(await readFile(path.join(running.folder, 'pid-1.1.0'), 'utf8')) || undefined;
     try {
-      await tray.click('Start Syncer');
+      await tray.click('Start this syncer');
       await poll(async () => (await copiesIn(registry.url)) > 0 || undefined, timeoutMs);
       const copies = await copiesIn(registry.url);
       const daemon = await running.daemonPid();
@@ -226,7 +227,7 @@ describeShell('updates', () => {
       expect(await copiesIn(registry.url)).toBe(copies);
 
       // It starts the daemon although the settings say not to, because it was running before.
-      await tray.waitFor(/^In sync with 1 site/);
+      await tray.waitFor(/: in sync with 1 site$/);
       await tray.waitFor('Check for Updates…');
       expect(await tray.labels()).not.toContain('The update failed.');
       expect(isAlive(await poll(newPid, timeoutMs))).toBe(true);

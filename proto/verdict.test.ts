@@ -1,0 +1,98 @@
+import { describe, expect, it } from 'vitest';
+import { healthTable, renderText, type HealthCode } from './health.ts';
+import { conditionOf, nowMs, peerOf, stateOf, type Situation } from './state.fixture.ts';
+import { createTranslator, locales } from './translate.ts';
+import { verdictOf } from './verdict.ts';
+
+const t = createTranslator('en');
+const [a, b, c] = [peerOf('a'), peerOf('b'), peerOf('c')];
+const silent = (name: string) => peerOf(name, { link: 'silent' });
+const codes = Object.keys(healthTable) as HealthCode[];
+
+function said(situation: Situation): string {
+  const { tone, headline, action } = verdictOf(stateOf(situation));
+  return [tone, renderText(headline, t, nowMs), action?.do].filter(Boolean).join(' | ');
+}
+
+describe('the verdict', () => {
+  it.each<[string, Situation]>([
+    ['off | No other site is in the pool', {}],
+    ['good | In sync with 1 site', { peers: [a] }],
+    ['good | In sync with all 3 sites', { peers: [a, b, c] }],
+    ['good | In sync with 2 sites', { peers: [a, b, { ...c, link: 'left' }] }],
+    ['busy | Catching up', { peers: [a, { ...b, catchingUp: true }] }],
+    [
+      'held | 180 removals from b wait for you | review',
+      { peers: [silent('a'), { ...b, held: 180 }], conditions: [conditionOf('peer-silent', 'a')] },
+    ],
+    [
+      'silent | a is silent | diagnose',
+      { peers: [silent('a'), b], conditions: [conditionOf('peer-silent', 'a')] },
+    ],
+    ['silent | 2 of 3 sites are silent | diagnose', { peers: [silent('a'), silent('b'), c] }],
+    [
+      'silent | In sync with 1 of 3 sites | diagnose',
+      { peers: [silent('a'), { ...b, paused: true }, c] },
+    ],
+    [
+      'paused | The import from b is paused | resume',
+      {
+        peers: [a, { ...b, paused: true }],
+        conditions: [conditionOf('clock-skew', 'b'), conditionOf('peer-paused', 'b')],
+      },
+    ],
+    [
+      'paused | b has paused the import from here | site',
+      { peers: [a, b], outward: { b: 'paused' } },
+    ],
+    [
+      'paused | Synchronisation is paused | resume',
+      { peers: [a], conditions: [conditionOf('paused-all')] },
+    ],
+    [
+      'bad | No syncer leads this site | syncers',
+      { peers: [a], conditions: [conditionOf('no-leader')] },
+    ],
+    [
+      'warn | Instances may be missing from the registry | stop-waiting',
+      { peers: [a], conditions: [conditionOf('registry-waiting-for-owners')] },
+    ],
+    [
+      'warn | In sync with 1 site, with a warning | diagnose',
+      { peers: [a], conditions: [conditionOf('certificate-ending')] },
+    ],
+  ])('is “%s”', (expected, situation) => {
+    expect(said(situation)).toBe(expected);
+  });
+
+  it('says that the registry does not answer only if it does not', () => {
+    const claims = codes.filter((code) =>
+      said({ conditions: [conditionOf(code)] }).includes('not answer'),
+    );
+    expect(claims).toEqual(['registry-unreachable']);
+  });
+
+  it('is never good beside a warning or an error, and has words in both languages', () => {
+    for (const code of codes.filter((one) => healthTable[one] !== 'info')) {
+      const { tone, headline } = verdictOf(
+        stateOf({ peers: [a], conditions: [conditionOf(code, 'a')] }),
+      );
+      expect(tone, code).not.toBe('good');
+      for (const locale of locales) {
+        expect(renderText(headline, createTranslator(locale), nowMs), code).not.toMatch(/[{%]/);
+      }
+    }
+  });
+
+  it('promises consumers everything only if nothing is left out', () => {
+    const detailOf = (leftOut: number) =>
+      verdictOf(stateOf({ peers: [{ ...a, leftOut, provenEqualMs: nowMs - 12_000 }] })).detail.map(
+        (text) => renderText(text, t, nowMs),
+      );
+    expect(detailOf(0)).toEqual([
+      'Consumers here find everything that the other sites offer.',
+      'Last compared 12 s ago.',
+    ]);
+    expect(detailOf(3)[0]).toBe('3 instances of other sites are left out or differ here.');
+  });
+});
