@@ -173,9 +173,11 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   const runs = (): boolean => !['stopped', 'failed'].includes(daemon.process.state);
   const isForeign = (): boolean =>
     daemon.process.service !== undefined || daemon.process.state === 'attached';
+  let lastState = link.state;
   const known = () => ({
     process: daemon.process,
     state: link.state,
+    lastState,
     goesOn: runs() && (isForeign() || request().keepDaemonOnQuit),
     update: updater.state,
     hasPolicyProblem: policy.problems.length > 0,
@@ -198,9 +200,13 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       case 'open':
         window.show(action.page);
         return;
-      case 'pause':
+      case 'pause': {
+        const end = action.untilMs === undefined ? {} : { untilMs: action.untilMs() };
+        link.handlers.pause({ cluster: '', ...end }).catch(reportFailure);
+        return;
+      }
       case 'resume':
-        link.handlers[action.do]({ cluster: '' }).catch(reportFailure);
+        link.handlers.resume({ cluster: action.site }).catch(reportFailure);
         return;
       case 'start':
       case 'stop':
@@ -303,7 +309,10 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     if (inBackground && !runs() && updater.state.state !== 'installing') void quit();
     else show();
   });
-  link.onState(show);
+  link.onState(() => {
+    lastState = link.state ?? lastState;
+    show();
+  });
   setInterval(show, refreshMs);
 
   applySettings();

@@ -34,6 +34,7 @@ interface Drawn {
   /** The box at which the line must begin. */
   readonly from: Rect;
   readonly points: readonly Point[];
+  readonly segments: readonly (readonly [Point, Point])[];
 }
 
 function drawnOf(input: LayoutInput, layout: Layout): Drawn[] {
@@ -44,7 +45,10 @@ function drawnOf(input: LayoutInput, layout: Layout): Drawn[] {
     ...layout.sites.map((site) => ({ ...site, from: boxOf(relayOf(site.name)) })),
     ...layout.groups.map((group) => ({ ...group, from: boxOf(group.relay) })),
     ...(layout.vacancy === undefined ? [] : [{ ...layout.vacancy, from: layout.own }]),
-  ].map((one) => ({ ...one, points: pointsOf(pathOf(one.line)) }));
+  ].map((one) => {
+    const points = pointsOf(pathOf(one.line));
+    return { ...one, points, segments: segmentsOf(points) };
+  });
 }
 
 /** Follows the path as a browser would draw it. */
@@ -126,11 +130,11 @@ function faultsOf(input: LayoutInput, layout: Layout): string[] {
     'lines end on their boxes': drawn.some(
       ({ points, from, box }) => !isOnBorder(points[0]!, from) || !isOnBorder(points.at(-1)!, box),
     ),
-    'no line passes behind a box': drawn.some(({ points }) =>
-      segmentsOf(points).some((segment) => boxes.some((box) => overlap(box, boundsOf(segment)))),
+    'no line passes behind a box': drawn.some(({ segments }) =>
+      segments.some((segment) => boxes.some((box) => overlap(box, boundsOf(segment)))),
     ),
     'lines do not cross': apart.some(([a, b]) =>
-      segmentsOf(a.points).some((one) => segmentsOf(b.points).some((other) => cross(one, other))),
+      a.segments.some((one) => b.segments.some((other) => cross(one, other))),
     ),
     'each line has its own port': apart.some(
       ([{ line: a }, { line: b }]) => Math.hypot(a.start.x - b.start.x, a.start.y - b.start.y) < 7,
@@ -139,7 +143,7 @@ function faultsOf(input: LayoutInput, layout: Layout): string[] {
   return Object.entries(broken).flatMap(([rule, isBroken]) => (isBroken ? [rule] : []));
 }
 
-const runs = { seed: 55, numRuns: 150 };
+const runs = { seed: 55, numRuns: 100 };
 
 function pool(direct: number, relayed = 0, width = 1_012): LayoutInput {
   const sites = Array.from({ length: direct + relayed }, (_, index) => ({

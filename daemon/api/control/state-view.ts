@@ -45,7 +45,7 @@ export function viewState(backend: ControlBackend): State {
     },
     summary: viewSummary(backend, sync, nowMs),
     registry: viewRegistry(sync),
-    figures: viewFigures(sync),
+    figures: viewFigures(backend, sync),
     peers: { peers: viewPeers(backend, sync) },
     links: { links: viewLinks(backend, sync) },
     members: viewMembers(backend),
@@ -141,8 +141,11 @@ function viewRegistry(sync: SyncStatus): Registry {
   };
 }
 
-function viewFigures(sync: SyncStatus): Figures {
+function viewFigures({ engine, history }: ControlBackend, sync: SyncStatus): Figures {
   return {
+    services: sync.serviceNames,
+    servicesDown: engine.servicesDown(),
+    copiesDayAgo: history.copiesDayAgo(),
     pausedAll: sync.pausedAll,
     pausedSinceMs: sync.pausedSinceMs,
     pausedUntilMs: sync.pausedUntilMs,

@@ -34,6 +34,28 @@ describe('conditions', () => {
     );
   });
 
+  it('count no site as in sync while no syncer leads here', () => {
+    const { sync } = input({});
+    const leaderless = [condition('no-leader', { subject: '' })];
+    expect(renderText(sentence(sync, leaderless, nowMs)[0]!, english, nowMs)).toBe(
+      'In sync with 0 of 1 site',
+    );
+  });
+
+  it('report a broken link between two sites that we hear, without degrading this one', () => {
+    const links = ['b', 'gone'].map((cluster) => ({
+      cluster,
+      state: 'silent' as const,
+      sinceMs: nowMs - 20_000,
+    }));
+    const facts = input({ peers: [peer({ cluster: 'a', links }), peer({ cluster: 'b' })] });
+    const conditions = assess(facts);
+    expect(conditions.map(({ text }) => renderText(text, english, nowMs))).toEqual([
+      'a has not heard b for 20 s. This site hears all of them.',
+    ]);
+    expect(overallOf(facts.sync, conditions, nowMs)).toBe('in-sync');
+  });
+
   it('remember after a restart since when a site has been absent, and whether it was stopped on purpose', () => {
     const sinceMs = nowMs - 3 * 86_400_000;
     const after = (isMeant: boolean, link: 'connecting' | 'silent', linkReason = '') => {

@@ -31,6 +31,8 @@ export interface Changing {
   /** Whether the syncer waits for applications to register again. */
   readonly isWaiting: boolean;
   readonly pool: Pool;
+  readonly services: number;
+  readonly servicesDown: number;
 }
 
 export function pausesAtStart(scenario: Scenario, startMs: number): Map<string, Paused> {
@@ -94,6 +96,9 @@ export function makeState(
       pausedSinceMs: changing.paused.get('')?.sinceMs,
       pausedUntilMs: changing.paused.get('')?.untilMs,
       withdrawn: false,
+      services: changing.services,
+      servicesDown: changing.isWaiting ? undefined : changing.servicesDown,
+      copiesDayAgo: scenario === 'sites-5' ? copies - 14 : undefined,
       nativeServices: Math.ceil(nativeCount(scenario) / 12),
       nativeInstances: nativeCount(scenario),
       foreignServices: Math.ceil(copies / 12),
