@@ -59,6 +59,9 @@
           {#if remedy !== undefined}<p class="second">
               {renderText(remedy, t, clock.todayMs)}
             </p>{/if}
+          {#if action?.do === 'resume' && access.may('pause')}<p>
+              <PauseEnd cluster={subject} untilMs={pauseEndOf(subject)} />
+            </p>{/if}
         </details>
         <span class="first since quiet num">
           {#if sinceMs !== undefined}
@@ -66,9 +69,6 @@
           {/if}
         </span>
         <span class="first actions">
-          {#if action?.do === 'resume' && access.may('pause')}
-            <PauseEnd cluster={subject} untilMs={pauseEndOf(subject)} />
-          {/if}
           {#if code === 'config-restart'}
             <RestartDue />
           {:else if code === 'config-waits'}

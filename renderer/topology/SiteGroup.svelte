@@ -29,7 +29,7 @@
       all: good === sites.length,
     });
     const delays = sites.flatMap(({ inward }) => inward.delayMs ?? []);
-    if (delays.length === 0 || group.box.width < 380) return counts;
+    if (delays.length === 0 || group.box.width < 330) return counts;
     const delay = formatDelay(Math.max(...delays), language.locale);
     return `${counts} · ${t('ui.topology.slowest', { delay })}`;
   });

@@ -86,7 +86,11 @@ export function headOf(tip: Point, from: Point): string {
   return `M${tip.x} ${tip.y}l${length} ${-headLength / 2}v${headLength}z`;
 }
 
-/** Returns where the sign of a line stands: halfway along its curve. */
+/** Returns where the sign of a line stands: halfway along its curve, or on a steep one where its neighbours are further away. */
 export function signPlaceOf({ start, end, curve }: Line): Point | undefined {
-  return curve && { x: (curve[0] + curve[1]) / 2, y: (start.y + end.y) / 2 };
+  if (curve === undefined) return undefined;
+  const [width, height] = [curve[1] - curve[0], end.y - start.y];
+  // Two points of the curve in `pathOf`, as shares of its width and height.
+  const [across, down] = Math.abs(height) > Math.abs(width) ? [0.752, 0.896] : [0.5, 0.5];
+  return { x: curve[0] + across * width, y: start.y + down * height };
 }

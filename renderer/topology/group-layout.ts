@@ -34,10 +34,10 @@ export function groupsLayout(input: LayoutInput): Layout {
   // What a narrow window lacks is taken from the gaps and the groups first.
   const edge = width < 900 ? margin : 28;
   const ownWidth = 204;
-  const gap = Math.min(172, Math.round(48 + (width - 760) * 0.2));
+  const gap = Math.min(172, Math.round(64 + (width - 760) * 0.25));
   const x = edge + ownWidth + gap;
-  const boxWidth = relays.length > 0 ? Math.min(262, Math.round(width * 0.28)) : 410;
-  const farX = x + boxWidth + Math.round(gap * 0.75);
+  const boxWidth = relays.length > 0 ? Math.min(262, Math.max(220, Math.round(width * 0.23))) : 410;
+  const farX = x + boxWidth + Math.round(gap * 0.45);
 
   let y = 24;
   const sites = boxed.map((name) => {

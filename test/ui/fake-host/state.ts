@@ -13,6 +13,8 @@ import type {
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { originCause } from '../../../daemon/monitor/health/peer-conditions.ts';
 import { textOf } from '../../../proto/health.ts';
+import type { InstanceRow } from '../../../daemon/sync/types.ts';
+import { servicesDown } from './instances.ts';
 import type { Scenario } from './scenario.ts';
 import { nativeCount, ownCluster, sitesOf, type Site } from './sites.ts';
 
@@ -33,6 +35,20 @@ export interface Changing {
   readonly pool: Pool;
   readonly services: number;
   readonly servicesDown: number;
+}
+
+const counted = new WeakMap<readonly InstanceRow[], Pick<Changing, 'services' | 'servicesDown'>>();
+
+/** Counts once per list of rows, because the state is asked for twice a second. */
+export function serviceCounts(
+  rows: readonly InstanceRow[],
+): Pick<Changing, 'services' | 'servicesDown'> {
+  const counts = counted.get(rows) ?? {
+    services: new Set(rows.map(({ key }) => key.name)).size,
+    servicesDown: servicesDown(rows),
+  };
+  counted.set(rows, counts);
+  return counts;
 }
 
 export function pausesAtStart(scenario: Scenario, startMs: number): Map<string, Paused> {
@@ -180,6 +196,7 @@ function peerOf(site: Site, startMs: number, nowMs: number, changing: Changing):
     leader: site.link === 'connected' ? site.replicas[0]?.node : undefined,
     relay: site.relay,
     dialsOut: site.dialsOut,
+    ...(reached ? { leftOut: 0, withheld: site.name === 'shanghai' ? 7 : 0 } : {}),
     catchingUp: site.pending > 0,
     provenEqualMs: site.link === 'connected' ? nowMs - 21_000 : undefined,
     clockOffsetMs: reached ? 3 : undefined,
