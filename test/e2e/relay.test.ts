@@ -1,6 +1,7 @@
 // Two sites that follow each other only through a third one.
 
 import { expect, it, onTestFinished } from 'vitest';
+import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 import { startSites, type Site } from './sites.ts';
 
@@ -21,6 +22,11 @@ it('sites stay in sync through a relay, and keep everything while it is away', a
   await expect
     .poll(async () => (await askSyncer(leaf.dataDir, ['status'])).out, { timeout: 20_000 })
     .toMatch(/shanghai → lab-1 +● connected/);
+  const state = JSON.parse((await askSyncer(leaf.dataDir, ['status', '--json'])).out) as State;
+  expect(state.peers?.peers.toSorted((a, b) => a.cluster.localeCompare(b.cluster))).toMatchObject([
+    { cluster: 'beijing', registryVersion: state.registry?.version },
+    { cluster: 'lab-1', relay: 'beijing', registryVersion: state.registry?.version },
+  ]);
 
   const watched = await sites.watchNothingGoes();
   await relay.daemon.stop('SIGKILL');

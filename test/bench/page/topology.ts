@@ -1,4 +1,4 @@
-// Measures the topology with 50 clusters in a real Chromium, after its layout is stable. It gets
+// Measures the topology with 50 clusters in a real Chromium. It gets
 // the figures of a daemon that is in sync.
 
 import { setTimeout as wait } from 'node:timers/promises';
@@ -10,7 +10,7 @@ import { browserFlags, browserPath } from '../../ui/support/browser.ts';
 import type { BenchContext } from '../bench.ts';
 import { treeCores } from '../process-tree.ts';
 
-/** How long until the layout is stable and the code is compiled. */
+/** How long until the code is compiled. */
 const settleMs = 10_000;
 
 /** Returns how many cores the whole browser uses, over `seconds`. */
@@ -33,7 +33,7 @@ export async function measureTopology(
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
   await page.goto(`${host.url}/#/overview`);
   await page.locator('main h1').waitFor();
-  await page.locator('svg').first().waitFor();
+  await page.locator('.map').waitFor();
   await wait(settleMs, undefined, { signal });
   say(`topology: measuring for ${seconds} s`);
   return await treeCores(server.process().pid ?? 0, seconds, signal);

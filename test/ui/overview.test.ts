@@ -1,0 +1,105 @@
+// The overview in a real Chromium against the fake host.
+
+import type { Page } from 'playwright';
+import { expect } from 'vitest';
+import { axeFindings } from './flows/accessibility.ts';
+import { eventually, itWithPage } from './support/open-page.ts';
+
+const it = itWithPage();
+
+const headlineOf = (page: Page) => eventually(() => page.locator('h1').innerText());
+const pictureOf = (page: Page) => page.getByRole('group', { name: 'Sites and links' });
+/** Returns the places of all boxes. */
+const placesOf = (page: Page): Promise<string[]> =>
+  page.evaluate("[...document.querySelectorAll('.map .box')].map((box) => box.style.cssText)");
+/** Returns the texts of boxes whose content is cut off. */
+const overflowing = (page: Page): Promise<string[]> =>
+  page.evaluate(`[...document.querySelectorAll('.map .box')]
+    .filter((box) => box.scrollWidth > box.clientWidth || box.scrollHeight > box.clientHeight)
+    .map((box) => box.innerText)`);
+
+it('shows trouble on its site, moves nothing when it ends, and has the same facts as a table', async ({
+  open,
+}) => {
+  const { page, complaints, cut } = await open('sites-14', 'overview');
+  await headlineOf(page).toBe('180 removals from guangzhou wait for you');
+  expect(await page.locator('main .button.main').allInnerTexts()).toEqual([
+    expect.stringContaining('Review removals'),
+  ]);
+  await page
+    .getByRole('link', { name: /^Sites in sync 11 of 14; 1 held, 1 silent, 1 paused/ })
+    .waitFor();
+  const picture = pictureOf(page);
+  await picture.getByRole('link', { name: /^guangzhou .* 180 removals held in 112 ms/ }).waitFor();
+  await picture
+    .getByRole('link', { name: /^singapore 3 syncers, 3 do not answer Silent for 4 min/ })
+    .waitFor();
+  expect(await picture.locator('path.line').count()).toBe(14);
+  expect(await picture.locator('path.dashed').count()).toBe(1);
+  // Read at one moment: one silence has one length.
+  const lengths = (await page.locator('main').innerText()).match(
+    /(?<=ilent for )\d+ min( \d+ s)?/g,
+  );
+  expect(lengths).toEqual([lengths?.[0], lengths?.[0]]);
+  expect(await overflowing(page)).toEqual([]);
+  expect(await axeFindings(page)).toEqual([]);
+
+  const places = await placesOf(page);
+  await page.getByRole('button', { name: 'Resume lab-1' }).press('Enter');
+  await picture.getByRole('link', { name: /^lab-1 .* In sync/ }).waitFor();
+  expect(await placesOf(page)).toEqual(places);
+
+  await page.getByRole('button', { name: 'As a table' }).press('Enter');
+  const table = page.getByRole('table', { name: 'Sites and links' });
+  await table
+    .getByRole('row', { name: /^guangzhou Eureka 180 removals held 1 syncer 214 112 ms 123 ms$/ })
+    .waitFor();
+  await table
+    .getByRole('row', { name: /^plant-wuxi ZooKeeper · Through shanghai In sync/ })
+    .waitFor();
+  await page.getByRole('button', { name: 'As a picture' }).press('Enter');
+  await picture.waitFor();
+  await page.setViewportSize({ width: 700, height: 700 });
+  await table.waitFor();
+  expect(await axeFindings(page)).toEqual([]);
+  expect(complaints).toEqual([]);
+
+  await page.route('**/api/*', (route) => route.abort());
+  cut();
+  await headlineOf(page).toBe('The state is unknown');
+  expect(await table.innerText()).not.toMatch(/In sync|\d ms|Survives/);
+});
+
+it('shows 180 sites as squares, and names those in trouble', async ({ open }) => {
+  const { page, complaints } = await open('sites-180', 'overview');
+  const picture = pictureOf(page);
+  await picture.getByRole('link', { name: /^Through shanghai 94 of 96 in sync/ }).waitFor();
+  expect(await picture.locator('.squares a').count()).toBe(176);
+  expect(await overflowing(page)).toEqual([]);
+  expect(await axeFindings(page)).toEqual([]);
+  await picture
+    .getByRole('link', { name: 'store-071 Its registry does not answer' })
+    .press('Enter');
+  await eventually(() => page.url()).toContain('#/site?name=store-071');
+  expect(complaints).toEqual([]);
+});
+
+it('offers an invitation in the empty place, and a pause with one click', async ({ open }) => {
+  const alone = await open('empty', 'overview');
+  await headlineOf(alone.page).toBe('No other site is in the pool');
+  await pictureOf(alone.page).getByRole('button', { name: 'Invite a site' }).click();
+  await alone.page.getByRole('dialog').waitFor();
+
+  const { page } = await open('sites-5', 'overview');
+  await page.setViewportSize({ width: 1_280, height: 800 });
+  await headlineOf(page).toBe('In sync with all 5 sites');
+  await pictureOf(page)
+    .getByRole('link', { name: /^shanghai Relay Nacos · 638 copies In sync/ })
+    .waitFor();
+  expect(await overflowing(page)).toEqual([]);
+  await page.getByRole('button', { name: 'Pause', exact: true }).click();
+  await headlineOf(page).toBe('Synchronisation is paused');
+  await page.getByRole('link', { name: /^Sites in sync 0 of 5; 5 paused/ }).waitFor();
+  await page.getByRole('button', { name: 'Resume' }).first().click();
+  await headlineOf(page).toBe('In sync with all 5 sites');
+});
