@@ -47,15 +47,15 @@ export async function stopAndStart(
 ): Promise<void> {
   const before = await shell.daemonPid();
   const running = await tray.icon();
-  await tray.click('Stop Syncer');
-  await tray.waitFor('Start Syncer');
+  await tray.click('Stop now');
+  await tray.waitFor('Start this syncer');
   await waitUntilGone(before);
-  await tray.waitFor('The syncer is stopped.');
-  expect(await tray.labels()).not.toContain('Stop Syncer');
+  await tray.waitFor(/: stopped by you at \d\d:\d\d$/);
+  expect(await tray.labels()).not.toContain('Stop this syncer');
   expect(await tray.icon()).not.toBe(running);
 
-  await tray.click('Start Syncer');
-  await tray.waitFor('Stop Syncer');
+  await tray.click('Start this syncer');
+  await tray.waitFor('Stop this syncer');
   const after = await shell.daemonPid();
   expect(after).not.toBe(before);
   expect(isAlive(after)).toBe(true);

@@ -37,7 +37,7 @@ import type { Scenario } from './scenario.ts';
 import { fakeRetire, siteHistoryOf } from './site-history.ts';
 import { makePresence, makeReports } from './services.ts';
 import { ownCluster, sitesOf } from './sites.ts';
-import { makeState, pausesAtStart } from './state.ts';
+import { makeState, pausesAtStart, serviceCounts } from './state.ts';
 import { fakeReplicas } from './replicas.ts';
 import { recordOf } from './record.ts';
 import { makeActivity } from './story.ts';
@@ -102,6 +102,7 @@ export function createFakeDaemon({
       isWaiting,
       restartKeys: configuration.waiting,
       pool: pool.view(),
+      ...serviceCounts(rows),
     });
   };
   const pauseAnswer = (): PauseResponse => ({

@@ -14,7 +14,12 @@ const eventually = <T>(read: () => T | Promise<T>) =>
 /** Goes to a page by its address, as a pasted link does. */
 export async function goTo(page: Page, fragment: string, title: string): Promise<void> {
   await page.evaluate(`location.hash = ${JSON.stringify(`#/${fragment}`)}`);
-  await page.getByRole('heading', { level: 1, name: title }).waitFor();
+  await waitForPage(page, title);
+}
+
+/** The name of a page is in the top bar, because its headline may be a verdict. */
+export async function waitForPage(page: Page, title: string): Promise<void> {
+  await page.locator('header > .title', { hasText: title }).first().waitFor();
 }
 
 /** The rows of the table of instances in which a text stands. */
@@ -60,10 +65,10 @@ export async function reloadInPlace(page: Page): Promise<void> {
 export async function changeLanguageAndTheme(page: Page): Promise<void> {
   await goTo(page, 'overview', 'Overview');
   await page.getByRole('button', { name: '中文' }).click();
-  await page.getByRole('heading', { level: 1, name: '概览' }).waitFor();
+  await waitForPage(page, '概览');
   expect(await page.locator('html').getAttribute('lang')).toBe('zh-CN');
   await page.getByRole('button', { name: 'English' }).click();
-  await page.getByRole('heading', { level: 1, name: 'Overview' }).waitFor();
+  await waitForPage(page, 'Overview');
   const background = () => page.evaluate<string>('getComputedStyle(document.body).backgroundColor');
   await page.getByTitle('Switch to Light').click();
   await eventually(background).toBe('rgb(244, 245, 247)');

@@ -293,6 +293,12 @@ export interface Figures {
   /** As those of a peer, where all are paused. */
   pausedSinceMs?: number | undefined;
   pausedUntilMs?: number | undefined;
+  /** Services with instances of which none is up; absent while the registry does not answer. Versions count as one. */
+  servicesDown?: number | undefined;
+  /** Those of all sites 24 hours ago; absent if the history does not reach back so far. */
+  copiesDayAgo?: number | undefined;
+  /** All services of the registry, counted in the same way. */
+  services?: number | undefined;
 }
 
 /** From a change in the origin's registry until a consumer's read at the other one shows it, over a window. */
@@ -3722,6 +3728,9 @@ function createBaseFigures(): Figures {
     withdrawn: false,
     pausedSinceMs: undefined,
     pausedUntilMs: undefined,
+    servicesDown: undefined,
+    copiesDayAgo: undefined,
+    services: undefined,
   };
 }
 
@@ -3795,6 +3804,15 @@ export const Figures: MessageFns<Figures> = {
     }
     if (message.pausedUntilMs !== undefined) {
       writer.uint32(185).double(message.pausedUntilMs);
+    }
+    if (message.servicesDown !== undefined) {
+      writer.uint32(320).uint64(message.servicesDown);
+    }
+    if (message.copiesDayAgo !== undefined) {
+      writer.uint32(328).uint64(message.copiesDayAgo);
+    }
+    if (message.services !== undefined) {
+      writer.uint32(336).uint64(message.services);
     }
     return writer;
   },
@@ -3996,6 +4014,30 @@ export const Figures: MessageFns<Figures> = {
             message.pausedUntilMs = reader.double();
             continue;
           }
+          case 40: {
+            if (tag !== 320) {
+              break;
+            }
+
+            message.servicesDown = longToNumber(reader.uint64());
+            continue;
+          }
+          case 41: {
+            if (tag !== 328) {
+              break;
+            }
+
+            message.copiesDayAgo = longToNumber(reader.uint64());
+            continue;
+          }
+          case 42: {
+            if (tag !== 336) {
+              break;
+            }
+
+            message.services = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4037,6 +4079,9 @@ export const Figures: MessageFns<Figures> = {
     message.withdrawn = object.withdrawn ?? false;
     message.pausedSinceMs = object.pausedSinceMs ?? undefined;
     message.pausedUntilMs = object.pausedUntilMs ?? undefined;
+    message.servicesDown = object.servicesDown ?? undefined;
+    message.copiesDayAgo = object.copiesDayAgo ?? undefined;
+    message.services = object.services ?? undefined;
     return message;
   },
 };
