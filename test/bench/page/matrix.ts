@@ -2,6 +2,8 @@
 // copies the services of all others, so that every cell is filled.
 
 import { startLoad } from '../../../daemon/lab/load.ts';
+import { controlAddress } from '../../../proto/control/address.ts';
+import { connectControl } from '../../../proto/control/client.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { poll } from '../../support/poll.ts';
 import { startRegistry } from '../../support/registry.ts';
@@ -62,9 +64,10 @@ export async function measureMatrix(
   page.setDefaultTimeout(copyLimitMs);
   await page.goto(await syncer(first.dataDir, 'ui'));
   await page.locator('main h1').waitFor();
+  const client = await connectControl(controlAddress(first.dataDir), { version: 'bench' });
+  stack.defer(() => client.close());
   const request = { offset: 0, limit: 10_000, text: '', app: '', site: '', view: '', id: '' };
   const countComplete = async (): Promise<number> => {
-    using client = await first.connect();
     const { rows } = await client.call('getServiceMatrix', request);
     const isKnown = ({ kind }: { kind: string }) => kind === 'home' || kind === 'copies';
     return rows.filter(({ cells }) => Object.values(cells).filter(isKnown).length === sites).length;
