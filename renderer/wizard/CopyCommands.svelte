@@ -11,8 +11,11 @@
   const { t } = language;
 
   function copy(): void {
-    const { values, code } = draft;
-    void copyText(toCommands({ values, code, isCodeUsed: code === start.usedCode }, t), t);
+    const { values, code, addsSyncers } = draft;
+    void copyText(
+      toCommands({ values, code, addsSyncers, isCodeUsed: code === start.usedCode }, t),
+      t,
+    );
   }
 </script>
 

@@ -149,9 +149,9 @@
           {t(
             nextPage === 'overview'
               ? 'ui.wizard.open.overview'
-              : draft.isReplica || draft.inForce('mode') === 'cluster'
-                ? 'ui.wizard.open.replicas'
-                : 'ui.wizard.open.add',
+              : draft.addsSyncers
+                ? 'ui.wizard.open.add'
+                : 'ui.wizard.open.replicas',
           )}
         </Button>
       {/if}

@@ -20,10 +20,15 @@ export interface Answers {
   /** Of an invitation; empty if there is none. */
   readonly code: string;
   readonly isCodeUsed: boolean;
+  /** Whether two more syncers are to be invited. */
+  readonly addsSyncers?: boolean;
 }
 
 /** Returns `syncer daemon …` with one flag a line, and the join. The password is never part of it. */
-export function toCommands({ values, code, isCodeUsed }: Answers, t: Translate): string {
+export function toCommands(
+  { values, code, isCodeUsed, addsSyncers }: Answers,
+  t: Translate,
+): string {
   const parts = [...values].flatMap(([key, value]) => {
     const flag = flags[key];
     const text = Array.isArray(value) ? value.join(',') : String(value);
@@ -35,6 +40,8 @@ export function toCommands({ values, code, isCodeUsed }: Answers, t: Translate):
   const join = isCodeUsed
     ? [`# ${t('ui.wizard.command.join-used')}`, 'syncer join CODE']
     : [`# ${t('ui.wizard.command.join')}`, `syncer join ${code.trim().replaceAll(/\W+/g, '-')}`];
+  const syncers =
+    addsSyncers === true ? [`# ${t('ui.wizard.command.three')}`, 'syncer cluster invite'] : [];
   const daemon = ['syncer daemon', ...parts].join(' \\\n  ');
-  return [...login, daemon, ...(code === '' ? [] : join)].join('\n');
+  return [...login, daemon, ...(code === '' ? [] : join), ...syncers].join('\n');
 }

@@ -117,6 +117,10 @@ class Draft {
     return this.invitation?.found === 'replica';
   }
 
+  get addsSyncers(): boolean {
+    return this.syncers === 'three' && !this.isReplica && this.inForce('mode') !== 'cluster';
+  }
+
   /** The steps that these answers need. */
   get steps(): readonly Step[] {
     return this.isReplica ? ['pool', 'start'] : steps;

@@ -203,7 +203,7 @@ describeShell('the first run', () => {
   });
 
   it('holds unproven removals until a person approves them', async () => {
-    await goTo(page, 'settings?section=rules', 'Settings');
+    await goTo(page, 'settings?key=guard.count', 'Settings');
     const value = (key: string) =>
       page
         .locator('.field')

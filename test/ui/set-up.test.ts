@@ -28,7 +28,16 @@ async function recordStart(page: Page, oldAnswers: number) {
 it('says whom a code joins, and joins with the syncer that has the new answers', async ({
   open,
 }) => {
-  const { page, visit } = await open('calm', 'wizard');
+  // Such a daemon is asked to restart itself.
+  const process = {
+    state: 'attached',
+    pid: 1,
+    sinceMs: 0,
+    restarts: 0,
+    reason: '',
+    lastLines: [],
+  } as const;
+  const { page, visit } = await open('calm', 'wizard', { process });
   const { asked, keys } = await recordStart(page, 3);
   await page.getByLabel('Name of this site').fill('上海。');
   await button(page, 'Continue').click();
@@ -45,7 +54,7 @@ it('says whom a code joins, and joins with the syncer that has the new answers',
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await button(page, 'Copy as a command line').click();
   await eventually(() => page.evaluate('navigator.clipboard.readText()')).toMatch(
-    new RegExp(`--cluster-name 上海 .*\nsyncer join ${code}$`, 's'),
+    new RegExp(`--cluster-name 上海 .*\nsyncer join ${code}\n#.*\nsyncer cluster invite$`, 's'),
   );
   await button(page, 'Start').click();
   await eventually(() => asked.join()).toBe('version,version,version,version,joinPool');
@@ -140,7 +149,7 @@ it('stops showing a code once it was used, and says by whom', async ({ open }) =
 });
 
 it('names what is no number, and goes on watching a change on other pages', async ({ open }) => {
-  const { page, visit } = await open('calm', 'settings?section=rules');
+  const { page, visit } = await open('calm', 'settings?key=guard.count');
   const field = page.locator('.field', { hasText: 'guard.count' }).locator('input');
   await field.fill('many');
   await page.getByText('many is not valid: it must be a number.').waitFor();
