@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { chromium, type Page } from 'playwright';
 import { bmpFile, icnsFile, icoFile } from './containers.ts';
 import { inks, traySvg, trayShapes, type Variant } from './shapes.ts';
+import { signSvgs } from './signs.ts';
 
 const folder = fileURLToPath(new URL('.', import.meta.url));
 const out = `${folder}generated`;
@@ -20,6 +21,10 @@ try {
   const page = await browser.newPage();
   await rm(out, { recursive: true, force: true });
   await mkdir(`${out}/tray`, { recursive: true });
+  for (const [name, sign] of signSvgs) {
+    await writeFile(`${out}/tray/${name}.png`, await draw(page, sign, traySize));
+    await writeFile(`${out}/tray/${name}@2x.png`, await draw(page, sign, 2 * traySize));
+  }
   for (const state of Object.keys(trayShapes)) {
     for (const variant of Object.keys(inks) as Variant[]) {
       const svg = traySvg(state, variant);

@@ -10,8 +10,8 @@ import type {
   State,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { formatMeasured, renderSentence, renderText, timeOfDay } from '../../proto/health.ts';
+import { siteStates, type SiteState, type SiteTone } from '../../proto/site-state.ts';
 import { plainReason } from '../../proto/system-reason.ts';
-import { stateOfPeer } from '../../proto/topology.ts';
 import type { MessageKey } from '../../proto/translate.ts';
 import type { Session } from './session.ts';
 import { markOf } from './style.ts';
@@ -99,7 +99,7 @@ function printPool(session: Session, { standing, sites, waiting }: Pool): void {
 
 function printPeers(session: Session, state: State): void {
   const { nowMs } = state;
-  const peers = state.peers?.peers ?? [];
+  const peers = siteStates(state).flatMap((site) => (site.peer ? [{ ...site.peer, site }] : []));
   if (peers.length === 0) return;
   const { t, words } = session;
   session.line();
@@ -107,7 +107,7 @@ function printPeers(session: Session, state: State): void {
     { title: t('cli.column.cluster'), cell: (peer) => peer.cluster },
     {
       title: t('cli.column.state'),
-      cell: (peer) => stateCell(session, stateOfPeer(peer, state)),
+      cell: (peer) => siteCell(session, peer.site),
     },
     { title: t('cli.column.copies'), align: 'right', cell: (peer) => words.count(peer.copies) },
     { title: t('cli.column.pending'), align: 'right', cell: (peer) => words.count(peer.pending) },
@@ -256,6 +256,25 @@ export function printCondition(
 export function stateCell(session: Session, state: string): Cell {
   const { mark, tone } = markOf(state);
   return { text: `${mark} ${session.words.state(state)}`, tone };
+}
+
+/** The state whose mark a site of each tone gets. */
+const markedAs: Readonly<Record<SiteTone, string>> = {
+  good: 'in-sync',
+  busy: 'catching-up',
+  warn: 'degraded',
+  held: 'held',
+  bad: 'refused',
+  silent: 'silent',
+  paused: 'paused',
+  unknown: 'unknown',
+  off: 'left',
+};
+
+/** The worst of a site's link, registry and removals, in the words of the page. */
+export function siteCell(session: Session, site: SiteState): Cell {
+  const { mark, tone } = markOf(markedAs[site.tone]);
+  return { text: `${mark} ${session.renderText(site.word)}`, tone };
 }
 
 function signed(ms: number | undefined, duration: (ms: number | undefined) => string): string {

@@ -7,7 +7,6 @@ import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import { RemoteError } from '../../proto/ipc/verbs.ts';
 import { isSessionOver } from './failure.ts';
 import { differs, keepEqual } from './keep-equal.ts';
-import { samples } from './samples.svelte.ts';
 import { whileVisible } from './visibility.ts';
 
 export type Connection =
@@ -63,7 +62,6 @@ class DaemonState {
   /** Keeps the state up to date while the page is seen. Returns what ends it. */
   follow(daemon: DaemonClient): () => void {
     return whileVisible(() => {
-      samples.begin();
       const isOld = this.state !== undefined && Date.now() - this.heardMs > silentMs;
       this.#listen(daemon, isOld ? silentAtFirstMs : silentMs);
       return () => this.#close?.();
@@ -117,7 +115,6 @@ class DaemonState {
     const isBack = this.connection.state === 'lost';
     // A new object would make everything that depends on the connection ask again.
     if (this.connection.state !== 'connected') this.connection = { state: 'connected' };
-    if (part.figures !== undefined) samples.take(part.figures, part.nowMs);
     const changedMs = differs(before, this.state, measures) ? heartbeatMs : slowHeartbeatMs;
     this.#expectHeartbeat(isBack ? 0 : changedMs);
   }

@@ -4,12 +4,6 @@ import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import { language } from './language.svelte.ts';
 import { carryOut } from './order.ts';
 
-/** Eight in the morning of the reader: today's, or else tomorrow's. Pauses for a night end there. */
-export function nextMorningMs(nowMs: number): number {
-  const today = new Date(nowMs).setHours(8, 0, 0, 0);
-  return today > nowMs ? today : new Date(today).setDate(new Date(today).getDate() + 1);
-}
-
 type Pauser = Pick<DaemonClient, 'pause' | 'resume'>;
 
 /** Pauses one cluster, or all (empty); `untilMs` by the daemon's clock: it goes on by itself then. */

@@ -1,11 +1,12 @@
 <!-- When a pause ends: by hand, or by itself at a time that fits a night or an hour of work. -->
 <script lang="ts">
   import { timeOfDay } from '../../proto/health.ts';
+  import { nextMorningMs } from '../../proto/next-morning.ts';
   import Choice from '../components/Choice.svelte';
   import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { nextMorningMs, pause } from '../lib/pause.ts';
+  import { pause } from '../lib/pause.ts';
 
   interface Props {
     /** Empty: all. */

@@ -12,7 +12,9 @@
   import SidebarFooter from './SidebarFooter.svelte';
 
   const { t } = language;
-  const figures = $derived(daemonState.state?.figures);
+  const figures = $derived(
+    daemonState.connection.state === 'connected' ? daemonState.state?.figures : undefined,
+  );
   const current = $derived(breadcrumb.parent ?? router.route.page);
 
   interface Tag {
@@ -24,6 +26,7 @@
       ? undefined
       : { text: formatCount(value, language.locale), tone };
   const tags = $derived<Partial<Record<MainPage, Tag | undefined>>>({
+    services: count(figures?.servicesDown, 'bad'),
     held: count(figures?.held, 'held'),
   });
 </script>

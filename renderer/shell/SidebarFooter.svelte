@@ -9,16 +9,15 @@
   import { access } from '../lib/access.svelte.ts';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
-  import { stateLabel, toneOf } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { noteFailure } from '../lib/order.ts';
   import { preferences, themes } from '../lib/preferences.svelte.ts';
-  import { overallState } from './overall-state.ts';
+  import { briefVerdict } from './overall-state.ts';
 
   const { t } = language;
   const { signOut } = getHost();
   const identity = $derived(daemonState.state?.identity);
-  const state = $derived(overallState());
+  const { tone, word } = $derived(briefVerdict(t));
   const otherLocale = $derived(language.locale === 'en' ? 'zh-CN' : 'en');
   const nextTheme = $derived(
     themes[(themes.indexOf(preferences.theme) + 1) % themes.length] ?? 'system',
@@ -35,12 +34,8 @@
 <div class="footer">
   <div class="row">
     <b class="label truncate">{identity?.cluster ?? ''}</b>
-    <span
-      class="state row tight end small medium toned"
-      data-tone={toneOf(state)}
-      title={stateLabel(state)}
-    >
-      <Sign tone={toneOf(state)} /><span class="label">{stateLabel(state)}</span>
+    <span class="state row tight end small medium toned" data-tone={tone} title={word}>
+      <Sign {tone} /><span class="label">{word}</span>
     </span>
   </div>
   {#if signOut !== undefined && access.person !== undefined}

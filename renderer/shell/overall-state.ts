@@ -1,10 +1,14 @@
 // The overall state in one word. Without a connection, the state of the connection is used instead.
 
 import type { Overall } from '../../proto/health.ts';
+import { siteStates } from '../../proto/site-state.ts';
 import type { Translate } from '../../proto/translate.ts';
+import { verdictOf } from '../../proto/verdict.ts';
+import type { Tone } from '../components/tone.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { describeFailure, isSessionOver, type Failure } from '../lib/failure.ts';
 import { formatTime } from '../lib/format.ts';
+import { stateLabel, toneOf } from '../lib/labels.ts';
 import { language } from '../lib/language.svelte.ts';
 import { processState } from '../lib/process-state.svelte.ts';
 
@@ -22,6 +26,28 @@ export function overallState(): OverallState {
   if (process === 'starting') return 'starting';
   if (daemonState.connection.state === 'connecting') return 'connecting';
   return isSessionOver(daemonState.connection.error) ? 'session-ended' : 'unknown';
+}
+
+/** Returns the verdict of the overview in a word or two. Reads reactive state, too. */
+export function briefVerdict(t: Translate): { readonly tone: Tone; readonly word: string } {
+  const overall = overallState();
+  const { state, connection } = daemonState;
+  if (state === undefined || connection.state !== 'connected') {
+    return { tone: toneOf(overall), word: stateLabel(overall) };
+  }
+  const sites = siteStates(state);
+  const { tone } = verdictOf(state, sites);
+  const silent = sites.filter((site) => site.tone === 'silent').length;
+  if (tone === 'held') return { tone, word: t('ui.app.needs-you') };
+  if (tone === 'silent' && silent > 0) return { tone, word: t('ui.app.silent', { count: silent }) };
+  const words: Partial<Record<Tone, string>> = {
+    good: 'in-sync',
+    busy: overall === 'starting' ? overall : 'catching-up',
+    paused: 'paused',
+    unknown: 'unknown',
+    off: 'alone',
+  };
+  return { tone, word: stateLabel(words[tone] ?? 'degraded') };
 }
 
 /**

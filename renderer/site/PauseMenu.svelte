@@ -2,12 +2,13 @@
 <script lang="ts">
   import Pause from '@lucide/svelte/icons/pause';
   import Play from '@lucide/svelte/icons/play';
+  import { nextMorningMs } from '../../proto/next-morning.ts';
   import Button from '../components/Button.svelte';
   import Menu from '../components/Menu.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { nextMorningMs, pause, resume } from '../lib/pause.ts';
+  import { pause, resume } from '../lib/pause.ts';
 
   interface Props {
     site: string;
