@@ -111,7 +111,7 @@
     <Button icon={Copy} disabled={results.length === 0} onclick={copy}
       >{t('ui.diagnostics.copy')}</Button
     >
-    <Button kind="main" icon={RotateCw} disabled={running.size > 0} onclick={() => run([])}
+    <Button icon={RotateCw} disabled={running.size > 0} onclick={() => run([])}
       >{t('ui.diagnostics.run')}</Button
     >
   {/snippet}

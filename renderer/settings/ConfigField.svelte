@@ -9,7 +9,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
   import { draftsOf } from './drafts.svelte.ts';
-  import { isPreset, kindOf, toText } from './keys.ts';
+  import { isDefault, isPreset, kindOf, toText } from './keys.ts';
   import { helpOf, labelOf } from './layout.ts';
   import { otherPageOf } from './other-pages.ts';
   import { describeAnswer } from './problem.ts';
@@ -108,7 +108,7 @@
         <Lock size={12} />{t('ui.settings.locked', { source: entry.source })}
       </p>
     {/if}
-    {#if !disabled && otherPage === undefined && (draft !== undefined || !isPreset(entry))}
+    {#if !disabled && otherPage === undefined && (draft !== undefined || !isDefault(entry))}
       <div class="row">
         {#if draft !== undefined && !entry.live}
           <span class="tag">{t('ui.settings.needs-a-restart')}</span>

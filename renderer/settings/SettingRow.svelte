@@ -64,7 +64,15 @@
     gap: 2px;
   }
   .control {
-    justify-content: center;
+    /* Level with the label, also when notes appear below. */
+    justify-content: start;
+  }
+  .control :global(:is(input:not([type='checkbox']), select, textarea):disabled) {
+    border-color: var(--line-box);
+    background: var(--surface-tint);
+    color: var(--text-second);
+    opacity: 1;
+    resize: none;
   }
   code {
     font: var(--type-axis);

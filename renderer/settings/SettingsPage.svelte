@@ -28,7 +28,7 @@
   import FileProblem from './FileProblem.svelte';
   import { focusKey } from './focus-key.ts';
   import InForce from './InForce.svelte';
-  import { isPreset } from './keys.ts';
+  import { isDefault } from './keys.ts';
   import { fieldKeyOf, fieldsOf, inGroups, placeOf, sections } from './layout.ts';
   import { describeProblem } from './problem.ts';
   import { findSettings, rankOfKey } from './search.ts';
@@ -50,7 +50,7 @@
     return named === 'desktop' && desktop === undefined ? 'appearance' : (named ?? 'registry');
   });
   const entries = $derived(fieldsOf(config.value, [...drafts.all.keys()]));
-  const set = $derived(entries.filter((entry) => !isPreset(entry)));
+  const set = $derived(entries.filter((entry) => !isDefault(entry)));
   const shown = $derived.by(() => {
     if (section === 'set') return set;
     return entries.filter(({ key, about }) =>

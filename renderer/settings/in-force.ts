@@ -1,6 +1,7 @@
 // What protects this site now, whatever the fields say: a pool made by invitation has mutual TLS without any setting.
 
 import type { ConfigState, State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { textArgument } from '../../proto/health.ts';
 import type { MessageKey } from '../../proto/translate.ts';
 import type { Tone } from '../components/tone.ts';
 import { hiddenJson } from './keys.ts';
@@ -13,6 +14,7 @@ export interface Protection {
 
 type Finding = readonly [Tone, MessageKey];
 const unknown: Finding = ['unknown', 'ui.settings.in-force.unknown'];
+const changed: Finding = ['unknown', 'ui.settings.in-force.changed'];
 
 const ofStanding: Readonly<Record<string, Finding>> = {
   closed: ['good', 'ui.settings.in-force.closed'],
@@ -26,12 +28,17 @@ const ofStanding: Readonly<Record<string, Finding>> = {
 /** `state` is `undefined` while the daemon does not answer. */
 export function protections(state: State | undefined, config: ConfigState): readonly Protection[] {
   const standing = state?.pool?.standing ?? '';
-  const valueOf = (key: string): string | undefined =>
-    config.entries.find((entry) => entry.key === key)?.valueJson;
+  const restart = state?.summary?.conditions.find(({ code }) => code === 'config-restart');
+  const waiting = textArgument(restart?.text, 'keys')?.split(', ') ?? [];
+  /** The file says nothing about what is in force while a change of the key waits for a restart. */
+  const isValue = (key: string, valueJson: string): boolean | undefined =>
+    waiting.includes(key)
+      ? undefined
+      : config.entries.some((entry) => entry.key === key && entry.valueJson === valueJson);
   const findings: readonly (readonly [Protection['subject'], Finding | undefined])[] = [
     ['sites', ofStanding[standing] ?? unknown],
-    ['gossip', ofGossip(standing, valueOf('gossip.keys') === hiddenJson)],
-    ['registry', ofRegistry(state?.registry?.address, valueOf('registry.tls.verify') !== 'false')],
+    ['gossip', ofGossip(standing, isValue('gossip.keys', hiddenJson))],
+    ['registry', ofRegistry(state?.registry?.address, isValue('registry.tls.verify', 'true'))],
     ['secrets', config.file === '' ? undefined : ofSecrets(config.secretsSealed)],
   ];
   return findings.flatMap(([subject, finding]) =>
@@ -39,20 +46,25 @@ export function protections(state: State | undefined, config: ConfigState): read
   );
 }
 
-function ofGossip(standing: string, hasKeys: boolean): Finding | undefined {
+function ofGossip(standing: string, hasKeys: boolean | undefined): Finding | undefined {
   if (standing === 'closed') return ['good', 'ui.settings.in-force.gossip-pool'];
   // In the other standings, the line about the sites says everything.
   if (standing !== 'open' && standing !== 'own') return undefined;
+  if (hasKeys === undefined) return changed;
   return hasKeys
     ? ['good', 'ui.settings.in-force.gossip-keys']
     : ['warn', 'ui.settings.in-force.gossip-plain'];
 }
 
 /** Returns nothing for an address that does not tell, such as that of a ZooKeeper. */
-function ofRegistry(address: string | undefined, verifies: boolean): Finding | undefined {
+function ofRegistry(
+  address: string | undefined,
+  verifies: boolean | undefined,
+): Finding | undefined {
   if (address === undefined) return unknown;
   if (address.startsWith('http://')) return ['off', 'ui.settings.in-force.registry-plain'];
   if (!address.startsWith('https://')) return undefined;
+  if (verifies === undefined) return changed;
   return verifies
     ? ['good', 'ui.settings.in-force.registry-tls']
     : ['warn', 'ui.settings.in-force.registry-unverified'];

@@ -33,6 +33,11 @@ export function isPreset({ source }: Pick<ConfigEntry, 'source'>): boolean {
   return source === 'default' || source === 'derived';
 }
 
+/** A key may also be set to its default. */
+export function isDefault(entry: ConfigEntry): boolean {
+  return isPreset(entry) || entry.valueJson === entry.field?.defaultJson;
+}
+
 /** The value as shown in its field. A share is shown in percent. */
 export function toText({ type, unit }: ConfigField, valueJson = 'null'): string {
   const value = JSON.parse(valueJson) as unknown;

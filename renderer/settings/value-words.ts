@@ -33,10 +33,9 @@ export function valueWords(entry: ConfigEntry, valueJson: string, translate: Tra
     return translate(text === 'true' ? 'ui.settings.on' : 'ui.settings.off');
   if (field.type === 'absence') {
     const { kind, amount, unit = 's' } = readAbsence(text);
-    const label = choiceLabel(entry.key, kind, translate);
-    if (amount === '') return label;
+    if (amount === '') return choiceLabel(entry.key, kind, translate);
     const duration = `${amount} ${unitLabel(unit, translate)}`;
-    return translate('ui.settings.removed-after', { label, duration });
+    return translate('ui.settings.absence-after', { kind, duration });
   }
   if (field.choices.includes(text)) return choiceLabel(entry.key, text, translate);
   return field.unit === '' ? text : `${text} ${unitLabel(field.unit, translate)}`;

@@ -5,6 +5,7 @@ import { builtInOptions, fieldOfKey } from '../../daemon/config/fields.ts';
 import { configKeys } from '../../daemon/config/keys.ts';
 import { driverNames } from '../../daemon/registry/driver-names.ts';
 import { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { textArguments } from '../../proto/health.ts';
 import { createTranslator, locales } from '../../proto/translate.ts';
 import { protections } from '../../renderer/settings/in-force.ts';
 import { fieldKeyOf, fieldsOf, labelOf, places } from '../../renderer/settings/layout.ts';
@@ -100,7 +101,7 @@ it.each([
   ['guard.share', 0.35, '35 %'],
   ['log.file', true, 'On'],
   ['registry.kind', 'zookeeper', 'ZooKeeper'],
-  ['rules.absence', 'quarantine 1h', 'Mark its copies out of service (removed after 1 h)'],
+  ['rules.absence', 'quarantine 1h', 'Mark its copies out of service, and remove them after 1 h'],
   ['gossip.join', [], 'Not set'],
   ['notify.urls', ['https://chat.example.com/secret'], '(hidden)'],
   ['registry.credentials.password', 'secret', '(hidden)'],
@@ -139,5 +140,13 @@ it('says what protects the site, and nothing that the daemon does not report', (
   expect(said('own', { 'gossip.keys': [btoa('sixteen bytes ok')] })).toContain(
     'sites good,gossip good',
   );
+  const conditions = [
+    { code: 'config-restart', text: { arguments: textArguments({ keys: 'node, gossip.keys' }) } },
+  ];
+  const waiting = State.fromPartial({ pool: { standing: 'open' }, summary: { conditions } });
+  expect(protections(waiting, configWith())[1]).toMatchObject({
+    subject: 'gossip',
+    tone: 'unknown',
+  });
   expect(said()).toBe('sites unknown,registry unknown,secrets off');
 });

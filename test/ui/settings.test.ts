@@ -75,7 +75,7 @@ it('finds settings, offers a control that suits each, and reviews them in words'
     'Before: Not set After: /etc/syncer/chosen.pem',
     'Before: Off After: On',
     'Before: 20 % After: 35 %',
-    'Before: Keep its copies After: Remove its copies later (removed after 10 h)',
+    'Before: Keep its copies After: Remove its copies after 10 h',
   ]);
   expect(await dialog.getByText('Needs a restart').count()).toBe(2);
   await dialog.getByRole('button', { name: 'Apply' }).click();

@@ -66,6 +66,20 @@ async function check(id: string, more: Partial<CheckContext> = {}): Promise<Chec
 }
 
 describe('the self-checks', () => {
+  it('warn of a registry that answers but has lost instances, not of a new one', async () => {
+    const statusWith = async (missing: { instances?: number }): Promise<string> => {
+      const condition = {
+        state: 'unknown',
+        reason: 'suspicious-loss',
+        detail: '',
+        missing,
+      } as const;
+      const running = { node: 'n', sync: syncStatus({ condition }), members: [], etcd: undefined };
+      return (await check('registry', { running })).status;
+    };
+    expect([await statusWith({ instances: 20 }), await statusWith({})]).toEqual(['warn', 'ok']);
+  });
+
   it('each give one result, with texts and titles in both languages', async () => {
     const ids: string[] = [];
     for await (const result of runChecks(context(), [], new AbortController().signal)) {

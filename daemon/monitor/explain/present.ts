@@ -4,6 +4,7 @@ import { textArgument, textOf, type TextValue } from '../../../proto/health.ts';
 import type { Reason } from '../../model/reason.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { hostLocalReason } from '../../sync/rules/address-scope.ts';
+import { audienceOf } from '../../sync/rules/audience.ts';
 import type { InstanceRow, KnownService, Trace } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
 import { registryTrouble, type Site, type WhyFacts } from './facts.ts';
@@ -230,10 +231,14 @@ function notShared(
 
 /** Has the code `here`, as in earlier versions. */
 function offeredToSome(known: KnownService): Answer {
-  const { rule, offeredTo = [] } = known;
-  const values = { service: serviceTitle(known), rule, sites: offeredTo.join(', ') };
-  const action = { verb: 'edit-rule', target: rule } as const;
-  return { code: 'here', sentence: textOf('why.offered-to', values), action };
+  const { rule } = known;
+  const { to, except } = audienceOf(known.offeredTo);
+  const values = { service: serviceTitle(known), rule, sites: to?.join(', ') ?? 'all' };
+  const sentence =
+    except.length === 0
+      ? textOf('why.offered-to', values)
+      : textOf('why.offered-except', { ...values, except: except.join(', ') });
+  return { code: 'here', sentence, action: { verb: 'edit-rule', target: rule } };
 }
 
 /** Returns the answer for a service of this site if another site takes nothing from here. */

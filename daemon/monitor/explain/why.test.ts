@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { renderText, timeOfDay } from '../../../proto/health.ts';
 import { because } from '../../model/reason.ts';
+import { offeredToOf } from '../../sync/rules/audience.ts';
 import type { InstanceRow, Trace } from '../../sync/types.ts';
 import { commandOf } from './answer.ts';
 import {
@@ -78,6 +79,16 @@ const situations: readonly Situation[] = [
       services: [known('beijing', { offeredTo: ['shanghai'], rule: 'bank' })],
     },
     'shop/payments 1.0.0 is here and UP, but the export rule “bank” offers it only to shanghai.',
+    'syncer config show',
+  ],
+  [
+    'registered here, and offered to all sites but one',
+    'payments',
+    {
+      instances: [found('beijing', 'native')],
+      services: [known('beijing', { offeredTo: offeredToOf({ except: ['wuhan'] }), rule: 'bank' })],
+    },
+    'shop/payments 1.0.0 is here and UP, but the export rule “bank” offers it to all sites except wuhan.',
     'syncer config show',
   ],
   [

@@ -14,6 +14,11 @@ import { askRegistry } from '../registry-probe.ts';
 export const registry: Check = {
   id: 'registry',
   async run({ registryAddresses, registryTls, askDriver, running }, signal) {
+    // A probe would find that it answers, and not what it lacks. A registry that is only empty may be new.
+    const condition = running?.sync.condition;
+    const count = condition?.state === 'unknown' ? (condition.missing?.instances ?? 0) : 0;
+    if (count > 0)
+      return warn('doctor.text.registry-lost', 'doctor.remedy.registry-lost', { count });
     if (running?.sync.condition.state === 'answering') {
       const { address, version, roundMs, findings } = running.sync.registry;
       const services = findings['unreadable-services'];
