@@ -52,7 +52,7 @@
     const { color, borderTopColor, borderBottomColor, outlineColor, fontSize, fontFamily } =
       getComputedStyle(element);
     const axis = { stroke: color, font: `${fontSize} ${fontFamily}` };
-    const numbers = new Intl.NumberFormat(language.locale, { notation: 'compact' });
+    const { locale } = language;
     const line = (stroke: string, more: UPlot.Series): UPlot.Series => ({
       stroke,
       ...(stepped
@@ -94,7 +94,10 @@
           grid: { stroke: borderTopColor, width: 1 },
           ticks: { show: false },
           splits: (_plot, _axis, _min, max) => valueTicks(max),
-          values: (_plot, ticks) => ticks.map((value) => numbers.format(value)),
+          values: (_plot, ticks) => {
+            const notation = Math.max(...ticks) < 100_000 ? 'standard' : 'compact';
+            return ticks.map((value) => value.toLocaleString(locale, { notation }));
+          },
         },
       ],
       series: [{}, line(outlineColor, { width: 1.75 }), line(color, { width: 1.25, dash: [4, 3] })],

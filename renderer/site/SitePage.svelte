@@ -17,6 +17,7 @@
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import Conditions from '../overview/Conditions.svelte';
+  import ReplicasCard from '../replicas/ReplicasCard.svelte';
   import { passingOf } from '../shell/standing.ts';
   import MemberTable from '../sites/MemberTable.svelte';
   import Chart from './Chart.svelte';
@@ -138,6 +139,7 @@
     </div>
     <Differences cluster={name} />
   {/if}
+  {#if isKnown && isOwn}<ReplicasCard />{/if}
   {#if members.length > 0}<MemberTable {members} />{/if}
 </Page>
 

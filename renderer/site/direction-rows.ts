@@ -63,15 +63,20 @@ export function directionCells(
   const instances = (count: number): string => t('ui.site.instances', { count });
   const delay = (ms: number): string => formatDelay(ms, locale);
 
-  // Consumers do not get the same, whatever the two syncers hold.
-  const differing = (link.differences ?? 0) + (link.unreachable ?? 0);
   put('compared', link.provenEqualMs, (ms) => ({
     tone: direction.flows ? 'good' : 'unknown',
     text: t(direction.flows ? 'ui.column.equal' : 'ui.site.was-identical'),
     note: ago(ms),
   }));
-  if (differing > 0)
-    cells.compared = { tone: 'warn', text: t('ui.site.differ', { count: differing }) };
+  // The last report of a site that is not connected is outdated.
+  const isOpen = link.transport !== '';
+  const reported: Partial<Link> = isOpen || peer !== undefined ? link : {};
+  const { differences = 0, unreachable = 0, leftOut } = reported;
+  if (differences > 0) {
+    cells.compared = { tone: 'warn', text: t('ui.site.differ', { count: differences }) };
+  } else if (unreachable > 0) {
+    cells.compared = { tone: 'warn', text: t('ui.site.unreachable', { count: unreachable }) };
+  }
   put('copies', link.instances, (count) => ({
     text: formatCount(count, locale),
     route: count > 0 ? here('instances') : undefined,
@@ -81,7 +86,6 @@ export function directionCells(
   put('delay', lag?.p50Ms, (ms) => `${delay(ms)} / ${delay(lag?.worstMs ?? ms)}`);
   // Rules apply at both ends. Each end links to what it can show or change.
   const withheld = peer === undefined ? link.withheld : peer.withheld;
-  const { leftOut } = link;
   const total = (withheld ?? 0) + (leftOut ?? 0);
   const isWhole = withheld !== undefined && leftOut !== undefined;
   if (isWhole || total > 0) {
@@ -97,7 +101,7 @@ export function directionCells(
   put('measured', lag, ({ samples, windowSeconds }) =>
     t('ui.site.measured', { samples, window: formatDuration(windowSeconds * 1_000, t) }),
   );
-  put('round-trip', link.roundTripMs, delay);
+  put('round-trip', isOpen ? link.roundTripMs : undefined, delay);
   put('connection', link.transport, (how) =>
     how === ''
       ? t('ui.link.not-open')

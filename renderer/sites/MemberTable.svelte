@@ -69,7 +69,7 @@
             </td>
             <td class="wide"><code>{member.address}:{member.port}</code></td>
             <td class="numeric ample">
-              {member.roundTripMs === undefined
+              {member.roundTripMs === undefined || status !== 'alive'
                 ? '–'
                 : formatDelay(member.roundTripMs, language.locale)}
             </td>

@@ -5,6 +5,7 @@
   import KindMark from '../components/KindMark.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
+  import ReplicasCard from '../replicas/ReplicasCard.svelte';
   import LeaveDialog from '../site/LeaveDialog.svelte';
   import SiteFacts from '../site/SiteFacts.svelte';
 
@@ -29,6 +30,7 @@
       {t('ui.clusters.leave')} …
     </Button>
   </div>
+  <ReplicasCard />
 </section>
 
 {#if leaving}<LeaveDialog onclose={() => (leaving = false)} />{/if}

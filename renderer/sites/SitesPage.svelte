@@ -17,11 +17,11 @@
   import { router } from '../lib/router.svelte.ts';
   import Conditions from '../overview/Conditions.svelte';
   import { passingOf } from '../shell/standing.ts';
-  import { writeInvitation } from '../wizard/invitation.ts';
   import InviteDialog from './InviteDialog.svelte';
   import JoinPool from './JoinPool.svelte';
   import Lookup from './Lookup.svelte';
   import MemberTable from './MemberTable.svelte';
+  import { openInvitation } from './open-invitation.ts';
   import OwnSite from './OwnSite.svelte';
   import SecurePool from './SecurePool.svelte';
   import { exportColumns, headlineOf, listed } from './site-list.ts';
@@ -51,20 +51,12 @@
     ),
   );
   const pool = $derived(current?.pool);
-  const self = $derived(members.find((member) => member.self));
-  const hasCompany = $derived(members.length > 1);
-  /** The invitation to an open pool. It needs no code, only an address. */
-  const openAddress = $derived(
-    pool?.standing === 'open' && hasCompany && self !== undefined
-      ? writeInvitation([`${self.address}:${self.port}`])
-      : '',
-  );
   const mayJoin = $derived(
     pool !== undefined &&
       (pool.expelledBy !== '' ||
         pool.standing === 'local' ||
         pool.standing === 'waiting' ||
-        (pool.standing === 'open' && !hasCompany)),
+        (pool.standing === 'open' && members.length < 2)),
   );
 
   function failureText(reason: string, address: string, detail: string): [string, string] {
@@ -101,7 +93,7 @@
     {#if pool?.standing !== 'own'}
       <Button
         does="invite"
-        kind={sites.length === 0 ? 'main' : 'plain'}
+        kind={sites.length === 0 && pool?.standing !== 'open' ? 'main' : 'plain'}
         icon={Plus}
         onclick={() => (inviting = true)}>{t('ui.invite.title')}</Button
       >
@@ -146,5 +138,5 @@
 </Page>
 
 {#if inviting}
-  <InviteDialog address={openAddress} onclose={() => (inviting = false)} />
+  <InviteDialog address={openInvitation(current)} onclose={() => (inviting = false)} />
 {/if}

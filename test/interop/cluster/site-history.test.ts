@@ -2,14 +2,14 @@
 // @module-tag etcd
 
 import { expect, it, onTestFinished } from 'vitest';
-import { exitCodes } from '../../proto/errors.ts';
-import type { SiteHistory } from '../../proto/gen/syncer/control/v1/site_history.ts';
-import { startSites, type Site } from '../e2e/sites.ts';
-import { nextLeader } from '../support/cluster-checks.ts';
-import { startDaemon } from '../support/daemon.ts';
-import { poll } from '../support/poll.ts';
-import { hasLeader, isWhole, prepareSites, type ReplicaSite } from '../support/replica-sites.ts';
-import { askSyncer, runSyncer } from '../support/run-syncer.ts';
+import { exitCodes } from '../../../proto/errors.ts';
+import type { SiteHistory } from '../../../proto/gen/syncer/control/v1/site_history.ts';
+import { startSites, type Site } from '../../e2e/sites.ts';
+import { nextLeader } from '../../support/cluster-checks.ts';
+import { startDaemon } from '../../support/daemon.ts';
+import { poll } from '../../support/poll.ts';
+import { hasLeader, isWhole, prepareSites, type ReplicaSite } from '../../support/replica-sites.ts';
+import { askSyncer, runSyncer } from '../../support/run-syncer.ts';
 
 /** Waits until the history of shanghai ends with these states. */
 function historyEnds(dataDir: string, ...states: string[]): Promise<SiteHistory> {
