@@ -83,8 +83,12 @@ function expectedSites(sites: readonly SiteState[]): readonly SiteState[] {
 }
 
 function about(condition: Condition, tone: SiteTone, headline: Text): Verdict {
-  const detail = condition.text === undefined ? [] : [condition.text];
-  return { tone, headline, detail, action: actionOf(condition) };
+  const action = actionOf(condition);
+  const detail = [
+    ...(condition.text === undefined ? [] : [condition.text]),
+    ...(action?.do === 'stop-waiting' ? [textOf('health.verdict.stop-waiting-detail')] : []),
+  ];
+  return { tone, headline, detail, action };
 }
 
 /** Branches of `health.verdict.fault`. Only one says that the registry does not answer. */

@@ -73,7 +73,10 @@
             <RestartDue />
           {:else if code === 'config-waits'}
             <RulesDue />
-          {:else if action !== undefined}<ActionButton {action} subject={site} />{/if}
+          {:else if action !== undefined && action.do !== 'stop-waiting'}<!-- The verdict has that button, with its consequence. --><ActionButton
+              {action}
+              subject={site}
+            />{/if}
         </span>
       </li>
     {/each}

@@ -52,13 +52,15 @@
     </thead>
     <tbody>
       <tr>
-        <th scope="row">
-          <a href={formatRoute({ page: 'replicas', query: {} })}>{state.identity?.cluster}</a>
-          <span class="about small quiet">
-            {t('ui.topology.here')} · {registryText(state.registry?.kind)}
-            {state.registry?.version}
-          </span>
-        </th>
+        <th scope="row"
+          ><div class="site">
+            <a href={formatRoute({ page: 'replicas', query: {} })}>{state.identity?.cluster}</a>
+            <span class="small quiet">
+              {t('ui.topology.here')} · {registryText(state.registry?.kind)}
+              {state.registry?.version}
+            </span>
+          </div></th
+        >
         <td>
           {#if standing.tone === 'off'}
             <span class="quiet">{t('ui.topology.own', { kind: standing.kind })}</span>
@@ -80,10 +82,12 @@
       </tr>
       {#each worstFirst(sites) as site (site.name)}
         <tr>
-          <th scope="row">
-            <a href={siteLink(site.name)}>{site.name}</a>
-            <span class="about small quiet">{aboutOf(site)}</span>
-          </th>
+          <th scope="row"
+            ><div class="site">
+              <a href={siteLink(site.name)}>{site.name}</a>
+              <span class="small quiet">{aboutOf(site)}</span>
+            </div></th
+          >
           <td><StateBadge calm tone={site.tone} word={stateText(site)} /></td>
           {@render dots(site.syncers)}
           <td class="numeric">{count(site.peer?.copies)}</td>
@@ -96,10 +100,10 @@
 </div>
 
 <style>
-  a {
-    margin-inline-end: var(--space-1);
-  }
-  .about {
-    display: inline-block;
+  .site {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: baseline;
+    gap: 0 var(--space-2);
   }
 </style>
