@@ -166,7 +166,7 @@
   }
   .steps {
     display: grid;
-    grid-template: 'invite checks' auto 'switch checks' 1fr / repeat(2, minmax(0, 1fr));
+    grid-template: 'invite checks' auto 'switch checks' 1fr / minmax(0, 1fr) minmax(0, 1fr);
     align-items: start;
     gap: var(--space-4);
   }

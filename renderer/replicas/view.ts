@@ -110,7 +110,7 @@ const replicaVerdicts = {
 } as const;
 
 export const verdictTones = {
-  alone: 'off',
+  alone: 'good',
   inviting: 'busy',
   checking: 'busy',
   blocked: 'warn',

@@ -15,7 +15,7 @@ import { markOf } from '../style.ts';
 const pollIntervalMs = 500;
 /** Longer than the daemon takes to give up a switch and to restart. */
 const switchTimeoutMs = 180_000;
-const arrivalTimeoutMs = 30_000;
+const arrivalTimeoutMs = 90_000;
 
 export const inviteReplicasCommand: CommandSpec = {
   name: 'invite',

@@ -18,12 +18,11 @@ import type {
 import { checkText } from '../../../proto/replica-checks.ts';
 import { createTranslator } from '../../../proto/translate.ts';
 import { readTags } from '../../mesh/membership/tags.ts';
-import { callPool } from '../../mesh/trust/call.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { newMachines, switchChecks } from './checks.ts';
 import { joinSite, standbyService } from './new-machine.ts';
 import { restartSoon, type GuideParts } from './parts.ts';
-import { createProbe, machinesOf, targetOf } from './probe.ts';
+import { callMachine, createProbe, machinesOf } from './probe.ts';
 import { ruleSettingsOf, siteSettingsOf } from './site-settings.ts';
 
 export interface ReplicaGuide {
@@ -37,8 +36,6 @@ export interface ReplicaGuide {
   cancel(): Promise<CancelReplicasResponse>;
 }
 
-/** A machine writes its configuration, and perhaps etcd, before it answers. */
-const changeTimeoutMs = 20_000;
 const english = createTranslator('en');
 
 /** Answers the other machines from now on, and completes or undoes a switch that is under way. */
@@ -117,17 +114,18 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): v
     if (closedPool === undefined) return;
     const rules = ruleSettingsOf(configAccess.view().values);
     const heldJson = JSON.stringify(await parts.coordinator.store.loadHeld());
-    const target = targetOf(closedPool, machine, changeTimeoutMs);
-    await callPool('handOver', { rules, heldJson }, target).catch((cause: unknown) => {
-      const parameters = { node: machine.node, reason: grpcReason(cause) };
-      throw new SyncerError('replicas.hand-over-failed', parameters, cause);
-    });
+    await callMachine(closedPool, machine, 'handOver', { rules, heldJson }).catch(
+      (cause: unknown) => {
+        const parameters = { node: machine.node, reason: grpcReason(cause) };
+        throw new SyncerError('replicas.hand-over-failed', parameters, cause);
+      },
+    );
   };
 
   const dismiss = async (machine: NewMachine): Promise<boolean> => {
     try {
       if (closedPool === undefined || machine.state !== 'arrived') throw new Error(machine.state);
-      await callPool('dismiss', {}, targetOf(closedPool, machine, changeTimeoutMs));
+      await callMachine(closedPool, machine, 'dismiss', {});
       return true;
     } catch (error) {
       const { node } = machine;

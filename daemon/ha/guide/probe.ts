@@ -10,6 +10,7 @@ import { readTags } from '../../mesh/membership/tags.ts';
 import { callPool } from '../../mesh/trust/call.ts';
 import { credentialsFor } from '../../mesh/trust/certificates.ts';
 import type { ClosedPool } from '../../mesh/trust/closed-pool.ts';
+import type { StandbyService } from '../../mesh/trust/site-service.ts';
 import { hostPort } from '../../support/address.ts';
 import { listenOn } from '../../support/listen.ts';
 import { tcpProbe } from '../../support/tcp-probe.ts';
@@ -17,7 +18,10 @@ import { findEtcd } from '../etcd-member/binary.ts';
 import type { MachineFacts, SwitchFacts } from './checks.ts';
 import { importedSites, type GuideParts } from './parts.ts';
 
-const timeoutMs = 5_000;
+const readTimeoutMs = 5_000;
+/** A machine writes its configuration, and perhaps etcd, before it answers. */
+const changeTimeoutMs = 20_000;
+const attempts = 3;
 
 /** Returns the other machines of this site: those in the pool, and those that have used an invitation. */
 export function machinesOf({ config, closedPool, gossip, syncers }: GuideParts): NewMachine[] {
@@ -41,9 +45,22 @@ export function machinesOf({ config, closedPool, gossip, syncers }: GuideParts):
   });
 }
 
-/** Returns where and how to call another syncer of this site. */
-export function targetOf(pool: ClosedPool, { address }: NewMachine, withinMs = timeoutMs) {
-  return { address, credentials: credentialsFor(pool, pool.site), timeoutMs: withinMs };
+/** Calls another syncer of this site. Repeats that, because a replica hangs up on a caller that is slow to speak. */
+export async function callMachine<Name extends keyof StandbyService>(
+  pool: ClosedPool,
+  { address }: NewMachine,
+  name: Name,
+  request: Parameters<typeof callPool<Name>>[1],
+): ReturnType<typeof callPool<Name>> {
+  const timeoutMs = name === 'reportReadiness' ? readTimeoutMs : changeTimeoutMs;
+  for (let attempt = 1; ; attempt += 1) {
+    const credentials = credentialsFor(pool, pool.site);
+    try {
+      return await callPool(name, request, { address, credentials, timeoutMs });
+    } catch (error) {
+      if (attempt === attempts || (error as ServiceError).code !== status.UNAVAILABLE) throw error;
+    }
+  }
 }
 
 /** Keeps the port of the etcd member open while `run` runs. Rejects with `listen.…`. */
@@ -108,9 +125,8 @@ async function askMachine(
   }
   const at = { host: member.address, port: tags.clusterPort };
   const [readiness, probed] = await Promise.all([
-    callPool('reportReadiness', { etcdPort }, targetOf(closedPool, machine)).catch(
-      (error: unknown) =>
-        (error as ServiceError).code === status.UNIMPLEMENTED ? ('older' as const) : undefined,
+    callMachine(closedPool, machine, 'reportReadiness', { etcdPort }).catch((error: unknown) =>
+      (error as ServiceError).code === status.UNIMPLEMENTED ? ('older' as const) : undefined,
     ),
     tags.etcd === undefined ? 'open' : tcpProbe(at),
   ]);

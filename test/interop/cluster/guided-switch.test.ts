@@ -50,11 +50,19 @@ async function start(node: string, settings?: object): Promise<void> {
 async function inviteBoth(): Promise<void> {
   const { codes } = await askAt<{ codes: string[] }>(first, 'cluster', 'invite');
   expect(codes).toHaveLength(2);
-  for (const [at, node] of [second, third].entries()) {
-    const joined = await run(node, 'join', codes[at]!);
-    expect(joined.error).toBe('');
-    expect(joined.out).toContain('This machine is now a syncer of beijing');
+  const joins = await Promise.all([second, third].map((node, at) => run(node, 'join', codes[at]!)));
+  for (const { code, out, error } of joins) {
+    expect({ code, error }).toEqual({ code: 0, error: '' });
+    expect(out).toContain('This machine is now a syncer of beijing');
   }
+  await poll(
+    async () => {
+      expect((await setupNow()).machines.map(({ state }) => state)).toEqual(['arrived', 'arrived']);
+      return true;
+    },
+    limitMs,
+    1_000,
+  );
 }
 
 async function isReady(): Promise<void> {
@@ -70,7 +78,8 @@ async function isReady(): Promise<void> {
 }
 
 async function endpointsAt({ registry }: ReplicaSite): Promise<readonly string[]> {
-  return (await readRegistry(registry.url)).instances.flatMap(({ endpoints }) => endpoints);
+  const { instances } = await readRegistry(registry.url, { instancesAlone: true });
+  return instances.flatMap(({ endpoints }) => endpoints);
 }
 
 async function copiesOf(name: string): Promise<number> {
@@ -209,12 +218,16 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
   });
 
   it('can be cancelled after both have arrived, which leaves them nothing of the site', async () => {
+    await inviteBoth();
+    expect(readFileSync(fileOf(second), 'utf8')).toContain(hookSecret);
     await unnoticed(async () => {
-      await inviteBoth();
-      expect(readFileSync(fileOf(second), 'utf8')).toContain(hookSecret);
       const cancelled = await askAt(first, 'cluster', 'cancel');
       expect(cancelled).toEqual({ dismissed: [second, third], unreached: [] });
-      await poll(async () => ((await setupNow()).phase === 'alone' ? true : undefined), limitMs);
+      await poll(
+        async () => ((await setupNow()).phase === 'alone' ? true : undefined),
+        limitMs,
+        500,
+      );
     });
     expect(readFileSync(fileOf(second), 'utf8')).not.toContain(hookSecret);
     expect(existsSync(path.join(dataDirOf(site, second), 'pool.key'))).toBe(false);
@@ -266,7 +279,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     const ids: string[] = [];
     for (let count = 0; count < 8; count += 1) ids.push(await applications.instance(service));
     await isReady();
-    await poll(async () => ((await copiesOf('kept')) === 8 ? true : undefined), limitMs);
+    await poll(async () => ((await copiesOf('kept')) === 8 ? true : undefined), limitMs, 500);
     await Promise.all(ids.map((id) => applications.remove(service, id)));
     await poll(async () => {
       const count = await copiesOf('kept');
@@ -284,7 +297,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     expect((await run(leader, 'status')).out).toMatch(/paused/i);
     await run(leader, 'resume', 'shanghai');
     await applications.instance(await applications.service({ serviceName: 'later' }));
-    await poll(async () => ((await copiesOf('later')) === 1 ? true : undefined), limitMs);
+    await poll(async () => ((await copiesOf('later')) === 1 ? true : undefined), limitMs, 500);
     expect(await decisionsAt(leader)).toEqual(kept);
     expect(await copiesOf('kept')).toBe(kept.length);
   });
