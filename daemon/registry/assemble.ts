@@ -93,8 +93,8 @@ export function assembleDriver<Raw, Data = undefined>(
     ...(normalise && { normalise }),
     ...(losses && { losses }),
     blindSpots,
-    async consumersOf(serviceId, signal) {
-      const service = cache.service(serviceId);
+    async consumersOf(ref, signal) {
+      const service = informer.context.cacheOf(ref).service(ref.serviceId);
       return service && (await parts.consumersOf?.(service, signal));
     },
     renewEveryMs: traits.renewEveryMs,

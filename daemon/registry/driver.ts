@@ -285,7 +285,7 @@ export interface RegistryDriver {
   readonly lastListedMs?: ((ref: InstanceRef) => number | undefined) | undefined;
   /** Built-in drivers only. Returns `undefined` if the registry does not tell who asks for this service. */
   readonly consumersOf?:
-    | ((serviceId: string, signal: AbortSignal) => Promise<readonly Consumer[] | undefined>)
+    | ((ref: ServiceRef, signal: AbortSignal) => Promise<readonly Consumer[] | undefined>)
     | undefined;
 }
 

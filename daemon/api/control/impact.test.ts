@@ -71,12 +71,12 @@ describe('if shanghai fails', () => {
   it('callers are unknown unless the registry tells about every version', async () => {
     const impact = await ask({
       ...sourcesOf(['a@1 shanghai', 'a@2 shanghai', 'b shanghai', 'c shanghai']),
-      consumersOf: async (id) =>
+      consumersOf: async ({ serviceId }) =>
         ({
           'a@1': [{ name: 'cart' }],
           b: [{ name: 'cart' }],
           c: [{ name: 'x', serviceId: 'ended' }],
-        })[id],
+        })[serviceId],
     });
     expect(impact.services.map(({ callers }) => callers?.names)).toEqual([undefined, ['cart'], []]);
   });

@@ -166,9 +166,10 @@ async function callersOf(
     serviceId === undefined || running.has(serviceId);
   const limited = AbortSignal.any([signal, AbortSignal.timeout(callersTimeoutMs)]);
   const ask = async (supply: Supply): Promise<void> => {
+    const { domain, project } = supply.key;
     const names = new Set<string>();
     for (const serviceId of supply.serviceIds) {
-      const consumers = await consumersOf(serviceId, limited);
+      const consumers = await consumersOf({ domain, project, serviceId }, limited);
       if (consumers === undefined) return;
       for (const { name } of consumers.filter(isRunning)) names.add(name);
     }

@@ -53,9 +53,6 @@ export interface FakeDaemonOptions {
   readonly standing?: 'open' | 'closed';
 }
 
-/** Figures of so many seconds before are told at first, so that courses have something to show. */
-const toldSeconds = 40;
-
 /** Returns the handlers of a daemon that is as the scenario says. */
 export function createFakeDaemon({
   scenario,
@@ -133,20 +130,6 @@ export function createFakeDaemon({
       user: 'syncer',
     }),
     async *watchState({ minIntervalMs }, signal) {
-      const first = state();
-      const { figures } = first;
-      for (let second = toldSeconds; figures !== undefined && second > 0; second--) {
-        const wave = scenario === 'empty' ? 0 : Math.round(3 * Math.sin(second / 4));
-        yield {
-          ...first,
-          nowMs: now() - second * 1_000,
-          figures: {
-            ...figures,
-            exportedInstances: figures.exportedInstances + wave,
-            foreignInstances: figures.foreignInstances + (second > 15 ? 0 : wave),
-          },
-        };
-      }
       while (!signal.aborted) {
         yield state();
         if (broken) throw failure();
@@ -173,7 +156,8 @@ export function createFakeDaemon({
         {
           engine: { ...sources.engine, services: () => [] },
           importLinks: () => [],
-          consumersOf: async (id) => (id.length % 2 === 0 ? [{ name: 'checkout' }] : []),
+          consumersOf: async ({ serviceId }) =>
+            serviceId.length % 2 === 0 ? [{ name: 'checkout' }] : [],
         },
         request,
         new AbortController().signal,
