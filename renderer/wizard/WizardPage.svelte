@@ -1,6 +1,7 @@
 <!-- The first start: three questions, then a list of what works. It fills its own window, or stands alone on a page. -->
 <script lang="ts">
   import { onMount, untrack, type Component } from 'svelte';
+  import { access } from '../lib/access.svelte.ts';
   import { getHost } from '../lib/context.ts';
   import { router } from '../lib/router.svelte.ts';
   import { draft, steps, type Step } from './draft.svelte.ts';
@@ -30,6 +31,10 @@
     );
   });
   $effect(() => draft.check(daemon));
+  // Every step would be refused.
+  $effect(() => {
+    if (access.person !== undefined && !access.may('applyConfig')) router.go('overview');
+  });
 
   // A new step is read from its heading. The result of a start is not about answers that change afterwards.
   let shown: Step | undefined;

@@ -80,6 +80,8 @@ it('does not wait for a copy that cannot come', () => {
     tones: 'good good good unknown',
     verdict: 'alone',
   });
+  const open = listOf({ ...alone, pool: { standing: 'open' } }, { role: 'founder' });
+  expect(open.texts[2]).toContain('open to anybody');
   expect(listOf(alone)).toMatchObject({ tones: 'good good busy unknown', verdict: 'starting' });
   const empty = { figures: {}, peers: { peers: [{ ...shanghai, instances: 0 }] } };
   expect(listOf(empty)).toMatchObject({ tones: 'good good good off', verdict: 'in-sync' });

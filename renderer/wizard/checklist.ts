@@ -68,8 +68,10 @@ const judges: Readonly<Record<TickId, Judge>> = {
   pool(state, { role, isBusy }, t) {
     const isIn = role === 'replica' ? hasOtherSyncer(state) : connectedSites(state).length > 0;
     if (isBusy || (!isIn && role !== 'founder')) return found('busy', t('ui.wizard.tick.joining'));
-    if (!isIn) return found('good', t('ui.wizard.tick.founded'));
-    const isClosed = ['closed', 'own'].includes(state.pool?.standing ?? '');
+    const standing = state.pool?.standing ?? '';
+    if (!isIn)
+      return found('good', t(`ui.wizard.tick.${standing === 'open' ? 'founded-open' : 'founded'}`));
+    const isClosed = ['closed', 'own'].includes(standing);
     return found('good', t(isClosed ? 'ui.wizard.tick.joined-tls' : 'ui.wizard.tick.joined-open'));
   },
 
