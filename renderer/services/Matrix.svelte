@@ -104,13 +104,15 @@
   }
 </script>
 
+{#snippet name(row: MatrixRow)}
+  <span class="name truncate" title={row.id.split('|').filter(Boolean).join(' / ')}>
+    <span class="medium"><Name text={row.name} /></span>
+    <span class="small quiet">{row.app} {row.environment}</span>
+  </span>
+{/snippet}
+
 {#snippet content(row: MatrixRow, column: number)}
-  {#if column === 0}
-    <span class="name truncate" title={row.id.split('|').filter(Boolean).join(' / ')}>
-      <span class="medium"><Name text={row.name} /></span>
-      <span class="small quiet">{row.app} {row.environment}</span>
-    </span>
-  {:else if column === 1}
+  {#if column === 1}
     <FoundHere {row} />
   {:else if column === 2}
     {@const count = row.homes.length}
@@ -195,16 +197,22 @@
         style:height={`${rowHeight}px`}
       >
         {#each columns as column (column)}
-          <div
-            role={column === 0 && row !== undefined ? 'rowheader' : 'gridcell'}
-            class:site={column >= fixedColumns}
-            aria-colindex={column + 1}
-            aria-haspopup={column >= fixedColumns ? 'dialog' : undefined}
-            tabindex={tabindexOf(index, column)}
-            style:grid-column={column + 1}
-          >
-            {#if row !== undefined}{@render content(row, column)}{/if}
-          </div>
+          {#if column === 0}
+            <div role="rowheader" aria-colindex="1" tabindex={tabindexOf(index, 0)}>
+              {#if row !== undefined}{@render name(row)}{/if}
+            </div>
+          {:else}
+            <div
+              role="gridcell"
+              class:site={column >= fixedColumns}
+              aria-colindex={column + 1}
+              aria-haspopup={column >= fixedColumns ? 'dialog' : undefined}
+              tabindex={tabindexOf(index, column)}
+              style:grid-column={column + 1}
+            >
+              {#if row !== undefined}{@render content(row, column)}{/if}
+            </div>
+          {/if}
         {/each}
       </div>
     {/each}
