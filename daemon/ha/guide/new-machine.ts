@@ -2,13 +2,16 @@
 // last state of the single syncer, and leaves again if the switch is cancelled.
 
 import { rmSync } from 'node:fs';
+import { homedir } from 'node:os';
 import path from 'node:path';
+import { stateRoot } from '../../../proto/control/state-root.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { JoinPoolResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { isOfRules } from '../../config/rule-values.ts';
 import { adoptSite } from '../../config/site-name.ts';
 import { snapshotName } from '../../mesh/loopback-only.ts';
 import { readTags } from '../../mesh/membership/tags.ts';
+import { findMarkers } from '../../mesh/trust/closed-marker.ts';
 import { leavePool } from '../../mesh/trust/pool-file.ts';
 import type { StandbyService } from '../../mesh/trust/site-service.ts';
 import type { HeldRemoval } from '../../store/ports.ts';
@@ -127,7 +130,11 @@ export function standbyService(parts: GuideParts): StandbyService {
       parts.closedPool?.end();
       leavePool(config.dataDir);
       const { file } = configAccess.view();
-      for (const name of [`${file}.previous`, siteFilesFolder, snapshotName]) {
+      // The markers would say that the membership was lost. `pool.closed` keeps the machine closed without them.
+      const root = stateRoot(process.platform, homedir(), process.env);
+      const places = { dataDir: config.dataDir, configFile: file, stateRoot: root };
+      const markers = config.pool.closed ? findMarkers(places) : [];
+      for (const name of [`${file}.previous`, siteFilesFolder, snapshotName, ...markers]) {
         rmSync(path.resolve(config.dataDir, name), { recursive: true, force: true });
       }
       restartSoon(parts);

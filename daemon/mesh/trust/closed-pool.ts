@@ -260,7 +260,16 @@ export class ClosedPool {
     const invitation = this.#invitations.find(request.secret, root.id, address);
     if (this.roster.expelled.has(root.id)) throw new SyncerError('invite.used', { site });
     requireSimilarClock(request.nowMs ?? nowMs, nowMs);
-    const siteSettings = invitation.isForReplica === true ? this.#settingsFor(request) : undefined;
+    const isForReplica = invitation.isForReplica === true;
+    // A member would get the settings without using up the invitation.
+    if (
+      isForReplica &&
+      invitation.usedBy === undefined &&
+      this.roster.siteOf(root.id) !== undefined
+    ) {
+      throw new SyncerError('invite.name-taken', { site });
+    }
+    const siteSettings = isForReplica ? this.#settingsFor(request) : undefined;
     // Cloned machines have the same name.
     const names = this.roster.sites.flatMap(({ members }) => members.map((one) => one.node));
     const free = names.includes(node) ? freeName(`${node}-${site}`, names) : node;

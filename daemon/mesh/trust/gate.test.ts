@@ -7,7 +7,7 @@ import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { SyncerError } from '../../../proto/errors.ts';
 import { systemClock } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
@@ -16,7 +16,7 @@ import { credentialsFor } from './certificates.ts';
 import { createPool } from './enrolment.ts';
 import { ClosedPool } from './closed-pool.ts';
 import { createGate } from './gate.ts';
-import { joinPool, previewInvitation } from './join.ts';
+import { joinPool, previewInvitation, type AdoptSettings } from './join.ts';
 import { shareTokens, type TokenList } from './shared-tokens.ts';
 import { makeSiteKey } from './site-key.ts';
 import { consentText } from './statement.ts';
@@ -175,6 +175,42 @@ it('shares its tokens with the syncers of its own site, and with nobody else', a
   const asked = callPool('shareTokens', { list: 'mine', digest: '' }, to);
   await expect(asked).rejects.toThrow(/not of this site/);
   expect(ours.list).toBe('a b c');
+});
+
+it('gives the settings of the site only to a machine that uses up an invitation for a replica', async () => {
+  const settings = { settings: [{ key: 'guard.count', valueJson: '7' }], registryIdentity: 'id' };
+  const dismiss = vi.fn(() => Promise.resolve({}));
+  pool.siteService = { settings: () => settings, needsEtcd: true, standby: { dismiss } as never };
+  const forReplica = (): string => pool.invite([address], day, true).code;
+  const [code, unused] = [forReplica(), forReplica()];
+  await expect(enter(code, 'xian')).rejects.toMatchObject({
+    code: 'invite.for-replica',
+    parameters: { site: 'beijing' },
+  });
+
+  const adopt = vi.fn<AdoptSettings>().mockRejectedValueOnce(new Error('disk full'));
+  const dataDir = mkdtempSync(join(directory, 'replica-'));
+  const place = { dataDir, site: 'beijing', node: 'bj-3', isReplica: true, adopt };
+  await expect(joinPool(code, place, Date.now())).rejects.toThrow('disk full');
+  await joinPool(code, place, Date.now());
+  expect(adopt).toHaveBeenLastCalledWith(settings, '127.0.0.1');
+  expect(pool.replicaInvitations).toEqual({ open: [expect.any(String)], used: ['bj-3'] });
+
+  const elsewhere = () => ({ ...place, dataDir: mkdtempSync(join(directory, 'replica-')) });
+  await expect(joinPool(code, elsewhere(), Date.now())).rejects.toThrow(/already used/);
+  pool.withdrawReplicaInvitations('open');
+  const withdrawn = joinPool(unused, elsewhere(), Date.now());
+  await expect(withdrawn).rejects.toMatchObject({ code: 'invite.unknown' });
+  await joinPool(invite(), elsewhere(), Date.now());
+  expect(adopt).toHaveBeenCalledTimes(2);
+
+  const callFrom = (member: string) => {
+    const credentials = credentialsFor(new ClosedPool(member, systemClock), 'beijing');
+    return callPool('dismiss', {}, { address, credentials, timeoutMs: 5_000 });
+  };
+  await expect(callFrom(await enter(invite(), 'xian'))).rejects.toThrow(/not of this site/);
+  await callFrom(dataDir);
+  expect(dismiss).toHaveBeenCalledOnce();
 });
 
 it('gives its keys to nobody without a certificate, even while the pool is still open', async () => {

@@ -231,6 +231,11 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     });
     expect(readFileSync(fileOf(second), 'utf8')).not.toContain(hookSecret);
     expect(existsSync(path.join(dataDirOf(site, second), 'pool.key'))).toBe(false);
+    for (const node of [second, third]) {
+      const waits = async (): Promise<true | undefined> =>
+        /belongs\s+to\s+none/.test((await run(node, 'status')).out) || undefined;
+      await poll(waits, limitMs, 1_000);
+    }
   });
 
   it('goes back to one working syncer if the first machine cannot start as a replica', async () => {
