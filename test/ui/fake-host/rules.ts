@@ -62,7 +62,12 @@ export function createFakeRules(
     };
   };
   return {
-    rules: async () => ({ version: versionOf(text), rules: text, lockedBy: '' }),
+    rules: async () => ({
+      version: versionOf(text),
+      rules: text,
+      lockedBy: '',
+      shared: scenario !== 'empty',
+    }),
     previewRules: async ({ rules, sharing }) => {
       if (sharing === undefined) return preview(rules);
       const known = inventory();

@@ -20,7 +20,10 @@ export function rulesHandlers(backend: ControlBackend, serve: Serve) {
   const planner = createPlanner(backend);
   return {
     plan: serve.unary(({ rules }, signal, _by, inTurn) => planner.plan(rules, { signal, inTurn })),
-    getRules: serve.unary(() => rulesState(config)),
+    getRules: serve.unary(() => ({
+      ...rulesState(config),
+      shared: backend.replicas !== undefined,
+    })),
     previewRules: serve.unary((request, signal, _by, inTurn) =>
       planner.preview(request, { signal, inTurn }),
     ),
@@ -54,7 +57,7 @@ export function rulesHandlers(backend: ControlBackend, serve: Serve) {
   } satisfies Partial<ControlServiceServer>;
 }
 
-function rulesState(config: ConfigAccess): RulesState {
+function rulesState(config: ConfigAccess): Omit<RulesState, 'shared'> {
   const rules = config.rulesText();
   const { file, values } = config.view();
   const lists = values.filter(({ key }) => key === 'rules.export' || key === 'rules.import');
