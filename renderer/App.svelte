@@ -28,6 +28,8 @@
   import OverviewPage from './overview/OverviewPage.svelte';
   import ReplicasPage from './replicas/ReplicasPage.svelte';
   import ServicesPage from './services/ServicesPage.svelte';
+  import { rulesDraft } from './rules/draft.svelte.ts';
+  import RulesPage from './rules/RulesPage.svelte';
   import { draftsOf } from './settings/drafts.svelte.ts';
   import SettingsPage from './settings/SettingsPage.svelte';
   import WhyBox from './why/WhyBox.svelte';
@@ -42,6 +44,7 @@
     services: ServicesPage,
     instances: InstancesPage,
     clusters: SitesPage,
+    rules: RulesPage,
     held: RemovalsPage,
     activity: ActivityPage,
     diagnostics: DiagnosticsPage,
@@ -111,7 +114,8 @@
 <!-- Only in a browser: in the desktop window this would prevent closing without an explanation. -->
 <svelte:window
   onbeforeunload={(event: BeforeUnloadEvent) => {
-    if (host.desktop === undefined && draftsOf(host.daemon).texts.size > 0) event.preventDefault();
+    const isUnsaved = rulesDraft.isEdited || draftsOf(host.daemon).texts.size > 0;
+    if (host.desktop === undefined && isUnsaved) event.preventDefault();
   }}
 />
 <a

@@ -6,6 +6,7 @@ export const pages = [
   'services',
   'instances',
   'clusters',
+  'rules',
   'held',
   'activity',
   'diagnostics',

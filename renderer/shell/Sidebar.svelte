@@ -7,6 +7,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, pages, router, type MainPage } from '../lib/router.svelte.ts';
   import { keyOf } from '../lib/shortcuts.ts';
+  import { rulesDraft } from '../rules/draft.svelte.ts';
   import { breadcrumb } from './breadcrumb.svelte.ts';
   import { firstMaintenancePage, pageIcons } from './navigation.ts';
   import SidebarFooter from './SidebarFooter.svelte';
@@ -27,6 +28,7 @@
       : { text: formatCount(value, language.locale), tone };
   const tags = $derived<Partial<Record<MainPage, Tag | undefined>>>({
     services: count(figures?.servicesDown, 'bad'),
+    rules: rulesDraft.isEdited ? { text: t('ui.rules.draft'), tone: 'busy' } : undefined,
     held: count(figures?.held, 'held'),
   });
 </script>

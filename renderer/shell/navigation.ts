@@ -13,7 +13,7 @@ import Lines from '@lucide/svelte/icons/text-align-start';
 import type { Icon } from '../components/icon.ts';
 import type { MainPage, Page } from '../lib/router.svelte.ts';
 
-export const pageIcons: Readonly<Record<MainPage | 'rules', Icon>> = {
+export const pageIcons: Readonly<Record<MainPage, Icon>> = {
   overview: Network,
   services: Table,
   instances: Server,

@@ -30,33 +30,6 @@ it('shows on every page what is paused, until when, and what waits', async ({ op
   await eventually(() => line.count()).toBe(0);
 });
 
-it('accepts rules that remove copies only after their number was shown and typed', async ({
-  open,
-}) => {
-  const { page } = await open('calm', 'settings?section=rules');
-  const field = page.locator('.field', { hasText: 'rules.import' }).locator('textarea');
-  await field.fill('rules:\n  import:\n    - match: { service: orders }\n      action: exclude');
-  await page.getByRole('button', { name: 'Review and apply' }).click();
-  const dialog = page.getByRole('dialog');
-  await dialog.getByRole('row', { name: 'shop/orders 1.4.0 shanghai 18' }).waitFor();
-  expect(await dialog.getByRole('button', { name: 'Apply' }).isDisabled()).toBe(true);
-  await dialog.getByLabel('Type 18 to confirm').fill('18');
-  await dialog.getByRole('button', { name: 'Apply' }).click();
-  await page.getByText('Applied. Watching for').waitFor();
-});
-
-it('takes a single copy out by a rule, after showing what goes', async ({ open }) => {
-  const { page } = await open('loaded', 'instances?cluster=shanghai&text=orders');
-  await page.locator('[role=row][data-index="1"]').click();
-  const endpoint = await page.locator('aside code').first().innerText();
-  await page.getByRole('button', { name: 'Leave it out here …' }).click();
-  const field = page.locator('.field', { hasText: 'rules.import' }).locator('textarea');
-  const host = new URL(endpoint).hostname;
-  await eventually(() => field.inputValue()).toContain(`address: ${host}`);
-  await page.getByRole('button', { name: 'Review and apply' }).click();
-  await page.getByRole('dialog').getByText('These copies are removed at once').waitFor();
-});
-
 it('says why something cannot be reached, from the table where it is missing', async ({ open }) => {
   const { page } = await open('loaded', 'instances?text=paymnets');
   await page.getByRole('button', { name: 'Why can’t I reach “paymnets”?' }).click();
@@ -241,12 +214,4 @@ it('takes two clicks and one typing at most for what people do most', async ({ o
   await page.getByLabel('Type 12 to confirm').fill('12');
   await page.keyboard.press('Enter');
   await page.getByText('Removing 12 copies.').waitFor();
-  // Change a rule; one that takes copies out shows them first.
-  await visit('overview');
-  await page.getByRole('link', { name: 'Settings' }).click();
-  const rules = page.locator('.field', { hasText: 'rules.import' }).locator('textarea');
-  await rules.fill("- match: { service: 'lab-*' }\n  action: exclude");
-  await page.getByRole('button', { name: 'Apply', exact: true }).click();
-  await page.getByText('Applied. Watching for').waitFor();
 });
-

@@ -9,6 +9,8 @@ export const addresses = [
   'services',
   'instances',
   'clusters',
+  'rules',
+  'rules?tab=yaml',
   'held',
   'activity',
   'diagnostics',

@@ -20,6 +20,8 @@ export interface RulesState {
   rules: string;
   /** The variable that sets the lists and overrides the file, or `no-file`; empty: they can be changed. */
   lockedBy: string;
+  /** They hold for all replicas of this site. */
+  shared: boolean;
 }
 
 export interface PreviewRulesRequest {
@@ -184,7 +186,7 @@ export const RulesRequest: MessageFns<RulesRequest> = {
 };
 
 function createBaseRulesState(): RulesState {
-  return { version: '', rules: '', lockedBy: '' };
+  return { version: '', rules: '', lockedBy: '', shared: false };
 }
 
 export const RulesState: MessageFns<RulesState> = {
@@ -197,6 +199,9 @@ export const RulesState: MessageFns<RulesState> = {
     }
     if (message.lockedBy !== '') {
       writer.uint32(26).string(message.lockedBy);
+    }
+    if (message.shared !== false) {
+      writer.uint32(32).bool(message.shared);
     }
     return writer;
   },
@@ -238,6 +243,14 @@ export const RulesState: MessageFns<RulesState> = {
             message.lockedBy = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.shared = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -258,6 +271,7 @@ export const RulesState: MessageFns<RulesState> = {
     message.version = object.version ?? '';
     message.rules = object.rules ?? '';
     message.lockedBy = object.lockedBy ?? '';
+    message.shared = object.shared ?? false;
     return message;
   },
 };
