@@ -17,6 +17,8 @@ export default defineConfig({
     target: 'es2024',
     // The SBOM reads from them which npm packages the page includes. They are not shipped.
     sourcemap: 'hidden',
+    // The font's licence, like most others, must accompany it.
+    license: { fileName: 'licenses.md' },
     // Inlined assets would need `data:` in more places of the content security policy.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
