@@ -37,7 +37,7 @@ describe('the state of a site', () => {
     // The time is that of the condition, not of the link.
     ['silent - Silent for 4 min 12 s', { peer: { link: 'silent', held: 3 }, code: 'peer-silent' }],
     [
-      'silent - Not reachable for 4 min 12 s',
+      'silent - Unreachable for 4 min 12 s',
       { peer: { link: 'connecting' }, code: 'peer-connecting' },
     ],
     ['paused -> Paused until 17:52', { peer: { paused: true, pausedUntilMs: nowMs + 3_600_000 } }],

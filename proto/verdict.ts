@@ -13,7 +13,15 @@ import {
 
 /** What a person can do about a condition or a verdict. */
 export interface Action {
-  readonly do: 'review' | 'resume' | 'stop-waiting' | 'diagnose' | 'site' | 'syncers' | 'settings';
+  readonly do:
+    | 'review'
+    | 'resume'
+    | 'stop-waiting'
+    | 'diagnose'
+    | 'site'
+    | 'services'
+    | 'syncers'
+    | 'settings';
   /** Empty: all sites, or none. */
   readonly site: string;
 }
@@ -38,7 +46,14 @@ export function verdictOf(state: State, sites = siteStates(state)): Verdict {
     conditions.find(({ code }) => code.startsWith('registry-')) ??
     conditions.find(({ code, severity }) => severity === 'error' && !code.startsWith('peer-'));
   if (fault !== undefined) {
-    return about(fault, fault.severity === 'error' ? 'bad' : 'warn', faultHeadline(fault));
+    const verdict = about(fault, fault.severity === 'error' ? 'bad' : 'warn', faultHeadline(fault));
+    if (fault.code !== 'registry-unreachable') return verdict;
+    // Its own text would repeat the headline.
+    const detail = {
+      ...textOf('health.verdict.registry-detail'),
+      arguments: fault.text?.arguments ?? [],
+    };
+    return { ...verdict, detail: [detail] };
   }
   const peers = state.peers?.peers ?? [];
   if (peers.some(({ held }) => held > 0)) return heldVerdict(peers);
@@ -229,6 +244,8 @@ export function routeOfAction(action: Action): string {
       return 'diagnostics';
     case 'site':
       return `site?${new URLSearchParams({ name: action.site }).toString()}`;
+    case 'services':
+      return 'services?view=attention';
     case 'syncers':
       return 'replicas';
     case 'settings':

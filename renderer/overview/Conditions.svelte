@@ -3,9 +3,7 @@
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import type { Condition, Text } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderSentence, renderText, timeOfDay } from '../../proto/health.ts';
-  import { actionOf } from '../../proto/verdict.ts';
   import Button from '../components/Button.svelte';
-  import Name from '../components/Name.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
@@ -14,6 +12,7 @@
   import PauseEnd from '../shell/PauseEnd.svelte';
   import RestartDue from '../shell/RestartDue.svelte';
   import RulesDue from '../shell/RulesDue.svelte';
+  import SiteName from '../topology/SiteName.svelte';
   import ActionButton from './ActionButton.svelte';
   import { openIncidents } from './open-incidents.ts';
 
@@ -44,12 +43,11 @@
 </script>
 
 {#if shown.length > 0}<ul>
-    {#each shown as { condition, tone, word, site }, index (keys[index])}
+    {#each shown as { condition, tone, word, site, action }, index (keys[index])}
       {@const { code, subject, sinceMs, remedy, incident } = condition}
-      {@const action = actionOf(condition)}
       <li>
         <span class="first"><StateBadge chip {tone} word={renderText(word, t, 0)} /></span>
-        <b class="first site" title={site}><Name text={site} /></b>
+        <b class="first"><SiteName name={site} /></b>
         <details>
           <summary>{textOf(condition)} <ChevronDown size={12} /></summary>
           <!-- The first part of the story is in the text already. -->
@@ -92,7 +90,7 @@
 <style>
   ul {
     display: grid;
-    grid-template-columns: auto fit-content(180px) minmax(0, 1fr) auto auto;
+    grid-template-columns: auto fit-content(160px) minmax(0, 1fr) auto auto;
     column-gap: var(--space-4);
     padding: 0;
     list-style: none;
@@ -112,10 +110,8 @@
     min-height: 35px;
     white-space: nowrap;
   }
-  .site {
-    display: block;
-    overflow: hidden;
-    line-height: 35px;
+  b {
+    min-width: 0;
   }
   .since,
   .actions {
@@ -129,11 +125,13 @@
     overflow-wrap: anywhere;
   }
   summary {
+    display: flex;
+    gap: 6px;
     list-style: none;
   }
   summary :global(svg) {
     color: var(--text-quiet);
-    vertical-align: middle;
+    margin-top: var(--space-1);
   }
   details[open] summary :global(svg) {
     rotate: 180deg;

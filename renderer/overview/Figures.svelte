@@ -73,7 +73,7 @@
     count(down),
     down === undefined || figures?.services === undefined
       ? ''
-      : t('ui.overview.of-services', { total: figures.services }),
+      : t('ui.overview.of-services', { total: figures.services, unsure: keptCopies(sites) > 0 }),
     down !== 0,
   )}
   {@render figure(
@@ -87,7 +87,9 @@
     { page: 'clusters', query: {} },
     delay && delayText(delay.medianMs),
     delay === undefined
-      ? t('ui.overview.not-measured')
+      ? sites.some(({ inward }) => inward.flows)
+        ? t('ui.overview.not-measured')
+        : ''
       : t('ui.overview.delay-note', { worst: delayText(delay.worstMs), count: sites.length }),
   )}
 </div>

@@ -24,6 +24,7 @@
   import { openInvitation } from '../sites/open-invitation.ts';
   import ActionButton from './ActionButton.svelte';
   import Conditions from './Conditions.svelte';
+  import { openConditions } from './open-incidents.ts';
   import PoolCard from './PoolCard.svelte';
   import VerdictSign from './VerdictSign.svelte';
 
@@ -37,12 +38,7 @@
   const verdict = $derived.by(
     keeping(() => (pool === undefined || isOutdated ? undefined : verdictOf(pool, sites))),
   );
-  /** The empty place in the topology says these two already. */
-  const conditions = $derived(
-    (pool?.summary?.conditions ?? []).filter(
-      ({ code }) => code !== 'no-peers' && code !== 'pool-local',
-    ),
-  );
+  const conditions = $derived(pool === undefined ? [] : openConditions(pool));
   let isInviting = $state(false);
   let pastCount = $state<number | undefined>();
 

@@ -1,8 +1,9 @@
 // Turns conditions into the rows of open incidents.
 
-import type { Condition, Peer, Text } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { Condition, Peer, State, Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../proto/health.ts';
 import type { SiteState } from '../../proto/site-state.ts';
+import { actionOf, type Action } from '../../proto/verdict.ts';
 import type { Tone } from '../components/tone.ts';
 
 interface OpenIncident {
@@ -11,6 +12,7 @@ interface OpenIncident {
   readonly word: Text;
   /** Empty if it is about this site, or about several. */
   readonly site: string;
+  readonly action: Action | undefined;
 }
 
 /** Conditions that are shown like the state of a site. Others are shown by their severity. */
@@ -27,6 +29,24 @@ const states: Readonly<Record<string, readonly [Tone, SiteState['kind']]>> = {
   'peer-left': ['off', 'left'],
 };
 
+/** Not a condition of the daemon, because the synchronisation works. */
+const nothingUp = 'nothing-up';
+
+/** Returns what the overview lists as open. The empty place in its topology already says that this site is alone. */
+export function openConditions({ summary, figures }: State): readonly Condition[] {
+  const listed = (summary?.conditions ?? []).filter(
+    ({ code }) => code !== 'no-peers' && code !== 'pool-local',
+  );
+  const count = figures?.servicesDown ?? 0;
+  if (count === 0) return listed;
+  const text = textOf('ui.overview.services-down', { count });
+  const remedy = textOf('ui.overview.services-down-remedy');
+  return [
+    ...listed,
+    { code: nothingUp, severity: 'error', subject: '', text, remedy, incident: [] },
+  ];
+}
+
 /** Returns errors first, then what waits for a decision, then the rest in the daemon's order. */
 export function openIncidents(
   conditions: readonly Condition[],
@@ -40,13 +60,16 @@ export function openIncidents(
     .sort((a, b) => rank(a) - rank(b))
     .map((condition) => {
       const site = names.has(condition.subject) ? condition.subject : '';
-      return { condition, site, ...lookOf(condition) };
+      const action: Action | undefined =
+        condition.code === nothingUp ? { do: 'services', site: '' } : actionOf(condition);
+      return { condition, site, action, ...lookOf(condition) };
     });
 }
 
 function lookOf({ code, severity }: Condition): Pick<OpenIncident, 'tone' | 'word'> {
   const state = states[code];
   if (state !== undefined) return { tone: state[0], word: textOf(`health.site.word.${state[1]}`) };
+  if (code === nothingUp) return { tone: 'bad', word: textOf('ui.overview.nothing-up-word') };
   if (code === 'link-between') return { tone: 'warn', word: textOf('ui.overview.link-broken') };
   if (severity === 'error') return { tone: 'bad', word: textOf('ui.state.error') };
   if (severity === 'warning') return { tone: 'warn', word: textOf('ui.state.warning') };

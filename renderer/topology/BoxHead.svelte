@@ -1,8 +1,8 @@
 <!-- The top of a large box: the kind of the registry, the name, and one line about the site. -->
 <script lang="ts">
   import KindMark from '../components/KindMark.svelte';
-  import Name from '../components/Name.svelte';
   import { language } from '../lib/language.svelte.ts';
+  import SiteName from './SiteName.svelte';
 
   interface Props {
     name: string;
@@ -18,7 +18,7 @@
   <KindMark {kind} {own} />
   <div class="words">
     <div class="row tight">
-      <b class="name" title={name}><Name text={name} /></b>
+      <b class="name"><SiteName {name} /></b>
       {#if own}
         <span class="here small medium">{language.t('ui.topology.here')}</span>
       {:else if tag !== undefined}<span class="tag">{tag}</span>{/if}

@@ -2,7 +2,6 @@
 <script lang="ts">
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
   import { ownSyncers, type Syncer } from '../../proto/site-state.ts';
-  import Name from '../components/Name.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';
@@ -14,6 +13,7 @@
   import type { Rect } from './geometry.ts';
   import { ownStanding } from './own-standing.ts';
   import { registryText } from './site-words.ts';
+  import SiteName from './SiteName.svelte';
 
   interface Props {
     state: State;
@@ -63,7 +63,7 @@
       {#each listed as syncer (syncer.name)}
         <div class="row tight">
           <SyncerDots syncers={[syncer]} decorative />
-          <span class="name" title={syncer.name}><Name text={syncer.name} /></span>
+          <span class="name"><SiteName name={syncer.name} /></span>
           <span class="quiet">{roleOf(syncer)}</span>
         </div>
       {/each}

@@ -2,7 +2,6 @@
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import type { SiteState } from '../../proto/site-state.ts';
-  import Name from '../components/Name.svelte';
   import Sign from '../components/Sign.svelte';
   import { formatDelay } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -11,6 +10,7 @@
   import { groupSizes } from './group-layout.ts';
   import type { PlacedGroup } from './placement.ts';
   import { siteLink, stateText } from './site-words.ts';
+  import SiteName from './SiteName.svelte';
 
   const { group, sites }: { group: PlacedGroup; sites: readonly SiteState[] } = $props();
   const { t } = language;
@@ -63,7 +63,7 @@
       style:height="{row}px"
     >
       <Sign tone={site.tone} size={14} />
-      <b title={site.name}><Name text={site.name} /></b>
+      <b><SiteName name={site.name} /></b>
       <span class="state toned medium truncate">{stateText(site)}</span>
       <ChevronRight size={12} />
     </a>

@@ -1,13 +1,13 @@
 <!-- Another site in a low box. Trouble replaces its second line. -->
 <script lang="ts">
   import { isInTrouble, type SiteState } from '../../proto/site-state.ts';
-  import Name from '../components/Name.svelte';
   import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';
   import Box from './Box.svelte';
   import type { Rect } from './geometry.ts';
   import { delayText, registryText, siteLink, stateText, summaryText } from './site-words.ts';
+  import SiteName from './SiteName.svelte';
 
   const { site, at, hasDelays }: { site: SiteState; at: Rect; hasDelays: boolean } = $props();
   const { t } = language;
@@ -28,9 +28,7 @@
   <Sign tone={site.tone} size={14} />
   <div class="words">
     <div class="title row tight">
-      <span class="name" class:trouble={isInTrouble(site)} title={site.name}>
-        <Name text={site.name} />
-      </span>
+      <span class="name" class:trouble={isInTrouble(site)}><SiteName name={site.name} /></span>
       <SyncerDots syncers={site.syncers} />
     </div>
     {#if site.kind === 'in-sync'}

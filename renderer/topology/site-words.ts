@@ -25,7 +25,7 @@ export function registryText(kind = ''): string {
 /** `Nacos · 638 copies` */
 export function summaryText({ peer }: SiteState): string {
   const registry = registryText(peer?.registryKind);
-  if (peer === undefined) return registry;
+  if (peer === undefined || (peer.registryKind === '' && peer.copies === 0)) return registry;
   return `${registry} · ${language.t('ui.topology.copies', { count: peer.copies })}`;
 }
 

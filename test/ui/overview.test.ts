@@ -84,6 +84,13 @@ it('shows 180 sites as squares, and names those in trouble', async ({ open }) =>
   expect(complaints).toEqual([]);
 });
 
+it('lists a service with nothing up as open, although its copies are right', async ({ open }) => {
+  const { page } = await open('loaded', 'overview');
+  const row = page.getByRole('listitem').filter({ hasText: 'Nothing up' });
+  await row.getByText('1 service has instances, but none of them is up.').waitFor();
+  expect(await row.getByRole('link').getAttribute('href')).toBe('#/services?view=attention');
+});
+
 it('offers an invitation in the empty place, and a pause with one click', async ({ open }) => {
   const alone = await open('empty', 'overview');
   await headlineOf(alone.page).toBe('No other site is in the pool');
