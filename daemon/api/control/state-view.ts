@@ -265,6 +265,7 @@ function viewLinks(backend: ControlBackend, sync: SyncStatus): Link[] {
     differences: link.report?.differences,
     leftOut: link.report?.leftOut,
     unreachable: link.report?.unreachable,
+    withheld: link.withheld,
   }));
   return [...incoming, ...outgoing];
 }

@@ -260,6 +260,7 @@ function linksOf(scenario: Scenario, startMs: number, changing: Changing): Link[
         provenEqualMs: reached ? startMs - 21_000 : undefined,
         roundTripMs: (site.medianMs ?? 0) / 4,
         acknowledgedRevision: undefined,
+        leftOut: reached ? 0 : undefined,
         transport,
       },
       {
@@ -272,6 +273,7 @@ function linksOf(scenario: Scenario, startMs: number, changing: Changing): Link[
         lag: reached ? lagOf(site.medianMs && site.medianMs * 1.1, startMs) : undefined,
         provenEqualMs: reached ? startMs - 19_000 : undefined,
         roundTripMs: reached ? (site.medianMs ?? 0) / 4 : undefined,
+        ...(reached ? { leftOut: 0, withheld: 0 } : {}),
         acknowledgedRevision: site.link === 'connecting' ? undefined : 48_213,
         transport,
       },
