@@ -31,11 +31,8 @@ export interface PlanPart {
 const maxNamed = 3;
 
 /** Returns losses first, then gains, then other changes. */
-export function planParts(
-  { changes }: RuleEffects,
-  t: Translate,
-  list: (names: readonly string[]) => string,
-): readonly PlanPart[] {
+export function planParts({ changes }: RuleEffects, t: Translate): readonly PlanPart[] {
+  const list = (names: readonly string[]): string => names.join(t('ui.app.list-separator'));
   const common = ({ sites, laterSites }: SiteEffect) => ({
     who:
       sites.length === 0
@@ -70,12 +67,13 @@ export function planParts(
         each?.services.some((service) => service.name === name),
       );
     const sites = effect.sites.length;
+    const othersRemain = changed.services.some(({ after, noneLeft }) => after === 0 && !noneLeft);
     return [
       {
         kind,
         title: t(titles[isWhole ? 1 : 0], { who, sites, count: changed.serviceCount }),
         aside: t('ui.rules.plan.instances', { count: changed.instanceCount, sites }),
-        note,
+        note: othersRemain ? `${t('ui.rules.plan.others-remain')} ${note}`.trim() : note,
         total: changed.serviceCount,
         lines: changed.services.map(({ name, title, before, after, noneLeft }) => ({
           name: sameName.get(name)?.length === 1 && !isRenamed(name) ? name : title,

@@ -4,7 +4,6 @@
   import { planParts } from '../../proto/rules/plan-text.ts';
   import Sign from '../components/Sign.svelte';
   import { language } from '../lib/language.svelte.ts';
-  import { listNames } from './list-names.ts';
   import PlanSection from './PlanSection.svelte';
 
   interface Props {
@@ -13,9 +12,11 @@
   }
   const { effects, warnings = [] }: Props = $props();
   const { t } = language;
-  const parts = $derived(planParts(effects, t, listNames));
+  const parts = $derived(planParts(effects, t));
   const few = (sites: readonly string[]): string =>
-    sites.length > 6 ? t('ui.rules.plan.many-sites', { count: sites.length }) : listNames(sites);
+    sites.length > 6
+      ? t('ui.rules.plan.many-sites', { count: sites.length })
+      : sites.join(t('ui.app.list-separator'));
 </script>
 
 <div>

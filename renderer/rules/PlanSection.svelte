@@ -105,7 +105,22 @@
   .num {
     text-align: end;
   }
+  /* Long addresses take a line of their own. */
+  .addresses {
+    display: block;
+  }
+  .addresses li {
+    display: flex;
+    flex-wrap: wrap;
+    justify-content: end;
+    gap: 0 6px;
+    padding-block: 3px;
+  }
+  .addresses .truncate {
+    flex: 1 1 48px;
+  }
   .addresses .num {
+    font-variant-numeric: normal;
     overflow-wrap: anywhere;
   }
   .bad {

@@ -3,7 +3,7 @@
   import Plus from '@lucide/svelte/icons/plus';
   import { tick } from 'svelte';
   import type { KnownNames } from '../../proto/gen/syncer/control/v1/rules.ts';
-  import type { Direction } from '../../proto/rules/rules-text.ts';
+  import { directions, type Direction } from '../../proto/rules/rules-text.ts';
   import Menu from '../components/Menu.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { additionsTo } from './additions.ts';
@@ -57,23 +57,19 @@
     absence: ['keep', 'grace 10m', 'quarantine', 'quarantine 1h', 'drop'],
     unreachable: ['show', 'leave-out', 'mark'],
   };
+  /** The present value comes first, so that Enter changes nothing. */
   function optionsOf({ field, path }: Slot): readonly { value: string; hint?: string }[] {
-    const choices = policies[field];
-    if (choices !== undefined)
-      return choices.map((value) => ({ value, hint: policyWords(value, t) }));
     // A new name is usually one that the other side has.
-    const isRenaming = path[0] === 'rename';
-    const list = names.find(
-      (each) =>
-        each.field === (field === 'site' ? 'cluster' : field) &&
-        (each.direction === direction) !== isRenaming,
+    const side = path[0] === 'rename' ? directions.find((each) => each !== direction) : direction;
+    const key = field === 'site' ? 'cluster' : field;
+    const known = names.find((each) => each.field === key && each.direction === side)?.names;
+    const taken = slotsOf(parts).filter((each) => each.path[0] === path[0] && each.field === field);
+    const free = (policies[field] ?? known ?? []).filter((name) =>
+      taken.every(({ text }) => text !== name),
     );
-    const taken = slotsOf(parts)
-      .filter((each) => each.path[0] === path[0] && each.field === field)
-      .map(({ text }) => text);
-    return (list?.names ?? [])
-      .filter((value) => value !== '' && !taken.includes(value))
-      .map((value) => ({ value }));
+    return [...new Set([typedText(rule, path), ...free])]
+      .filter((value) => value !== '')
+      .map((value) => (field in policies ? { value, hint: policyWords(value, t) } : { value }));
   }
 
   const editingOf = (slot: Slot) =>

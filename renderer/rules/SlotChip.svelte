@@ -55,7 +55,10 @@
   >
   {#if editing.isOpen && button !== undefined}
     <Popover anchor={button} label={name} onclose={editing.onclose}>
-      <div class="editor">
+      <div
+        class="editor"
+        onfocusin={({ target }) => target instanceof HTMLInputElement && target.select()}
+      >
         <p class="small quiet">{help}</p>
         <div class="row">
           <Combobox

@@ -1,0 +1,157 @@
+import { expect, it } from 'vitest';
+import { planParts, confirmationOf } from '../../../proto/rules/plan-text.ts';
+import { createTranslator } from '../../../proto/translate.ts';
+import { defaultRules, type Rules } from '../../model/rules.ts';
+import { finish } from '../../support/steps.ts';
+import { inventoryOf, subjectAt } from './rule-inventory.fixture.ts';
+import { reviewRules } from './rule-review.ts';
+
+const t = createTranslator('en');
+const subjects = [
+  subjectAt('', 'bank/payments', '10.1.0.1', '10.1.0.2'),
+  subjectAt('', 'bank/ledger', '10.1.0.3'),
+  subjectAt('', 'shop/orders 1', '10.1.0.4', '10.9.0.1'),
+  subjectAt('', 'shop/orders 2', '10.1.0.5'),
+  subjectAt('shanghai', 'shop/orders 1', '10.2.0.1'),
+  subjectAt('wuxi', 'plant/stock', '192.168.8.40'),
+];
+
+function review(
+  before: Partial<Rules>,
+  after: Partial<Rules>,
+  sites = ['frankfurt', 'shanghai', 'wuxi'],
+) {
+  const inventory = inventoryOf({ rules: { ...defaultRules, ...before }, subjects, sites });
+  const effects = finish(reviewRules(inventory, { ...defaultRules, ...after }));
+  const said = planParts(effects, t).map(({ title, lines }) =>
+    [title, ...lines.map((line) => `${line.name} ${line.before} → ${line.after}`)].join('; '),
+  );
+  return {
+    effects,
+    said,
+    typed: confirmationOf(effects, { site: 'beijing', changesImport: false }, t)?.word,
+  };
+}
+
+const bankTo = (...to: string[]): Partial<Rules> => ({
+  export: [{ match: { app: 'bank' }, action: 'include', to }],
+});
+
+it('says which site loses and which gains, and asks for the name of the one that loses', () => {
+  const { effects, said, typed } = review(
+    bankTo('shanghai', 'wuxi'),
+    bankTo('shanghai', 'frankfurt'),
+  );
+  expect(said).toEqual([
+    'wuxi loses 2 services; payments 2 → none left; ledger 1 → none left',
+    'frankfurt gains 2 services; payments 0 → 2; ledger 0 → 1',
+  ]);
+  expect([effects.unchangedSites, typed]).toEqual([['shanghai'], 'wuxi']);
+  expect(effects.exportUses).toMatchObject({
+    rules: [{ services: 2, instances: 3 }],
+    rest: { services: 2, instances: 3 },
+  });
+});
+
+it('tells a mistyped site from the right one, and suggests the right one', () => {
+  const { effects, said, typed } = review({}, bankTo('shangai'));
+  expect(said[0]).toMatch(/^frankfurt, shanghai, wuxi lose 2 services/);
+  expect(typed).toBe('9');
+  expect(effects.warnings).toMatchObject([
+    { kind: 'name', field: 'to', value: 'shangai', suggestion: 'shanghai' },
+  ]);
+});
+
+it('shows that deleting a rule opens its services, even if only to sites that join later', () => {
+  expect(review(bankTo('shanghai'), {}).effects.changes).toMatchObject([
+    { sites: ['frankfurt', 'wuxi'], laterSites: true },
+  ]);
+  const { said, typed } = review(bankTo('shanghai'), {}, ['shanghai']);
+  expect([said, typed]).toEqual([
+    ['Sites that join later gain 2 services; payments 0 → 2; ledger 0 → 1'],
+    undefined,
+  ]);
+});
+
+it('shows old and new addresses, here and at other sites', () => {
+  const { said, typed } = review(
+    {},
+    {
+      export: [
+        {
+          match: { service: 'ledger' },
+          action: 'include',
+          endpoints: [{ from: '10.1.', to: '10.7.' }],
+        },
+      ],
+      import: [
+        {
+          match: {},
+          action: 'include',
+          endpoints: [{ from: '192.168.8.0/24', to: '10.91.8.0/24' }],
+        },
+      ],
+    },
+    ['wuxi'],
+  );
+  expect(said).toEqual([
+    '1 address changes at wuxi; ledger 10.1.0.3:8080 → 10.7.0.3:8080',
+    '1 address changes here; stock 192.168.8.40:8080 → 10.91.8.40:8080',
+  ]);
+  expect(typed).toBeUndefined();
+});
+
+it('says “none left” only if no version and no known site provides the service', () => {
+  const hide = (match: object): Partial<Rules> => ({ export: [{ match, action: 'exclude' }] });
+  expect(review({}, hide({ service: 'orders', version: '2' }), ['wuxi']).said).toEqual([
+    'wuxi loses 1 service; orders 1 → 0',
+  ]);
+  expect(review({}, hide({ address: '10.9.0.0/16' }), ['wuxi']).said).toEqual([
+    'wuxi loses instances of 1 service; orders 2 → 1',
+  ]);
+  expect(review({}, { import: [{ match: {}, action: 'exclude' }] }).said).toEqual([
+    'beijing loses instances of 2 services; stock 1 → none left; orders 3 → 2',
+  ]);
+});
+
+it('shows a new name as a loss and a gain', () => {
+  const { said } = review(
+    {},
+    { import: [{ match: { service: 'stock' }, action: 'include', rename: { app: 'shop' } }] },
+  );
+  expect(said).toEqual([
+    'beijing loses 1 service; plant/stock 1 1 → none left',
+    'beijing gains 1 service; shop/stock 1 0 → 1',
+  ]);
+});
+
+it('says why a rule decides nothing', () => {
+  const matches = [
+    { app: 'bank' },
+    { service: 'ledger' },
+    { service: 'paymnets' },
+    { app: 'shop', service: 'ledger' },
+  ];
+  const { effects } = review(
+    {},
+    { export: matches.map((match) => ({ match, action: 'include' })) },
+  );
+  expect(effects.changes).toEqual([]);
+  expect(effects.warnings).toMatchObject([
+    { index: 1, kind: 'shadowed', earlier: 0 },
+    { index: 2, kind: 'name', field: 'service', suggestion: 'payments' },
+    { index: 3, kind: 'idle' },
+  ]);
+});
+
+it('asks for a confirmation while it is unknown what would be removed', () => {
+  const typed = (unknownSites: string[], changesImport: boolean) => {
+    const effects = finish(reviewRules(inventoryOf({ unknownSites }), defaultRules));
+    return confirmationOf(effects, { site: 'beijing', changesImport }, t)?.word;
+  };
+  expect([typed(['beijing'], false), typed(['wuxi'], true), typed(['wuxi'], false)]).toEqual([
+    'beijing',
+    'beijing',
+    undefined,
+  ]);
+});

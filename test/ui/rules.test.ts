@@ -1,0 +1,103 @@
+// The Rules page, and the other places that write a rule.
+
+import type { Page } from 'playwright';
+import { expect } from 'vitest';
+import { axeFindings } from './flows/accessibility.ts';
+import { eventually, itWithPage } from './support/open-page.ts';
+
+const it = itWithPage();
+
+const button = (page: Page, name: string | RegExp) =>
+  page.getByRole('button', { name, exact: true });
+const showTab = (page: Page, name: string) => page.getByRole('radiogroup').getByText(name).click();
+
+/** Types into the field that has opened by itself. */
+async function choose(page: Page, field: string, text: string): Promise<void> {
+  await page
+    .getByRole('combobox', { name: field, exact: true })
+    .and(page.locator(':focus'))
+    .waitFor();
+  await page.keyboard.type(text);
+  await page
+    .getByRole('option', { name: text, exact: true })
+    .and(page.locator('[data-highlighted]'))
+    .waitFor();
+  await page.keyboard.press('Enter');
+}
+
+it('writes a rule as a sentence, shows its plan, and applies it after a typed confirmation', async ({
+  open,
+}) => {
+  const { page, visit, complaints } = await open('calm', 'overview');
+  await page.getByRole('navigation').getByRole('link', { name: 'Rules' }).click();
+  const offered = page.getByRole('region', { name: 'Offered from here' });
+  const plan = page.getByRole('region', { name: 'Plan' });
+  await offered.getByRole('button', { name: 'Add a rule' }).press('Enter');
+  await page.getByRole('menuitem', { name: 'Offer a service to some sites only' }).press('Enter');
+  await choose(page, 'service', 'search');
+  await choose(page, 'site', 'shangai');
+  await plan.getByText('lab-1, shanghai lose 1 service').waitFor();
+  await offered.getByText('No site is called shangai, so this name matches nothing.').waitFor();
+  expect(await axeFindings(page)).toEqual([]);
+  await button(page, 'Use shanghai').click();
+  await plan.getByText('lab-1 loses 1 service').waitFor();
+
+  await button(page, /^Rule 2: drag/).press('ArrowDown');
+  await button(page, /^Rule 3: drag/)
+    .and(page.locator(':focus'))
+    .waitFor();
+  await visit('logs');
+  await page.getByRole('link', { name: 'Rules Draft' }).click();
+  await page.getByRole('heading', { name: '2 changes, not applied yet' }).waitFor();
+  await plan.getByLabel('This removes 12 copies. Type lab-1 to confirm.').waitFor();
+  expect(await button(page, 'Apply 2 changes').isDisabled()).toBe(true);
+  await plan.getByRole('textbox').fill('lab-1');
+  await button(page, 'Apply 2 changes').click();
+  await page.getByRole('heading', { name: '5 rules are in force' }).waitFor();
+  await showTab(page, 'YAML');
+  expect(await page.locator('textarea').inputValue()).toContain(
+    "[shanghai] # by contract\n    # Not ready for other sites.\n    - match: { service: 'recommend*' }",
+  );
+  expect(complaints).toEqual([]);
+});
+
+it('reports an error at the line that was typed, and notices a change made elsewhere', async ({
+  open,
+}) => {
+  const { page, url } = await open('calm', 'rules?tab=yaml');
+  const field = page.locator('textarea');
+  await field.fill('import:\n  - action: exclude\n    match: { site: lab-1 }\n');
+  await page
+    .locator('.note', {
+      hasText: /Line 3.*match\.site is not a configuration key\. Did you mean cluster\?/,
+    })
+    .waitFor();
+  expect(await button(page, /^Apply/).isDisabled()).toBe(true);
+  expect(await axeFindings(page)).toEqual([]);
+  await field.fill('export: []\n');
+  await page.getByText('lab-1 gains 2 services').waitFor();
+
+  const other = await page.context().newPage();
+  await other.goto(`${url}/#/rules?tab=yaml`);
+  await other.locator('textarea').pressSequentially('# new\n');
+  await button(other, 'Apply').click();
+  await other.getByText('The rules are in force.').waitFor();
+  await other.close();
+  // The page notices it by itself within seconds. Showing it again is quicker.
+  await page.getByRole('navigation').getByRole('link', { name: 'Logs' }).click();
+  await page.getByRole('link', { name: 'Rules Draft' }).click();
+  await page.getByText('The rules were changed elsewhere while you were editing.').waitFor();
+  expect(await button(page, /^Apply/).isDisabled()).toBe(true);
+  await button(page, 'Load the new rules').click();
+  await showTab(page, 'YAML');
+  await eventually(() => field.inputValue()).toContain('# new');
+});
+
+it('takes a single copy out by a rule, after showing what goes', async ({ open }) => {
+  const { page } = await open('loaded', 'instances?cluster=shanghai&text=orders');
+  await page.locator('[role=row][data-index="1"]').click();
+  const { hostname } = new URL(await page.locator('aside code').first().innerText());
+  await button(page, 'Leave it out here …').click();
+  await button(page, `instances with any address in ${hostname}`).waitFor();
+  await page.getByText('This removes 1 copy. Type beijing to confirm.').waitFor();
+});
