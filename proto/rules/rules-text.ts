@@ -69,8 +69,10 @@ function listOf(document: Document, direction: Direction): YAMLSeq {
   const section = sectionPath(document);
   const path = [...section, direction];
   if (!isMap(document.contents)) document.contents = document.createNode({});
+  else if (document.contents.items.length === 0) document.contents.flow = false;
   const group: unknown = document.getIn(section, true);
   if (!isMap(group)) document.setIn(section, patched(document, group, {}));
+  // `{}` and `[]` should not grow into one long line.
   else if (group.items.length === 0) group.flow = false;
   const found: unknown = document.getIn(path, true);
   const list = isSeq(found) ? found : (patched(document, found, []) as YAMLSeq);

@@ -24,6 +24,7 @@ export function printYaml(document: Document): string {
   visit(document, {
     Seq(_, node) {
       if (!node.items.every((item) => !isNode(item) || isScalar(item))) return;
+      if (node.items.length === 0) node.flow = true;
       // The library has one option for the padding of both.
       node.toString = (context, ...rest) =>
         YAMLSeq.prototype.toString.call(

@@ -18,7 +18,7 @@ export function rulesSection(
   values: readonly { readonly key: string; readonly value: unknown }[],
 ): string {
   const parsed = parseYaml(withPlainBlanks(file));
-  const document = parsed.errors.length > 0 ? new Document() : parsed;
+  const document = parsed.errors.length > 0 ? parseYaml('') : parsed;
   const { value: section } = takeSection(document);
   const known = values.filter(({ key }) => key.startsWith(prefix));
   section.items = section.items.filter(({ key }) =>
@@ -33,7 +33,7 @@ export function rulesSection(
       section.add(new Pair(new Scalar(name), patched(document, undefined, value)));
     else entry.value = patched(document, entry.value, value);
   }
-  return printYaml(new Document({ rules: section }));
+  return printYaml(new Document({ rules: section }, { merge: true }));
 }
 
 /** Replaces the section of `document` by a text that `loadRules` has accepted. */
