@@ -113,7 +113,7 @@
 </script>
 
 <div class="plot" role="img" aria-label={label}>
-  <div class="incidents" style:inset="0 {inset.right}px {inset.bottom}px {inset.left}px">
+  <div class="incidents" style:inset={`0 ${inset.right}px ${inset.bottom}px ${inset.left}px`}>
     <Marks {marks} {period} text={stateWord} />
     {#each marks as { tone, fromMs, toMs, durationMs }, index (index)}
       <span
@@ -125,10 +125,10 @@
       ></span>
     {/each}
   </div>
-  <div class="canvas" bind:this={place} bind:clientWidth={width} style:height="{height}px"></div>
+  <div class="canvas" bind:this={place} bind:clientWidth={width} style:height={`${height}px`}></div>
   {#if pointed !== undefined}
     {@const left = pointed.left + inset.left}
-    <div class="tooltip float small" class:before={left > width / 2} style:left="{left}px">
+    <div class="tooltip float small" class:before={left > width / 2} style:left={`${left}px`}>
       {@render tooltip(pointed.index)}
     </div>
   {/if}

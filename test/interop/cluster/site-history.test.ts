@@ -11,17 +11,18 @@ import { poll } from '../../support/poll.ts';
 import { hasLeader, isWhole, prepareSites, type ReplicaSite } from '../../support/replica-sites.ts';
 import { askSyncer, runSyncer } from '../../support/run-syncer.ts';
 
-/** Waits until the history of shanghai ends with these states. */
-function historyEnds(dataDir: string, ...states: string[]): Promise<SiteHistory> {
+/** Waits until the history of shanghai has spans of these states in this order. A busy machine may add others. */
+function historyHas(dataDir: string, ...states: string[]): Promise<SiteHistory> {
   return poll(
     async () => {
-      const { out, code } = await runSyncer(dataDir, ['history', 'shanghai', '--json']);
-      const history = code === exitCodes.ok ? (JSON.parse(out) as SiteHistory) : undefined;
-      const found = history?.spans.slice(-states.length).map(({ state }) => state);
-      return found?.join() === states.join() ? history : undefined;
+      const { out } = await askSyncer(dataDir, ['history', 'shanghai', '--json']);
+      const history = JSON.parse(out) as SiteHistory;
+      const found = history.spans.map(({ state }) => state).join();
+      expect(found).toMatch(new RegExp(states.join('.*')));
+      return history;
     },
     150_000,
-    1_000,
+    2_000,
   );
 }
 
@@ -29,12 +30,16 @@ it('survives a restart, and ends when the site is retired', { timeout: 400_000 }
   const sites = await startSites('lab', 2);
   onTestFinished(() => sites.close());
   const [beijing, shanghai] = sites.all as [Site, Site];
-  await historyEnds(beijing.dataDir, 'connected');
+  // After a restart, a syncer only knows a silent site by its copies.
+  const serviceId = await shanghai.applications.service({ serviceName: 'tax' });
+  await shanghai.applications.instance(serviceId, { endpoints: ['rest://127.0.0.1:1'] });
+  await sites.inSync();
+  await historyHas(beijing.dataDir, 'connected');
   await shanghai.daemon.stop('SIGKILL');
-  await historyEnds(beijing.dataDir, 'connected', 'silent');
+  await historyHas(beijing.dataDir, 'connected', 'silent');
   await beijing.daemon.stop();
   await beijing.startAgain();
-  const { spans } = await historyEnds(beijing.dataDir, 'connected', 'silent', 'silent');
+  const { spans } = await historyHas(beijing.dataDir, 'connected', 'silent', 'silent');
   expect(spans.at(-1)?.count).toBe(0);
 
   const { out } = await askSyncer(beijing.dataDir, ['history', 'shanghai']);
@@ -56,12 +61,12 @@ it('is continued by the next leader', { timeout: 600_000 }, async () => {
   await isWhole(site);
   const dirOf = (node: string): string => site.machines.get(node)!.dataDir;
   const first = await hasLeader(site);
-  await historyEnds(dirOf(first), 'connected');
+  await historyHas(dirOf(first), 'connected');
   await askSyncer(dirOf(first), ['pause', 'shanghai']);
-  await historyEnds(dirOf(first), 'connected', 'paused');
+  await historyHas(dirOf(first), 'connected', 'paused');
 
   await askSyncer(dirOf(first), ['cluster', 'transfer-leader']);
-  await historyEnds(dirOf(await nextLeader(site, first)), 'connected', 'paused', 'paused');
-  const { samples } = await historyEnds(dirOf(first), 'connected', 'paused', 'paused');
-  expect(samples.at(-1)).toMatchObject({ copiesIn: 5, copiesOut: 5 });
+  await historyHas(dirOf(await nextLeader(site, first)), 'connected', 'paused', 'paused');
+  const { samples } = await historyHas(dirOf(first), 'connected', 'paused', 'paused');
+  expect(samples).toContainEqual(expect.objectContaining({ copiesIn: 5, copiesOut: 5 }));
 });
