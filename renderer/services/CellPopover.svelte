@@ -136,7 +136,7 @@
 
 <style>
   .facts {
-    width: 322px;
+    width: 352px;
     max-width: 90vw;
     padding: var(--space-3) 14px;
   }
@@ -154,7 +154,7 @@
     margin-top: var(--space-2);
   }
   .actions {
-    max-width: 322px;
+    max-width: min(352px, 90vw);
     padding: 5px;
     border-top: 1px solid var(--line);
   }

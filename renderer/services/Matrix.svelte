@@ -21,6 +21,7 @@
     sites: readonly string[];
     states: ReadonlyMap<string, SiteState>;
     groups: readonly layout.Group[];
+    hasEnvironments: boolean;
     /** `undefined` while the row is loading. */
     rowAt: (index: number) => MatrixRow | undefined;
     /** When it changes, the matrix starts at its top. */
@@ -29,7 +30,17 @@
     onshare: (row: MatrixRow, sharing: Sharing) => void;
     empty: Snippet;
   }
-  const { sites, states, groups, rowAt, filterKey, onview, onshare, empty }: Props = $props();
+  const {
+    sites,
+    states,
+    groups,
+    hasEnvironments,
+    rowAt,
+    filterKey,
+    onview,
+    onshare,
+    empty,
+  }: Props = $props();
   const { t } = language;
   const { fixedColumns, rowHeight, groupHeight, headHeight } = layout;
   const titles = ['ui.column.service', 'ui.services.found-here', 'ui.services.homes'] as const;
@@ -105,9 +116,9 @@
 </script>
 
 {#snippet name(row: MatrixRow)}
-  <span class="name truncate" title={row.id.split('|').filter(Boolean).join(' / ')}>
+  <span class="name" title={row.id.split('|').filter(Boolean).join(' / ')}>
     <span class="medium"><Name text={row.name} /></span>
-    <span class="small quiet">{row.app} {row.environment}</span>
+    <span class="small quiet">{row.app} {hasEnvironments ? row.environment : ''}</span>
   </span>
 {/snippet}
 
@@ -297,9 +308,16 @@
   .service[aria-selected='true'] {
     background: var(--accent-soft);
   }
+  /* An app that does not fit wraps out of sight, so that it takes no room from the name. */
   .name {
     flex: 1;
+    height: 1lh;
+    overflow: hidden;
+    white-space: normal;
     word-spacing: 2px;
+  }
+  .name > span {
+    white-space: nowrap;
   }
   [role='row'].head {
     position: sticky;

@@ -157,6 +157,7 @@
           {states}
           {groups}
           {filterKey}
+          hasEnvironments={matrix.hasEnvironments}
           rowAt={(index: number) => rows.at(index)}
           onview={(range: Range) => (inView = range)}
           onshare={(row: MatrixRow, change: Sharing) => (sharing = { row, change })}

@@ -10,6 +10,8 @@ export const headHeight = 48;
 export const fixedColumns = 3;
 
 const [minNameWidth, foundWidth, homesWidth] = [184, 116, 58];
+/** Sites only get more than their minimum once names have this much. */
+const goodNameWidth = 260;
 const [minSiteWidth, maxSiteWidth] = [108, 168];
 
 type GroupName = 'attention' | 'empty' | 'well' | 'left-out';
@@ -59,12 +61,10 @@ export interface Widths {
 /** Sites share the width up to a limit, and names get the rest. If sites have to scroll anyway, names get more. */
 export function widthsOf(width: number, sites: number): Widths {
   const free = width - foundWidth - homesWidth;
-  const share = Math.floor((free - minNameWidth) / sites);
+  const share = Math.floor((free - goodNameWidth) / sites);
   const site = Math.max(minSiteWidth, Math.min(maxSiteWidth, share));
-  const name =
-    share < minSiteWidth
-      ? Math.max(140, Math.min(280, Math.floor(width * 0.26)))
-      : free - site * sites;
+  const rest = free - site * sites;
+  const name = rest < minNameWidth ? Math.min(goodNameWidth, Math.floor(width * 0.3)) : rest;
   return {
     name,
     site,

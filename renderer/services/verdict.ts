@@ -31,7 +31,11 @@ export function verdictOf(
   const silence = ({ count, sites: [site = '', other] }: HealthCount): string | undefined => {
     const forMs = other === undefined ? silentForMs(site) : undefined;
     if (forMs === undefined) return undefined;
-    return t('ui.services.only-silent', { count, site, since: formatDuration(forMs, t) });
+    return t('ui.services.only-silent', {
+      count,
+      site,
+      since: formatDuration(Math.floor(forMs / 1_000) * 1_000, t),
+    });
   };
   const clauses = healths
     .filter((each) => each !== well)

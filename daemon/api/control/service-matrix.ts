@@ -71,6 +71,7 @@ export function serviceMatrix(
     ),
     healths: countHealths(all),
     sites,
+    hasEnvironments: all.some(({ key }) => key.environment !== all[0]?.key.environment),
     apps: [...new Set(all.map(({ key }) => key.app))].sort(compareStrings),
   };
 }
