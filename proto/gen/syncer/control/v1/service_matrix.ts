@@ -41,6 +41,8 @@ export interface ServiceMatrix {
   /** This site, then the others by name. */
   sites: string[];
   apps: string[];
+  /** Whether the services differ in their environment. */
+  hasEnvironments: boolean;
 }
 
 export interface ServiceMatrix_ViewsEntry {
@@ -246,7 +248,16 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
 };
 
 function createBaseServiceMatrix(): ServiceMatrix {
-  return { rows: [], total: 0, groups: [], views: {}, healths: [], sites: [], apps: [] };
+  return {
+    rows: [],
+    total: 0,
+    groups: [],
+    views: {},
+    healths: [],
+    sites: [],
+    apps: [],
+    hasEnvironments: false,
+  };
 }
 
 export const ServiceMatrix: MessageFns<ServiceMatrix> = {
@@ -271,6 +282,9 @@ export const ServiceMatrix: MessageFns<ServiceMatrix> = {
     }
     for (const v of message.apps) {
       writer.uint32(58).string(v!);
+    }
+    if (message.hasEnvironments !== false) {
+      writer.uint32(64).bool(message.hasEnvironments);
     }
     return writer;
   },
@@ -347,6 +361,14 @@ export const ServiceMatrix: MessageFns<ServiceMatrix> = {
             message.apps.push(reader.string());
             continue;
           }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.hasEnvironments = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -379,6 +401,7 @@ export const ServiceMatrix: MessageFns<ServiceMatrix> = {
     message.healths = object.healths?.map((e) => HealthCount.fromPartial(e)) || [];
     message.sites = object.sites?.map((e) => e) || [];
     message.apps = object.apps?.map((e) => e) || [];
+    message.hasEnvironments = object.hasEnvironments ?? false;
     return message;
   },
 };
