@@ -13,6 +13,8 @@ import type { Session } from '../session.ts';
 import { markOf } from '../style.ts';
 
 const pollIntervalMs = 500;
+const retryIntervalMs = 2_000;
+const passingErrors: readonly string[] = ['replicas.not-ready', 'replicas.hand-over-failed'];
 /** Longer than the daemon takes to give up a switch and to restart. */
 const switchTimeoutMs = 180_000;
 const arrivalTimeoutMs = 90_000;
@@ -58,11 +60,7 @@ export const switchCommand: CommandSpec = {
     const wait = textOption(options, 'wait');
     const waitMs = wait === undefined ? 0 : durationFrom('--wait', wait);
     const client = await session.connect();
-    await pollDaemon(session, client, waitMs, async (now) =>
-      (await now.call('getReplicaSetup', {})).phase === 'preparing' ? undefined : true,
-    );
-    if (session.io.interrupt.aborted) return exitCodes.failure;
-    await client.call('switchToCluster', {});
+    await beginSwitch(session, client, waitMs);
     if (!session.json) session.line(t('ui.replicas.switched'));
     const outcome = await pollDaemon(session, client, switchTimeoutMs, async (now) => {
       const { phase, failure } = await now.call('getReplicaSetup', {});
@@ -80,6 +78,22 @@ export const switchCommand: CommandSpec = {
     return outcome.switched ? exitCodes.ok : exitCodes.failure;
   },
 };
+
+/** Asks for the switch until the daemon agrees. Rejects with its last refusal. */
+async function beginSwitch({ io }: Session, client: ControlClient, waitMs: number): Promise<void> {
+  const untilMs = io.clock.monotonicMs() + waitMs;
+  for (;;) {
+    try {
+      await client.call('switchToCluster', {});
+      return;
+    } catch (error) {
+      const mayPass = error instanceof SyncerError && passingErrors.includes(error.code);
+      if (!mayPass || io.clock.monotonicMs() >= untilMs) throw error;
+      await setTimeout(retryIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
+      if (io.interrupt.aborted) throw error;
+    }
+  }
+}
 
 export const cancelCommand: CommandSpec = {
   name: 'cancel',

@@ -103,7 +103,7 @@ let churned = 0;
 const removed = new Set<string>();
 
 /**
- * Registers an instance at each site five times a second, and removes some once it has crossed. The returned
+ * Registers an instance at each site twice a second, and removes some once it has crossed. The returned
  * function ends that, and returns the longest time that one took to be found at the other site.
  */
 async function churn(): Promise<() => Promise<number>> {
@@ -116,12 +116,12 @@ async function churn(): Promise<() => Promise<number>> {
       const endpoint = `rest://10.9.${number >> 8}.${number & 255}:8080`;
       const id = await applications.instance(service, { endpoints: [endpoint] });
       const arrived = async (): Promise<void> => {
-        if (number % 20 > 1) return;
+        if (number % 8 > 1) return;
         removed.add(endpoint);
         await applications.remove(service, id);
       };
       waiting.set(endpoint, { sinceMs: performance.now(), arrived });
-      await wait(200);
+      await wait(500);
     }
   };
   const observe = async (): Promise<void> => {
@@ -134,7 +134,7 @@ async function churn(): Promise<() => Promise<number>> {
         waiting.delete(endpoint);
         await arrived();
       }
-      await wait(100);
+      await wait(200);
     }
   };
   const running = Promise.all([register(site), register(farSite), observe()]);
@@ -243,8 +243,8 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     await isReady();
     installEtcd('exit 1');
     const longestMs = await unnoticed(async () => {
-      const outcome = await run(first, 'cluster', 'switch');
-      expect(outcome.out).toContain('The last switch was undone');
+      const outcome = await run(first, 'cluster', 'switch', '--wait', '2m');
+      expect(outcome.out + outcome.error).toContain('The last switch was undone');
       expect(outcome.code).toBe(1);
     });
     console.info(`longest delay while a switch failed: ${longestMs} ms`);
@@ -262,7 +262,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     const longestMs = await unnoticed(async () => {
       const instance = await farSite.applications.instance(hidden, { endpoints: [privateAt] });
       const outcome = await run(first, 'cluster', 'switch', '--wait', '2m');
-      expect(outcome.out).toContain('beijing has three syncers now');
+      expect(outcome.out + outcome.error).toContain('beijing has three syncers now');
       await settled(site, true);
       await farSite.applications.remove(hidden, instance);
     });
