@@ -1,6 +1,7 @@
 // Puts errors of the system, of Node and of OpenSSL into the reader's language. They travel in their own words, which
 // logs and programs keep. The translator does this with everything that it fills into a text.
 
+import { hasLinkReason, plainLinkReason } from './link-reason.ts';
 import { withoutOpenSslFrame } from './openssl-reason.ts';
 import { isLanHost } from './private-address.ts';
 import type { MessageKey, MessageParameters, Translate } from './translate.ts';
@@ -53,7 +54,8 @@ const known = sources.map(([key, source]) => [key, error(source)] as const);
 const any = new RegExp(sources.map(([, source]) => source).join('|'));
 /** Errors of the system are shorter. Searching a long text of somebody else could take seconds. */
 const longest = 1_000;
-const hasError = (text: string): boolean => text.length <= longest && any.test(text);
+const hasError = (text: string): boolean =>
+  text.length <= longest && (any.test(text) || hasLinkReason(text));
 
 /** Works in Node and in a browser. */
 const isMac = (): boolean => navigator.platform.startsWith('Mac');
@@ -86,7 +88,7 @@ export function plainReason(text: string, translate: Translate, remainder = ''):
           );
         },
       ),
-    withoutOpenSslFrame(text),
+    plainLinkReason(withoutOpenSslFrame(text), translate),
   );
 }
 

@@ -1,203 +1,126 @@
-<!-- The activity log as a timeline, filtered by the daemon. Older entries are loaded on demand. -->
+<!-- What happened here: folded into incidents and periods of changes, or entry by entry. -->
 <script lang="ts">
-  import { dependOn } from '../lib/depend-on.ts';
-  import type { Activity } from '../../proto/gen/syncer/control/v1/control.ts';
   import Button from '../components/Button.svelte';
-  import Choice from '../components/Choice.svelte';
+  import Card from '../components/Card.svelte';
+  import ExportMenu from '../components/ExportMenu.svelte';
   import Failed from '../components/Failed.svelte';
-  import FilterBox from '../components/FilterBox.svelte';
+  import Loading from '../components/Loading.svelte';
   import Page from '../components/Page.svelte';
+  import Segmented from '../components/Segmented.svelte';
   import SiteChoice from '../components/SiteChoice.svelte';
-  import Timeline from '../components/Timeline.svelte';
   import { getHost } from '../lib/context.ts';
-  import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { actionLabel } from '../lib/labels.ts';
-  import CopiesThen from './CopiesThen.svelte';
-  import Incidents from './Incidents.svelte';
-  import { momentOf, toField, toLink } from './moment.ts';
-  import { readOlder } from './older.ts';
-  import Loading from '../components/Loading.svelte';
+  import { incidentColumns } from './entries.ts';
+  import { countRecent, isOpen } from './incident-words.ts';
+  import IncidentEntry from './IncidentEntry.svelte';
+  import LogView from './LogView.svelte';
 
   const { t } = language;
   const { daemon } = getHost();
-  const actions = [
-    'created',
-    'updated',
-    'removed',
-    'held',
-    'kept',
-    'approved',
-    'refused',
-    'failed',
-    'released',
-    'service-created',
-    'service-removed',
-    'paused',
-    'resumed',
-    'retired',
-    'withdrawn',
-    'reopened',
-    'silent',
-    'heard',
-    'left',
-    'registry-away',
-    'registry-back',
-    'wait-ended',
-    'started',
-    'settled',
-    'signed-in',
-    'configured',
-    'token-made',
-    'token-withdrawn',
-    'keys',
-    'invited',
-    'joined-pool',
-    'expelled',
-    'secured',
-    'accepted',
-    'member-removed',
-    'lead-moved',
-    'left-pool',
-    'restart',
-    'stop',
-  ] as const;
-  /** One page of the log. */
-  const pageSize = 100;
+  const step = 50;
 
-  let older = $state.raw<readonly Activity[]>([]);
-  let reachedEnd = $state(false);
-  const service = $derived(router.get('service'));
+  let limit = $state(step);
   const cluster = $derived(router.get('cluster'));
-  const action = $derived(router.get('action'));
-  /** To the minute; undefined: now. */
-  const untilMs = $derived(momentOf(router.get('until')));
-  const filter = $derived(`${service}\n${cluster}\n${action}\n${untilMs ?? ''}`);
-  const newest = new Resource(() => read({ beforeMs: untilMs, limit: pageSize }));
-  const entries = $derived([...(newest.value?.entries ?? []), ...older]);
-  const filtered = $derived(service !== '' || cluster !== '' || action !== '');
+  /** Only the log has these filters, so a link with one of them opens the log. */
+  const view = $derived(
+    ['service', 'action', 'until'].some((name) => router.get(name) !== '')
+      ? 'log'
+      : router.get('view'),
+  );
+  const incidents = new Resource(() =>
+    daemon.incidents({ cluster, limit: 1_000, troubles: false }),
+  );
+  const all = $derived(incidents.value?.incidents);
+  /** What goes on comes first, however old it is. */
+  const listed = $derived(
+    (all ?? [])
+      .filter(({ kind }) => view !== 'incidents' || kind !== 'changes')
+      .sort((a, b) => Number(isOpen(b)) - Number(isOpen(a)) || b.fromMs - a.fromMs),
+  );
+  const isConnected = $derived(daemonState.connection.state === 'connected');
+  const headline = $derived(
+    all === undefined || !isConnected
+      ? t('ui.page.activity')
+      : t('ui.activity.headline', { count: all.filter(isOpen).length }),
+  );
 
-  let asked = '';
   $effect(() => {
     dependOn(daemonState.pulse);
-    if (asked !== filter) {
-      newest.clear();
-      older = [];
-      reachedEnd = false;
-      asked = filter;
-    }
-    // Does not move the list while somebody reads older entries.
-    if (older.length === 0) void newest.refresh();
+    void incidents.refreshAbout(cluster);
   });
-
-  function read({ beforeMs, limit }: { beforeMs: number | undefined; limit: number }) {
-    return daemon.activity({
-      cluster,
-      service,
-      instance: '',
-      action,
-      limit,
-      ...(beforeMs === undefined ? {} : { beforeMs }),
-    });
-  }
-
-  const more = new Resource(() =>
-    readOlder(async (request) => (await read(request)).entries, entries, pageSize),
-  );
-  async function showOlder(): Promise<void> {
-    const of = filter;
-    await more.refresh();
-    if (of !== filter || more.value === undefined || more.error !== undefined) return;
-    older = [...older, ...more.value];
-    reachedEnd = more.value.length === 0;
-  }
 </script>
 
-<Page title={t('ui.page.activity')}>
+<Page title={t('ui.page.activity')} {headline}>
   {#snippet sentence()}
     <p>
-      {untilMs === undefined ? t('ui.activity.sentence') : t('ui.activity.sentence-until')}
+      {#if all === undefined}
+        <Loading text={t('ui.loading.activity')} error={incidents.error} brief />
+      {:else}
+        {t('ui.activity.recent', { count: countRecent(all, clock.daemonMs) })}
+      {/if}
     </p>
   {/snippet}
 
-  {#if service === '' && action === '' && untilMs === undefined}
-    <Incidents {cluster} step={20} />
-    <h2>{t('ui.activity.decisions')}</h2>
-  {/if}
-
   <div class="tools">
-    <FilterBox
-      value={service}
-      label={t('ui.activity.service')}
-      onchange={(value: string) => router.refine({ service: value })}
+    <Segmented
+      label={t('ui.activity.view')}
+      value={view}
+      options={[
+        { value: '', text: t('ui.activity.summary') },
+        { value: 'incidents', text: t('ui.activity.troubles') },
+        { value: 'log', text: t('ui.activity.decisions') },
+      ]}
+      onchange={(value: string) =>
+        router.refine({ view: value, service: '', action: '', until: '' })}
     />
     <SiteChoice names={(daemonState.state?.peers?.peers ?? []).map((peer) => peer.cluster)} />
-    <Choice
-      label={t('ui.column.action')}
-      value={action}
-      options={[
-        { value: '', text: t('ui.activity.all-actions') },
-        ...actions.map((name) => ({ value: name, text: actionLabel(name) })),
-      ]}
-      onchange={(value: string) => router.refine({ action: value })}
-    />
-    <label class="until">
-      <span>{t('ui.activity.until')}</span>
-      <input
-        type="datetime-local"
-        value={untilMs === undefined ? '' : toField(untilMs)}
-        onchange={(event) => router.refine({ until: toLink(event.currentTarget.value) })}
-      />
-    </label>
+    {#if view !== 'log' && listed.length > 0}
+      <div class="end">
+        <ExportMenu name="incidents" columns={incidentColumns(t)} rows={() => listed} />
+      </div>
+    {/if}
   </div>
 
-  {#if untilMs !== undefined}
-    {#if service === ''}
-      <p class="quiet">{t('ui.then.name-service')}</p>
-    {:else}
-      <CopiesThen {service} {cluster} atMs={untilMs} />
-      <h2>{t('ui.timeline.label')}</h2>
-    {/if}
-  {/if}
-
-  {#if newest.error !== undefined && daemonState.connection.state === 'connected'}
-    <Failed
-      what={t('ui.page.activity')}
-      error={newest.error}
-      shownSinceMs={newest.loadedMs}
-      onretry={() => void newest.refresh()}
-    />
-  {/if}
-  {#if newest.value === undefined}
-    <p class="quiet"><Loading text={t('ui.loading.activity')} error={newest.error} /></p>
-  {:else if entries.length === 0}
-    <p class="quiet">
-      {t(
-        filtered
-          ? 'ui.empty.filtered'
-          : untilMs === undefined
-            ? 'ui.empty.activity'
-            : 'ui.activity.no-decisions',
-      )}
-    </p>
+  {#if view === 'log'}
+    <LogView />
   {:else}
-    <Timeline {entries} />
-    {#if more.error !== undefined}
-      <Failed what={t('ui.page.activity')} error={more.error} onretry={() => void showOlder()} />
-    {:else if reachedEnd || entries.length < pageSize}
-      <p class="quiet">{t('ui.activity.end')}</p>
-    {:else}
-      <div><Button onclick={() => void showOlder()}>{t('ui.activity.older')}</Button></div>
+    {#if incidents.error !== undefined && isConnected}
+      <Failed
+        what={t('ui.page.activity')}
+        error={incidents.error}
+        shownSinceMs={incidents.loadedMs}
+        onretry={() => void incidents.refresh()}
+      />
+    {/if}
+    {#if listed.length > 0}
+      <Card>
+        <ol aria-label={t('ui.activity.incidents')}>
+          {#each listed.slice(0, limit) as incident (incident.id)}<li>
+              <IncidentEntry {incident} />
+            </li>{/each}
+        </ol>
+      </Card>
+    {:else if all !== undefined}
+      <p class="quiet">
+        {t(view === 'incidents' ? 'ui.activity.no-incidents' : 'ui.empty.activity')}
+      </p>
+    {/if}
+    {#if listed.length > limit}
+      <div><Button onclick={() => (limit += step)}>{t('ui.activity.older')}</Button></div>
     {/if}
   {/if}
 </Page>
 
 <style>
-  .until {
-    display: inline-flex;
-    align-items: center;
-    gap: var(--space-2);
+  ol {
+    padding: 0;
+    list-style: none;
+  }
+  li + li {
+    border-top: 1px solid var(--line);
   }
 </style>

@@ -1,85 +1,94 @@
-<!-- One incident in a sentence; its decisions are read when somebody opens it. -->
+<!-- One incident; its entries of the log are read when somebody opens it. -->
 <script lang="ts">
+  import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import type { Incident } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderSentence } from '../../proto/health.ts';
+  import { renderSentence, textArgument } from '../../proto/health.ts';
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';
-  import StateBadge from '../components/StateBadge.svelte';
   import Timeline from '../components/Timeline.svelte';
-  import type { Tone } from '../components/tone.ts';
   import { getHost } from '../lib/context.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
+  import { formatRoute } from '../lib/router.svelte.ts';
+  import { belongsTo } from './entries.ts';
+  import IncidentLine from './IncidentLine.svelte';
 
   const { incident }: { incident: Incident } = $props();
   const { t } = language;
   const { daemon } = getHost();
-  /** Decisions that are shown of one incident. */
-  const most = 100;
+  /** Entries that are read, and those that are shown. */
+  const read = 1_000;
+  const shown = 20;
 
-  const goesOn = $derived(incident.toMs === undefined);
-  /** A pause is intended, so it is not shown as a warning. */
-  const tone: Tone = $derived(!goesOn ? 'good' : incident.kind === 'paused' ? 'paused' : 'warn');
-  const decisions = new Resource(() =>
-    daemon.activity({
-      cluster: incident.cluster,
-      service: '',
-      instance: '',
-      action: '',
-      limit: most,
-      beforeMs: incident.lastMs + 1,
-    }),
-  );
+  let isOpen = $state(false);
+  const { cluster } = $derived(incident);
+  const service = $derived(textArgument(incident.text[0], 'service') ?? '');
+  const log = new Resource(() => {
+    const until = incident.toMs === undefined ? {} : { beforeMs: incident.lastMs + 1 };
+    return daemon.activity({ cluster, service, instance: '', action: '', limit: read, ...until });
+  });
   const entries = $derived(
-    (decisions.value?.entries ?? []).filter(({ timeMs }) => timeMs >= incident.fromMs),
+    (log.value?.entries ?? []).filter((entry) => belongsTo(incident, entry)),
   );
+  const until = $derived(new Date(incident.lastMs + 1).toISOString());
+
+  $effect(() => {
+    if (isOpen) void log.refresh();
+  });
 </script>
 
-<details ontoggle={(event) => event.currentTarget.open && void decisions.refresh()}>
+<details bind:open={isOpen}>
   <summary>
-    <StateBadge
-      {tone}
-      word={t(goesOn ? 'ui.activity.goes-on' : 'ui.activity.is-over')}
-      compact
-      calm
-    />
-    <span>{renderSentence(incident.text, t, clock.todayMs)}</span>
+    <IncidentLine {incident} />
+    <span class="chevron quiet"><ChevronRight size={14} /></span>
   </summary>
-  {#if decisions.error !== undefined}
-    <Failed
-      what={t('ui.activity.decisions')}
-      error={decisions.error}
-      onretry={() => void decisions.refresh()}
-    />
-  {:else if decisions.value === undefined}
-    <p class="quiet"><Loading text={t('ui.loading.activity')} brief /></p>
-  {:else if entries.length === 0}
-    <p class="quiet">{t('ui.activity.no-decisions')}</p>
-  {:else}
-    <Timeline {entries} />
-    {#if entries.length === most}<p class="quiet">{t('ui.activity.most', { count: most })}</p>{/if}
+  {#if isOpen}
+    <div class="section">
+      <p>{renderSentence(incident.text, t, clock.todayMs)}</p>
+      {#if log.error !== undefined}
+        <Failed
+          what={t('ui.activity.decisions')}
+          error={log.error}
+          onretry={() => void log.refresh()}
+        />
+      {:else if log.value === undefined}
+        <p class="quiet"><Loading text={t('ui.loading.activity')} brief /></p>
+      {:else if entries.length > 0}
+        <Timeline entries={entries.slice(0, shown)} />
+      {/if}
+      <a href={formatRoute({ page: 'activity', query: { view: 'log', cluster, service, until } })}>
+        {t('ui.activity.all-of')}
+      </a>
+    </div>
   {/if}
 </details>
 
 <style>
   summary {
     display: flex;
-    align-items: baseline;
     gap: var(--space-2);
-    padding: 5px 0;
+    padding-inline: var(--space-4) var(--space-3);
     list-style: none;
+    outline-offset: -2px;
   }
-  summary span {
-    min-width: 0;
-    overflow-wrap: anywhere;
+  summary:hover {
+    background: var(--surface-hover);
   }
-  summary::after {
-    margin-inline-start: auto;
-    color: var(--text-quiet);
-    content: '▾';
+  .chevron {
+    display: flex;
+    align-items: center;
+    height: var(--row);
   }
-  details[open] summary::after {
-    content: '▴';
+  details[open] .chevron {
+    rotate: 90deg;
+  }
+  .section {
+    padding: var(--space-3) var(--space-4) var(--space-3) 42px;
+    border-top: 1px solid var(--line);
+    background: var(--surface-sunken);
+  }
+  a {
+    align-self: start;
   }
 </style>

@@ -21,7 +21,7 @@
   .line {
     display: grid;
     flex: 1;
-    grid-template-columns: 14px minmax(0, 4fr) minmax(0, 7fr) minmax(104px, max-content);
+    grid-template-columns: 14px minmax(0, 5fr) minmax(0, 7fr) minmax(104px, max-content);
     gap: 0 var(--space-3);
     padding-block: var(--space-2) 7px;
     overflow-wrap: anywhere;

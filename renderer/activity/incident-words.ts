@@ -84,7 +84,7 @@ function ownClauses(
       return (facts.by ?? '') === '' ? [] : [t('ui.incident.by', facts)];
     case 'registry':
     case 'origin':
-      return [t('reason.registry-away', { ...facts, detail: 'none' })];
+      return facts.cause === 'suspicious_loss' ? [] : [t('ui.incident.cause', facts)];
     case 'restart':
       return [t('ui.incident.restart', facts)];
     case 'held':

@@ -15,7 +15,13 @@
   const { t } = language;
 
   /** Reasons that are not shown, because they only repeat what is obvious from the entry. */
-  const idle = new Set(['reason.written', 'reason.one-peer']);
+  const idle = new Set([
+    'reason.written',
+    'reason.one-peer',
+    'reason.stop-ordered',
+    'reason.restart-ordered',
+    'reason.invited',
+  ]);
   const reasonOf = ({ reason }: Activity): string =>
     idle.has(reason?.key ?? '') ? '' : reasonText(reason);
 
@@ -36,7 +42,7 @@
 <ol class:narrow aria-label={t('ui.timeline.label')}>
   {#each entries as entry, index (index)}
     <li>
-      <span class="time quiet"><Time timeMs={entry.timeMs} /></span>
+      <span class="time quiet num"><Time timeMs={entry.timeMs} /></span>
       <span class="action {entry.action}">
         <span class="sign" aria-hidden="true">{signs[entry.action] ?? '·'}</span>
         {actionLabel(entry.action)}
@@ -53,7 +59,7 @@
             >
           {/if}
         {/if}
-        {#if entry.instance !== ''}
+        {#if entry.instance !== '' && entry.reason?.key !== 'reason.address-changed'}
           {#if narrow}
             <code title={entry.instance}>{addressOf(entry)}</code>
           {:else}
@@ -86,10 +92,10 @@
   }
   li {
     display: grid;
-    grid-template-columns: max-content 116px minmax(0, 1fr);
+    grid-template-columns: max-content 156px minmax(0, 1fr);
     align-items: baseline;
     gap: var(--space-3);
-    padding: 5px 0;
+    padding: var(--space-2) 0 7px;
     border-bottom: 1px solid var(--line);
   }
   li:last-child {
@@ -102,7 +108,8 @@
     display: inline-block;
     width: 14px;
     font-family: var(--font-mono);
-    font-weight: 700;
+    font-weight: 600;
+    color: var(--text-quiet);
   }
   .held .sign,
   .failed .sign,
@@ -119,9 +126,8 @@
   }
   .service {
     color: inherit;
-    font-weight: 600;
   }
-  @media (width <= 520px) {
+  @media (width <= 820px) {
     li {
       grid-template-columns: max-content minmax(0, 1fr);
       gap: 0 var(--space-3);

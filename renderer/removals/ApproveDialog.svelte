@@ -1,18 +1,21 @@
-<!-- Confirms the removal of copies. Shows how many and where, and asks for the number. -->
+<!-- Confirms the removal of copies: shows who loses what, and asks for the number. -->
 <script lang="ts">
-  import type { HeldRemoval } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { lossText } from '../../proto/control/held-facts.ts';
   import Dialog from '../components/Dialog.svelte';
+  import { reasonText } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
-  import HeldPlan from './HeldPlan.svelte';
+  import type { Subject } from './decision.ts';
 
   interface Props {
-    removals: readonly HeldRemoval[];
+    subject: Subject;
     onconfirm: () => void;
     oncancel: () => void;
   }
-  const { removals, onconfirm, oncancel }: Props = $props();
+  const { subject, onconfirm, oncancel }: Props = $props();
   const { t } = language;
-  const count = $derived(removals.length);
+  const { count, losing } = $derived(subject);
+  const names = $derived(subject.losers.slice(0, 12));
+  const named = $derived(names.join(t('ui.app.list-separator')));
 </script>
 
 <Dialog
@@ -20,10 +23,19 @@
   verb={t('ui.held.approve-verb', { count })}
   danger
   typed={String(count)}
-  typedLabel={t('ui.held.approve-type', { count })}
+  typedLabel={t('ui.held.approve-type', { count: String(count) })}
   {onconfirm}
   {oncancel}
 >
-  <p>{t('ui.held.approve-about')}</p>
-  <HeldPlan {removals} />
+  <div class="note" data-tone={losing > 0 ? 'bad' : undefined}>
+    <p class="medium">{reasonText(lossText(subject))}</p>
+    {#if names.length > 0}
+      <p>
+        {names.length < losing
+          ? t('held.and-more', { named, count: losing - names.length })
+          : named}
+      </p>
+    {/if}
+  </div>
+  <p class="second">{t('ui.held.approve-about')}</p>
 </Dialog>

@@ -1,137 +1,127 @@
-<!-- Removals that wait for a decision, with their reasons and effects. -->
+<!-- Removals that wait for a decision: the facts of each site first, then its services. -->
 <script lang="ts">
-  import { dependOn } from '../lib/depend-on.ts';
-  import type { CountResponse, HeldRemoval } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { SvelteSet } from 'svelte/reactivity';
+  import {
+    countsOf,
+    elsewhereTexts,
+    waitingOnlyElsewhere,
+  } from '../../proto/control/held-facts.ts';
   import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
+  import { loadAllRows, type Progress } from '../components/export-list.ts';
+  import ExportMenu from '../components/ExportMenu.svelte';
   import Failed from '../components/Failed.svelte';
   import FilterBox from '../components/FilterBox.svelte';
+  import Loading from '../components/Loading.svelte';
+  import Notice from '../components/Notice.svelte';
   import Page from '../components/Page.svelte';
   import SiteChoice from '../components/SiteChoice.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
+  import { reasonText, stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { reasonText, stateLabel } from '../lib/labels.ts';
   import ApproveDialog from './ApproveDialog.svelte';
-  import HeldList from './HeldList.svelte';
-  import Loading from '../components/Loading.svelte';
-  import PlanDialog from './PlanDialog.svelte';
+  import { copyColumns } from './copy-columns.ts';
+  import { decide, keyOf, servicesSubject, type Decisions, type Subject } from './decision.ts';
+  import DecisionButtons from './DecisionButtons.svelte';
+  import ServiceTable from './ServiceTable.svelte';
+  import SiteFacts from './SiteFacts.svelte';
 
   const { t } = language;
   const { daemon } = getHost();
-  const held = new Resource(() => daemon.held({ cluster: '' }));
-  const hourMs = 3_600_000;
-  const keepFor = [
-    { id: 'hour', durationMs: hourMs },
-    { id: 'day', durationMs: 24 * hourMs },
-    { id: 'named', durationMs: undefined },
-  ] as const;
+  /** Services are drawn in steps. The filter finds those beyond the last one. */
+  const step = 200;
+  const maxRows = 10_000;
 
-  let chosen = $state.raw<ReadonlySet<string>>(new Set());
-  let asking = $state<'approve' | 'plan' | undefined>();
-  /** The removals in the open dialog. */
-  let about = $state.raw<readonly HeldRemoval[]>([]);
-
+  let limit = $state(step);
+  /** The subject of the open dialog. */
+  let asked = $state.raw<Subject | undefined>();
+  const chosen = new SvelteSet<string>();
   const cluster = $derived(router.get('cluster'));
   const text = $derived(router.get('text'));
-  const all = $derived(held.value?.held ?? []);
-  const waiting = $derived(all.filter(({ decision }) => decision === 'waiting'));
-  const shown = $derived(all.filter((removal) => matches(removal, cluster, text.toLowerCase())));
-  /** What is chosen and still there. */
-  const selected = $derived(shown.filter(({ id }) => chosen.has(id)));
-  /** Copies that a person keeps are not removed with the others. */
-  const removable = $derived(selected.filter(({ decision }) => decision === 'waiting'));
-  const isKnown = $derived(daemonState.connection.state === 'connected');
+  const held = new Resource(() => daemon.reviewHeld({ cluster, text, offset: 0, limit }));
+  const review = $derived(held.value);
+  const { sites = [], services = [], total = 0 } = $derived(review ?? {});
+  const waiting = $derived(sites.filter((site) => countsOf(site).waiting > 0));
+  const selected = $derived(services.filter((row) => chosen.has(keyOf(row))));
+  const isConnected = $derived(daemonState.connection.state === 'connected');
+  const holding = $derived((daemonState.state?.peers?.peers ?? []).filter((peer) => peer.held > 0));
+
+  const headline = $derived.by(() => {
+    const count = waiting.reduce((sum, site) => sum + countsOf(site).waiting, 0);
+    if (waiting.length > 1) return t('held.headline-sites', { count, sites: waiting.length });
+    if (waiting[0]) return t('held.headline', { count, cluster: waiting[0].cluster });
+    if (review === undefined || !isConnected) return t('ui.page.held');
+    return cluster === '' ? t('ui.held.none-here') : t('ui.held.none-of', { cluster });
+  });
 
   $effect(() => {
     dependOn(daemonState.pulse);
     void held.refresh();
   });
 
-  function matches(removal: HeldRemoval, of: string, part: string): boolean {
-    if (of !== '' && removal.cluster !== of) return false;
-    return [
-      removal.service,
-      removal.endpoint,
-      removal.originServiceId,
-      removal.originInstanceId,
-      removal.id,
-      reasonText(removal.reason),
-    ].some((field) => field.toLowerCase().includes(part));
-  }
+  const decisions: Decisions = {
+    remove: (subject) => (asked = subject),
+    keep(subject, durationMs) {
+      const until =
+        durationMs === undefined ? {} : { untilMs: Date.now() + daemonState.offsetMs + durationMs };
+      void settle(
+        decide(subject, (selection) => daemon.keep({ selection, ...until })),
+        'kept',
+      );
+    },
+  };
 
-  /** A request has a limit, and a large site may have more copies. */
-  const maxIds = 10_000;
-
-  /** Decides about all of them, and returns how many were still undecided. */
-  async function decide(
-    some: readonly HeldRemoval[],
-    order: (selection: { ids: string[] }) => Promise<CountResponse>,
-  ): Promise<CountResponse> {
-    let count = 0;
-    for (let from = 0; from < some.length; from += maxIds) {
-      const ids = some.slice(from, from + maxIds).map(({ id }) => id);
-      count += (await order({ ids })).count;
-    }
-    return { count };
-  }
-
-  function ask(what: 'approve' | 'plan', some: readonly HeldRemoval[]): void {
-    about = some;
-    asking = what;
-  }
-
-  async function keep(some: readonly HeldRemoval[], durationMs?: number): Promise<void> {
-    const untilMs =
-      durationMs === undefined ? undefined : Date.now() + daemonState.offsetMs + durationMs;
-    const order = decide(some, (selection) =>
-      daemon.keep({ selection, ...(untilMs === undefined ? {} : { untilMs }) }),
+  function approve(subject: Subject): void {
+    asked = undefined;
+    void settle(
+      decide(subject, (selection) => daemon.approve({ selection })),
+      'approved',
     );
-    const done = await carryOut(order, t, ({ count }) => t('ui.held.kept', { count }));
-    if (done) await settled();
   }
 
-  async function approve(): Promise<void> {
-    asking = undefined;
-    const order = decide(about, (selection) => daemon.approve({ selection }));
-    const done = await carryOut(order, t, ({ count }) => t('ui.held.approved', { count }));
-    if (done) await settled();
-  }
-
-  async function settled(): Promise<void> {
-    chosen = new Set();
+  async function settle(order: Promise<number>, outcome: 'kept' | 'approved'): Promise<void> {
+    if (await carryOut(order, t, (count) => t(`ui.held.${outcome}`, { count }))) chosen.clear();
     await held.refresh();
+  }
+
+  function allCopies(progress: Progress) {
+    const filter = { cluster, text, originServiceId: '' };
+    return loadAllRows(
+      (offset, rows) => daemon.heldCopies({ ...filter, offset, limit: rows }),
+      ({ id }) => id,
+      progress,
+    );
   }
 </script>
 
-<Page title={t('ui.page.held')}>
+<Page title={t('ui.page.held')} {headline}>
   {#snippet sentence()}
     <p>
-      {#if held.value === undefined}
+      {#if review === undefined}
         <Loading text={t('ui.loading.held')} error={held.error} brief />
-      {:else if waiting.length === 0}
-        <StateBadge
-          tone={isKnown ? 'good' : 'unknown'}
-          word={stateLabel(isKnown ? 'ok' : 'unknown')}
-          compact
-        />
-        {t('ui.held.none')}
       {:else}
-        <StateBadge tone="warn" word={stateLabel('held')} compact />
-        {t('ui.held.waiting', {
-          count: waiting.length,
-          clusters: [...new Set(waiting.map((removal) => removal.cluster))].join(
-            t('ui.app.list-separator'),
-          ),
-        })}
+        {t(waiting.length > 0 ? 'ui.held.nothing-removed' : 'ui.empty.held')}
       {/if}
     </p>
   {/snippet}
+  {#snippet actions()}
+    {#if cluster !== '' || sites.length > 1}
+      <SiteChoice names={[...sites, ...holding].map((site) => site.cluster).sort()} />
+    {/if}
+    {#if sites.length > 0}<ExportMenu
+        name="removals"
+        columns={copyColumns(t)}
+        rows={allCopies}
+      />{/if}
+  {/snippet}
 
-  {#if held.error !== undefined && daemonState.connection.state === 'connected'}
+  {#if held.error !== undefined && isConnected}
     <Failed
       what={t('ui.page.held')}
       error={held.error}
@@ -140,62 +130,73 @@
     />
   {/if}
 
-  {#if held.value !== undefined && all.length === 0}
-    <p class="quiet about">{t('ui.empty.held')}</p>
-  {:else if all.length > 0}
-    <div class="tools">
+  {#if review !== undefined}
+    {#each waiting as site (site.cluster)}<SiteFacts {site} {review} {decisions} />{/each}
+    {#each waitingOnlyElsewhere(review) as origin (origin)}
+      {@const [waits, unknown] = elsewhereTexts(origin, review, t)}
+      <Notice
+        tone="held"
+        word={stateLabel('held')}
+        text={reasonText(waits)}
+        remedy={reasonText(unknown)}
+      />
+    {/each}
+    {#each sites.filter((site) => !waiting.includes(site)) as site (site.cluster)}
+      <p class="second">
+        <StateBadge
+          tone="off"
+          word={t('held.decided', { cluster: site.cluster, ...countsOf(site) })}
+        />
+      </p>
+    {/each}
+  {/if}
+
+  {#if sites.length > 0}
+    <div class="tools above">
       <FilterBox
         value={text}
         label={t('ui.held.filter')}
         onchange={(value: string) => router.refine({ text: value })}
       />
-      <SiteChoice names={[...new Set(all.map((removal) => removal.cluster))].sort()} />
+      {#if selected.length > 0}
+        <div class="row end" role="group" aria-label={t('ui.held.decide')}>
+          <span class="second">{t('ui.held.chosen', { count: selected.length })}</span>
+          <DecisionButtons subject={servicesSubject(selected, sites)} {decisions} />
+        </div>
+      {/if}
     </div>
-    {#if selected.length > 0}
-      <div class="tools" role="group" aria-label={t('ui.held.decide')}>
-        <span class="chosen">{t('ui.held.chosen', { count: selected.length })}</span>
-        {#each keepFor as { id, durationMs } (id)}
-          <Button does="keep" onclick={() => void keep(selected, durationMs)}
-            >{t(`ui.held.keep.${id}`)}</Button
-          >
-        {/each}
-        {#if removable.length > 0}
-          <Button onclick={() => ask('plan', removable)}>{t('ui.held.show-plan')}</Button>
-          <Button does="approve" kind="danger" onclick={() => ask('approve', removable)}
-            >{t('ui.held.approve')}</Button
-          >
-        {/if}
-      </div>
-    {/if}
-    {#if shown.length === 0}
+    {#if services.length === 0}
       <p class="quiet">{t('ui.empty.filtered')}</p>
     {:else}
-      <HeldList
-        removals={shown}
-        {chosen}
-        onchoose={(ids: ReadonlySet<string>) => (chosen = ids)}
-        onkeep={(some: readonly HeldRemoval[]) => void keep(some)}
-        onremove={(some: readonly HeldRemoval[]) => ask('approve', some)}
-      />
+      <Card><ServiceTable {services} {text} {chosen} {decisions} /></Card>
+    {/if}
+    {#if total > services.length}
+      <div>
+        <Button disabled={limit >= maxRows} onclick={() => (limit += step)}>
+          {t('ui.table.more', { count: total - services.length })}
+        </Button>
+      </div>
     {/if}
   {/if}
 </Page>
 
-{#if asking === 'approve'}
+{#if asked !== undefined}
+  {@const subject = asked}
   <ApproveDialog
-    removals={about}
-    onconfirm={() => void approve()}
-    oncancel={() => (asking = undefined)}
+    {subject}
+    onconfirm={() => approve(subject)}
+    oncancel={() => (asked = undefined)}
   />
-{:else if asking === 'plan'}
-  <PlanDialog removals={about} onclose={() => (asking = undefined)} />
 {/if}
 
 <style>
-  .about {
-    max-width: 72ch;
-  }
-  .chosen {
-    min-width: 64px;
+  /* The buttons for the selection stay in view in a long list. */
+  .above {
+    position: sticky;
+    inset-block-start: 0;
+    z-index: 1;
+    margin-block: calc(-1 * var(--space-2));
+    padding-block: var(--space-2);
+    background: var(--surface);
   }
 </style>

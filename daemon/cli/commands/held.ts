@@ -5,12 +5,44 @@ import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { textOption, type CommandSpec, type OptionSpec, type OptionValues } from '../command.ts';
 import { durationFrom, endOf } from '../duration.ts';
 import { printEmpty, unknownSite } from '../empty-list.ts';
+import { groupOf, maxServices, printElsewhere, printReview, reviewOf } from '../held-review.ts';
+import { numberOption } from '../paging.ts';
 import type { Session } from '../session.ts';
 
 const selectionOptions: readonly OptionSpec[] = [
   { flags: '--cluster <name>', about: 'cli.option.held-cluster' },
+  { flags: '--service <name>', about: 'cli.option.held-service' },
   { flags: '--all', about: 'cli.option.held-all' },
 ];
+
+/** Services that are printed without `--limit`. With the facts above them, they fit on a small screen. */
+const shownServices = 10;
+
+const reviewCommand: CommandSpec = {
+  name: 'review',
+  about: 'cli.about.held-review',
+  examples: ['syncer held', 'syncer held review --cluster shanghai --limit 100'],
+  options: [
+    { flags: '--cluster <name>', about: 'cli.option.cluster' },
+    { flags: '--limit <rows>', about: 'cli.option.limit' },
+  ],
+  list: true,
+  async run(session, _args, options) {
+    const client = await session.connect();
+    const cluster = textOption(options, 'cluster') ?? '';
+    const limit =
+      numberOption(options, 'limit', maxServices) ?? (session.json ? maxServices : shownServices);
+    const review = await reviewOf(session, { cluster, limit });
+    // A daemon of an earlier version knows only the list.
+    if (review === undefined) await listCommand.run?.(session, _args, options);
+    else if (session.json)
+      session.printJson({ ...(await client.call('listHeld', { cluster })), ...review });
+    else {
+      if (review.sites.length === 0) await printEmpty(session, 'cli.empty.held', options);
+      printReview(session, review);
+    }
+  },
+};
 
 const listCommand: CommandSpec = {
   name: 'list',
@@ -50,7 +82,11 @@ const approveCommand: CommandSpec = {
   name: 'approve',
   arguments: '[ids...]',
   about: 'cli.about.held-approve',
-  examples: ['syncer held approve 3f1c', 'syncer held approve --cluster shanghai'],
+  examples: [
+    'syncer held approve 3f1c',
+    'syncer held approve --cluster shanghai',
+    'syncer held approve --cluster shanghai --service orders',
+  ],
   options: selectionOptions,
   exits: ['notFound'],
   async run(session, ids, options) {
@@ -58,7 +94,10 @@ const approveCommand: CommandSpec = {
     const selection = await selectionFrom(session, ids, options);
     const { count } = await client.call('approve', selection);
     if (session.json) session.printJson({ count });
-    else session.line(session.t('cli.say.approved', { count }));
+    else {
+      session.line(session.t('cli.say.approved', { count }));
+      await printElsewhere(session, textOption(options, 'cluster') ?? '');
+    }
   },
 };
 
@@ -77,7 +116,10 @@ const keepCommand: CommandSpec = {
     const selection = await selectionFrom(session, ids, options);
     const { count } = await client.call('keep', { selection, untilMs });
     if (session.json) session.printJson({ count });
-    else session.line(session.t('cli.say.kept', { count }));
+    else {
+      session.line(session.t('cli.say.kept', { count }));
+      await printElsewhere(session, textOption(options, 'cluster') ?? '');
+    }
   },
 };
 
@@ -85,9 +127,9 @@ export const heldCommand: CommandSpec = {
   name: 'held',
   about: 'cli.about.held',
   examples: [],
-  subcommands: [listCommand, approveCommand, keepCommand],
-  // `syncer held` without a subcommand only lists them, which is harmless.
-  defaultSubcommand: 'list',
+  subcommands: [reviewCommand, listCommand, approveCommand, keepCommand],
+  // `syncer held` without a subcommand only shows them, which is harmless.
+  defaultSubcommand: 'review',
 };
 
 /**
@@ -104,9 +146,16 @@ async function selectionFrom(
   if (given.length !== 1) {
     throw wrongArgument('[ids...]', ids.join(' '), '[ids...] | --cluster | --all');
   }
+  const service = textOption(options, 'service');
+  if (service !== undefined && cluster === undefined) {
+    throw wrongArgument('--service', service, '--cluster <name> --service <name>');
+  }
   if (cluster !== undefined) {
     if ((await unknownSite(session, options)) !== undefined) {
       throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
+    }
+    if (service !== undefined) {
+      return { which: { $case: 'group', group: await groupOf(session, cluster, service) } };
     }
     return { which: { $case: 'cluster', cluster } };
   }

@@ -3,7 +3,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { viewIncident } from '../../../daemon/api/control/row-view.ts';
 import { Incidents } from '../../../daemon/sync/history/incidents.ts';
-import type { Activity, Incident } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Incident } from '../../../daemon/model/incident.ts';
+import type { Activity } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonHandlers } from '../../../proto/ipc/contract.ts';
 import type { Scenario } from './scenario.ts';
 import { makeDiagnostics, makeLogLine } from './story.ts';
@@ -32,7 +33,8 @@ export function recordOf(
       incidents: incidentsOf(activity)
         .filter(({ kind }) => !troubles || kind !== 'changes')
         .filter((incident) => cluster === '' || incident.cluster === cluster)
-        .slice(0, limit),
+        .slice(0, limit)
+        .map(viewIncident),
     }),
     async *logs({ level, part, tail }, signal) {
       const order = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];
@@ -62,11 +64,11 @@ export function recordOf(
 }
 
 /** As the daemon makes them of its record. */
-function incidentsOf(activity: readonly Activity[]): readonly Incident[] {
+export function incidentsOf(activity: readonly Activity[]): readonly Incident[] {
   const incidents = new Incidents();
   const noReason = { key: '', arguments: [] };
   for (const entry of activity.toReversed()) {
     incidents.take({ ...entry, reason: entry.reason ?? noReason });
   }
-  return incidents.all.map(viewIncident);
+  return incidents.all;
 }

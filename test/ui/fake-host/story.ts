@@ -17,7 +17,9 @@ export function makeActivity(
   nowMs: number,
 ): readonly Activity[] {
   const outages = scenario === 'loaded' ? makeOutages(nowMs) : [];
-  return [...outages, ...makeChanges(rows, nowMs)].sort((a, b) => b.timeMs - a.timeMs);
+  return [...outages, ...makeIncidents(scenario, rows, nowMs), ...makeChanges(rows, nowMs)].sort(
+    (a, b) => b.timeMs - a.timeMs,
+  );
 }
 
 /** One that goes on, and one that is over. */
@@ -37,14 +39,64 @@ function makeOutages(nowMs: number): readonly Activity[] {
   ];
 }
 
+/** What led to the held removals, and in the larger pools a day with one incident of several kinds. */
+function makeIncidents(
+  scenario: Scenario,
+  rows: readonly InstanceRow[],
+  nowMs: number,
+): readonly Activity[] {
+  const entry = (minutesAgo: number, action: string, cluster: string, reason: Text): Activity => {
+    return {
+      timeMs: nowMs - minutesAgo * 60_000,
+      action,
+      cluster,
+      reason,
+      service: '',
+      instance: '',
+      by: undefined,
+    };
+  };
+  const held = rows.filter(({ state }) => state === 'held');
+  const losses = [...new Set(held.map((row) => row.originCluster))].flatMap((cluster) => [
+    entry(
+      18,
+      'origin-away',
+      cluster,
+      textOf('reason.registry-away', { cause: 'unreachable', detail: 'none' }),
+    ),
+    entry(16, 'origin-waits', cluster, textOf('reason.registry-waits')),
+    entry(13.1, 'origin-back', cluster, textOf('reason.registry-back')),
+  ]);
+  const holds = held.map(({ originCluster: cluster, key, instance }) => ({
+    ...entry(13, 'held', cluster, textOf('reason.absent', { cluster })),
+    service: key.name,
+    instance: instance.instanceId,
+  }));
+  if (scenario !== 'sites-5' && scenario !== 'sites-14') return [...losses, ...holds];
+  const time = { durationMs: 30_000 };
+  const frankfurt = textOf('reason.one-peer', { cluster: 'frankfurt' });
+  const by = { name: 'on-call', via: 'token', role: 'operator' };
+  return [
+    ...losses,
+    ...holds,
+    entry(3_000, 'joined', 'shanghai', textOf('reason.joined', { cluster: 'shanghai' })),
+    { ...entry(992, 'paused', 'frankfurt', frankfurt), by },
+    { ...entry(902, 'resumed', 'frankfurt', frankfurt), by },
+    {
+      ...entry(324, 'down', '', textOf('reason.down', { instances: 6, time })),
+      service: 'refunds',
+    },
+    { ...entry(313.5, 'down-ended', '', textOf('reason.down-ended')), service: 'refunds' },
+    entry(320, 'silent', 'frankfurt', textOf('reason.silent-for', { time })),
+    entry(317, 'heard', 'frankfurt', textOf('reason.heard-again')),
+  ];
+}
+
 function makeChanges(rows: readonly InstanceRow[], nowMs: number): readonly Activity[] {
   const random = randomOf(11);
-  const copies = rows.filter(({ state }) => state !== 'native').slice(0, 240);
+  const copies = rows.filter(({ state }) => state !== 'native' && state !== 'held').slice(0, 240);
   return copies.map((row, at) => {
-    const held = row.state === 'held';
-    const action = held
-      ? 'held'
-      : (['created', 'updated', 'created', 'removed'][at % 4] ?? 'created');
+    const action = ['created', 'updated', 'created', 'removed'][at % 4] ?? 'created';
     const revision = 48_000 - at;
     const endpoint = row.instance.endpoints[0]?.split('?')[0] ?? '';
     const written = textOf('reason.written', { revision, endpoint });
@@ -52,7 +104,6 @@ function makeChanges(rows: readonly InstanceRow[], nowMs: number): readonly Acti
       created: written,
       updated: written,
       removed: textOf('reason.tombstone', { revision, endpoint }),
-      held: row.stateReason,
     };
     return {
       timeMs: nowMs - 2_000 - at * 37_000 - Math.floor(random() * 9_000),

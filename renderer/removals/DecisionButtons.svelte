@@ -1,0 +1,36 @@
+<!-- "Keep" with its durations, and "Remove …". -->
+<script lang="ts">
+  import Button from '../components/Button.svelte';
+  import Menu from '../components/Menu.svelte';
+  import { language } from '../lib/language.svelte.ts';
+  import type { Decisions, Subject } from './decision.ts';
+
+  interface Props {
+    subject: Subject;
+    decisions: Decisions;
+    size?: 'low' | 'normal';
+  }
+  const { subject, decisions, size = 'normal' }: Props = $props();
+  const { t } = language;
+  const hourMs = 3_600_000;
+  const durations = [
+    ['named', undefined],
+    ['hour', hourMs],
+    ['day', 24 * hourMs],
+  ] as const;
+</script>
+
+<Menu
+  {size}
+  label={t('ui.held.keep-group')}
+  items={durations.map(([id, durationMs]) => ({
+    text: t(`ui.held.keep.${id}`),
+    does: 'keep',
+    onselect: () => decisions.keep(subject, durationMs),
+  }))}
+/>
+{#if subject.count > 0}
+  <Button {size} does="approve" onclick={() => decisions.remove(subject)}>
+    {t('ui.held.remove-group', { count: subject.count })}
+  </Button>
+{/if}

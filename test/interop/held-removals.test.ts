@@ -1,0 +1,86 @@
+// Three sites with real daemons and real ServiceCenters: one registry loses its data, and people decide about its copies.
+
+import { expect, it } from 'vitest';
+import { startApplications } from '../support/application.ts';
+import { copiesIn } from '../support/copies-in.ts';
+import { startDaemon, type TestDaemon } from '../support/daemon.ts';
+import { askSyncer } from '../support/run-syncer.ts';
+import { serviceCenterBinary, startServiceCenter } from '../support/servicecenter.ts';
+
+const missing = 'missing' in serviceCenterBinary ? serviceCenterBinary.missing : undefined;
+const eventually = <T>(read: () => Promise<T>) =>
+  expect.poll(read, { timeout: 120_000, interval: 1_000 });
+
+async function ask({ dataDir }: TestDaemon, ...words: readonly string[]): Promise<string> {
+  const { out, error } = await askSyncer(dataDir, words);
+  return `${out}${error}`.replaceAll(/\s+/g, ' ');
+}
+
+it.skipIf(missing !== undefined)(
+  `tells the cause of held removals, and where else they wait${missing === undefined ? '' : ` (skipped: ${missing})`}`,
+  { timeout: 900_000 },
+  async () => {
+    await using started = new AsyncDisposableStack();
+    const siteOf = async (cluster: string, join?: readonly string[]) => {
+      const registry = started.adopt(await startServiceCenter(), (one) => one.close());
+      const env = { SYNCER_REACH_TRY: 'off', SYNCER_CANARY_EVERY_SECONDS: '15' };
+      const daemon = await startDaemon({
+        cluster,
+        registries: [registry.address],
+        env,
+        ...(join && { join }),
+      });
+      started.defer(async () => void (await daemon.stop()));
+      return { registry, daemon };
+    };
+    const guangzhou = await siteOf('guangzhou');
+    const beijing = await siteOf('beijing', [guangzhou.daemon.gossip]);
+    const shanghai = await siteOf('shanghai', [guangzhou.daemon.gossip]);
+    const applications = started.adopt(startApplications(guangzhou.registry.address), (all) =>
+      all.stop(),
+    );
+    for (const [at, serviceName] of ['orders', 'payments', 'stock'].entries()) {
+      const serviceId = await applications.service({ serviceName });
+      for (let host = 1; host <= 10; host += 1) {
+        await applications.instance(serviceId, { endpoints: [`rest://10.1.${at}.${host}:8080`] });
+      }
+    }
+    const activity = () => ask(beijing.daemon, 'activity', '--limit', '1000', '--output', 'wide');
+    for (const { registry } of [beijing, shanghai])
+      await eventually(() => copiesIn(registry.address)).toBe(30);
+
+    // This registry cannot change an address, so its driver replaces the copy.
+    const rule =
+      '[{ match: { service: orders }, endpoints: [{ from: 10.1.0.0/24, to: 10.91.0.0/24 }] }]';
+    await ask(beijing.daemon, 'config', 'set', `rules.import=${rule}`, '--yes');
+    await eventually(async () =>
+      (await activity()).match(
+        /address changed from rest:..10\.1\.0\.\d+:8080 to rest:..10\.91\./g,
+      ),
+    ).toHaveLength(10);
+
+    applications.stop();
+    await guangzhou.registry.end('kill');
+    await eventually(() => ask(beijing.daemon, 'activity', '--incidents')).toContain(
+      'The registry of guangzhou did not answer',
+    );
+    await guangzhou.registry.begin({ emptyData: true });
+    // The canary is not among what is missing.
+    await eventually(() => ask(guangzhou.daemon, 'status')).toContain('30 instances, 3 services');
+    expect(await activity()).not.toContain(' removed ');
+    await ask(guangzhou.daemon, 'stop-waiting');
+
+    await eventually(() => ask(beijing.daemon, 'held')).toMatch(
+      /30 removals from guangzhou wait.*The registry of guangzhou was down from.*None of its 30 instances is back. 3 services would lose.*wait at shanghai \(30\)/,
+    );
+    expect(await ask(beijing.daemon, 'held', 'approve', '--cluster', 'guangzhou')).toContain(
+      'wait at shanghai (30)',
+    );
+    await eventually(() => ask(beijing.daemon, 'activity', '--incidents')).toContain(
+      '30 approved by an operator; 30 copies removed',
+    );
+    await eventually(() => ask(shanghai.daemon, 'held')).toContain(
+      'No other site waits for this decision.',
+    );
+  },
+);

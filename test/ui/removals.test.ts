@@ -1,0 +1,93 @@
+// The pages Removals and Activity, in a real Chromium against the fake host.
+
+import { readFile } from 'node:fs/promises';
+import type { Page } from 'playwright';
+import { expect } from 'vitest';
+import { axeFindings } from './flows/accessibility.ts';
+import { eventually, itWithPage } from './support/open-page.ts';
+
+const it = itWithPage();
+
+async function exported(page: Page): Promise<readonly Record<string, unknown>[]> {
+  await page.getByRole('button', { name: 'CSV or JSON' }).click();
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    page.getByRole('menuitem', { name: /JSON/ }).click(),
+  ]);
+  return JSON.parse(await readFile(await download.path(), 'utf8')) as Record<string, unknown>[];
+}
+
+it('gives the facts first, and removes held copies only after their number is typed', async ({
+  open,
+}) => {
+  const { page, complaints } = await open('loaded', 'held');
+  await page
+    .getByText(/^The registry of lab-1 was down from .* came back without these instances/)
+    .waitFor();
+  await page.getByText('9 of the 12 addresses still answer.').waitFor();
+  await page.getByText('Removals from lab-1 wait at frankfurt (12).').waitFor();
+  const copies = await exported(page);
+  expect(copies).toHaveLength(12);
+
+  // The filter finds a copy by its address.
+  await page.locator('[data-filter]').fill(String(copies[0]?.endpoint));
+  await eventually(() => page.locator('main li code').allInnerTexts()).toEqual([
+    copies[0]?.endpoint,
+  ]);
+  expect(await axeFindings(page)).toEqual([]);
+  await page.locator('main li').getByRole('button', { name: 'Keep' }).click();
+  await page.getByRole('menuitem', { name: 'Keep for 1 h' }).click();
+  await page.getByRole('heading', { name: '11 removals from lab-1 wait for you' }).waitFor();
+  await page.locator('[data-filter]').fill('');
+
+  const remove = page.getByRole('button', { name: 'Remove 11 …' });
+  await remove.click();
+  await page.getByLabel('Type 11 to confirm').fill('1');
+  const confirm = page.getByRole('button', { name: 'Remove 11 copies' });
+  expect(await confirm.isDisabled()).toBe(true);
+  await page.keyboard.press('Escape');
+  await eventually(() => page.evaluate('document.activeElement.textContent.trim()')).toBe(
+    'Remove 11 …',
+  );
+  await remove.click();
+  await page.getByLabel('Type 11 to confirm').fill('11');
+  await confirm.click();
+  await page.getByText('Removing 11 copies.').waitFor();
+  await page.getByRole('heading', { name: 'Nothing to decide' }).waitFor();
+  await page.getByText('lab-1: 1 copy kept').waitFor();
+  await page.getByText('Removals from lab-1 wait at frankfurt (12).').waitFor();
+  expect(complaints).toEqual([]);
+});
+
+it('folds changes, opens an incident to its own entries, and scrolls in one place', async ({
+  open,
+}) => {
+  const { page, complaints } = await open('sites-5', 'activity');
+  await page
+    .getByText(/^\d+ added; \d+ changed; \d+ removed\.$/)
+    .first()
+    .waitFor();
+  await page.getByRole('radio', { name: 'Incidents' }).check({ force: true });
+  await page.getByText('shanghai joined').waitFor();
+  expect((await exported(page)).map(({ kind }) => kind)).toEqual([
+    'silent',
+    'down',
+    'paused',
+    'joined',
+  ]);
+  await page.getByText('frankfurt was silent for 3 min 30 s').click();
+  await eventually(() => page.locator('details .action').allInnerTexts()).toEqual([
+    expect.stringContaining('Back'),
+    expect.stringContaining('Silent'),
+  ]);
+  expect(await axeFindings(page)).toEqual([]);
+
+  await page.getByRole('radio', { name: 'Every change' }).check({ force: true });
+  await page.getByRole('button', { name: 'Show older' }).waitFor();
+  expect(await exported(page)).toHaveLength(247);
+  const scrolling = `[...document.querySelectorAll('html, body *')].filter((one) =>
+    one.scrollHeight > one.clientHeight + 1 &&
+    (one === document.documentElement || /auto|scroll/.test(getComputedStyle(one).overflowY))).length`;
+  expect(await page.evaluate(scrolling)).toBe(1);
+  expect(complaints).toEqual([]);
+});
