@@ -1,5 +1,7 @@
 // Three sites with real daemons and real ServiceCenters: one registry loses its data, and people decide about its copies.
 
+import { writeFile } from 'node:fs/promises';
+import { join as pathOf } from 'node:path';
 import { expect, it } from 'vitest';
 import { startApplications } from '../support/application.ts';
 import { copiesIn } from '../support/copies-in.ts';
@@ -24,14 +26,17 @@ it.skipIf(missing !== undefined)(
     const siteOf = async (cluster: string, join?: readonly string[]) => {
       const registry = started.adopt(await startServiceCenter(), (one) => one.close());
       const env = { SYNCER_REACH_TRY: 'off', SYNCER_CANARY_EVERY_SECONDS: '15' };
+      const file = pathOf(registry.home, 'syncer.yaml');
+      await writeFile(file, '{}\n');
       const daemon = await startDaemon({
+        flags: ['--config', file],
         cluster,
         registries: [registry.address],
         env,
         ...(join && { join }),
       });
       started.defer(async () => void (await daemon.stop()));
-      return { registry, daemon };
+      return { registry, daemon, file };
     };
     const guangzhou = await siteOf('guangzhou');
     const beijing = await siteOf('beijing', [guangzhou.daemon.gossip]);
@@ -51,8 +56,8 @@ it.skipIf(missing !== undefined)(
 
     // This registry cannot change an address, so its driver replaces the copy.
     const rule =
-      '[{ match: { service: orders }, endpoints: [{ from: 10.1.0.0/24, to: 10.91.0.0/24 }] }]';
-    await ask(beijing.daemon, 'config', 'set', `rules.import=${rule}`, '--yes');
+      '[{ match: { service: orders }, action: include, endpoints: [{ from: 10.1.0.0/24, to: 10.91.0.0/24 }] }]';
+    await writeFile(beijing.file, `rules: { import: ${rule} }\n`);
     await eventually(async () =>
       (await activity()).match(
         /address changed from rest:..10\.1\.0\.\d+:8080 to rest:..10\.91\./g,

@@ -1,6 +1,7 @@
 // What we know of one peer cluster: its records, the position in its log, whether its registry answers, and how long it
 // has been silent. Replication fills it through `ImportSink`; `sync/plan/desired.ts` and `sync/plan/evidence.ts` read it.
 
+import { decodeHealthReason } from '../../model/health-reason.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type {
   CanaryChange,
@@ -98,7 +99,7 @@ export class PeerState implements ImportSink {
   }
   /** The `UnknownReason` of its registry; `other` if it reports none. */
   get healthCode(): string {
-    return /^([a-z-]+): /.exec(this.#health.reason)?.[1] ?? 'other';
+    return decodeHealthReason(this.#health.reason).code ?? 'other';
   }
   get linkState(): LinkState {
     return this.#link;

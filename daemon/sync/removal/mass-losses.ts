@@ -169,7 +169,8 @@ export class MassLosses {
 
   /** Forgets the rises since `fromMs`, until the site is sure again. */
   #takeBack(level: Level, fromMs: number): void {
-    const recent = level.rises.filter(({ atMs }) => atMs >= fromMs);
+    // The first instances of a name replace nothing. Without them, a loss soon after the first import would not count.
+    const recent = level.rises.filter(({ atMs, from }) => atMs >= fromMs && from > 0);
     level.rises = [];
     if (recent.length === 0) return;
     level.last = Math.min(level.last, ...recent.map(({ from }) => from));
