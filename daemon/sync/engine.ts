@@ -15,6 +15,7 @@ import { createCommands, type CommandHooks } from './commands.ts';
 import { withheldRules } from './export/inferred-rules.ts';
 import { ContinuityMarkers } from './local/continuity-markers.ts';
 import { createParts, type EngineParts, type SyncEngineOptions } from './parts.ts';
+import type { HeldSources } from './removal/held-review.ts';
 import type { EngineCoordinator } from './role.ts';
 import type { SyncEngine } from './types.ts';
 import { createQueries } from './views/queries.ts';
@@ -34,6 +35,10 @@ export interface ReplicaEngine extends SyncEngine {
   readonly registrySample: string;
   /** Export rules that withhold what the former leader withheld (export/inferred-rules.ts). */
   withheldRules(): readonly Rule[];
+  /** What the review of held removals is made from. */
+  readonly heldSources: HeldSources;
+  /** With `restarts`, the syncer starts again by itself, which is no incident. */
+  stop(drainMs: number, restarts?: boolean): Promise<void>;
 }
 
 const housekeepingMs = 5_000;
@@ -53,6 +58,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     onChange: changes.on,
     exportSource: log,
     followerLog: parts.followerLog,
+    heldSources: parts.heldSources,
     ruleInventory: () => ruleInventory(state),
     withheldRules: () => withheldRules(state, log),
     peer(cluster) {
@@ -88,7 +94,7 @@ function createLifecycle(
   parts: EngineParts,
   coordinator: EngineCoordinator,
   hooks: CommandHooks,
-): Pick<SyncEngine, 'start' | 'stop'> {
+): Pick<ReplicaEngine, 'start' | 'stop'> {
   const { state, store, driver, log, decisions, objectives, canary, events } = parts;
   const markers = new ContinuityMarkers(driver, store);
   const subscriptions: (() => void)[] = [];
@@ -101,7 +107,7 @@ function createLifecycle(
   const housekeeping = (): void => {
     state.peers.saveLastHeard();
     hooks.endDuePauses();
-    decisions.save();
+    parts.keepRecords();
     const observed = objectives.observed(state.peers, parts.readBack, state.isAnswering);
     objectives.tick(state.leads ? observed : undefined);
     canary.tick();
@@ -129,7 +135,7 @@ function createLifecycle(
       driver.start(events, markers.recall(saved, log.unconfirmedKeys(), mappings.length));
     },
 
-    async stop(drainMs) {
+    async stop(drainMs, restarts) {
       for (const unsubscribe of subscriptions) unsubscribe();
       parts.role.stop();
       parts.reconciler.stop();
@@ -140,7 +146,7 @@ function createLifecycle(
       saveMarkers();
       await driver.stop();
       state.peers.saveLastHeard();
-      decisions.stop();
+      decisions.stop(restarts);
       objectives.save();
       await store.flush();
     },
