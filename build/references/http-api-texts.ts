@@ -67,6 +67,14 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     'zh-CN': '此处消费者看到的实例与来源的差异。',
   },
   held: { en: 'Removals that wait for a decision.', 'zh-CN': '待确认的移除。' },
+  reviewHeld: {
+    en: 'Cause and consequence of held removals, by site and service, and where else they wait.',
+    'zh-CN': '按站点和服务列出待确认移除的原因与后果，以及还有哪些站点在等待确认。',
+  },
+  heldCopies: {
+    en: 'Held copies, page by page, with what their addresses answered.',
+    'zh-CN': '分页列出待确认移除的同步实例及其地址的应答情况。',
+  },
   approve: { en: 'Approves held removals.', 'zh-CN': '确认移除。' },
   keep: { en: 'Keeps the copies of held removals.', 'zh-CN': '保留待确认移除的同步实例。' },
   pause: { en: 'Pauses writing for one site or for all.', 'zh-CN': '暂停某个或全部站点的写入。' },

@@ -49,6 +49,7 @@ export function controlBackend(
       poolSite: site.security.pool?.site,
     },
     engine,
+    heldSources: engine.heldSources,
     pool,
     poolAdmin: parts.poolAdmin,
     storage: parts.storage,

@@ -59,6 +59,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
   const { logger } = deps;
   const stopSteps: { readonly name: string; readonly run: () => void | Promise<void> }[] = [];
   const exit = Promise.withResolvers<ExitReason>();
+  let exitReason: ExitReason | undefined;
   const context: StartContext = {
     ...deps,
     config,
@@ -66,7 +67,10 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     random: systemRandom,
     loggerOf: (part) => logger.child({ part }),
     onStop: (name, run) => stopSteps.push({ name, run }),
-    requestExit: exit.resolve,
+    requestExit(reason) {
+      exitReason ??= reason;
+      exit.resolve(reason);
+    },
   };
   let engine: ReplicaEngine | undefined;
 
@@ -77,7 +81,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     const sync = createSync(context, site, stores.coordinator, (peer) => syncerHostsOf(peer));
     engine = sync.engine;
     await sync.engine.start();
-    context.onStop('sync', () => sync.engine.stop(drainMs));
+    context.onStop('sync', () => sync.engine.stop(drainMs, exitReason === 'restart'));
 
     const withReplication = await startReplication(context, { site, ...stores, ...sync });
     const withGossip = await startGossip(context, withReplication);

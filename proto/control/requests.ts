@@ -75,15 +75,24 @@ const sharing = z.strictObject({
   environment: name.optional(),
   version: name.optional(),
 });
+const heldPage = { cluster: name, text: name, offset: page.shape.offset, limit: page.shape.limit };
 const selection = z.union([
   z.strictObject({ ids: z.array(name).max(100_000) }),
   z.strictObject({ cluster: name }),
   z.strictObject({ all: z.literal(true) }),
+  z.strictObject({
+    group: z.strictObject({
+      cluster: name,
+      originServiceIds: z.array(name).max(100_000),
+      heldUntilMs: z.number(),
+    }),
+  }),
 ]);
 
 function selectionMessage(selected: z.infer<typeof selection>): HeldSelection {
   if ('ids' in selected) return { which: { $case: 'ids', ids: { ids: selected.ids } } };
   if ('cluster' in selected) return { which: { $case: 'cluster', cluster: selected.cluster } };
+  if ('group' in selected) return { which: { $case: 'group', group: selected.group } };
   return { which: { $case: 'all', all: true } };
 }
 
@@ -185,6 +194,11 @@ export const requests = {
   },
 
   listHeld: { role: 'viewer', routes: { held: body({ cluster: name }) } },
+  reviewHeld: { role: 'viewer', routes: { reviewHeld: body(heldPage) } },
+  listHeldCopies: {
+    role: 'viewer',
+    routes: { heldCopies: body({ ...heldPage, originServiceId: name }) },
+  },
   approve: {
     role: 'operator',
     routes: {

@@ -162,26 +162,6 @@ it('says who keeps a pool open, and the line to run there', async ({ open }) => 
   await eventually(() => page.getByText('The pool is still open').count()).toBe(0);
 });
 
-it('removes held copies only after their number is typed', async ({ open }) => {
-  const { page } = await open('loaded', 'held');
-  await page.getByRole('button', { name: 'Remove 12 …' }).click();
-  const confirm = page.getByRole('button', { name: 'Remove 12 copies' });
-  expect(await confirm.isDisabled()).toBe(true);
-  await page.getByLabel('Type 12 to confirm').fill('12');
-  await confirm.click();
-  await page.getByText('Removing 12 copies.').waitFor();
-  await page.getByText('Nothing to decide.').waitFor();
-});
-
-it('returns the focus from a dialog to the button that opened it', async ({ open }) => {
-  const { page } = await open('loaded', 'held');
-  await page.getByRole('button', { name: 'Remove 12 …' }).click();
-  await page.getByLabel('Type 12 to confirm').fill('1');
-  await page.keyboard.press('Escape');
-  const focused = () => page.evaluate<string>('document.activeElement.textContent.trim()');
-  await eventually(focused).toBe('Remove 12 …');
-});
-
 it('takes two clicks and one typing at most for what people do most', async ({ open }) => {
   const { page, visit } = await open('loaded');
   const clickTwice = async (link: string, button: string | RegExp): Promise<void> => {

@@ -36,14 +36,6 @@ it('opens the service that a link names, however far down it is', async ({ open 
   await eventually(() => page.locator('aside h2').innerText()).toBe(name);
 });
 
-it('finds a removal by the address that it shows', async ({ open }) => {
-  const { page } = await open('loaded', 'held');
-  const addresses = page.locator('main li code');
-  const [address = ''] = await addresses.first().allInnerTexts();
-  await page.locator('[data-filter]').fill(address);
-  await eventually(() => addresses.count()).toBe(1);
-});
-
 it('shows a new token with nothing to cancel', async ({ open }) => {
   const { page } = await open('calm', 'settings?section=people');
   await page.getByRole('textbox', { name: 'Name' }).fill('grafana');

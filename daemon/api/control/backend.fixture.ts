@@ -54,6 +54,22 @@ export function fixtureBackend(
     members: [poolMember('bj-1', 'beijing'), poolMember('sh-1', 'shanghai')],
     identity: { cluster: 'beijing', node: 'bj-1', version: '9.9.9', startedMs, dataDirectory },
     engine: engineOf(() => backend, order, listen, more.engine),
+    heldSources: {
+      removals: () => backend.engine.held(),
+      servicesOf: () => [
+        {
+          service: { name: 'orders', app: 'shop', version: '1.0.0' },
+          natives: new Map(),
+          copies: new Map([
+            ['3f1c', { instance: { endpoints: ['rest://10.1.0.7:8080'], status: 'UP' } }],
+          ]),
+        },
+      ],
+      copiesOf: () => 3,
+      answerOf: () => 'open',
+      incidents: () => backend.engine.incidents,
+      elsewhere: () => new Map([['wuhan', { shanghai: 1 }]]),
+    },
     pool: poolOf(() => backend, order, more.pool),
     storage: {
       state: () => ({}),

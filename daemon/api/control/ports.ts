@@ -20,6 +20,7 @@ import type { AcceptResponse, Person } from '../../../proto/gen/syncer/control/v
 import type { RegistryDriver } from '../../registry/driver.ts';
 import type { AuditLog } from '../../store/ports.ts';
 import type { SiteHistory } from '../../sync/measure/site-history.ts';
+import type { HeldSources } from '../../sync/removal/held-review.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
@@ -95,6 +96,7 @@ export interface Storage {
 export interface ControlBackend {
   readonly identity: DaemonIdentity;
   readonly engine: SyncEngine;
+  readonly heldSources: HeldSources;
   /** `undefined` if the daemon runs without a pool. */
   readonly pool: GossipPool | undefined;
   readonly poolAdmin: PoolAdmin;

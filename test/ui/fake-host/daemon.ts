@@ -29,6 +29,7 @@ import { FakeConfiguration } from './configuration.ts';
 import type { Role } from '../../../proto/control/roles.ts';
 import { breakAll, failure } from './broken.ts';
 import { explain } from './explanation.ts';
+import { fakeHeld } from './held.ts';
 import { createFakePool } from './pool.ts';
 import { fakeProbes } from './probes.ts';
 import { makeInstances, makeServices } from './instances.ts';
@@ -72,7 +73,7 @@ export function createFakeDaemon({
     .map((row) => ({
       id: row.instance.instanceId,
       cluster: row.originCluster,
-      originServiceId: row.originServiceId,
+      originServiceId: row.instance.serviceId,
       originInstanceId: row.originInstanceId,
       heldSinceMs: startMs - 780_000,
       reason: row.stateReason,
@@ -92,7 +93,8 @@ export function createFakeDaemon({
   };
   const state = (): State => {
     const waiting = new Map<string, number>();
-    for (const { cluster } of held) waiting.set(cluster, (waiting.get(cluster) ?? 0) + 1);
+    for (const { cluster } of held.filter(({ decision }) => decision === 'waiting'))
+      waiting.set(cluster, (waiting.get(cluster) ?? 0) + 1);
     return makeState(scenario, startMs, now(), {
       paused,
       held: waiting,
@@ -106,14 +108,21 @@ export function createFakeDaemon({
     pausedAll: paused.has(''),
     pausedClusters: [...paused.keys()].filter((cluster) => cluster !== ''),
   });
+  const review = fakeHeld(
+    () => rows,
+    () => held,
+    activity,
+  );
   const select = (selection: Selection): readonly HeldRemoval[] =>
-    held.filter(({ id, cluster }) =>
-      'ids' in selection
-        ? selection.ids.includes(id)
-        : 'cluster' in selection
-          ? cluster === selection.cluster
-          : true,
-    );
+    'group' in selection
+      ? select({ ids: [...review.idsOf(selection.group)] })
+      : held.filter(({ id, cluster }) =>
+          'ids' in selection
+            ? selection.ids.includes(id)
+            : 'cluster' in selection
+              ? cluster === selection.cluster
+              : true,
+        );
   const broken = scenario === 'error';
   const sources = whySources({ rows: () => rows, instances: engine.instances, state, activity });
 
@@ -190,6 +199,7 @@ export function createFakeDaemon({
     held: async ({ cluster }) => ({
       held: held.filter((removal) => cluster === '' || removal.cluster === cluster),
     }),
+    ...review.handlers,
     approve: async ({ selection }) => {
       const gone = new Set(select(selection).map(({ id }) => id));
       held = held.filter(({ id }) => !gone.has(id));
@@ -283,8 +293,7 @@ export function createFakeDaemon({
   return broken ? breakAll(handlers) : handlers;
 }
 
-type Selection =
-  { readonly ids: readonly string[] } | { readonly cluster: string } | { readonly all: true };
+type Selection = Parameters<DaemonHandlers['approve']>[0]['selection'];
 
 function* filtered(rows: readonly InstanceRow[], filter: InstanceFilter): Iterable<InstanceRow> {
   const text = filter.text?.toLowerCase() ?? '';

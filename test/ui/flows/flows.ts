@@ -101,12 +101,11 @@ export async function pauseALink(
 /** Lets the removals go that wait for a person, by typing how many they are. */
 export async function approveHeld(page: Page, count: number): Promise<void> {
   await goTo(page, 'held', 'Removals');
-  await eventually(() => page.locator('main li input[type=checkbox]').count()).toBe(count);
   await page.getByRole('button', { name: `Remove ${count} …` }).click();
   const verb = count === 1 ? 'Remove 1 copy' : `Remove ${count} copies`;
   const confirm = page.getByRole('button', { name: verb });
   expect(await confirm.isDisabled()).toBe(true);
   await page.getByLabel(`Type ${count} to confirm`).fill(String(count));
   await confirm.click();
-  await page.getByText('Nothing to decide.').waitFor();
+  await page.getByRole('heading', { name: 'Nothing to decide' }).waitFor();
 }

@@ -3,6 +3,7 @@
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { accessHandlers } from './access.ts';
 import { daemonHandlers } from './daemon.ts';
+import { heldHandlers } from './held.ts';
 import { poolHandlers } from './pool.ts';
 import { siteHandlers } from './site.ts';
 import { rulesHandlers } from './rules.ts';
@@ -17,6 +18,7 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     ...siteHandlers(backend, serve),
     ...rulesHandlers(backend, serve),
     ...syncHandlers(backend, serve),
+    ...heldHandlers(backend.heldSources, serve),
     ...poolHandlers(backend, serve),
     ...accessHandlers(backend, serve),
     ...daemonHandlers(backend, serve),

@@ -7,6 +7,7 @@ import type {
 } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import { longestAbsenceMs } from '../../../model/records.ts';
+import { idsOfGroup } from '../../../sync/removal/held-review.ts';
 import type { HeldSelection } from '../../../sync/types.ts';
 import { closeSite } from '../retire-site.ts';
 import type { ControlBackend } from '../ports.ts';
@@ -22,10 +23,10 @@ export function syncHandlers(backend: ControlBackend, serve: Serve) {
         .map((held) => ({ ...held })),
     })),
     approve: serve.unary(async (selection, _signal, by) => ({
-      count: await engine.approve(selectionOf(selection), by),
+      count: await engine.approve(selectionOf(backend, selection), by),
     })),
     keep: serve.unary(async ({ selection, untilMs }, _signal, by) => ({
-      count: await engine.keep(selectionOf(selection), untilMs, by),
+      count: await engine.keep(selectionOf(backend, selection), untilMs, by),
     })),
     pause: serve.unary(async ({ cluster, untilMs }, _signal, by) => {
       engine.pause(knownPeer(backend, cluster), endOfPause(untilMs, backend.clock.nowMs()), by);
@@ -75,13 +76,18 @@ function pausedNow({ engine }: ControlBackend): PauseResponse {
   };
 }
 
-function selectionOf(message: HeldSelectionMessage | undefined): HeldSelection {
+function selectionOf(
+  { heldSources }: ControlBackend,
+  message: HeldSelectionMessage | undefined,
+): HeldSelection {
   const which = message?.which;
   switch (which?.$case) {
     case 'ids':
       return { ids: which.ids.ids };
     case 'cluster':
       return { cluster: which.cluster };
+    case 'group':
+      return { ids: idsOfGroup(heldSources, which.group) };
     case 'all':
       if (which.all) return { all: true };
       break;

@@ -20,6 +20,13 @@ import {
   type ServiceError,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
+import {
+  HeldGroup,
+  ListHeldCopiesRequest,
+  ListHeldCopiesResponse,
+  ReviewHeldRequest,
+  ReviewHeldResponse,
+} from './held.ts';
 import { Impact, ImpactRequest } from './impact.ts';
 import {
   CancelReplicasRequest,
@@ -818,6 +825,10 @@ export interface HeldSelection {
     | { $case: 'ids'; ids: Ids }
     | { $case: 'cluster'; cluster: string }
     | { $case: 'all'; all: boolean }
+    | {
+        $case: 'group';
+        group: HeldGroup;
+      }
     | undefined;
 }
 
@@ -1017,7 +1028,10 @@ export interface ListIncidentsResponse {
 
 export interface Incident {
   id: number;
-  /** `silent`, `away`, `paused`, `closed`, `registry`, `held`, `restart`, `failed`; `changes`: nothing was wrong. */
+  /**
+   * `silent`, `away`, `paused`, `closed`, `registry`, `origin` (the registry of that site), `held`, `restart`, `failed`,
+   * `joined`; `changes`: nothing was wrong.
+   */
   kind: string;
   /** Empty: all clusters, or this site itself. */
   cluster: string;
@@ -9749,6 +9763,9 @@ export const HeldSelection: MessageFns<HeldSelection> = {
       case 'all':
         writer.uint32(24).bool(message.which.all);
         break;
+      case 'group':
+        HeldGroup.encode(message.which.group, writer.uint32(34).fork()).join();
+        break;
     }
     return writer;
   },
@@ -9790,6 +9807,14 @@ export const HeldSelection: MessageFns<HeldSelection> = {
             message.which = { $case: 'all', all: reader.bool() };
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.which = { $case: 'group', group: HeldGroup.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9823,6 +9848,12 @@ export const HeldSelection: MessageFns<HeldSelection> = {
       case 'all': {
         if (object.which?.all !== undefined && object.which?.all !== null) {
           message.which = { $case: 'all', all: object.which.all };
+        }
+        break;
+      }
+      case 'group': {
+        if (object.which?.group !== undefined && object.which?.group !== null) {
+          message.which = { $case: 'group', group: HeldGroup.fromPartial(object.which.group) };
         }
         break;
       }
@@ -15852,6 +15883,31 @@ export const ControlServiceService = {
       Buffer.from(ListHeldResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListHeldResponse => ListHeldResponse.decode(value),
   },
+  /** Cause and consequence of held removals, by site and by service. */
+  reviewHeld: {
+    path: '/syncer.control.v1.ControlService/ReviewHeld' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ReviewHeldRequest): Buffer =>
+      Buffer.from(ReviewHeldRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ReviewHeldRequest => ReviewHeldRequest.decode(value),
+    responseSerialize: (value: ReviewHeldResponse): Buffer =>
+      Buffer.from(ReviewHeldResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ReviewHeldResponse => ReviewHeldResponse.decode(value),
+  },
+  listHeldCopies: {
+    path: '/syncer.control.v1.ControlService/ListHeldCopies' as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListHeldCopiesRequest): Buffer =>
+      Buffer.from(ListHeldCopiesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListHeldCopiesRequest =>
+      ListHeldCopiesRequest.decode(value),
+    responseSerialize: (value: ListHeldCopiesResponse): Buffer =>
+      Buffer.from(ListHeldCopiesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListHeldCopiesResponse =>
+      ListHeldCopiesResponse.decode(value),
+  },
   approve: {
     path: '/syncer.control.v1.ControlService/Approve' as const,
     requestStream: false as const,
@@ -16358,6 +16414,9 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   /** Where consumers here find something else than those at the origin. */
   listDifferences: handleUnaryCall<DifferencesRequest, DifferencesResponse>;
   listHeld: handleUnaryCall<ListHeldRequest, ListHeldResponse>;
+  /** Cause and consequence of held removals, by site and by service. */
+  reviewHeld: handleUnaryCall<ReviewHeldRequest, ReviewHeldResponse>;
+  listHeldCopies: handleUnaryCall<ListHeldCopiesRequest, ListHeldCopiesResponse>;
   approve: handleUnaryCall<HeldSelection, CountResponse>;
   keep: handleUnaryCall<KeepRequest, CountResponse>;
   /** Stops writing for one peer or for all; leases are renewed on. */
@@ -16719,6 +16778,37 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListHeldResponse) => void,
+  ): ClientUnaryCall;
+  /** Cause and consequence of held removals, by site and by service. */
+  reviewHeld(
+    request: ReviewHeldRequest,
+    callback: (error: ServiceError | null, response: ReviewHeldResponse) => void,
+  ): ClientUnaryCall;
+  reviewHeld(
+    request: ReviewHeldRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ReviewHeldResponse) => void,
+  ): ClientUnaryCall;
+  reviewHeld(
+    request: ReviewHeldRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ReviewHeldResponse) => void,
+  ): ClientUnaryCall;
+  listHeldCopies(
+    request: ListHeldCopiesRequest,
+    callback: (error: ServiceError | null, response: ListHeldCopiesResponse) => void,
+  ): ClientUnaryCall;
+  listHeldCopies(
+    request: ListHeldCopiesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListHeldCopiesResponse) => void,
+  ): ClientUnaryCall;
+  listHeldCopies(
+    request: ListHeldCopiesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListHeldCopiesResponse) => void,
   ): ClientUnaryCall;
   approve(
     request: HeldSelection,
