@@ -43,7 +43,9 @@ export async function createSbom({ root, bundles, imagePackages }: SbomInput): P
   ];
   // esbuild follows a package's own source map, which may point outside of it. Such a package is found as a dependency.
   const dependencies = await Promise.all([root, ...forNode].map(productionPackages));
-  const forPage = await bundledPackages(path.join(bundles, 'renderer'));
+  // Source maps do not name fonts.
+  const font = path.join(root, 'node_modules/@fontsource-variable/inter');
+  const forPage = [...(await bundledPackages(path.join(bundles, 'renderer'))), font];
   const folders = [...new Set([...forNode, ...dependencies.flat(), ...forPage])];
   const components: readonly Component[] = [
     ...(await Promise.all(folders.map(npmComponent))),
