@@ -1,11 +1,12 @@
-// Three sites with real daemons and real ServiceCenters: one registry loses its data, and people decide about its copies.
+// What real daemons tell people about held removals, changed addresses and invitations.
 
 import { writeFile } from 'node:fs/promises';
 import { join as pathOf } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { startSites, type Site } from '../e2e/sites.ts';
 import { startApplications } from '../support/application.ts';
-import { copiesIn } from '../support/copies-in.ts';
-import { startDaemon, type TestDaemon } from '../support/daemon.ts';
+import { startDaemon } from '../support/daemon.ts';
+import { freePort } from '../support/free-port.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 import { serviceCenterBinary, startServiceCenter } from '../support/servicecenter.ts';
 
@@ -13,7 +14,10 @@ const missing = 'missing' in serviceCenterBinary ? serviceCenterBinary.missing :
 const eventually = <T>(read: () => Promise<T>) =>
   expect.poll(read, { timeout: 120_000, interval: 1_000 });
 
-async function ask({ dataDir }: TestDaemon, ...words: readonly string[]): Promise<string> {
+async function ask(
+  { dataDir }: { readonly dataDir: string },
+  ...words: readonly string[]
+): Promise<string> {
   const { out, error } = await askSyncer(dataDir, words);
   return `${out}${error}`.replaceAll(/\s+/g, ' ');
 }
@@ -51,8 +55,8 @@ it.skipIf(missing !== undefined)(
       }
     }
     const activity = () => ask(beijing.daemon, 'activity', '--limit', '1000', '--output', 'wide');
-    for (const { registry } of [beijing, shanghai])
-      await eventually(() => copiesIn(registry.address)).toBe(30);
+    for (const { daemon } of [beijing, shanghai])
+      await eventually(() => ask(daemon, 'activity', '--incidents')).toContain('30 added');
 
     // This registry cannot change an address, so its driver replaces the copy.
     const rule =
@@ -87,5 +91,27 @@ it.skipIf(missing !== undefined)(
     await eventually(() => ask(shanghai.daemon, 'held')).toContain(
       'No other site waits for this decision.',
     );
+  },
+);
+
+it(
+  'tells an invitation as a site that joined, and its restarts as nothing',
+  { timeout: 600_000 },
+  async () => {
+    const ports = await Promise.all(
+      [0, 1].map(async () => ({ gossipPort: await freePort(), rpcPort: await freePort() })),
+    );
+    const sites = await startSites('lab', 2, (index) => ({ ...ports[index], join: [] }));
+    onTestFinished(() => sites.close());
+    const [here, there] = sites.all as [Site, Site];
+    const { code } = JSON.parse(await ask(here, 'invite', '--json')) as { code: string };
+    await ask(there, 'join', code);
+    await eventually(() => ask(here, 'activity', '--incidents')).toMatch(
+      /^ ?shanghai joined at [\d:]+\. $/,
+    );
+    await eventually(() => ask(there, 'activity', '--output', 'wide')).toContain(
+      'first contact with beijing',
+    );
+    expect(await ask(there, 'activity', '--incidents')).not.toMatch(/joined|stopped/);
   },
 );
