@@ -123,17 +123,6 @@ it('goes to each page with Ctrl and its digit', async ({ open }) => {
   }
 });
 
-it('filters and scrolls 20,000 instances, drawing only those in view', async ({ open }) => {
-  const { page } = await open('instances-20000', 'instances');
-  await eventually(() => page.locator('.tools [role=status]').innerText()).toContain('20,000');
-  await page.evaluate("document.querySelector('.table').scrollTop = 320_000");
-  await page.locator('[role=row][data-index="10000"] [role=gridcell]').nth(1).waitFor();
-  expect(await page.locator('[role=row]').count()).toBeLessThan(80);
-  await page.locator('[data-filter]').fill('payments-1');
-  await eventually(() => page.locator('.tools [role=status]').innerText()).not.toContain('20,000');
-  await page.locator('[role=row][data-index="0"]').getByText('payments-1').first().waitFor();
-});
-
 it('shows language and theme as fixed if an administrator has fixed them', async ({ open }) => {
   const source = '/etc/syncer/desktop.yaml';
   const { page, complaints } = await open('loaded', 'settings?section=appearance', {

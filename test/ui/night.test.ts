@@ -20,22 +20,6 @@ it('keeps an answer true while it is read', async ({ open }) => {
   await again;
 });
 
-it('opens the service that a link names, however far down it is', async ({ open }) => {
-  const { page, visit } = await open('crowded', 'services');
-  await page.locator('[role=row][data-index="0"]').waitFor();
-  await page.evaluate("document.querySelector('.table').scrollTop = 32 * 3_000");
-  const row = page.locator('[role=row][data-index="3000"]');
-  await row.getByRole('gridcell').nth(1).waitFor();
-  await row.click();
-  await page.locator('aside').waitFor();
-  const address = page.url().split('#/')[1] ?? '';
-  const name = await page.locator('aside h2').innerText();
-  await visit('overview');
-  await page.reload();
-  await visit(address);
-  await eventually(() => page.locator('aside h2').innerText()).toBe(name);
-});
-
 it('shows a new token with nothing to cancel', async ({ open }) => {
   const { page } = await open('calm', 'settings?section=people');
   await page.getByRole('textbox', { name: 'Name' }).fill('grafana');

@@ -16,7 +16,7 @@ const addresses = [
 ];
 
 /** Runs in the page: the names in the rows whose end is beyond the edge of its cell. */
-const lettersOutOfSight = `[...document.querySelectorAll('[role=gridcell]:has(.start)')]
+const lettersOutOfSight = `[...document.querySelectorAll(':is([role=gridcell], [role=rowheader]):has(.start)')]
   .filter((cell) => {
     const end = document.createRange();
     end.selectNode(cell.querySelector('.start').nextSibling);
@@ -65,7 +65,7 @@ it('shows a name with a reversing character and a line end as the command line d
   open,
 }) => {
   const { page, visit } = await open('calm');
-  await page.route('**/api/{services,instances}', async (route) => {
+  await page.route('**/api/{serviceMatrix,instances}', async (route) => {
     const response = await route.fetch();
     const body = (await response.text()).replaceAll('"name":"', '"name":"a\\u202Egfe\\nb-');
     await route.fulfill({ response, body });
@@ -74,7 +74,7 @@ it('shows a name with a reversing character and a line end as the command line d
     await visit(address);
     const row = page.locator('[role=row][data-index="0"]');
     await eventually(() => row.textContent()).toContain('a�gfe b-');
-    await row.click();
+    await row.locator('> :first-child').click();
     await page.getByRole('complementary').waitFor();
     expect(await page.locator('body').textContent(), address).not.toContain('\u202E');
   }

@@ -55,7 +55,7 @@ export async function reloadInPlace(page: Page): Promise<void> {
   await goTo(page, 'instances?text=orders', 'Instances');
   await rowsWith(page, 'orders').first().waitFor();
   await page.reload();
-  await page.getByRole('heading', { level: 1, name: 'Instances' }).waitFor();
+  await waitForPage(page, 'Instances');
   expect(page.url()).toContain('#/instances?text=orders');
   await rowsWith(page, 'orders').first().waitFor();
   expect(await page.locator('[data-filter]').inputValue()).toBe('orders');
